@@ -1,5 +1,5 @@
 # The list is explicit: every linter is here because it found, or would have found, a fault worth a reader's time.
-# The limits of the house, function and file length, are below; the floors are a test, internal/floors.
+# The limits of the house, function and file length, are below; the floors are a test, internal/testing/floors.
 version: "2"
 run:
   timeout: 20m
@@ -52,7 +52,10 @@ linters:
         pure-floors-take-no-client:
           list-mode: lax
           files:
-            - "**/internal/{outcome,rules,object,values,chart,version,derive,condition,readiness,schema,plan,policy,admit,definition,secretgen,tableset}/**"
+            - "**/internal/{finding,values,chart,policy,kube}/**"
+            - "**/internal/gitlab/{rules,version,derive,plan,admit,secretgen,tableset}/**"
+            - "**/internal/runtime/{outcome,condition}/**"
+            - "**/internal/harbor/rules/**"
             - "!**/internal/chart/pull/**"
             - "**/internal/render/*.go"
             - "**/api/**"
@@ -162,7 +165,7 @@ linters:
         linters: [revive]
         text: file length
       # The key identifiers of a certificate are SHA-1 by their standard. They are names and protect nothing.
-      - path: ^internal/secretgen/recipe/selfsigned\.go$
+      - path: ^internal/gitlab/secretgen/recipe/selfsigned\.go$
         linters: [gosec]
         text: G401|G505
       # The scheme builder is the one package variable every Kubernetes API package has.

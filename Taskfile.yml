@@ -18,11 +18,11 @@ vars:
   # What `generate` writes, and the definitions of Kubernetes that lie beside the code.
   GENERATED: >-
     ':(glob)api/**/zz_generated.*' config/configmap-webhook config/crd config/manager config/network config/rbac
-    config/webhook charts/portcullis/files Dockerfile.bridge internal/builtin/definitions.json.gz
+    config/webhook charts/portcullis/files Dockerfile.bridge internal/kube/builtin/definitions.json.gz
   # Packages with goroutines of their own.
   RACE_PKGS: >-
-    ./internal/certs/... ./internal/controller/... ./internal/facts/... ./internal/operator/... ./internal/release/...
-    ./internal/render/sandbox/... ./internal/schema/... ./internal/tables/... ./internal/turns/... ./webhooks/...
+    ./internal/runtime/certs/... ./internal/controller/... ./internal/gitlab/facts/... ./internal/operator/... ./internal/gitlab/release/...
+    ./internal/render/sandbox/... ./internal/chart/schema/... ./internal/gitlab/tables/... ./internal/runtime/turns/... ./webhooks/...
 
 tasks:
   default:
@@ -46,8 +46,8 @@ tasks:
       - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-gitlab,fileName=gitlab-role.yaml paths=./internal/controller/... output:rbac:dir=charts/portcullis/files'
       - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-harbor,fileName=harbor-role.yaml paths=./internal/harbor/... output:rbac:dir=charts/portcullis/files'
       - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-webhooks,fileName=webhooks-role.yaml paths=./webhooks output:rbac:dir=charts/portcullis/files'
-      - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-webhooks-gitlab,fileName=webhooks-gitlab-role.yaml paths=./internal/facts output:rbac:dir=charts/portcullis/files'
-      - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-releases,fileName=releases-role.yaml paths=./internal/gitops/review output:rbac:dir=charts/portcullis/files'
+      - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-webhooks-gitlab,fileName=webhooks-gitlab-role.yaml paths=./internal/gitlab/facts output:rbac:dir=charts/portcullis/files'
+      - '{{.CONTROLLER_GEN}} rbac:roleName=portcullis-releases,fileName=releases-role.yaml paths=./internal/gitops/admission output:rbac:dir=charts/portcullis/files'
       - go run ./webhooks/generate > charts/portcullis/files/webhooks.yaml
       - go run ./webhooks/generate -configmaps > charts/portcullis/files/configmap-webhook.yaml
       - cp charts/portcullis/files/configmap-webhook.yaml config/configmap-webhook/webhook.yaml
@@ -75,7 +75,7 @@ tasks:
           echo "$changed"
           exit 1
         fi
-      - go test ./internal/floors/...
+      - go test ./internal/testing/floors/...
       - task: lint
 
   lint:
@@ -115,7 +115,7 @@ tasks:
   test:golden:
     desc: Rewrite the golden files, the table of docs/secrets.md and that of docs/architecture.md, from what the code does now. Read the diff before committing it.
     cmds:
-      - go test -tags bridge ./internal/derive/... ./internal/cli/... ./internal/render ./internal/secretgen ./internal/floors ./webhooks -update
+      - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli/... ./internal/render ./internal/gitlab/secretgen ./internal/testing/floors ./webhooks -update
 
   test:fuzz:
     desc: Run every fuzz target for FUZZ_TIME (1m) each.

@@ -1,6 +1,4 @@
 // Package docs carries docs/codes.md, so that reports explain a code in the words of the documents.
-//
-// Floor 0, pure.
 package docs
 
 import (

@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 
 echo "== row 1: warm schema check against the Helm SDK's own"
-go test -tags bridge ./internal/schema -run '^$' -bench SchemaCheck -benchtime 2s
+go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
 echo "== row 2: a full admission without render against an empty handler in the same server, 50 at once"
 go test -tags bridge ./webhooks -run '^$' -bench 'Admission$' -benchtime 20x
 echo "== row 3: a full admission with its render against what helm template does inside; CHART names a published archive to add"
@@ -21,7 +21,7 @@ for peer in sigs.k8s.io/kubectl-validate@v0.0.4 github.com/yannh/kubeconform/cmd
 done
 go test -tags bridge ./cmd/portcullis -run '^$' -bench 'Validate|Releases' -benchtime 1x -timeout 30m -args -peers "$PWD/bin/peers"
 echo "== the keys of a full GitLabSecrets against openssl and ssh-keygen making the same ones"
-go test ./internal/secretgen/recipe -run '^$' -bench FullManifest -benchtime 5x
+go test ./internal/gitlab/secretgen/recipe -run '^$' -bench FullManifest -benchtime 5x
 echo "== a neighbour's apply, first reconcile and keys while tenants attack for ATTACK_TIME (5m), against the same without"
 go build -tags bridge -o bin/manager ./cmd/manager
 MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/tenants -run '^$' -bench Neighbour -benchtime 1x

@@ -10,7 +10,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // advisory answers for resources of others. A check that cannot be made never holds up a write: it is a warning.
@@ -20,7 +20,7 @@ type advisory struct {
 	timeout time.Duration
 	// unchecked is the warning where the check could not be made.
 	unchecked string
-	check     func(ctx context.Context, next, stored *unstructured.Unstructured) (rules.Verdict, error)
+	check     func(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error)
 }
 
 // errBusy says that the namespace has too many reviews under way.
@@ -42,18 +42,18 @@ func (a advisory) handle(ctx context.Context, req admission.Request) admission.R
 	return response.WithWarnings(warnings(verdict)...)
 }
 
-func (a advisory) review(ctx context.Context, req admission.Request) (*unstructured.Unstructured, rules.Verdict, error) {
+func (a advisory) review(ctx context.Context, req admission.Request) (*unstructured.Unstructured, finding.Verdict, error) {
 	end, ok := a.verdicts.begin(req.Namespace, len(req.Object.Raw)+len(req.OldObject.Raw))
 	if !ok {
-		return nil, rules.Verdict{}, errBusy
+		return nil, finding.Verdict{}, errBusy
 	}
 	defer end()
 	next, stored, err := objects(req)
 	if err != nil || next.GetDeletionTimestamp() != nil {
-		return next, rules.Verdict{}, err
+		return next, finding.Verdict{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.timeout)
 	defer cancel()
-	verdict, err := guarded(ctx, func(ctx context.Context) (rules.Verdict, error) { return a.check(ctx, next, stored) })
+	verdict, err := guarded(ctx, func(ctx context.Context) (finding.Verdict, error) { return a.check(ctx, next, stored) })
 	return next, verdict, err
 }

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	kubeobject "github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	kubeobject "github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // configMaps is what the entry for ConfigMaps is called instead of an API group.
@@ -46,7 +46,7 @@ func ConfigMapConfiguration(target Target) *admissionregistrationv1.ValidatingWe
 // VersionReviewer checks the versions that resources read from ConfigMaps.
 type VersionReviewer interface {
 	// ReferencedVersions checks the data of a ConfigMap in front of what is stored, nil for a new one.
-	ReferencedVersions(ctx context.Context, namespace, name string, next, stored map[string]string) (rules.Verdict, error)
+	ReferencedVersions(ctx context.Context, namespace, name string, next, stored map[string]string) (finding.Verdict, error)
 }
 
 // ConfigMapHandler answers for ConfigMaps. What it cannot check it lets pass, with a warning.
@@ -61,7 +61,7 @@ type ConfigMapHandler struct {
 func (h *ConfigMapHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
 	return advisory{
 		verdicts: h.Verdicts, timeout: configMapTimeout, unchecked: "the GitLab versions in this ConfigMap are not checked; see the operator log",
-		check: func(ctx context.Context, next, stored *unstructured.Unstructured) (rules.Verdict, error) {
+		check: func(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
 			return h.Reviewer.ReferencedVersions(ctx, next.GetNamespace(), next.GetName(), dataOf(next), dataOf(stored))
 		},
 	}.handle(ctx, req)

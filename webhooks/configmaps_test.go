@@ -9,25 +9,25 @@ import (
 
 	admissionv1 "k8s.io/api/admission/v1"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // versions answers for every ConfigMap.
-type versions func(next, stored map[string]string) (rules.Verdict, error)
+type versions func(next, stored map[string]string) (finding.Verdict, error)
 
-func (v versions) ReferencedVersions(_ context.Context, _, _ string, next, stored map[string]string) (rules.Verdict, error) {
+func (v versions) ReferencedVersions(_ context.Context, _, _ string, next, stored map[string]string) (finding.Verdict, error) {
 	return v(next, stored)
 }
 
 const versionMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: versions, namespace: prod}\ndata: {gitlab: 10.3.0}\n"
 
 func TestADowngradeInAConfigMapIsRefused(t *testing.T) {
-	h := &ConfigMapHandler{Verdicts: memory(), Reviewer: versions(func(next, stored map[string]string) (rules.Verdict, error) {
+	h := &ConfigMapHandler{Verdicts: memory(), Reviewer: versions(func(next, stored map[string]string) (finding.Verdict, error) {
 		if next["gitlab"] != "10.3.0" || stored["gitlab"] != "10.4.1" {
 			t.Errorf("asked about %v in place of %v", next, stored)
 		}
-		return rules.Verdict{Faults: []rules.Fault{
-			{Code: rules.VersionDowngrade, Field: "data.gitlab", Message: "too low"}, {Severity: rules.Warning, Code: rules.UpgradePathBroken, Message: "too far"},
+		return finding.Verdict{Faults: []finding.Fault{
+			{Code: finding.VersionDowngrade, Field: "data.gitlab", Message: "too low"}, {Severity: finding.Warning, Code: finding.UpgradePathBroken, Message: "too far"},
 		}}, nil
 	})}
 	got := h.Handle(t.Context(), request(t, object(t, versionMap), object(t, strings.Replace(versionMap, "10.3.0", "10.4.1", 1))))
@@ -38,7 +38,7 @@ func TestADowngradeInAConfigMapIsRefused(t *testing.T) {
 
 // TestAConfigMapIsNeverHeldUpByTheCheck: an answer of the webhook that is no verdict would refuse the change, whatever the failure policy.
 func TestAConfigMapIsNeverHeldUpByTheCheck(t *testing.T) {
-	unasked := versions(func(_, _ map[string]string) (rules.Verdict, error) { panic("asked") })
+	unasked := versions(func(_, _ map[string]string) (finding.Verdict, error) { panic("asked") })
 	busy := memory()
 	if _, ok := busy.begin("prod", reviewsSize); !ok {
 		t.Fatal("one review always may begin")
@@ -49,8 +49,8 @@ func TestAConfigMapIsNeverHeldUpByTheCheck(t *testing.T) {
 		operation admissionv1.Operation
 		warns     bool
 	}{
-		"where it fails": {handler: ConfigMapHandler{Verdicts: memory(), Reviewer: versions(func(_, _ map[string]string) (rules.Verdict, error) {
-			return rules.Verdict{}, errors.New("no connection")
+		"where it fails": {handler: ConfigMapHandler{Verdicts: memory(), Reviewer: versions(func(_, _ map[string]string) (finding.Verdict, error) {
+			return finding.Verdict{}, errors.New("no connection")
 		})}, object: versionMap, operation: admissionv1.Create, warns: true},
 		"where it panics":                  {handler: ConfigMapHandler{Verdicts: memory(), Reviewer: unasked}, object: versionMap, operation: admissionv1.Create, warns: true},
 		"where too many are under way":     {handler: ConfigMapHandler{Verdicts: busy, Reviewer: unasked}, object: versionMap, operation: admissionv1.Create, warns: true},

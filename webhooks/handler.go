@@ -1,6 +1,6 @@
 // Package webhooks answers the API server's admission requests.
 //
-// Floor 5, a door: it unpacks a request, asks the reviewer, and packs the verdict. It owns no rule. One entry per API
+// It unpacks a request, asks the reviewer, and packs the verdict. It owns no rule. One entry per API
 // group serves every kind of the group, since every further entry costs the callers of the API server latency.
 package webhooks
 
@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // reviewTimeout bounds one review. It leaves the API server, which waits for TimeoutSeconds, enough to get the answer,
@@ -36,7 +36,7 @@ type Reviewer interface {
 	// Handles reports whether it knows a kind.
 	Handles(gvk schema.GroupVersionKind) bool
 	// Verdict checks an object in front of what is stored, nil for a new one. The error says that the check could not be made.
-	Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (rules.Verdict, error)
+	Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error)
 }
 
 // Handlers returns what serves the two entries of an API group, by path. They share their verdicts.
@@ -86,7 +86,7 @@ func (h *Handler) Handle(ctx context.Context, req admission.Request) admission.R
 		return unanswered(http.StatusBadRequest, metav1.StatusReasonBadRequest,
 			fmt.Errorf("this operator cannot validate %s of %s: update it, or its webhook configuration", gvk.Kind, gvk.GroupVersion()))
 	}
-	verdict, err := h.Verdicts.get(ctx, next, stored, h.Warn, func(ctx context.Context) (rules.Verdict, error) {
+	verdict, err := h.Verdicts.get(ctx, next, stored, h.Warn, func(ctx context.Context) (finding.Verdict, error) {
 		return h.Reviewer.Verdict(ctx, next, stored)
 	})
 	if err != nil {
@@ -96,7 +96,7 @@ func (h *Handler) Handle(ctx context.Context, req admission.Request) admission.R
 	return h.answer(next, verdict)
 }
 
-func (h *Handler) answer(u *unstructured.Unstructured, verdict rules.Verdict) admission.Response {
+func (h *Handler) answer(u *unstructured.Unstructured, verdict finding.Verdict) admission.Response {
 	response := admission.Allowed("")
 	if verdict.Refused() {
 		response = refusal(u, verdict)

@@ -3,7 +3,7 @@ package webhooks
 // What the pods that serve the webhooks may do: `task generate` makes a ClusterRole of it, and a Role for what is their own in
 // their own namespace. Anyone in the cluster may reach these pods, so they read no Secret but their own, and write nothing but
 // the certificate authority that the API server trusts. What the check of the GitLab kinds reads is a role of its own, in
-// internal/facts.
+// internal/gitlab/facts.
 //
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=mutatingwebhookconfigurations;validatingwebhookconfigurations,resourceNames=portcullis,verbs=get;patch
 //

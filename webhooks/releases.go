@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 const (
@@ -54,7 +54,7 @@ func ReleaseConfiguration(target Target) *admissionregistrationv1.ValidatingWebh
 
 // ReleaseReviewer checks a release in front of what is stored, nil for a new one.
 type ReleaseReviewer interface {
-	Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (rules.Verdict, error)
+	Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error)
 }
 
 // ReleaseHandler answers for HelmReleases and Applications. What it cannot check it lets pass, with a warning.
@@ -69,9 +69,9 @@ type ReleaseHandler struct {
 func (h *ReleaseHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
 	return advisory{
 		verdicts: h.Verdicts, timeout: releaseTimeout, unchecked: "the values of this release are not checked; see the operator log",
-		check: func(ctx context.Context, next, stored *unstructured.Unstructured) (rules.Verdict, error) {
+		check: func(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
 			if untouched(next, stored) {
-				return rules.Verdict{}, nil
+				return finding.Verdict{}, nil
 			}
 			return h.Reviewer.Verdict(ctx, next, stored)
 		},

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 const (
@@ -24,9 +24,9 @@ const (
 
 // refusal answers with a Status of reason Invalid that has a cause for each fault, as the API server's own refusals
 // have, so that kubectl prints every one.
-func refusal(u *unstructured.Unstructured, verdict rules.Verdict) admission.Response {
+func refusal(u *unstructured.Unstructured, verdict finding.Verdict) admission.Response {
 	response := admission.Denied("")
-	response.Result = rules.Refusal(u.GroupVersionKind().GroupKind(), nameOf(u), verdict.Errors())
+	response.Result = finding.Refusal(u.GroupVersionKind().GroupKind(), nameOf(u), verdict.Errors())
 	return response
 }
 
@@ -46,7 +46,7 @@ func nameOf(u *unstructured.Unstructured) string {
 }
 
 // warnings returns as many warnings as fit, then how many do not.
-func warnings(verdict rules.Verdict) []string {
+func warnings(verdict finding.Verdict) []string {
 	faults := verdict.Warnings()
 	var out []string
 	left := warningBudget - restReserve

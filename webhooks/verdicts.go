@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // errBroken says that the check itself broke. What it broke on stays in the log.
@@ -70,18 +70,18 @@ func (v *Verdicts) begin(namespace string, size int) (end func(), ok bool) {
 }
 
 type remembered struct {
-	verdict rules.Verdict
+	verdict finding.Verdict
 	until   time.Time
 }
 
 // get returns the verdict on an object in front of what is stored: from the check where it is to be fresh, else from
 // memory if there is one. It returns when ctx ends; a check that others wait for goes on without this caller.
 func (v *Verdicts) get(
-	ctx context.Context, next, stored *unstructured.Unstructured, fresh bool, check func(context.Context) (rules.Verdict, error),
-) (rules.Verdict, error) {
+	ctx context.Context, next, stored *unstructured.Unstructured, fresh bool, check func(context.Context) (finding.Verdict, error),
+) (finding.Verdict, error) {
 	key, err := digest(next, stored)
 	if err != nil {
-		return rules.Verdict{}, err
+		return finding.Verdict{}, err
 	}
 	if verdict, ok := v.recall(key); ok && !fresh {
 		return verdict, nil
@@ -98,36 +98,36 @@ func (v *Verdicts) get(
 	})
 	select {
 	case <-ctx.Done():
-		return rules.Verdict{}, fmt.Errorf("wait for the check: %w", context.Cause(ctx))
+		return finding.Verdict{}, fmt.Errorf("wait for the check: %w", context.Cause(ctx))
 	case result := <-landed:
-		verdict, _ := result.Val.(rules.Verdict)
+		verdict, _ := result.Val.(finding.Verdict)
 		return verdict, result.Err
 	}
 }
 
 // guarded turns a panic of the check into an error: it runs in a goroutine of its own, where a panic would take the
 // process down, and with it every other request. The panic's text may quote a value, so only its place is logged.
-func guarded(ctx context.Context, check func(context.Context) (rules.Verdict, error)) (verdict rules.Verdict, err error) {
+func guarded(ctx context.Context, check func(context.Context) (finding.Verdict, error)) (verdict finding.Verdict, err error) {
 	defer func() {
 		if broken := recover(); broken != nil {
-			verdict, err = rules.Verdict{}, fmt.Errorf("%w (%T)", errBroken, broken)
+			verdict, err = finding.Verdict{}, fmt.Errorf("%w (%T)", errBroken, broken)
 			logf.FromContext(ctx).Error(err, "internal error, please report it with this stack", "stack", string(debug.Stack()))
 		}
 	}()
 	return check(ctx)
 }
 
-func (v *Verdicts) recall(key string) (rules.Verdict, bool) {
+func (v *Verdicts) recall(key string) (finding.Verdict, bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	r, ok := v.known[key]
 	if !ok || !v.Now().Before(r.until) {
-		return rules.Verdict{}, false
+		return finding.Verdict{}, false
 	}
 	return r.verdict, true
 }
 
-func (v *Verdicts) remember(key string, verdict rules.Verdict) {
+func (v *Verdicts) remember(key string, verdict finding.Verdict) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	now := v.Now()

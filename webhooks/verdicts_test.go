@@ -11,24 +11,24 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // counting is a check that counts how often it is made.
 type counting struct {
 	made    int
-	verdict rules.Verdict
+	verdict finding.Verdict
 	err     error
 }
 
-func (c *counting) check(context.Context) (rules.Verdict, error) {
+func (c *counting) check(context.Context) (finding.Verdict, error) {
 	c.made++
 	return c.verdict, c.err
 }
 
 var (
-	passes  = rules.Verdict{Faults: []rules.Fault{{Severity: rules.Warning, Code: rules.UnknownValue}}}
-	refuses = rules.Verdict{Faults: []rules.Fault{{Code: rules.FieldInvalid}}}
+	passes  = finding.Verdict{Faults: []finding.Fault{{Severity: finding.Warning, Code: finding.UnknownValue}}}
+	refuses = finding.Verdict{Faults: []finding.Fault{{Code: finding.FieldInvalid}}}
 )
 
 func TestWhatIsRemembered(t *testing.T) {
@@ -47,7 +47,7 @@ func TestWhatIsRemembered(t *testing.T) {
 		after        time.Duration
 	}
 	cases := map[string]struct {
-		verdict     rules.Verdict
+		verdict     finding.Verdict
 		err         error
 		first, then ask
 		want        int
@@ -103,7 +103,7 @@ func TestEqualRequestsShareOneCheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := &Verdicts{TTL: time.Minute, Limit: 10, Now: time.Now}
 		var made int
-		slow := func(context.Context) (rules.Verdict, error) {
+		slow := func(context.Context) (finding.Verdict, error) {
 			made++
 			time.Sleep(time.Second)
 			return refuses, nil
@@ -126,10 +126,10 @@ func TestEqualRequestsShareOneCheck(t *testing.T) {
 func TestACallerWhoLeavesDoesNotTakeTheCheckFromTheOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := &Verdicts{TTL: time.Minute, Limit: 10, Now: time.Now}
-		slow := func(ctx context.Context) (rules.Verdict, error) {
+		slow := func(ctx context.Context) (finding.Verdict, error) {
 			select {
 			case <-ctx.Done():
-				return rules.Verdict{}, ctx.Err()
+				return finding.Verdict{}, ctx.Err()
 			case <-time.After(time.Second):
 				return passes, nil
 			}
@@ -161,9 +161,9 @@ func TestACheckWithoutAnEndEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := &Verdicts{TTL: time.Minute, Limit: 10, Now: time.Now}
 		start := time.Now()
-		_, err := v.get(t.Context(), object(t, good), nil, true, func(ctx context.Context) (rules.Verdict, error) {
+		_, err := v.get(t.Context(), object(t, good), nil, true, func(ctx context.Context) (finding.Verdict, error) {
 			<-ctx.Done()
-			return rules.Verdict{}, ctx.Err()
+			return finding.Verdict{}, ctx.Err()
 		})
 		if took := time.Since(start); !errors.Is(err, context.DeadlineExceeded) || took >= TimeoutSeconds*time.Second {
 			t.Errorf("ended with %v after %s; the API server waits %d s", err, took, TimeoutSeconds)

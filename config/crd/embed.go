@@ -1,6 +1,6 @@
 // Package crd carries the generated resource definitions, so that every door and every installer reads the same bytes.
 //
-// Floor 0, pure. The files under bases (the GitLab kinds), harbor and policy are generated from api/ by controller-gen, never edited.
+// The files under bases (the GitLab kinds), harbor and policy are generated from api/ by controller-gen, never edited.
 package crd
 
 import (

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -60,7 +60,7 @@ func (t *trace) likelyField(one problem) string {
 	if len(one.named) > 0 {
 		return e.FieldFor(one.named[0])
 	}
-	if one.code != rules.RenderFailed || !one.traceable {
+	if one.code != finding.RenderFailed || !one.traceable {
 		return one.field
 	}
 	for _, path := range one.paths {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -59,18 +59,18 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 
 // lostDefaults warns where something else than a map takes the place of a map of the chart, or a map or list that of a switch or
 // number. Helm logs the first and goes on.
-func (r Release) lostDefaults(tools Tools, violations []rules.Fault) []rules.Fault {
-	var out []rules.Fault
+func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding.Fault {
+	var out []finding.Fault
 	for _, m := range r.mismatches(tools) {
 		field := r.Effective.Origin(m.path).Field
-		if slices.ContainsFunc(violations, func(f rules.Fault) bool { return f.Field == field }) || tools.Schemas.AsksType(r.Chart, m.path) {
+		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == field }) || tools.Schemas.AsksType(r.Chart, m.path) {
 			continue
 		}
 		switch {
 		case m.defaults > 0:
-			out = append(out, Fault(rules.Warning, rules.TableReplaced, field, m.String()+": all defaults of the chart there are lost"))
+			out = append(out, Fault(finding.Warning, finding.TableReplaced, field, m.String()+": all defaults of the chart there are lost"))
 		case (m.wants == aBoolean || m.wants == aNumber) && (m.wrote == aMap || m.wrote == aList):
-			out = append(out, Fault(rules.Warning, rules.TableReplaced, field, m.String()+", as the chart's default is"))
+			out = append(out, Fault(finding.Warning, finding.TableReplaced, field, m.String()+", as the chart's default is"))
 		}
 	}
 	return out

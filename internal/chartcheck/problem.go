@@ -9,16 +9,16 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/portcullis-operator/portcullis/internal/builtin"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // problem is one thing that keeps a release from being rendered or applied.
 type problem struct {
-	severity rules.Severity
-	code     rules.Code
+	severity finding.Severity
+	code     finding.Code
 	// text is the reason; template is the one that said it, or that rendered the object.
 	text, template string
 	// field is where it lies when no value is found: the spec as a whole, or the version.
@@ -36,7 +36,7 @@ type problem struct {
 }
 
 // fault is the problem at a field.
-func (x problem) fault(r Release, field string) rules.Fault {
+func (x problem) fault(r Release, field string) finding.Fault {
 	source := fmt.Sprintf(" (chart %s %s", r.Chart.Ref.Name, r.Chart.Ref.Version)
 	if x.template != "" {
 		source += ", " + x.template
@@ -51,14 +51,14 @@ func (r Release) problems(tools Tools, result render.Result, err error) []proble
 	}
 	e, ok := errors.AsType[*render.Error](err)
 	if !ok {
-		return []problem{{severity: rules.Warning, code: rules.RenderSkipped, field: r.Fields.Spec, text: "not rendered, so the templates are not checked: " + err.Error()}}
+		return []problem{{severity: finding.Warning, code: finding.RenderSkipped, field: r.Fields.Spec, text: "not rendered, so the templates are not checked: " + err.Error()}}
 	}
-	one := problem{severity: rules.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, paths: e.Paths}
+	one := problem{severity: finding.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, paths: e.Paths}
 	switch e.Kind {
 	case render.Failed:
 		return r.refusals(tools, one)
 	case render.Canceled, render.Internal:
-		one.severity, one.text = rules.Warning, "not rendered completely, so the templates are not checked: "+e.Text
+		one.severity, one.text = finding.Warning, "not rendered completely, so the templates are not checked: "+e.Text
 	case render.Limit:
 		one.text = "rendering with these values passes a limit: " + e.Text
 	case render.Chart:
@@ -74,17 +74,17 @@ func (r Release) problems(tools Tools, result render.Result, err error) []proble
 }
 
 // CodeOf is the code of a failed render.
-func CodeOf(e *render.Error) rules.Code {
+func CodeOf(e *render.Error) finding.Code {
 	switch e.Kind {
 	case render.Limit:
-		return rules.RenderLimit
+		return finding.RenderLimit
 	case render.Canceled, render.Internal:
-		return rules.RenderSkipped
+		return finding.RenderSkipped
 	case render.Chart:
-		return rules.ChartFault
+		return finding.ChartFault
 	case render.Failed, render.Template, render.Values, render.Input:
 	}
-	return rules.RenderFailed
+	return finding.RenderFailed
 }
 
 // refusals are the findings of a chart that refuses its values in its own words.
@@ -170,7 +170,7 @@ func (r Release) invalid(result render.Result) []problem {
 	out := make([]problem, 0, len(result.Invalid))
 	for _, found := range result.Invalid {
 		one := problem{
-			severity: rules.Error, code: rules.ObjectInvalid, template: found.Template, field: r.Fields.Spec, traceable: true,
+			severity: finding.Error, code: finding.ObjectInvalid, template: found.Template, field: r.Fields.Spec, traceable: true,
 			text:   fmt.Sprintf("renders %s, whose %s", found.Object, found.Text),
 			digest: found.Digest, found: found.Found,
 			shows: func(other render.Result, err error) bool {
@@ -181,7 +181,7 @@ func (r Release) invalid(result render.Result) []problem {
 			},
 		}
 		if found.Unknown && (r.DropsUnknownFields || newer(r.Capabilities.KubeVersion)) {
-			one.severity = rules.Warning
+			one.severity = finding.Warning
 		}
 		out = append(out, one)
 	}

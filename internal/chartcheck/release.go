@@ -11,10 +11,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	"github.com/portcullis-operator/portcullis/internal/schema"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -58,7 +58,7 @@ func (r Release) Request() render.Request {
 
 // CheckValues returns what the schemas of the chart and its defaults say of the values. Usable is false for a chart that does not
 // load, which is then the fault. The error says that the check itself could not be made.
-func (r Release) CheckValues(ctx context.Context, tools Tools) (faults []rules.Fault, usable bool, err error) {
+func (r Release) CheckValues(ctx context.Context, tools Tools) (faults []finding.Fault, usable bool, err error) {
 	violations, err := tools.Schemas.Check(ctx, r.Chart, r.Effective)
 	if err != nil {
 		return r.chartUnusable(err)
@@ -71,15 +71,15 @@ func (r Release) CheckValues(ctx context.Context, tools Tools) (faults []rules.F
 }
 
 // chartUnusable turns an archive that does not load into a fault of the chart; anything else stays an error.
-func (r Release) chartUnusable(err error) ([]rules.Fault, bool, error) {
+func (r Release) chartUnusable(err error) ([]finding.Fault, bool, error) {
 	if problem, ok := errors.AsType[*chart.Problem](err); ok {
-		return []rules.Fault{Fault(rules.Error, rules.ChartFault, r.Fields.Chart, fmt.Sprintf("chart %s cannot be used: %s", r.Chart.Ref, problem.Sentence))}, false, nil
+		return []finding.Fault{Fault(finding.Error, finding.ChartFault, r.Fields.Chart, fmt.Sprintf("chart %s cannot be used: %s", r.Chart.Ref, problem.Sentence))}, false, nil
 	}
 	return nil, false, fmt.Errorf("check values against chart %s: %w", r.Chart.Ref, err)
 }
 
 // Render renders the chart and returns what is wrong with that, or with the objects. The error is why there is no result.
-func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []rules.Fault, error) {
+func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []finding.Fault, error) {
 	rendered, err := tools.Renderer.Render(ctx, r.Request())
 	faults := r.traced(ctx, tools, rendered, err)
 	if err != nil {
@@ -89,24 +89,24 @@ func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []rul
 }
 
 // objectFaults says what the rendered objects show, whichever program applies them.
-func (r Release) objectFaults(rendered render.Result) []rules.Fault {
-	var out []rules.Fault
+func (r Release) objectFaults(rendered render.Result) []finding.Fault {
+	var out []finding.Fault
 	for _, w := range rendered.Warnings {
 		if w.Reason == render.DuplicateKey {
-			out = append(out, Fault(rules.Warning, rules.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template)))
+			out = append(out, Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template)))
 		}
 	}
 	out = append(out, r.scaledTwice(rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects() {
-		out = append(out, Fault(rules.Error, rules.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
+		out = append(out, Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
 			"chart %s renders %s more than once with these values; one would overwrite the other", r.Chart.Ref, ref)))
 	}
 	return out
 }
 
 // scaledTwice warns of workloads whose replicas are set by the chart and by an autoscaler it renders as well.
-func (r Release) scaledTwice(objects []*unstructured.Unstructured) []rules.Fault {
-	var out []rules.Fault
+func (r Release) scaledTwice(objects []*unstructured.Unstructured) []finding.Fault {
+	var out []finding.Fault
 	for _, autoscaler := range objects {
 		target, _ := object.ScaleTarget(autoscaler)
 		for _, o := range objects {
@@ -114,7 +114,7 @@ func (r Release) scaledTwice(objects []*unstructured.Unstructured) []rules.Fault
 			if err != nil || !set || replicas == nil || !target.Same(object.RefOf(o)) {
 				continue
 			}
-			out = append(out, Fault(rules.Warning, rules.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(
+			out = append(out, Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(
 				"%s %s sets the replicas of %s %s, so spec.replicas %v of the chart is ignored; remove one of the two from the values",
 				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)))
 		}
@@ -123,13 +123,13 @@ func (r Release) scaledTwice(objects []*unstructured.Unstructured) []rules.Fault
 }
 
 // Fault makes a fault whose message is also what tells it from another one when an old object is compared with a new.
-func Fault(severity rules.Severity, code rules.Code, field, message string) rules.Fault {
+func Fault(severity finding.Severity, code finding.Code, field, message string) finding.Fault {
 	sum := sha256.Sum256([]byte(message))
-	return rules.Fault{Severity: severity, Code: code, Field: field, Message: message, Value: hex.EncodeToString(sum[:])}
+	return finding.Fault{Severity: severity, Code: code, Field: field, Message: message, Value: hex.EncodeToString(sum[:])}
 }
 
 // Masked removes the known secrets of the values from messages. The given names are none.
-func Masked(faults []rules.Fault, effective values.Effective, names ...string) []rules.Fault {
+func Masked(faults []finding.Fault, effective values.Effective, names ...string) []finding.Fault {
 	secrets := effective.Secrets(names...)
 	message, clean := "", ""
 	for i, f := range faults {

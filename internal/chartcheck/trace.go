@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -35,12 +35,12 @@ type trace struct {
 	// first are the problems that showed before anything was taken away. Another one may only miss that.
 	first map[string]bool
 	// faults are what was found.
-	faults []rules.Fault
+	faults []finding.Fault
 }
 
 // traced returns the problems of a render as faults, each at the value that is behind it. One that hides others is taken away
 // to show them.
-func (r Release) traced(ctx context.Context, tools Tools, result render.Result, err error) []rules.Fault {
+func (r Release) traced(ctx context.Context, tools Tools, result render.Result, err error) []finding.Fault {
 	problems := r.problems(tools, result, err)
 	if len(problems) == 0 {
 		return nil
@@ -185,7 +185,7 @@ func (t *trace) search(ctx context.Context, one problem, suspects []values.Path)
 			return nil
 		}
 		// What a chart refuses for want of several values hides whether one of them was behind the problem.
-		hidden := len(half) > 1 && one.code == rules.RenderFailed && refuses(err)
+		hidden := len(half) > 1 && one.code == finding.RenderFailed && refuses(err)
 		switch proven = !hidden && !one.shows(result, err); {
 		case proven:
 			suspects = half

@@ -8,15 +8,15 @@ import (
 	"io"
 	"path"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // qualityIssue is an entry of a Code Quality report of GitLab.
 type qualityIssue struct {
-	Description string     `json:"description"`
-	Check       rules.Code `json:"check_name"`
-	Fingerprint string     `json:"fingerprint"`
-	Severity    string     `json:"severity"`
+	Description string       `json:"description"`
+	Check       finding.Code `json:"check_name"`
+	Fingerprint string       `json:"fingerprint"`
+	Severity    string       `json:"severity"`
 	Location    struct {
 		Path  string `json:"path"`
 		Lines struct {

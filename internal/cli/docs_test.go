@@ -17,7 +17,7 @@ const docs = "../../docs"
 
 func TestEveryCodeIsDocumented(t *testing.T) {
 	documented := headings(t)
-	source := testfile.Text(t, "../rules/codes.go")
+	source := testfile.Text(t, "../finding/codes.go")
 	codes := regexp.MustCompile(`(?m)^\t\w+ +Code = "(\w+)"$`).FindAllStringSubmatch(source, -1)
 	if len(codes) < 30 {
 		t.Fatalf("found only %d codes in codes.go", len(codes))

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/portcullis-operator/portcullis/internal/manifests"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -32,12 +32,12 @@ type document struct {
 	// unreadable says why there is no resource.
 	unreadable *located
 	// built is the resource of an overlay; nil for one that stands in a file as it is.
-	built      *manifests.Resource
+	built      *build.Resource
 	repository *repository
 	// cluster is what the overlay belongs to.
 	cluster string
 	// faults are those of a ConfigMap or Secret that chart values are read from.
-	faults []rules.Fault
+	faults []finding.Fault
 }
 
 // documents splits a file as kubectl does: a file that starts with a brace is a stream of JSON objects, any other is YAML
@@ -168,7 +168,7 @@ func (d *document) mayMatter(text []byte) bool {
 	checked := slices.ContainsFunc([]string{groupApps, groupHarbor, groupPolicy, "toolkit.fluxcd.io", "argoproj.io"}, has)
 	template := (has("{{") || has("{%")) && !isApplicationSet(text)
 	if !checked || template {
-		d.unreadable.fault.Severity = rules.Warning
+		d.unreadable.fault.Severity = finding.Warning
 	}
 	if checked && template {
 		d.unreadable.fault.Code = codeNotBuilt
@@ -177,7 +177,7 @@ func (d *document) mayMatter(text []byte) bool {
 }
 
 func (d *document) setUnreadable(line int, message string) {
-	d.unreadable = &located{position{d.file, line, 1}, rules.Fault{Code: rules.ManifestInvalid, Message: message}}
+	d.unreadable = &located{position{d.file, line, 1}, finding.Fault{Code: finding.ManifestInvalid, Message: message}}
 }
 
 // syntaxHint says what to do about the usual cause of a parser's message.

@@ -11,13 +11,13 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
-	"github.com/portcullis-operator/portcullis/internal/admit"
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/definition"
-	"github.com/portcullis-operator/portcullis/internal/derive"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	schemas "github.com/portcullis-operator/portcullis/internal/schema"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/config/crd"
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/kinds"
-	"github.com/portcullis-operator/portcullis/internal/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
 // schema returns the JSON schema of a resource: that of its definition, with the values of the chart that its version selects. Without

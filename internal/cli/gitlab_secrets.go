@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
 )
 
 // planGitLabSecrets plans the Secrets that a valid GitLabSecrets declares.

@@ -11,9 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/admit"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
 // upgrade reviews a GitLabCore with each chart on its way, as the reconciler does when it gets there. An empty from stands for what
@@ -33,7 +33,7 @@ func (k *gitlabChecker) upgrade(ctx context.Context, u *unstructured.Unstructure
 	}
 	out := &upgrade{from: core.Status.Version, to: in.Target, faults: in.UpgradeFaults()}
 	switch {
-	case (rules.Verdict{Faults: out.faults}).Refused():
+	case (finding.Verdict{Faults: out.faults}).Refused():
 		return out, nil
 	case in.Target == "":
 		return nil, fmt.Errorf("the version to upgrade to is not known, set --to: %w", in.VersionErr)

@@ -12,11 +12,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	schemas "github.com/portcullis-operator/portcullis/internal/schema"
 )
 
 // groupSource is the API group of the sources that Flux gets charts from.
@@ -92,7 +92,7 @@ func (f gitopsFacts) Repository(url string) fs.FS {
 func (k *gitopsChecker) review(ctx context.Context, u *unstructured.Unstructured, req request) (*reviewed, error) {
 	out := &reviewed{}
 	releases, faults := gitops.Releases(u, k.facts)
-	found := make([][]rules.Fault, len(releases))
+	found := make([][]finding.Fault, len(releases))
 	for i, release := range releases {
 		if len(req.within) > 0 && release.AsItIs && k.facts.files.charts[release.Chart.Path] {
 			continue // It is checked by itself.
@@ -139,8 +139,8 @@ func (k *gitopsChecker) reviewRelease(ctx context.Context, release gitops.Releas
 	}
 	out.chart, out.effective, out.missing, out.faults = opened.Ref.String(), checked.Effective, checked.Missing, checked.Faults
 	if release.Chart.Unresolved != "" {
-		out.faults = append(out.faults, rules.Fault{
-			Severity: rules.Warning, Code: rules.ReferenceMissing, Field: release.Fields.Chart, Message: release.Chart.Unresolved,
+		out.faults = append(out.faults, finding.Fault{
+			Severity: finding.Warning, Code: finding.ReferenceMissing, Field: release.Fields.Chart, Message: release.Chart.Unresolved,
 		})
 	}
 	if req.defaults {

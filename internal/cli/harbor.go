@@ -9,13 +9,13 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
-	"github.com/portcullis-operator/portcullis/internal/rules/harbor"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
 // harborKinds returns the group of the Harbor kinds. Every build has them, and none of them has a chart.
 func harborKinds() kindGroup {
 	// Definitions take a moment to read, which a run without a Harbor resource is spared.
-	reviewer := sync.OnceValues(harbor.NewReviewer)
+	reviewer := sync.OnceValues(rules.NewReviewer)
 	return kindGroup{
 		kinds: v1alpha1.Kinds(),
 		review: func(ctx context.Context, u *unstructured.Unstructured, _ request) (*reviewed, error) {

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/policy"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -81,7 +81,7 @@ type upgrade struct {
 	// from and to are chart versions.
 	from, to string
 	// faults say why there is no way.
-	faults []rules.Fault
+	faults []finding.Fault
 	// running is the review with the chart of from, nil if that is not among the charts.
 	running *reviewed
 	// hops are the reviews with each chart on the way, that of to last.
@@ -96,7 +96,7 @@ type hopReview struct {
 
 // reviewed is the result of a review.
 type reviewed struct {
-	faults []rules.Fault
+	faults []finding.Fault
 	// hasChart is false for a kind that no chart is installed for, and that has no values.
 	hasChart bool
 	// application is the one that an ApplicationSet generates, empty for any other kind.

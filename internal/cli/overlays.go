@@ -7,16 +7,16 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/manifests"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 // codeNotBuilt is the code of a part of the repository that was not built. Only this command has it, since the cluster gets what is built.
-const codeNotBuilt rules.Code = "NotBuilt"
+const codeNotBuilt finding.Code = "NotBuilt"
 
 // buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are directories. Of a path that is a
 // kustomization file, it returns what has its charts.
-func (c *command) buildOverlays(ctx context.Context, files *repository, paths []string) (*manifests.Result, error) {
+func (c *command) buildOverlays(ctx context.Context, files *repository, paths []string) (*build.Result, error) {
 	var dirs, single []string
 	for _, p := range paths {
 		name, ok := inside(files.root, c.absolute(p))
@@ -28,16 +28,16 @@ func (c *command) buildOverlays(ctx context.Context, files *repository, paths []
 			single = append(single, name)
 		}
 	}
-	options := manifests.Options{Remote: files.remote}
+	options := build.Options{Remote: files.remote}
 	if c.puller != nil {
 		options.Fetch = func(url string) ([]byte, error) { return c.puller.File(ctx, url, false) }
 	}
-	built, err := manifests.Build(ctx, files.files, dirs, options)
+	built, err := build.Build(ctx, files.files, dirs, options)
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)
 	}
 	for _, name := range single {
-		if charted, ok := manifests.Charted(files.files, name); ok && !built.Consumed[name] {
+		if charted, ok := build.Charted(files.files, name); ok && !built.Consumed[name] {
 			built.Resources, built.Consumed[name] = append(built.Resources, charted), true
 		}
 	}
@@ -45,7 +45,7 @@ func (c *command) buildOverlays(ctx context.Context, files *repository, paths []
 }
 
 // withoutBuilt leaves out the files that went into a build: what the cluster gets is its result.
-func (c *command) withoutBuilt(sources []source, files *repository, built *manifests.Result) []source {
+func (c *command) withoutBuilt(sources []source, files *repository, built *build.Result) []source {
 	return slices.DeleteFunc(sources, func(s source) bool {
 		name, ok := inside(files.root, c.absolute(s.name))
 		return ok && s.name != stdin && built.Consumed[name]
@@ -53,19 +53,19 @@ func (c *command) withoutBuilt(sources []source, files *repository, built *manif
 }
 
 // builtDocuments returns the resources that were built, and a document for each part that was not.
-func builtDocuments(files *repository, built *manifests.Result) []document {
+func builtDocuments(files *repository, built *build.Result) []document {
 	out := make([]document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
 	for _, s := range built.Skipped {
-		fault := rules.Fault{Severity: rules.Warning, Code: codeNotBuilt, Message: s.Name + " is not checked: " + s.Reason}
+		fault := finding.Fault{Severity: finding.Warning, Code: codeNotBuilt, Message: s.Name + " is not checked: " + s.Reason}
 		if s.Remote {
 			fault.Message += "; use --pull"
 		}
 		out = append(out, document{file: files.display(s.File), unreadable: &located{position{files.display(s.File), s.Line, 1}, fault}})
 	}
 	for _, p := range built.Problems {
-		fault := rules.Fault{Code: rules.ManifestInvalid, Message: p.Name + ": " + p.Message}
+		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message}
 		if p.Passes {
-			fault.Severity = rules.Warning
+			fault.Severity = finding.Warning
 		}
 		out = append(out, document{file: files.display(p.File), unreadable: &located{position{files.display(p.File), p.Line, 1}, fault}})
 	}

@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/policy"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 )
 
 // What a file of tests is called. It is no resource: its group is that of policies below "test", so that no other command takes it for one.
@@ -178,13 +178,13 @@ func (in *input) runCase(ctx context.Context, test policyTest, example policyCas
 
 // compareViolations returns the violations that are missing, and those that are not expected. A resource that is refused for something else
 // is no example.
-func compareViolations(want []expectedViolation, faults []rules.Fault) []string {
+func compareViolations(want []expectedViolation, faults []finding.Fault) []string {
 	var problems []string
-	var got []rules.Fault
+	var got []finding.Fault
 	for _, f := range faults {
-		if f.Code == rules.PolicyViolated || f.Code == rules.PolicyUndecided {
+		if f.Code == finding.PolicyViolated || f.Code == finding.PolicyUndecided {
 			got = append(got, f)
-		} else if f.Severity == rules.Error {
+		} else if f.Severity == finding.Error {
 			problems = append(problems, "the resource is invalid: "+f.Line())
 		}
 	}
@@ -202,9 +202,9 @@ func compareViolations(want []expectedViolation, faults []rules.Fault) []string 
 	return problems
 }
 
-func (w expectedViolation) matches(f rules.Fault) bool {
+func (w expectedViolation) matches(f finding.Fault) bool {
 	action := v1alpha1.Deny
-	if f.Severity == rules.Warning {
+	if f.Severity == finding.Warning {
 		action = v1alpha1.Warn
 	}
 	return (w.Field == "" || w.Field == f.Field) && strings.Contains(f.Message, w.Message) && (w.Action == "" || w.Action == action)

@@ -7,8 +7,8 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
-	"github.com/portcullis-operator/portcullis/internal/manifests"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -34,14 +34,14 @@ func (d document) position(field string) position {
 
 // at is position for a path.
 func (d document) at(path values.Path) position {
-	found := manifests.Position{File: d.file, Line: d.offset + 1, Column: 1}
+	found := build.Position{File: d.file, Line: d.offset + 1, Column: 1}
 	if d.built != nil {
 		if written, ok := d.built.Position(path); ok {
 			found = written
 			found.File = d.repository.display(written.File)
 		}
 	} else if d.node != nil {
-		found = manifests.Locate(d.file, d.text, d.offset, d.node, path)
+		found = build.Locate(d.file, d.text, d.offset, d.node, path)
 	}
 	return position{found.File, found.Line, found.Column}
 }
@@ -110,7 +110,7 @@ func bracket(field string) (name, rest string, ok bool) {
 }
 
 // locate returns faults with their positions.
-func (in *input) locate(d document, faults []rules.Fault) []located {
+func (in *input) locate(d document, faults []finding.Fault) []located {
 	out := make([]located, len(faults))
 	for i, f := range faults {
 		out[i] = located{in.position(d, f.Field), f}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 

@@ -7,7 +7,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // format is a value of --output.
@@ -57,18 +57,18 @@ type report struct {
 }
 
 // codeCheckFailed is the code of a resource that could not be checked. Only this command has it, since it checks several.
-const codeCheckFailed rules.Code = "CheckFailed"
+const codeCheckFailed finding.Code = "CheckFailed"
 
 // result is one fault as --output json prints it. Fields may be added, never changed.
 type result struct {
-	File     string     `json:"file"`
-	Line     int        `json:"line"`
-	Column   int        `json:"column"`
-	Resource *resource  `json:"resource,omitempty"`
-	Severity string     `json:"severity"`
-	Field    string     `json:"field,omitempty"`
-	Message  string     `json:"message"`
-	Code     rules.Code `json:"code"`
+	File     string       `json:"file"`
+	Line     int          `json:"line"`
+	Column   int          `json:"column"`
+	Resource *resource    `json:"resource,omitempty"`
+	Severity string       `json:"severity"`
+	Field    string       `json:"field,omitempty"`
+	Message  string       `json:"message"`
+	Code     finding.Code `json:"code"`
 }
 
 // verdict is what was found in one resource.
@@ -85,9 +85,9 @@ type verdict struct {
 func (v verdict) causes() []result {
 	var errors, warnings []result
 	for _, f := range v.results {
-		if f.Severity == rules.Error.String() {
+		if f.Severity == finding.Error.String() {
 			errors = append(errors, f)
-		} else if f.Code != rules.ObjectSkipped {
+		} else if f.Code != finding.ObjectSkipped {
 			warnings = append(warnings, f)
 		}
 	}
@@ -112,7 +112,7 @@ type summary struct {
 func (r *report) add(d document, c checked) (passed bool) {
 	if c.failure != nil {
 		r.incomplete = true
-		c.faults = append(c.faults, located{d.position(""), rules.Fault{Code: codeCheckFailed, Message: c.failure.Error()}})
+		c.faults = append(c.faults, located{d.position(""), finding.Fault{Code: codeCheckFailed, Message: c.failure.Error()}})
 	}
 	before := len(r.results)
 	errors, warnings := r.record(d, c.faults)
@@ -138,16 +138,16 @@ func (r *report) add(d document, c checked) (passed bool) {
 }
 
 // isUnchecked reports whether a code says that something was not checked.
-func isUnchecked(code rules.Code) bool { return code == rules.ChartPending || code == codeNotBuilt }
+func isUnchecked(code finding.Code) bool { return code == finding.ChartPending || code == codeNotBuilt }
 
 // record adds the faults of a document. ObjectSkipped does not count as a warning here: most charts cause it whatever their
 // values are.
 func (r *report) record(d document, found []located) (errors, warnings int) {
 	for _, f := range found {
 		switch {
-		case f.fault.Severity == rules.Error:
+		case f.fault.Severity == finding.Error:
 			errors++
-		case f.fault.Code != rules.ObjectSkipped && !isUnchecked(f.fault.Code):
+		case f.fault.Code != finding.ObjectSkipped && !isUnchecked(f.fault.Code):
 			warnings++
 		}
 		found := result{
@@ -157,7 +157,7 @@ func (r *report) record(d document, found []located) (errors, warnings int) {
 		if r.repeats(d, found) {
 			continue
 		}
-		if f.fault.Severity == rules.Warning {
+		if f.fault.Severity == finding.Warning {
 			r.summary.Warnings++
 		}
 		found.Resource = d.resource()
@@ -168,7 +168,7 @@ func (r *report) record(d document, found []located) (errors, warnings int) {
 
 // repeats reports whether a result was found before: that of a file which several clusters use, or of a chart that many resources install.
 func (r *report) repeats(d document, found result) bool {
-	if found.Code == rules.SchemaUnreadable {
+	if found.Code == finding.SchemaUnreadable {
 		found = result{Code: found.Code, Message: found.Message}
 	} else if d.built == nil {
 		return false

@@ -9,8 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 )
 
 // The API groups of the Operator. Their resources are checked or refused, never skipped.
@@ -108,8 +108,8 @@ func (d document) inNamespace() *unstructured.Unstructured {
 // duplicateFaults returns a fault for each duplicate key.
 func (d document) duplicateFaults() (found []located) {
 	for _, k := range d.duplicates() {
-		found = append(found, located{k.at, rules.Fault{
-			Code: rules.FieldDuplicate, Field: k.field,
+		found = append(found, located{k.at, finding.Fault{
+			Code: finding.FieldDuplicate, Field: k.field,
 			Message: fmt.Sprintf("duplicate key, first set on line %d; kubectl silently uses the last one, so remove one", k.first),
 		}})
 	}
@@ -127,7 +127,7 @@ func (d document) unsupportedFault(supported []schema.GroupVersionKind) located 
 	if slices.ContainsFunc(supported, func(k schema.GroupVersionKind) bool { return k.Kind == gvk.Kind }) {
 		field = "apiVersion"
 	}
-	return located{d.position(field), rules.Fault{Code: rules.KindUnknown, Field: field, Message: unsupported(gvk, supported)}}
+	return located{d.position(field), finding.Fault{Code: finding.KindUnknown, Field: field, Message: unsupported(gvk, supported)}}
 }
 
 // unsupported names what the person may have meant: the kinds of the group, or, where it is missing, those of the same name.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/docs"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // sarifRoot stands for the directory that the command runs in. GitHub and other readers take it for the root of the repository.
@@ -104,7 +104,7 @@ func writeSARIF(r *report, w io.Writer) error {
 }
 
 // sarifRuleOf explains a code in the words of docs/codes.md.
-func sarifRuleOf(code rules.Code) sarifRule {
+func sarifRuleOf(code finding.Code) sarifRule {
 	text := docs.Code(string(code))
 	if code == codeCheckFailed {
 		text = "The resource could not be checked."

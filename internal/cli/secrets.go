@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // kindSecrets is the kind that declares Secrets.
@@ -92,7 +92,7 @@ func (c *command) readExisting(r *report) ([]stored, error) {
 			data, faults := d.readData()
 			for _, other := range out {
 				if other.GetName() == d.GetName() && other.GetNamespace() == d.GetNamespace() {
-					faults = append(faults, rules.Fault{Code: rules.FieldDuplicate, Field: "metadata.name",
+					faults = append(faults, finding.Fault{Code: finding.FieldDuplicate, Field: "metadata.name",
 						Message: fmt.Sprintf("duplicate Secret, also in %s; remove one", other.fileLine())})
 					break
 				}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/manifests"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 // maxFileSize is more than any manifest has. A link may lead to a file without an end.
@@ -86,7 +86,7 @@ func (c *command) readPath(p string, within *repository, add func(source)) error
 		switch {
 		case entry.IsDir() && isPassedOver(dir, name):
 			return fs.SkipDir
-		case entry.IsDir() && manifests.IsChart(dir, name):
+		case entry.IsDir() && build.IsChart(dir, name):
 			name, s.name, s.chart = path.Join(name, "Chart.yaml"), path.Join(display, "Chart.yaml"), true
 		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)):
 			return nil
@@ -109,7 +109,7 @@ func (c *command) readPath(p string, within *repository, add func(source)) error
 
 // isPassedOver reports whether a folder below the one that was named holds no manifests: a hidden one, and the templates of a chart.
 func isPassedOver(dir fs.FS, name string) bool {
-	return name != "." && strings.HasPrefix(path.Base(name), ".") || name == "templates" && manifests.IsChart(dir, ".")
+	return name != "." && strings.HasPrefix(path.Base(name), ".") || name == "templates" && build.IsChart(dir, ".")
 }
 
 // readFile returns the text of a file, nil for one that is no text of a usual size.

@@ -5,7 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // writeStatus prints a list with a Status for each resource, as the API server answers when it is applied. Warnings are left out
@@ -32,11 +32,11 @@ func (v verdict) status() metav1.Status {
 	status := &metav1.Status{Status: metav1.StatusSuccess, Details: &metav1.StatusDetails{Group: kind.Group, Kind: kind.Kind, Name: name}}
 	if v.failed {
 		causes := v.causes()
-		faults := make([]rules.Fault, len(causes))
+		faults := make([]finding.Fault, len(causes))
 		for i, f := range causes {
-			faults[i] = rules.Fault{Code: f.Code, Field: f.Field, Message: f.Message}
+			faults[i] = finding.Fault{Code: f.Code, Field: f.Field, Message: f.Message}
 		}
-		status = rules.Refusal(kind, name, faults)
+		status = finding.Refusal(kind, name, faults)
 	}
 	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	return *status

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // stored is a resource of the run that others refer to.
@@ -26,7 +26,7 @@ type collection struct{ kind, namespace string }
 
 // referable returns a document as others refer to it, and false for one that none refers to. The faults are those of a ConfigMap or Secret
 // that chart values are read from.
-func (d document) referable() (entry stored, faults []rules.Fault, ok bool) {
+func (d document) referable() (entry stored, faults []finding.Fault, ok bool) {
 	entry.document = d
 	switch kind, version := d.GetKind(), d.GetAPIVersion(); {
 	case groupOf(version) == groupApps, groupOf(version) == groupSource, version == "v1" && kind == kindNamespace:
@@ -84,22 +84,22 @@ func (s stored) hasKey(key string) bool {
 
 // readData returns the data of a ConfigMap or a Secret as the API server would store it, and the faults it would refuse. They
 // never quote a value.
-func (d document) readData() (map[string]string, []rules.Fault) {
+func (d document) readData() (map[string]string, []finding.Fault) {
 	out, isSecret := map[string]string{}, d.GetKind() == "Secret"
 	fields := []string{"data"}
 	if isSecret {
 		fields = append(fields, "stringData")
 	}
-	var faults []rules.Fault
+	var faults []finding.Fault
 	for _, field := range fields {
 		table, ok := d.Object[field].(map[string]any)
 		if !ok && d.Object[field] != nil {
-			faults = append(faults, rules.Fault{Code: rules.FieldInvalid, Field: field, Message: "must be a map"})
+			faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field, Message: "must be a map"})
 		}
 		for _, key := range slices.Sorted(maps.Keys(table)) {
 			value, problem := dataValue(table[key], isSecret && field == "data")
 			if problem != "" {
-				faults = append(faults, rules.Fault{Code: rules.FieldInvalid, Field: field + "." + key, Message: problem})
+				faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field + "." + key, Message: problem})
 				continue
 			}
 			out[key] = value

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // writeText prints a line for each result, and how many resources passed.
@@ -25,12 +25,12 @@ func (r *report) writeLines(w io.Writer) {
 	results := sorted(r.results)
 	pending := map[string]int{}
 	for _, f := range results {
-		if f.Code == rules.ChartPending {
+		if f.Code == finding.ChartPending {
 			pending[f.Message]++
 		}
 	}
 	for _, f := range results {
-		if f.Code == rules.ChartPending {
+		if f.Code == finding.ChartPending {
 			more := pending[f.Message] - 1
 			if more < 0 {
 				continue
@@ -69,7 +69,7 @@ func (f result) text() string {
 // level returns the severity as tools with three of them know it. ObjectSkipped, which most charts cause, is not worth a warning
 // beside each merge request.
 func (f result) level(lowest string) string {
-	if f.Code == rules.ObjectSkipped {
+	if f.Code == finding.ObjectSkipped {
 		return lowest
 	}
 	return f.Severity
@@ -78,7 +78,7 @@ func (f result) level(lowest string) string {
 // coloured returns an error in red and a warning in yellow, both bold.
 func coloured(severity string) string {
 	code := 31
-	if severity == rules.Warning.String() {
+	if severity == finding.Warning.String() {
 		code = 33
 	}
 	return fmt.Sprintf("\x1b[1;%dm%s\x1b[0m", code, severity)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // kindInstance is the kind that is upgraded minor by minor.
@@ -100,10 +100,10 @@ type plannedHop struct {
 func (r *upgradeReport) add(d document, found *upgrade) {
 	if len(found.faults) > 0 {
 		r.report.record(d, d.locate(found.faults))
-		r.missing = r.missing || slices.ContainsFunc(found.faults, func(f rules.Fault) bool {
-			return f.Code == rules.VersionUnavailable || f.Code == rules.UpgradePathBroken
+		r.missing = r.missing || slices.ContainsFunc(found.faults, func(f finding.Fault) bool {
+			return f.Code == finding.VersionUnavailable || f.Code == finding.UpgradePathBroken
 		})
-		if (rules.Verdict{Faults: found.faults}).Refused() {
+		if (finding.Verdict{Faults: found.faults}).Refused() {
 			r.refused = true
 			return
 		}
@@ -140,16 +140,16 @@ func knownWarnings(running *reviewed) warningsKnown {
 	known := warningsKnown{}
 	if running != nil {
 		for _, f := range running.faults {
-			known[string(f.Code)+" "+f.Field] = f.Code != rules.ReferenceMissing && f.Code != rules.UnknownValue
+			known[string(f.Code)+" "+f.Field] = f.Code != finding.ReferenceMissing && f.Code != finding.UnknownValue
 		}
 	}
 	return known
 }
 
 // added returns the errors, and the warnings that are new. Objects that the Operator does not apply are among those compared.
-func (k warningsKnown) added(faults []rules.Fault) []rules.Fault {
-	return slices.DeleteFunc(slices.Clone(faults), func(f rules.Fault) bool {
-		return f.Severity == rules.Warning && (f.Code == rules.ObjectSkipped || k[string(f.Code)+" "+f.Field])
+func (k warningsKnown) added(faults []finding.Fault) []finding.Fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
+		return f.Severity == finding.Warning && (f.Code == finding.ObjectSkipped || k[string(f.Code)+" "+f.Field])
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // writeUpgrades prints the plans. As text, the faults of resources without one go to standard error.
@@ -68,7 +68,7 @@ func (h plannedHop) news(told map[string]string) *report {
 		key := r.Severity + " " + string(r.Code) + " " + r.Field
 		earlier, repeated := told[key]
 		switch {
-		case repeated && r.Severity == rules.Warning.String():
+		case repeated && r.Severity == finding.Warning.String():
 			continue
 		case repeated && earlier != h.Chart:
 			r.Message = "as for chart " + earlier
@@ -87,7 +87,7 @@ func (h plannedHop) verdict() string {
 		count[r.Severity]++
 	}
 	var parts []string
-	for _, severity := range []string{rules.Error.String(), rules.Warning.String()} {
+	for _, severity := range []string{finding.Error.String(), finding.Warning.String()} {
 		if n := count[severity]; n == 1 {
 			parts = append(parts, "1 "+severity)
 		} else if n > 1 {

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 func (c *command) validateCommand() *cobra.Command {
@@ -191,7 +191,7 @@ type checked struct {
 func (in *input) check(ctx context.Context, d document, req request) (checked, error) {
 	switch {
 	case d.unreadable != nil:
-		foreign := d.unreadable.fault.Severity == rules.Warning && !isUnchecked(d.unreadable.fault.Code)
+		foreign := d.unreadable.fault.Severity == finding.Warning && !isUnchecked(d.unreadable.fault.Code)
 		return checked{faults: []located{*d.unreadable}, skipped: foreign}, nil
 	case !d.belongsToOperator(in.kinds):
 		if joined := d.joined(); len(joined) > 0 {
@@ -259,10 +259,10 @@ type fatalError struct{ error }
 // located is a fault with its position in the file.
 type located struct {
 	at    position
-	fault rules.Fault
+	fault finding.Fault
 }
 
-func (d document) locate(faults []rules.Fault) []located {
+func (d document) locate(faults []finding.Fault) []located {
 	out := make([]located, len(faults))
 	for i, f := range faults {
 		out[i] = located{d.position(f.Field), f}

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -84,16 +84,16 @@ func (c *command) printEach(ctx context.Context, req request, show showing) (int
 // aboutValues returns the errors, and the warnings of what the values would be with something that is missing.
 func aboutValues(d document, c checked, withDefaults bool) []located {
 	out := slices.DeleteFunc(slices.Clone(c.faults), func(f located) bool {
-		matters := f.fault.Code == rules.ManifestInvalid || f.fault.Code == rules.ValuesReferenceInvalid || f.fault.Code == rules.ChartPending && withDefaults
-		return f.fault.Severity == rules.Warning && !matters
+		matters := f.fault.Code == finding.ManifestInvalid || f.fault.Code == finding.ValuesReferenceInvalid || f.fault.Code == finding.ChartPending && withDefaults
+		return f.fault.Severity == finding.Warning && !matters
 	})
 	if c.review == nil {
 		return out
 	}
 	for _, one := range append([]*reviewed{c.review}, c.review.others...) {
 		if len(one.missing) > 0 {
-			out = append(out, located{d.position("spec"), rules.Fault{
-				Severity: rules.Warning, Code: rules.ReferenceMissing, Field: "spec",
+			out = append(out, located{d.position("spec"), finding.Fault{
+				Severity: finding.Warning, Code: finding.ReferenceMissing, Field: "spec",
 				Message: "some values are left out, since their source is not known here: " + strings.Join(one.missing, ", "),
 			}})
 		}

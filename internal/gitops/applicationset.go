@@ -7,22 +7,22 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 )
 
 const kindApplicationSet = "ApplicationSet"
 
 // applicationSetReleases returns what the Applications of an ApplicationSet install, with the fields of its template.
-func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Release, []rules.Fault) {
+func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
 	expanded := applicationset.Expand(u.Object, facts.Repository)
 	var out []Release
 	faults, names := misspelled(u), map[string]int{}
 	for _, generated := range expanded.Applications {
 		application := &unstructured.Unstructured{Object: generated}
 		if names[application.GetName()]++; names[application.GetName()] == 2 && !applicationset.HasMark(application.GetName()) {
-			faults = append(faults, chartcheck.Fault(rules.Error, rules.ManifestInvalid, "spec.template.metadata.name",
+			faults = append(faults, chartcheck.Fault(finding.Error, finding.ManifestInvalid, "spec.template.metadata.name",
 				fmt.Sprintf("gives several Applications the name %q, and Argo CD creates none of those", application.GetName())))
 		}
 		for _, release := range applicationReleases(application, "spec.template.spec", facts) {
@@ -31,22 +31,22 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 		}
 	}
 	for _, p := range expanded.Problems {
-		severity := rules.Error
+		severity := finding.Error
 		if p.Passes {
-			severity = rules.Warning
+			severity = finding.Warning
 		}
-		faults = append(faults, chartcheck.Fault(severity, rules.ManifestInvalid, p.Field, p.Message))
+		faults = append(faults, chartcheck.Fault(severity, finding.ManifestInvalid, p.Field, p.Message))
 	}
 	return out, faults
 }
 
 // Joined returns what was found in each release. What several Applications of a set have in common is said once; what only some of them
 // have names them.
-func Joined(releases []Release, found [][]rules.Fault) []rules.Fault {
+func Joined(releases []Release, found [][]finding.Fault) []finding.Fault {
 	type sentence struct{ field, message string }
 	in := map[sentence][]string{}
 	applications := map[string]bool{}
-	of := func(i int, f rules.Fault) sentence { // What a chart renders has the name of the Application.
+	of := func(i int, f finding.Fault) sentence { // What a chart renders has the name of the Application.
 		return sentence{f.Field, strings.ReplaceAll(f.Message, releases[i].Key.Name, "*")}
 	}
 	for i, faults := range found {
@@ -57,7 +57,7 @@ func Joined(releases []Release, found [][]rules.Fault) []rules.Fault {
 			}
 		}
 	}
-	var out []rules.Fault
+	var out []finding.Fault
 	for i, faults := range found {
 		for _, f := range faults {
 			said := of(i, f)

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 func appset(spec string) *unstructured.Unstructured {
@@ -52,7 +52,7 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			releases, faults := Releases(c.of, facts)
-			found := [][]rules.Fault{}
+			found := [][]finding.Fault{}
 			for _, r := range releases {
 				found = append(found, r.Values(nil).Faults)
 			}
@@ -69,13 +69,13 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 
 func TestAFaultOfSeveralApplicationsIsSaidOnce(t *testing.T) {
 	var releases []Release
-	var found [][]rules.Fault
+	var found [][]finding.Fault
 	for _, name := range []string{"web-a", "web-b", "web-c"} {
 		r := Release{Application: name}
 		r.Key.Name = name
-		faults := []rules.Fault{{Field: "all", Message: "renders Deployment " + name}}
+		faults := []finding.Fault{{Field: "all", Message: "renders Deployment " + name}}
 		if name != "web-b" {
-			faults = append(faults, rules.Fault{Field: "some", Message: "wrong"})
+			faults = append(faults, finding.Fault{Field: "some", Message: "wrong"})
 		}
 		releases, found = append(releases, r), append(found, faults)
 	}

@@ -10,9 +10,9 @@ import (
 
 	"helm.sh/helm/v3/pkg/strvals"
 
-	"github.com/portcullis-operator/portcullis/internal/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -52,7 +52,7 @@ func (v argoValues) addInline(out *layers) {
 	text := v.helm.text("values")
 	if _, object := v.helm["valuesObject"].(map[string]any); object || text == "" {
 		if text != "" {
-			out.fault(rules.Warning, rules.ShadowedField, v.field+".values", "has no effect, since valuesObject is set")
+			out.fault(finding.Warning, finding.ShadowedField, v.field+".values", "has no effect, since valuesObject is set")
 		}
 		out.add(values.Tree(values.FreeForm, v.field+".valuesObject", v.helm.sub("valuesObject")))
 		return
@@ -65,7 +65,7 @@ func (v argoValues) addInline(out *layers) {
 		return
 	}
 	if err != nil {
-		out.fault(rules.Error, rules.ValuesReferenceInvalid, v.field+".values", problemOf(err))
+		out.fault(finding.Error, finding.ValuesReferenceInvalid, v.field+".values", problemOf(err))
 	}
 	out.add(values.Tree(values.FreeForm, v.field+".values", tree))
 }
@@ -74,7 +74,7 @@ func (v argoValues) addFile(out *layers, field, name string) {
 	for _, found := range v.open(out, field, name) {
 		tree, err := values.Decode(found.text)
 		if err != nil {
-			out.fault(rules.Error, rules.ValuesReferenceInvalid, field, found.name+" "+problemOf(err))
+			out.fault(finding.Error, finding.ValuesReferenceInvalid, field, found.name+" "+problemOf(err))
 			continue
 		}
 		out.add(values.ReferenceTree(field, found.name, false, tree))
@@ -92,7 +92,7 @@ type valueFile struct {
 func (v argoValues) open(out *layers, field, name string) []valueFile {
 	if ref, _, _ := strings.Cut(name, "/"); strings.HasPrefix(ref, "$") && !strings.HasPrefix(ref, "$ARGOCD_") && !strings.HasPrefix(ref, "${") && !v.hasRef(ref[1:]) {
 		out.lacks("file " + name)
-		out.fault(rules.Error, rules.ReferenceMissing, field, fmt.Sprintf("no source has ref %q", ref[1:]))
+		out.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("no source has ref %q", ref[1:]))
 		return nil
 	}
 	elsewhere := strings.HasPrefix(name, "$") || strings.Contains(name, "://") || strings.Contains(name, "**")
@@ -100,7 +100,7 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 	if in == nil || strings.Contains(name, "**") || v.hasMark(name) {
 		out.lacks("file " + name)
 		if elsewhere && !v.hasMark(name) {
-			out.fault(rules.Warning, rules.ReferenceMissing, field, fmt.Sprintf("file %q is not read here, so what it sets is not checked", name))
+			out.fault(finding.Warning, finding.ReferenceMissing, field, fmt.Sprintf("file %q is not read here, so what it sets is not checked", name))
 		}
 		return nil
 	}
@@ -108,7 +108,7 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 	names := in.match(full)
 	if len(names) == 0 {
 		if !v.helm.is("ignoreMissingValueFiles") {
-			out.fault(rules.Error, rules.ReferenceMissing, field, fmt.Sprintf("file %q not found", full))
+			out.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("file %q not found", full))
 		}
 		return nil
 	}
@@ -116,7 +116,7 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 	for _, found := range names {
 		text, err := in.read(found)
 		if err != nil {
-			out.fault(rules.Error, rules.ReferenceMissing, field, fmt.Sprintf("file %q cannot be read", found))
+			out.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("file %q cannot be read", found))
 			continue
 		}
 		read = append(read, valueFile{found, applicationset.Unmarked(text)})

@@ -12,7 +12,7 @@ import (
 	helmchart "helm.sh/helm/v3/pkg/chart"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // Charts finds the charts of releases.
@@ -36,12 +36,12 @@ func (e *UnreadError) Error() string { return e.Reason }
 
 // Unchecked says why there is no chart to check the values against, and then what is wrong with them whatever the chart is. Only a chart that
 // cannot be used is an error.
-func (r Release) Unchecked(err error) []rules.Fault {
-	why := rules.Fault{Severity: rules.Warning, Code: rules.ChartPending, Field: r.Fields.Chart, Message: "the values are not checked: " + err.Error()}
+func (r Release) Unchecked(err error) []finding.Fault {
+	why := finding.Fault{Severity: finding.Warning, Code: finding.ChartPending, Field: r.Fields.Chart, Message: "the values are not checked: " + err.Error()}
 	if problem, ok := errors.AsType[*chart.Problem](err); ok {
-		why = rules.Fault{Code: rules.ChartFault, Field: r.Fields.Chart, Message: "the chart cannot be used: " + problem.Sentence}
+		why = finding.Fault{Code: finding.ChartFault, Field: r.Fields.Chart, Message: "the chart cannot be used: " + problem.Sentence}
 	}
-	return append([]rules.Fault{why}, r.Values(nil).Faults...)
+	return append([]finding.Fault{why}, r.Values(nil).Faults...)
 }
 
 func unread(format string, args ...any) error {

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -72,7 +72,7 @@ func (r Release) capabilities(cluster render.Capabilities) render.Capabilities {
 }
 
 // judge asks the schemas of the chart, and its templates where those refuse nothing.
-func (r Release) judge(ctx context.Context, req Request, release chartcheck.Release) ([]rules.Fault, *render.Result, error) {
+func (r Release) judge(ctx context.Context, req Request, release chartcheck.Release) ([]finding.Fault, *render.Result, error) {
 	found, usable, err := release.CheckValues(ctx, req.Tools)
 	if err != nil {
 		return nil, nil, err
@@ -92,22 +92,22 @@ func (r Release) judge(ctx context.Context, req Request, release chartcheck.Rele
 		}
 	}
 	// What the templates make of a replaced map is told with it.
-	found = slices.DeleteFunc(found, func(f rules.Fault) bool {
-		return f.Code == rules.TableReplaced && slices.ContainsFunc(shown, func(s rules.Fault) bool { return s.Field == f.Field })
+	found = slices.DeleteFunc(found, func(f finding.Fault) bool {
+		return f.Code == finding.TableReplaced && slices.ContainsFunc(shown, func(s finding.Fault) bool { return s.Field == f.Field })
 	})
 	return append(found, r.tolerated(shown)...), rendered, nil
 }
 
 // tolerated turns into warnings what does not stop the controller of the release.
-func (r Release) tolerated(faults []rules.Fault) []rules.Fault {
+func (r Release) tolerated(faults []finding.Fault) []finding.Fault {
 	for i, f := range faults {
 		switch {
-		case f.Severity != rules.Error:
-		case r.SkipsSchema && f.Code == rules.SchemaViolation:
-			faults[i].Severity = rules.Warning
+		case f.Severity != finding.Error:
+		case r.SkipsSchema && f.Code == finding.SchemaViolation:
+			faults[i].Severity = finding.Warning
 			faults[i].Message += "; the release skips schema validation"
-		case r.KeepsLast && f.Code == rules.DuplicateObject:
-			faults[i].Severity = rules.Warning
+		case r.KeepsLast && f.Code == finding.DuplicateObject:
+			faults[i].Severity = finding.Warning
 		}
 	}
 	return faults
@@ -126,7 +126,7 @@ func apisAskedFor(c *chart.Chart) []string {
 	return slices.Compact(out)
 }
 
-func refuses(faults []rules.Fault) bool { return rules.Verdict{Faults: faults}.Refused() }
+func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: faults}.Refused() }
 
 // variables are the values that something else than the files decides. Those that an ApplicationSet generates may have marks.
 func variables(effective values.Effective, marked bool) []values.Path {
@@ -164,19 +164,19 @@ func fieldsOf(effective values.Effective, paths []values.Path) []string {
 }
 
 // softened drops what is said of a value that is not known, and turns into warnings what is gone without those.
-func softened(faults, without []rules.Fault, unknown []string) []rules.Fault {
+func softened(faults, without []finding.Fault, unknown []string) []finding.Fault {
 	type sentence struct{ field, message string }
 	said := map[sentence]bool{}
 	for _, f := range without {
 		said[sentence{f.Field, f.Message}] = true
 	}
-	var out []rules.Fault
+	var out []finding.Fault
 	for _, f := range faults {
-		if f.Severity == rules.Error && !said[sentence{f.Field, f.Message}] {
+		if f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] {
 			if slices.Contains(unknown, f.Field) {
 				continue
 			}
-			f.Severity = rules.Warning
+			f.Severity = finding.Warning
 			f.Message += "; this may change once the variables of the values are known"
 		}
 		out = append(out, f)
@@ -185,13 +185,13 @@ func softened(faults, without []rules.Fault, unknown []string) []rules.Fault {
 }
 
 // provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.
-func provisional(faults []rules.Fault, missing []string) []rules.Fault {
+func provisional(faults []finding.Fault, missing []string) []finding.Fault {
 	if len(missing) == 0 {
 		return faults
 	}
 	for i, f := range faults {
-		if f.Severity == rules.Error && (f.Value == rules.Absent || f.Lacking || f.Code == rules.RenderFailed || f.Code == rules.DuplicateObject) {
-			faults[i].Severity = rules.Warning
+		if f.Severity == finding.Error && (f.Value == finding.Absent || f.Lacking || f.Code == finding.RenderFailed || f.Code == finding.DuplicateObject) {
+			faults[i].Severity = finding.Warning
 			faults[i].Message += "; this may change once " + strings.Join(missing, ", ") + " is known"
 		}
 	}

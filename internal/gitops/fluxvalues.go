@@ -11,7 +11,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/strvals"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -51,7 +51,7 @@ func (l *layers) read(field string, ref fields, namespace string, facts Facts) (
 	switch state {
 	case absent:
 		if !ref.is("optional") {
-			l.fault(rules.Error, rules.ReferenceMissing, field, fmt.Sprintf("key %q is missing in %s", key, source))
+			l.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("key %q is missing in %s", key, source))
 			l.lacks(source)
 		}
 	case concealed:
@@ -69,7 +69,7 @@ func (l *layers) addReference(field string, ref fields, namespace string, facts 
 	}
 	tree, err := values.Decode([]byte(text))
 	if err != nil {
-		l.fault(rules.Error, rules.ValuesReferenceInvalid, field, fmt.Sprintf("%s: key %q %s",
+		l.fault(finding.Error, finding.ValuesReferenceInvalid, field, fmt.Sprintf("%s: key %q %s",
 			source, cmp.Or(ref.text("valuesKey"), "values.yaml"), problemOf(err)))
 		l.lacks(source)
 		return
@@ -100,7 +100,7 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	}
 	for _, leaf := range values.Merge(layer).Leaves() {
 		if _, both := written.Lookup(leaf.Path); both {
-			l.fault(rules.Warning, rules.ShadowedField, leaf.Path.Under("spec.values"),
+			l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"),
 				"has no effect, since "+field+" sets the same value; helm-controller before 1.7 may take this one instead")
 		}
 	}
@@ -133,15 +133,15 @@ var errItems = fmt.Errorf("sets more than %d items of lists by their numbers", m
 
 // invalidPath reports a path that cannot be followed. One that ends in the middle is ignored since Helm 4.
 func (l *layers) invalidPath(field, path string, err error) {
-	severity := rules.Error
+	severity := finding.Error
 	if errors.Is(err, errItems) {
-		l.fault(severity, rules.ValuesReferenceInvalid, field, errItems.Error())
+		l.fault(severity, finding.ValuesReferenceInvalid, field, errItems.Error())
 		return
 	}
 	if errors.Is(err, io.EOF) {
-		severity = rules.Warning
+		severity = finding.Warning
 	}
-	l.fault(severity, rules.ValuesReferenceInvalid, field, fmt.Sprintf("%q is not a path to a value", path))
+	l.fault(severity, finding.ValuesReferenceInvalid, field, fmt.Sprintf("%q is not a path to a value", path))
 }
 
 // withListsOf returns a tree with its lists replaced by those at the same place of another.

@@ -9,7 +9,7 @@ import (
 	"text/template"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -27,7 +27,7 @@ func (k kustomizedChart) layers(c *chart.Chart) layers {
 	var out layers
 	inline, mode, file := k.entry.sub("valuesInline"), k.entry.text("valuesMerge"), k.entry.text("valuesFile")
 	if !slices.Contains([]string{"", "override", "merge", "replace"}, mode) {
-		out.fault(rules.Error, rules.FieldInvalid, k.field+".valuesMerge", fmt.Sprintf("must be override, merge or replace, not %q", mode))
+		out.fault(finding.Error, finding.FieldInvalid, k.field+".valuesMerge", fmt.Sprintf("must be override, merge or replace, not %q", mode))
 		mode = ""
 	}
 	if len(inline) > 0 && mode != "replace" {
@@ -35,7 +35,7 @@ func (k kustomizedChart) layers(c *chart.Chart) layers {
 	} else {
 		out.add(values.Tree(values.FreeForm, k.field+".valuesInline", inline))
 		if file != "" && len(inline) > 0 {
-			out.fault(rules.Warning, rules.ShadowedField, k.field+".valuesFile", "has no effect, since valuesMerge is replace")
+			out.fault(finding.Warning, finding.ShadowedField, k.field+".valuesFile", "has no effect, since valuesMerge is replace")
 		} else if file != "" {
 			out.addFile(k.read(&out, k.field+".valuesFile", file))
 		}
@@ -59,21 +59,21 @@ func (k kustomizedChart) read(out *layers, field, name string) valuesFile {
 		out.lacks("file " + name)
 		return valuesFile{}
 	}
-	refuse := func(code rules.Code, message string) valuesFile {
-		out.fault(rules.Error, code, field, message)
+	refuse := func(code finding.Code, message string) valuesFile {
+		out.fault(finding.Error, code, field, message)
 		out.lacks("file " + name)
 		return valuesFile{}
 	}
 	if path.IsAbs(name) || !fs.ValidPath(full) {
-		return refuse(rules.ReferenceMissing, fmt.Sprintf("file %q is not in this repository", name))
+		return refuse(finding.ReferenceMissing, fmt.Sprintf("file %q is not in this repository", name))
 	}
 	text, err := fs.ReadFile(k.files, full)
 	if err != nil {
-		return refuse(rules.ReferenceMissing, fmt.Sprintf("file %q not found", full))
+		return refuse(finding.ReferenceMissing, fmt.Sprintf("file %q not found", full))
 	}
 	tree, err := values.Decode(text)
 	if err != nil {
-		return refuse(rules.ValuesReferenceInvalid, full+" "+problemOf(err))
+		return refuse(finding.ValuesReferenceInvalid, full+" "+problemOf(err))
 	}
 	delete(tree, "sops") // What decrypts the file before the build removes it.
 	return valuesFile{field, full, text, tree}
@@ -102,7 +102,7 @@ func (k kustomizedChart) merge(out *layers, inline map[string]any, preferFile bo
 		file = k.read(out, k.field+".valuesFile", name)
 	}
 	if file.name != "" && !file.dropUnset() {
-		out.fault(rules.Error, rules.ValuesReferenceInvalid, field, "Kustomize cannot merge it with "+file.name+", which is empty; set valuesMerge to replace")
+		out.fault(finding.Error, finding.ValuesReferenceInvalid, field, "Kustomize cannot merge it with "+file.name+", which is empty; set valuesMerge to replace")
 	}
 	var m merger
 	if preferFile {
@@ -121,12 +121,12 @@ func (k kustomizedChart) merge(out *layers, inline map[string]any, preferFile bo
 		}
 		switch {
 		case at.clash():
-			out.fault(rules.Error, rules.ValuesTypeMismatch, at.path.Under(field), fmt.Sprintf(
+			out.fault(finding.Error, finding.ValuesTypeMismatch, at.path.Under(field), fmt.Sprintf(
 				"must be a %s, not a %s: Kustomize merges it with the one in %s; use additionalValuesFiles to replace it", kindOf(other), kindOf(own), file.name))
 		case preferFile && at.differs():
-			out.fault(rules.Warning, rules.ShadowedField, at.path.Under(field), "has no effect, since valuesMerge is merge and "+file.name+" sets it too")
+			out.fault(finding.Warning, finding.ShadowedField, at.path.Under(field), "has no effect, since valuesMerge is merge and "+file.name+" sets it too")
 		case !preferFile && own == nil && defaults.sets(at.path):
-			out.fault(rules.Warning, rules.NullWithoutEffect, at.path.Under(field),
+			out.fault(finding.Warning, finding.NullWithoutEffect, at.path.Under(field),
 				"null does not remove the chart's default: Kustomize drops it; use additionalValuesFiles to remove it")
 		}
 	}

@@ -7,9 +7,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	"github.com/portcullis-operator/portcullis/internal/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // definedFields are the fields of the newest definitions that decide what is installed, by where they stand.
@@ -81,16 +81,16 @@ func typeName(value any) string {
 
 // unknownField is about a field that a resource does not have: what is below it is lost. One that is close to no other may be one of a newer
 // controller.
-func unknownField(kind, field, near string) rules.Fault {
+func unknownField(kind, field, near string) finding.Fault {
 	if near != "" {
-		return chartcheck.Fault(rules.Error, rules.FieldUnknown, field, "is not a field of "+kind+"; did you mean "+near+"?")
+		return chartcheck.Fault(finding.Error, finding.FieldUnknown, field, "is not a field of "+kind+"; did you mean "+near+"?")
 	}
-	return chartcheck.Fault(rules.Warning, rules.FieldUnknown, field, "is not a known field of "+kind+", so it has no effect")
+	return chartcheck.Fault(finding.Warning, finding.FieldUnknown, field, "is not a known field of "+kind+", so it has no effect")
 }
 
 // misspelled returns what is wrong with the fields that decide what is installed.
-func misspelled(u *unstructured.Unstructured) []rules.Fault {
-	var out []rules.Fault
+func misspelled(u *unstructured.Unstructured) []finding.Fault {
+	var out []finding.Fault
 	if version := u.GroupVersionKind().Version; u.GetKind() == kindHelmRelease && version != "v2" {
 		return nil // Older versions have other fields, such as valuesFile.
 	}
@@ -102,12 +102,12 @@ func misspelled(u *unstructured.Unstructured) []rules.Fault {
 				if !slices.Contains(names, name) {
 					out = append(out, unknownField(u.GetKind(), field+"."+name, schema.Nearest(name, names)))
 				} else if wanted := typeOf(place, name); wanted != "" && value != nil && typeName(value) != wanted {
-					out = append(out, chartcheck.Fault(rules.Error, rules.FieldInvalid, field+"."+name, "must be "+wanted+", not "+typeName(value)))
+					out = append(out, chartcheck.Fault(finding.Error, finding.FieldInvalid, field+"."+name, "must be "+wanted+", not "+typeName(value)))
 				}
 			}
 		}
 	}
-	slices.SortFunc(out, func(a, b rules.Fault) int { return strings.Compare(a.Field, b.Field) })
+	slices.SortFunc(out, func(a, b finding.Fault) int { return strings.Compare(a.Field, b.Field) })
 	return out
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -72,14 +72,14 @@ type Values struct {
 	// Missing names what further values come from and is not known here, such as «Secret default/app».
 	Missing []string
 	// Faults are about the values as such, whatever the chart is.
-	Faults []rules.Fault
+	Faults []finding.Fault
 }
 
 // layers are values before they are merged, the lowest first.
 type layers struct {
 	list    []values.Layer
 	missing []string
-	faults  []rules.Fault
+	faults  []finding.Fault
 	// items counts those that single values add to lists.
 	items int
 }
@@ -92,7 +92,7 @@ func (l *layers) lacks(name string) {
 	}
 }
 
-func (l *layers) fault(severity rules.Severity, code rules.Code, field, message string) {
+func (l *layers) fault(severity finding.Severity, code finding.Code, field, message string) {
 	l.faults = append(l.faults, chartcheck.Fault(severity, code, field, message))
 }
 
@@ -101,7 +101,7 @@ func (r Release) Values(c *chart.Chart) Values {
 	l := r.layers(c)
 	file := path.Join(r.Chart.Path, "values.yaml")
 	if tree, err := r.Chart.ofSubcharts(); err != nil {
-		l.fault(rules.Error, rules.ValuesReferenceInvalid, r.Fields.Chart, file+" "+problemOf(err))
+		l.fault(finding.Error, finding.ValuesReferenceInvalid, r.Fields.Chart, file+" "+problemOf(err))
 	} else if len(tree) > 0 {
 		l.list = slices.Insert(l.list, 0, values.ReferenceTree(r.Fields.Chart, file, false, tree))
 	}
@@ -131,7 +131,7 @@ func FileKinds() []schema.GroupVersionKind {
 }
 
 // Releases returns what a resource installs, and the faults of the resource itself. An Application may install several charts, or none.
-func Releases(u *unstructured.Unstructured, facts Facts) ([]Release, []rules.Fault) {
+func Releases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
 	switch u.GetKind() {
 	case kindChart:
 		return []Release{folderRelease(u, facts)}, nil

@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	"github.com/portcullis-operator/portcullis/internal/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // cluster has facts: resources by kind and name, and the files of one repository.
@@ -254,7 +254,7 @@ func TestAChartFolderGetsTheSubchartsBesideIt(t *testing.T) {
 			t.Fatalf("%s was opened", folder)
 		}
 		faults := release.Unchecked(err)
-		if len(faults) != 2 || faults[0].Severity != rules.Warning || faults[0].Code != rules.ChartPending || faults[1].Code != rules.ReferenceMissing {
+		if len(faults) != 2 || faults[0].Severity != finding.Warning || faults[0].Code != finding.ChartPending || faults[1].Code != finding.ReferenceMissing {
 			t.Errorf("%s: %+v", folder, faults)
 		}
 	}
@@ -264,7 +264,7 @@ func TestAChartFolderGetsTheSubchartsBesideIt(t *testing.T) {
 func TestAFewLettersCannotMakeAListWithoutEnd(t *testing.T) {
 	name := strings.Repeat("[5000]", 3)
 	got := first(argo("{source: {repoURL: https://a.example.com, chart: web, helm: {parameters: [{name: 'a"+name+"', value: x}, {name: 'b[3]', value: x}]}}}"), cluster{}).Values(nil)
-	if len(got.Faults) != 1 || got.Faults[0].Severity != rules.Error || got.Effective.SetAnywhere([]string{"a"}) {
+	if len(got.Faults) != 1 || got.Faults[0].Severity != finding.Error || got.Effective.SetAnywhere([]string{"a"}) {
 		t.Errorf("got %v", got.Faults)
 	}
 }

@@ -10,8 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -25,7 +25,7 @@ func Installing(rendered []*unstructured.Unstructured) []*unstructured.Unstructu
 
 // Within returns a fault of a resource that the chart of the release renders as one of the release. It stands at the value that the chart put
 // there, or in the template, where those can be told.
-func (r Release) Within(u *unstructured.Unstructured, f rules.Fault, effective values.Effective) rules.Fault {
+func (r Release) Within(u *unstructured.Unstructured, f finding.Fault, effective values.Effective) finding.Fault {
 	name := object.RefOf(u).String()
 	if _, _, _, elsewhere := values.SplitField(f.Field); elsewhere {
 		f.Message += " (" + name + ")"

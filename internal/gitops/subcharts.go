@@ -15,12 +15,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	schemas "github.com/portcullis-operator/portcullis/internal/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -60,7 +60,7 @@ func subcharts(read func(name string) ([]byte, error)) []string {
 
 // strayValues returns the keys of the values.yaml of a chart folder that nothing reads: the folder has no templates, and they are neither those
 // of a dependency nor what decides on one.
-func (s Source) strayValues(field string) []rules.Fault {
+func (s Source) strayValues(field string) []finding.Fault {
 	if s.Files == nil || len(s.ValuesFiles) > 0 || exists(s.Files, path.Join(s.Path, "templates")) {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (s Source) strayValues(field string) []rules.Fault {
 	if err != nil {
 		return nil
 	}
-	var out []rules.Fault
+	var out []finding.Fault
 	tree, _ := values.Decode(text) // Where it cannot be read, the release says so.
 	for _, key := range slices.Sorted(maps.Keys(tree)) {
 		if slices.Contains(append(names, "global", "tags"), key) || strings.HasPrefix(key, "x-") || bytes.Contains(described, []byte(key+".")) {
@@ -83,7 +83,7 @@ func (s Source) strayValues(field string) []rules.Fault {
 		if near := schemas.Nearest(key, names); near != "" {
 			message += fmt.Sprintf("; did you mean %q?", near)
 		}
-		out = append(out, chartcheck.Fault(rules.Warning, rules.UnknownValue, field+" ("+file+", "+values.Path{key}.String()+")", message))
+		out = append(out, chartcheck.Fault(finding.Warning, finding.UnknownValue, field+" ("+file+", "+values.Path{key}.String()+")", message))
 	}
 	return out
 }

@@ -1,7 +1,7 @@
 // Package harborclient speaks Harbor's HTTP API: typed bodies, paging, errors by class, and limits on everything that a server could
 // make large or slow.
 //
-// Floor 2, effect: it knows no Kubernetes type. Two habits of Harbor decide its shape. A request that carries a cookie needs a token against
+// It knows no Kubernetes type. Two habits of Harbor decide its shape. A request that carries a cookie needs a token against
 // forgery, so no cookie is ever kept; and a list answers without valid credentials with what everyone may see, so an empty one proves nothing
 // until the credentials were checked.
 package harborclient

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
-	"github.com/portcullis-operator/portcullis/internal/certs"
-	"github.com/portcullis-operator/portcullis/internal/gitops/review"
+	"github.com/portcullis-operator/portcullis/internal/gitops/admission"
+	"github.com/portcullis-operator/portcullis/internal/runtime/certs"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -66,7 +66,7 @@ func (g *gate) configureTLS(c *tls.Config) {
 
 // register serves the webhooks of each API group with its reviewer, and those of HelmReleases and Applications unless theirs is nil. Without
 // one there is nothing to serve.
-func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Reviewer, releases *review.Reviewer) error {
+func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Reviewer, releases *admission.Reviewer) error {
 	if g.options.Webhooks.Port == 0 || len(reviewers) == 0 {
 		return nil
 	}

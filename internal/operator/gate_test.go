@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
-	"github.com/portcullis-operator/portcullis/internal/certs"
+	"github.com/portcullis-operator/portcullis/internal/runtime/certs"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 

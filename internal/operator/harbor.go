@@ -22,7 +22,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/kind"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
-	rules "github.com/portcullis-operator/portcullis/internal/rules/harbor"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 

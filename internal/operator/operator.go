@@ -1,6 +1,6 @@
 // Package operator puts the manager together: one flat list of what runs in it.
 //
-// Floor 7, assembly. Settings arrive as one value, read and checked in cmd; nothing here reads the environment.
+// Settings arrive as one value, read and checked in cmd; nothing here reads the environment.
 package operator
 
 import (
@@ -26,8 +26,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	policyv1alpha1 "github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/egress"
 	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/runtime/egress"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 

@@ -12,14 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/portcullis-operator/portcullis/internal/admit"
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabcore"
 	"github.com/portcullis-operator/portcullis/internal/controller/orbit"
 	"github.com/portcullis-operator/portcullis/internal/controller/siphon"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/tables"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/tables"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // registerReleases adds the reconcilers of the chart-backed kinds: one line each. They share the client that reads and

@@ -19,7 +19,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // Policy is a compiled ReleasePolicy. It is immutable and safe for concurrent use.
@@ -31,11 +31,11 @@ type Policy struct {
 	variables map[string]*expression
 	rules     []rule
 	// faults say what keeps it from being evaluated.
-	faults []rules.Fault
+	faults []finding.Fault
 }
 
 // Faults say what is wrong with its expressions. Such a policy is not evaluated.
-func (p *Policy) Faults() []rules.Fault { return p.faults }
+func (p *Policy) Faults() []finding.Fault { return p.faults }
 
 // rule is one validation.
 type rule struct {
@@ -67,7 +67,7 @@ func (c *Compiler) Compile(stored *v1alpha1.ReleasePolicy) (*Policy, error) {
 }
 
 // Check returns every fault of the expressions of a policy that is being written.
-func (c *Compiler) Check(written *v1alpha1.ReleasePolicy) ([]rules.Fault, error) {
+func (c *Compiler) Check(written *v1alpha1.ReleasePolicy) ([]finding.Fault, error) {
 	set, err := c.environments()
 	if err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ type compilation struct {
 	env       *cel.Env
 	variables map[string]*expression
 	cost      uint64
-	faults    []rules.Fault
+	faults    []finding.Fault
 }
 
 func compile(from *v1alpha1.ReleasePolicy, env *cel.Env) *Policy {
@@ -172,5 +172,5 @@ func (c *compilation) reads(of *cel.Ast) map[string]bool {
 
 func (c *compilation) fault(field, value, message string) {
 	sum := sha256.Sum256([]byte(value))
-	c.faults = append(c.faults, rules.Fault{Code: rules.ExpressionInvalid, Field: field, Message: message, Value: hex.EncodeToString(sum[:])})
+	c.faults = append(c.faults, finding.Fault{Code: finding.ExpressionInvalid, Field: field, Message: message, Value: hex.EncodeToString(sum[:])})
 }

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -187,7 +187,7 @@ func TestEveryWrongExpressionIsNamedAtItsFieldWithItsPosition(t *testing.T) {
 	}
 	var got []string
 	for _, f := range faults {
-		if f.Code != rules.ExpressionInvalid || f.Value == "" {
+		if f.Code != finding.ExpressionInvalid || f.Value == "" {
 			t.Errorf("%+v", f)
 		}
 		got = append(got, f.Field+": "+f.Message)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
-	"github.com/portcullis-operator/portcullis/internal/definition"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
 // Reviewer checks policies when they are written: against their definition, and each expression by compiling it. It is safe for concurrent
@@ -38,37 +38,37 @@ func NewReviewer() (*Reviewer, error) {
 func (r *Reviewer) Handles(gvk schema.GroupVersionKind) bool { return r.definitions.Knows(gvk) }
 
 // Unknown returns the fields that the definition does not have. The API server answers those itself; an offline check has to.
-func (r *Reviewer) Unknown(u *unstructured.Unstructured) []rules.Fault {
+func (r *Reviewer) Unknown(u *unstructured.Unstructured) []finding.Fault {
 	return r.definitions.Unknown(u)
 }
 
 // Verdict checks a policy in front of what is stored, nil for a new one. An expression that the stored policy has as well only warns.
-func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (rules.Verdict, error) {
-	v := rules.Verdict{Faults: r.definitions.Check(ctx, next, stored)}
+func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
+	v := finding.Verdict{Faults: r.definitions.Check(ctx, next, stored)}
 	if err := ctx.Err(); err != nil {
-		return rules.Verdict{}, fmt.Errorf("check %s %s: %w", next.GetKind(), next.GetName(), err)
+		return finding.Verdict{}, fmt.Errorf("check %s %s: %w", next.GetKind(), next.GetName(), err)
 	}
 	own, err := r.expressions(next)
 	if err != nil {
-		return rules.Verdict{}, err
+		return finding.Verdict{}, err
 	}
 	if stored != nil && len(own.Faults) > 0 {
 		before, err := r.expressions(stored)
 		if err != nil {
-			return rules.Verdict{}, err
+			return finding.Verdict{}, err
 		}
-		own = rules.Ratchet(before, own)
+		own = finding.Ratchet(before, own)
 	}
 	v.Add(own.Faults...)
 	return v.Sorted(), nil
 }
 
 // expressions returns the faults of the expressions of a policy. One that cannot be read is refused by the definition.
-func (r *Reviewer) expressions(u *unstructured.Unstructured) (rules.Verdict, error) {
+func (r *Reviewer) expressions(u *unstructured.Unstructured) (finding.Verdict, error) {
 	p := &v1alpha1.ReleasePolicy{}
 	if unreadable := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, p); unreadable != nil {
-		return rules.Verdict{}, nil //nolint:nilerr // the definition says so
+		return finding.Verdict{}, nil //nolint:nilerr // the definition says so
 	}
 	faults, err := r.compiler.Check(p)
-	return rules.Verdict{Faults: faults}, err
+	return finding.Verdict{Faults: faults}, err
 }

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 // Set are the policies that may be about the resources of one namespace.

@@ -6,8 +6,8 @@ import (
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 
-	"github.com/portcullis-operator/portcullis/internal/builtin"
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 )
 
 // Prepared is a chart that is parsed and can be rendered again and again. To parse a chart of GitLab's size takes a

@@ -13,8 +13,8 @@ import (
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 

@@ -15,11 +15,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/admit"
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/plan"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
@@ -32,7 +32,7 @@ type gate struct {
 
 // verdict is its word on one set of values.
 type verdict struct {
-	faults []rules.Fault
+	faults []finding.Fault
 	plan   plan.Plan
 	values map[string]any // with what the resource's fields lead to
 }
@@ -88,4 +88,4 @@ func (g *gate) review(values map[string]any, noRender bool) verdict {
 	return verdict{faults: review.Verdict.Faults, plan: review.Plan, values: review.Plan.Effective.Values()}
 }
 
-func (v verdict) refused() bool { return rules.Verdict{Faults: v.faults}.Refused() }
+func (v verdict) refused() bool { return finding.Verdict{Faults: v.faults}.Refused() }

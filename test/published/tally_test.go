@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -72,7 +72,7 @@ func (t *tally) mutant(name string, m mutant, judged judgement, ours verdict) {
 	case judged.refusal != "":
 		t.refusedByBoth++
 		// What a chart lacks is an error at what it lacks, and the key that should have brought it has a warning.
-		if ours.names(m.path, rules.Error) || ours.names(m.path, rules.Warning) {
+		if ours.names(m.path, finding.Error) || ours.names(m.path, finding.Warning) {
 			t.rightField++
 		} else {
 			t.miss(where, "the field is not named", ours, judged.refusal)
@@ -85,7 +85,7 @@ func (t *tally) unknownKey(name string, m mutant, ours verdict) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.unknownKeys++
-	if ours.names(m.path, rules.Warning) {
+	if ours.names(m.path, finding.Warning) {
 		t.told++
 	} else {
 		t.miss(fmt.Sprintf("%s, %s at %s", name, m.what, m.path), "no warning about a key without effect", ours, "")
@@ -113,7 +113,7 @@ func (t *tally) falseWarning(name string, path values.Path, ours verdict) {
 func (t *tally) miss(where, what string, ours verdict, judged string) {
 	lines := []string{fmt.Sprintf("%s, %s: %s", t.chart, where, what)}
 	for _, f := range ours.faults {
-		if f.Severity == rules.Error {
+		if f.Severity == finding.Error {
 			lines = append(lines, fmt.Sprintf("    we: %s: %s: %s", f.Code, f.Field, firstLines(f.Message)))
 		}
 	}
@@ -129,7 +129,7 @@ func firstLines(text string) string {
 }
 
 // names reports whether a fault of that severity stands at the path or below it.
-func (v verdict) names(path values.Path, severity rules.Severity) bool {
+func (v verdict) names(path values.Path, severity finding.Severity) bool {
 	field := path.Under("spec.chart.values")
 	for _, f := range v.faults {
 		if f.Severity == severity && (f.Field == field || strings.HasPrefix(f.Field, field+".") || strings.HasPrefix(f.Field, field+"[")) {
@@ -142,5 +142,5 @@ func (v verdict) names(path values.Path, severity rules.Severity) bool {
 // callsUnknown reports whether the key at a path is said to be unknown.
 func (v verdict) callsUnknown(path values.Path) bool {
 	field := v.plan.Effective.Origin(path).Field
-	return slices.ContainsFunc(v.faults, func(f rules.Fault) bool { return f.Code == rules.UnknownValue && f.Field == field })
+	return slices.ContainsFunc(v.faults, func(f finding.Fault) bool { return f.Code == finding.UnknownValue && f.Field == field })
 }

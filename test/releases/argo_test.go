@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 )
 
 // TestAnApplicationHasTheValuesThatHelmMerges hands Helm the flags that Argo CD makes of an Application.
@@ -30,7 +30,7 @@ func TestAnApplicationHasTheValuesThatHelmMerges(t *testing.T) {
 		flags, helm := randomFlags(t, r, dir)
 		want, err := flags.MergeValues(getter.Providers{})
 		got := applicationValues(t, dir, helm)
-		failed := rules.Verdict{Faults: got.Faults}.Refused()
+		failed := finding.Verdict{Faults: got.Faults}.Refused()
 		if failed != (err != nil) {
 			t.Fatalf("seed %d: Helm says %v, and the gate %v\n%s", seed, err, got.Faults, jsonOf(t, helm))
 		}

@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 )
 
 // source is what the values of a HelmRelease come from.
@@ -37,7 +37,7 @@ func TestAHelmReleaseHasTheValuesThatFluxMerges(t *testing.T) {
 		from := randomSource(rand.New(rand.NewPCG(seed, 1)))
 		want, err := fluxValues(t, from)
 		got := ownValues(t, from)
-		failed := rules.Verdict{Faults: got.Faults}.Refused()
+		failed := finding.Verdict{Faults: got.Faults}.Refused()
 		if failed != (err != nil) {
 			t.Fatalf("seed %d: Flux says %v, and the gate %v\n%s", seed, err, got.Faults, jsonOf(t, from.data))
 		}

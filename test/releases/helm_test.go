@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	"github.com/portcullis-operator/portcullis/internal/schema"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -41,7 +41,7 @@ func TestTheValuesThatHelm4RefusesAreRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, refusal := helmValues(t, files, given)
-		if refused := (rules.Verdict{Faults: faults}).Refused(); refused != (refusal != nil) {
+		if refused := (finding.Verdict{Faults: faults}).Refused(); refused != (refusal != nil) {
 			t.Fatalf("seed %d: Helm says %v, and the gate %v\nvalues: %s\n%s", seed, refusal, faults, jsonOf(t, given), textOf(files))
 		}
 		if refusal == nil {

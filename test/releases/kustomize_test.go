@@ -21,8 +21,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 )
 
 // helm stands in for the program: it keeps the values files that Kustomize hands to Helm.
@@ -56,7 +56,7 @@ func TestAKustomizationHasTheValuesThatKustomizeHandsToHelm(t *testing.T) {
 			t.Fatal(opening)
 		}
 		got := kustomizationValues(t, dir, entry, opened)
-		failed := rules.Verdict{Faults: got.Faults}.Refused()
+		failed := finding.Verdict{Faults: got.Faults}.Refused()
 		if failed != (err != nil) {
 			t.Fatalf("seed %d: Kustomize says %v, and the gate %v\n%s", seed, err, got.Faults, contentOf(t, dir))
 		}

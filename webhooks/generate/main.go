@@ -10,8 +10,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/kinds"
-	"github.com/portcullis-operator/portcullis/internal/rules/harbor"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -37,7 +37,7 @@ func generate(target webhooks.Target, configMaps, releases bool) error {
 	case releases:
 		return write([]any{webhooks.ReleaseConfiguration(target)})
 	}
-	reviewer, err := harbor.NewReviewer()
+	reviewer, err := rules.NewReviewer()
 	if err != nil {
 		return fmt.Errorf("list the Harbor kinds: %w", err)
 	}

@@ -7,8 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 )
 
 // hopBegan reports whether a first step of the hop was applied, in this pass or in an earlier one. Before come its hooks and its Secrets.

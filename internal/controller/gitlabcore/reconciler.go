@@ -1,6 +1,6 @@
 // Package gitlabcore reconciles GitLabCore resources: gather the facts, make the plan, perform it, report once.
 //
-// Floor 5. No rule lives here: what is wrong with a resource is said by admit, what is applied by plan, and how it is
+// No rule lives here: what is wrong with a resource is said by admit, what is applied by plan, and how it is
 // applied by release.
 //
 //	gather ──► unchanged? ──yes────────────────────────────────────────────────────┐
@@ -19,12 +19,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/admit"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 // Manager is the field manager of everything this reconciler applies.

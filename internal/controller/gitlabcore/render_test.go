@@ -14,11 +14,11 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/derive"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/plan"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
@@ -77,7 +77,7 @@ func (s *shelf) plan(core *v2alpha1.GitLabCore) plan.Plan {
 func (s *shelf) rendered(core *v2alpha1.GitLabCore) *render.Result {
 	GinkgoHelper()
 	p := s.plan(core)
-	Expect(rules.Verdict{Faults: p.Faults}.Errors()).To(BeEmpty())
+	Expect(finding.Verdict{Faults: p.Faults}.Errors()).To(BeEmpty())
 	Expect(p.Rendered).NotTo(BeNil())
 	return p.Rendered
 }
@@ -140,8 +140,8 @@ var _ = Describe("A GitLabCore", func() {
 		s := openShelf()
 		p := s.plan(s.core(func(c *v2alpha1.GitLabCore) { c.Spec.ObjectStorage = nil }))
 		var texts []string
-		for _, f := range (rules.Verdict{Faults: p.Faults}).Errors() {
-			Expect(f.Code).To(Equal(rules.RenderFailed))
+		for _, f := range (finding.Verdict{Faults: p.Faults}).Errors() {
+			Expect(f.Code).To(Equal(finding.RenderFailed))
 			texts = append(texts, f.Message)
 		}
 		Expect(strings.Join(texts, "\n")).To(ContainSubstring("connection property can not be empty"))

@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 )
 
 // notice is how long before it expires a certificate is reported.

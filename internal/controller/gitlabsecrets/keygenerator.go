@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/secretgen"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 // notifications is how many resources can be waiting to be told that their keys are ready. One more is found by its

@@ -1,6 +1,6 @@
 // Package gitlabsecrets reconciles GitLabSecrets resources: what is declared and missing is made, what is there stays.
 //
-// Floor 5. No rule lives here: what happens to a unit is said by secretgen, which sees the declared Secrets as they are
+// No rule lives here: what happens to a unit is said by secretgen, which sees the declared Secrets as they are
 // at this moment, never through a cache. The one idea is that a write is only ever made on the very state it was
 // decided on, guarded by the API server; whatever was made elsewhere meanwhile wins.
 //
@@ -22,8 +22,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // Manager is the field manager of every Secret this reconciler writes.

@@ -10,10 +10,10 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // verdict is the outcome of a pass that knows what is there. What passes by itself comes before what needs a person, so

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // rest remembers in which versions a pass left a resource and its Secrets when there was nothing more to do. While

@@ -1,6 +1,6 @@
 // Package orbit reconciles Orbit resources: wait for the instance and the Siphon, make the plan, perform it, report.
 //
-// Floor 5. No rule lives here: what an Orbit asks of its dependencies and which options are refused is said by plan and
+// No rule lives here: what an Orbit asks of its dependencies and which options are refused is said by plan and
 // rules, and everything that happens to a release by the engine. It reads no Secret: every credential reaches the pods
 // as a mounted key.
 package orbit
@@ -16,13 +16,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/admit"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/rules"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 // Manager is the field manager of everything this reconciler applies.
@@ -83,7 +83,7 @@ func (r *Reconciler) perform(ctx context.Context, p *release.Pass, orbit *v2alph
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
 	}
 	p.NewStatus.EffectiveValuesDigest = review.Plan.ValuesDigest()
-	never := append(p.NotePolicies(review.Plan), rules.OptionRefused, rules.NoIndexerPool, rules.DuplicateObject)
+	never := append(p.NotePolicies(review.Plan), finding.OptionRefused, finding.NoIndexerPool, finding.DuplicateObject)
 	o = review.Outcome(p.Ran(), never...)
 	if p.NoteWarnings(review.Verdict, review.Plan.Missing, o); o.Stops() {
 		return named(o, review.Verdict)

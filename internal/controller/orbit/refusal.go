@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // The label by which the chart marks what belongs to a component, and that of the pools.
@@ -31,7 +31,7 @@ func indexes(rendered render.Result, chart string) outcome.Outcome {
 
 // named puts the path of every refused value in front of why each is refused: a condition has no room for all the
 // reasons, and a person should not have to remove five values one pass at a time.
-func named(o outcome.Outcome, verdict rules.Verdict) outcome.Outcome {
+func named(o outcome.Outcome, verdict finding.Verdict) outcome.Outcome {
 	refusal, ok := o.(outcome.Refuse)
 	if !ok || refusal.Reason != v2alpha1.ReasonValueRefused {
 		return o
@@ -39,7 +39,7 @@ func named(o outcome.Outcome, verdict rules.Verdict) outcome.Outcome {
 	var fields []string
 	findings := []string{""}
 	for _, f := range verdict.Errors() {
-		if f.Code == rules.OptionRefused {
+		if f.Code == finding.OptionRefused {
 			fields = append(fields, f.Field)
 			findings = append(findings, f.Field+": "+f.Message)
 		}

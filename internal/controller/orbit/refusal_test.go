@@ -7,10 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 func TestARefusalNamesEveryValueHoweverManyThereAre(t *testing.T) {
@@ -20,11 +20,11 @@ func TestARefusalNamesEveryValueHoweverManyThereAre(t *testing.T) {
 	}
 	refusal := outcome.Refuse{Reason: v2alpha1.ReasonValueRefused, Message: "the first of them"}
 	for n := 1; n <= len(fields); n++ {
-		var verdict rules.Verdict
+		var verdict finding.Verdict
 		for _, f := range fields[:n] {
-			verdict.Add(rules.Fault{Code: rules.OptionRefused, Field: f, Message: strings.Repeat("why it is refused ", 20)})
+			verdict.Add(finding.Fault{Code: finding.OptionRefused, Field: f, Message: strings.Repeat("why it is refused ", 20)})
 		}
-		verdict.Add(rules.Fault{Severity: rules.Warning, Code: rules.OptionRefused, Field: "spec.warned"})
+		verdict.Add(finding.Fault{Severity: finding.Warning, Code: finding.OptionRefused, Field: "spec.warned"})
 		got, ok := named(refusal, verdict).(outcome.Refuse)
 		if n == 1 {
 			if got != refusal {
@@ -44,7 +44,7 @@ func TestARefusalNamesEveryValueHoweverManyThereAre(t *testing.T) {
 }
 
 func TestAnotherOutcomeStaysAsItIs(t *testing.T) {
-	verdict := rules.Verdict{Faults: []rules.Fault{{Code: rules.OptionRefused, Field: "a"}, {Code: rules.OptionRefused, Field: "b"}}}
+	verdict := finding.Verdict{Faults: []finding.Fault{{Code: finding.OptionRefused, Field: "a"}, {Code: finding.OptionRefused, Field: "b"}}}
 	for _, o := range []outcome.Outcome{
 		outcome.Continue{}, outcome.Wait{Reason: v2alpha1.ReasonSiphonNotFound, Message: "m"}, outcome.Refuse{Reason: v2alpha1.ReasonNoIndexerPool, Message: "m"},
 	} {

@@ -10,9 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/kinds"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/refs"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/refs"
 )
 
 // Setup adds the reconciler to a manager and returns its controller, for the drift watches. An Orbit is woken by its

@@ -1,6 +1,6 @@
 // Package siphon reconciles Siphon resources: wait for the instance, make the plan, publish the tables, perform, report.
 //
-// Floor 5. No rule lives here: what a Siphon asks of its instance is said by plan, and everything that happens to a
+// No rule lives here: what a Siphon asks of its instance is said by plan, and everything that happens to a
 // release by the engine. Its own are the list of replicated tables and the names it reports to an Orbit.
 package siphon
 
@@ -17,14 +17,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/admit"
-	"github.com/portcullis-operator/portcullis/internal/derive"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 // Manager is the field manager of everything this reconciler applies.

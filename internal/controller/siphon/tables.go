@@ -16,12 +16,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/derive"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/tables"
-	"github.com/portcullis-operator/portcullis/internal/tableset"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/tables"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/tableset"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // Tables reads the image that holds the list of replicated tables in the background; tables.Reader does.

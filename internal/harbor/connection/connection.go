@@ -1,6 +1,6 @@
 // Package connection finds the Harbor a resource belongs to: its address, its credentials and what its namespace may do there.
 //
-// Floor 3. Credentials are read live with every use and kept nowhere; what is kept is one transport for each connection, so that a thousand
+// Credentials are read live with every use and kept nowhere; what is kept is one transport for each connection, so that a thousand
 // resources share its sockets.
 package connection
 
@@ -18,7 +18,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // Resolver finds connections. It may be used by several goroutines.

@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // useInterval is how often a connection that is deleted looks whether it is still used.

@@ -9,7 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // projectBody is a project as Harbor takes it, and as it shows it.

@@ -8,7 +8,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // onSchedule is the kind of a trigger with a cron.

@@ -11,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // forEver is how many days count as never: a date after the year 9999 cannot be written into a status.

@@ -1,7 +1,7 @@
 // Package kind has one file for each kind of Harbor resource: an adapter, which speaks with Harbor about one sort of object, and its row in
 // the table.
 //
-// Floor 5. A file uses packages lifecycle and harborclient, and nothing of another kind's file but its types.
+// A file uses packages lifecycle and harborclient, and nothing of another kind's file but its types.
 package kind
 
 import (

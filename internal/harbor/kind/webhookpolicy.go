@@ -13,7 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // webhookBody is a webhook policy. Harbor takes what is absent for false.

@@ -1,6 +1,6 @@
 // Package lifecycle keeps an object in Harbor as a resource asks for it: found or created, compared, changed, and deleted with it.
 //
-// Floor 4. It knows no kind. A kind is an Adapter, which speaks with Harbor about one sort of object and sees no status, and a row of traits.
+// It knows no kind. A kind is an Adapter, which speaks with Harbor about one sort of object and sees no status, and a row of traits.
 //
 //	connection ► bound? ► the only owner? ► what is wanted ► what is there ─┬─ nothing: create ─┬► same? ► change ► publish ► report
 //	                                                                        └─ not ours: adopt ─┘
@@ -15,7 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // Managed is a resource with an object in Harbor.

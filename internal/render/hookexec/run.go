@@ -1,6 +1,6 @@
 // Package hookexec runs the hooks of one event of a release against the cluster, without ever waiting for a Job.
 //
-// Floor 3, effect: it speaks in render's types and knows no kind of ours. The one idea is that the cluster is the
+// It speaks in render's types and knows no kind of ours. The one idea is that the cluster is the
 // memory: every object a run creates carries the run's token, so Step can be called from scratch after any crash, looks at
 // what is there, does the next thing, and says whether to come back. A hook is never run twice for one token unless it failed.
 package hookexec
@@ -16,10 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/boundary"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/runtime/boundary"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // DefaultTimeout is how long one hook may run. Helm's own five minutes are too short for the Job that makes the secrets.

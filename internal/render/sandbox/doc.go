@@ -1,6 +1,6 @@
 // Package sandbox renders charts in processes that can be killed.
 //
-// Floor 3, effect: it starts processes and nothing else. The one idea: a template can neither be interrupted nor be kept
+// It starts processes and nothing else. The one idea: a template can neither be interrupted nor be kept
 // from taking memory within the process it runs in, so it runs in another one. A Pool keeps a few of those; each renders one
 // request at a time, under a bound of memory that the kernel holds, and is killed when its processor time is used up. The
 // process is this program itself, started with an argument on which it calls Main.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 var (

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/turns"
+	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
 )
 
 // patience is how long a reconcile waits for a free process.

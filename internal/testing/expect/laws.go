@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 )
 
 // subject is a resource as the laws see it.

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
-	"github.com/portcullis-operator/portcullis/internal/tables"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/tables"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 

@@ -15,8 +15,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabcore"
-	"github.com/portcullis-operator/portcullis/internal/release"
-	"github.com/portcullis-operator/portcullis/internal/tables"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/tables"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/apply"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
 const service = `

@@ -1,4 +1,4 @@
-// Package apply_test holds internal/apply to a real API server: what server-side apply does with ownership, nulls,
+// Package apply_test holds internal/runtime/apply to a real API server: what server-side apply does with ownership, nulls,
 // conflicts and preconditions is decided there and nowhere else.
 package apply_test
 
@@ -15,8 +15,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/apply"
-	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 const finalizer = "example.com/held"
@@ -78,13 +78,13 @@ var _ = Describe("A name of yesterday", func() {
 			reported, silent := ofYesterday(ctx, kind, plural)
 
 			for _, f := range offline.Check(ctx, edited(reported), reported) {
-				Expect(f.Severity).To(Equal(rules.Warning), "%s: %s", f.Field, f.Message)
+				Expect(f.Severity).To(Equal(finding.Warning), "%s: %s", f.Field, f.Message)
 			}
 			Expect(cluster.Update(ctx, edited(reported), client.DryRunAll)).To(Succeed())
 
 			faults := offline.Check(ctx, edited(silent), silent)
 			Expect(faults).To(HaveLen(1))
-			Expect(faults[0].Severity).To(Equal(rules.Error))
+			Expect(faults[0].Severity).To(Equal(finding.Error))
 			err := cluster.Update(ctx, edited(silent), client.DryRunAll)
 			Expect(apierrors.IsInvalid(err)).To(BeTrue(), "%v", err)
 			Expect(err.Error()).To(ContainSubstring("must be at most"))

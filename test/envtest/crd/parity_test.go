@@ -11,7 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 const (
@@ -56,7 +56,7 @@ func agree(ctx SpecContext, u *unstructured.Unstructured) bool {
 	}
 	var fields []string
 	for _, f := range faults {
-		Expect(f.Severity).To(Equal(rules.Error))
+		Expect(f.Severity).To(Equal(finding.Error))
 		fields = append(fields, f.Field)
 	}
 	for _, c := range causes(err) {

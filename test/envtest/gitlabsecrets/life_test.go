@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
 )
 
 var _ = Describe("A declared Secret", func() {

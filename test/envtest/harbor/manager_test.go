@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	manager "github.com/portcullis-operator/portcullis/internal/operator"
-	rules "github.com/portcullis-operator/portcullis/internal/rules/harbor"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/egress"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/runtime/egress"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 )
 

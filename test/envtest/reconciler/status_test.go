@@ -1,4 +1,4 @@
-// Package reconciler_test holds internal/reconciler and internal/condition to a real API server and a real definition.
+// Package reconciler_test holds internal/runtime/reconciler and internal/runtime/condition to a real API server and a real definition.
 package reconciler_test
 
 import (
@@ -16,9 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/condition"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops/review"
+	"github.com/portcullis-operator/portcullis/internal/gitops/admission"
 )
 
 // warnings are what the API server says beside its answers.
@@ -69,7 +69,7 @@ func reviews() (total float64) {
 // followed waits for the chart, which an Application of another namespace asks for.
 func followed(ctx SpecContext) {
 	GinkgoHelper()
-	in := namespace(ctx, review.GateEnforce)
+	in := namespace(ctx, admission.GateEnforce)
 	Expect(w.Live.Create(ctx, application(in, "first", "source: "+chartWith("{}")))).To(Succeed())
 	Eventually(func() bool {
 		return apierrors.IsInvalid(w.Live.Create(ctx, application(in, "second", "source: "+chartWith("{replicas: many}")), client.DryRunAll))
@@ -82,19 +82,19 @@ var _ = Describe("An Application", func() {
 	It("with a wrong value is refused, warned of or left alone, as its namespace says", func(ctx SpecContext) {
 		const fault = "spec.source.helm.valuesObject.replicas: must be a whole number, not a string (chart web 1.0.0"
 		source := "source: " + chartWith("{replicas: many}")
-		refusal := w.Live.Create(ctx, application(namespace(ctx, review.GateEnforce), "web", source))
+		refusal := w.Live.Create(ctx, application(namespace(ctx, admission.GateEnforce), "web", source))
 		Expect(apierrors.IsInvalid(refusal)).To(BeTrue())
 		Expect(refusal).To(MatchError(ContainSubstring(fault)))
 
 		c, heard := listening()
-		Expect(c.Create(ctx, application(namespace(ctx, review.GateOff), "web", source))).To(Succeed())
+		Expect(c.Create(ctx, application(namespace(ctx, admission.GateOff), "web", source))).To(Succeed())
 		Expect(*heard).To(BeEmpty())
 		Expect(c.Create(ctx, application(namespace(ctx, ""), "web", source))).To(Succeed())
 		Expect(*heard).To(ConsistOf(ContainSubstring(fault)))
 	})
 
 	It("keeps its values", func(ctx SpecContext) {
-		u := application(namespace(ctx, review.GateEnforce), "web", "source: "+chartWith("{image: {tag: '1.0'}, hosts: [{name: a}], none: null}"))
+		u := application(namespace(ctx, admission.GateEnforce), "web", "source: "+chartWith("{image: {tag: '1.0'}, hosts: [{name: a}], none: null}"))
 		asked := u.DeepCopy()
 		Expect(w.Live.Create(ctx, u)).To(Succeed())
 		Expect(u.Object["spec"]).To(Equal(asked.Object["spec"]))
@@ -102,7 +102,7 @@ var _ = Describe("An Application", func() {
 
 	It("with several sources is checked in each that is a chart", func(ctx SpecContext) {
 		c, heard := listening()
-		in := namespace(ctx, review.GateEnforce)
+		in := namespace(ctx, admission.GateEnforce)
 		sources := func(values string) string {
 			return `sources: [{repoURL: "https://git.example.com/fleet.git", ref: files}, {repoURL: "https://git.example.com/fleet.git", path: extra}, ` + chartWith(values) + `]`
 		}
@@ -113,7 +113,7 @@ var _ = Describe("An Application", func() {
 
 	It("without a chart passes", func(ctx SpecContext) {
 		c, heard := listening()
-		in := namespace(ctx, review.GateEnforce)
+		in := namespace(ctx, admission.GateEnforce)
 		Expect(c.Create(ctx, application(in, "plain", `source: {repoURL: "https://git.example.com/fleet.git", path: apps/web}`))).To(Succeed())
 		Expect(c.Create(ctx, application(in, "directory", `source: {repoURL: "https://git.example.com/fleet.git", path: apps, directory: {recurse: true}}`))).To(Succeed())
 		Expect(*heard).To(BeEmpty())

@@ -29,7 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops/review"
+	"github.com/portcullis-operator/portcullis/internal/gitops/admission"
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
@@ -104,7 +104,7 @@ func namespace(ctx SpecContext, gate string) string {
 	name := w.Namespace(ctx, GinkgoTB())
 	n := &corev1.Namespace{}
 	Expect(w.Live.Get(ctx, client.ObjectKey{Name: name}, n)).To(Succeed())
-	n.Labels[review.LabelGate] = gate
+	n.Labels[admission.LabelGate] = gate
 	Expect(w.Live.Update(ctx, n)).To(Succeed())
 	source := read(`apiVersion: source.toolkit.fluxcd.io/v1
 kind: HelmRepository
@@ -138,7 +138,7 @@ func read(text string) *unstructured.Unstructured {
 
 var _ = Describe("A HelmRelease with a wrong value", func() {
 	It("is refused at its field where the namespace asks for it, once its chart is there", func(ctx SpecContext) {
-		enforced, warned, off := namespace(ctx, review.GateEnforce), namespace(ctx, ""), namespace(ctx, review.GateOff)
+		enforced, warned, off := namespace(ctx, admission.GateEnforce), namespace(ctx, ""), namespace(ctx, admission.GateOff)
 		By("passing as long as the chart is not there: what does not exist yet is never a reason to refuse")
 		Expect(w.Live.Create(ctx, release(enforced, "first", "many"))).To(Succeed())
 		var refusal error
@@ -167,7 +167,7 @@ var _ = Describe("A HelmRelease with a wrong value", func() {
 	})
 
 	It("passes where its source does not exist yet", func(ctx SpecContext) {
-		in := namespace(ctx, review.GateEnforce)
+		in := namespace(ctx, admission.GateEnforce)
 		u := release(in, "web", "many")
 		Expect(unstructured.SetNestedField(u.Object, "later", "spec", "chart", "spec", "sourceRef", "name")).To(Succeed())
 		Expect(w.Live.Create(ctx, u)).To(Succeed())

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
@@ -57,7 +57,7 @@ var _ = Describe("A release that names another namespace", func() {
 		t := newTenant(ctx, "gitlabcores")
 		err := t.create(ctx, t.instance("gitlab", backdoor))
 		Expect(apierrors.IsInvalid(err)).To(BeTrue(), "%v", err)
-		Expect(err).To(MatchError(And(ContainSubstring("spec.chart.values.extraResources[0].metadata.namespace"), ContainSubstring("["+string(rules.ObjectRefused)+"]"))))
+		Expect(err).To(MatchError(And(ContainSubstring("spec.chart.values.extraResources[0].metadata.namespace"), ContainSubstring("["+string(finding.ObjectRefused)+"]"))))
 		untouched(ctx)
 	})
 

@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // unknownKeys are 300 KiB of values that no chart knows, others for each number.
@@ -52,7 +52,7 @@ var _ = Describe("Values that cost more than they weigh", func() {
 		runtime.ReadMemStats(&before)
 		Expect(t.create(ctx, t.referring("late", "aliases"))).To(Succeed())
 		Expect(w.Live.Create(ctx, t.aliasBomb())).To(Succeed())
-		Expect(t.create(ctx, t.referring("early", "aliases"))).To(MatchError(ContainSubstring(string(rules.ValuesReferenceInvalid))))
+		Expect(t.create(ctx, t.referring("early", "aliases"))).To(MatchError(ContainSubstring(string(finding.ValuesReferenceInvalid))))
 		message := t.becomes(ctx, "late", v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonValuesReferenceInvalid)
 		Expect(message).To(ContainSubstring("aliases"))
 		runtime.ReadMemStats(&after) // The manager runs in this process.
@@ -77,7 +77,7 @@ var _ = Describe("Values that cost more than they weigh", func() {
 	It("are judged within the time of a review: thousands of keys that no chart knows", func(ctx context.Context) {
 		t := newTenant(ctx, "gitlabcores")
 		Expect(t.create(ctx, t.instance("first", "{}"))).To(Succeed())
-		judged := And(Satisfy(apierrors.IsInvalid), MatchError(ContainSubstring(string(rules.SchemaViolation)))) // Without an answer in time it is another error.
+		judged := And(Satisfy(apierrors.IsInvalid), MatchError(ContainSubstring(string(finding.SchemaViolation)))) // Without an answer in time it is another error.
 		Expect(t.Create(ctx, t.instance("unknown", unknownKeys(0)))).To(judged)
 		core := t.instance("first", unknownKeys(1))
 		Expect(t.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())

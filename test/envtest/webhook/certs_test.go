@@ -16,8 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/certs"
-	"github.com/portcullis-operator/portcullis/internal/kinds"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/runtime/certs"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 

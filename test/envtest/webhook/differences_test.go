@@ -9,7 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/test/corpus"
 )
 
@@ -27,7 +27,7 @@ type difference struct {
 	door door
 	why  string
 	// warning is the code of the warnings that differ, if nothing else does.
-	warning rules.Code
+	warning finding.Code
 	// applies says whether an example is one; answer is that of the API server.
 	applies func(e corpus.Example, answer error) bool
 }
@@ -44,9 +44,9 @@ func differences() []difference {
 			applies: func(e corpus.Example, _ error) bool { return e.Object.GetKind() == v2alpha1.KindGitLabSecrets },
 		},
 		{
-			door: theAPIServer, why: "also warns of a dependency that does not exist, which the cluster alone knows", warning: rules.ReferenceMissing,
+			door: theAPIServer, why: "also warns of a dependency that does not exist, which the cluster alone knows", warning: finding.ReferenceMissing,
 			applies: func(e corpus.Example, _ error) bool {
-				return slices.ContainsFunc(e.Want.Faults, func(f corpus.Fault) bool { return f.Code == string(rules.ReferenceMissing) })
+				return slices.ContainsFunc(e.Want.Faults, func(f corpus.Fault) bool { return f.Code == string(finding.ReferenceMissing) })
 			},
 		},
 		{
@@ -83,7 +83,7 @@ func common(warnings []string) []string {
 func withoutUnknown(faults []corpus.Fault) []corpus.Fault {
 	var out []corpus.Fault
 	for _, f := range faults {
-		if f.Code != string(rules.FieldUnknown) {
+		if f.Code != string(finding.FieldUnknown) {
 			out = append(out, f)
 		}
 	}

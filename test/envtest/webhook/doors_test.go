@@ -15,10 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/admit"
-	"github.com/portcullis-operator/portcullis/internal/outcome"
-	"github.com/portcullis-operator/portcullis/internal/plan"
-	"github.com/portcullis-operator/portcullis/internal/rules"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/test/corpus"
 )
 
@@ -107,7 +107,7 @@ func refusal(err error) []corpus.Fault {
 }
 
 // told is a verdict as the examples write it, of one severity.
-func told(v rules.Verdict, severity rules.Severity) []corpus.Fault {
+func told(v finding.Verdict, severity finding.Severity) []corpus.Fault {
 	var out []corpus.Fault
 	for _, f := range v.Faults {
 		if f.Severity == severity {
@@ -147,7 +147,7 @@ var _ = Describe("A broken resource", func() {
 				review, err := w.offline.Review(ctx, admit.Request{New: placed(e, e.Object), Old: oldOf(e)})
 				Expect(err).NotTo(HaveOccurred())
 				w.warned.take() // what a spec before this one left
-				wanted, answer := told(review.Verdict, rules.Error), ask(ctx, e)
+				wanted, answer := told(review.Verdict, finding.Error), ask(ctx, e)
 				heard := w.warned.take()
 				switch {
 				case e.Object.GetKind() == v2alpha1.KindGitLabSecrets:
@@ -167,7 +167,7 @@ var _ = Describe("A broken resource", func() {
 				}
 				if e.Want.By == corpus.Chart {
 					Expect(wanted).To(HaveExactElements(errorsOf(e.Want.Faults)))
-					Expect(common(heard)).To(Equal(common(printed(told(review.Verdict, rules.Warning)))), "warnings reach the client")
+					Expect(common(heard)).To(Equal(common(printed(told(review.Verdict, finding.Warning)))), "warnings reach the client")
 				}
 				reconcilerAgrees(ctx, e)
 			})
@@ -219,9 +219,9 @@ func reconcilerAgrees(ctx context.Context, e corpus.Example) {
 	Expect(err).NotTo(HaveOccurred())
 	review, err := reviewer.Review(ctx, admit.Request{New: fresh})
 	Expect(err).NotTo(HaveOccurred())
-	Expect(told(planned.Verdict, rules.Error)).To(Equal(told(review.Verdict, rules.Error)), "the reconciler and the webhook")
+	Expect(told(planned.Verdict, finding.Error)).To(Equal(told(review.Verdict, finding.Error)), "the reconciler and the webhook")
 	for _, f := range e.Want.Faults {
-		if f.Code == string(rules.VersionDowngrade) {
+		if f.Code == string(finding.VersionDowngrade) {
 			ran, _, err := unstructured.NestedString(e.Old.Object, "status", "version")
 			Expect(err).NotTo(HaveOccurred())
 			core, ok := resource.Object().(*v2alpha1.GitLabCore)

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/certs"
-	"github.com/portcullis-operator/portcullis/internal/facts"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
+	"github.com/portcullis-operator/portcullis/internal/runtime/certs"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 

@@ -1,6 +1,6 @@
 // Package once gets charts for a program that ends: each is downloaded when it is asked for, and kept in a folder for the next run.
 //
-// Floor 3, mixed. The operator uses it in the background only: a download must hold up neither a review nor a reconcile.
+// The operator uses it in the background only: a download must hold up neither a review nor a reconcile.
 package once
 
 import (

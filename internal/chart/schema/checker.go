@@ -1,0 +1,178 @@
+package schema
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Checker checks values against charts. What it works out about a chart is kept for the life of the Checker and shared:
+// one plan for each chart digest, one compiled schema for each distinct schema text, so that many versions of a chart
+// with the same subcharts cost little more than one. It is safe for concurrent use, and work in progress is waited for,
+// not repeated.
+type Checker struct {
+	// Fetch reads a document that a schema refers to and that is not a part of its chart, by its https address; nil to read none. It is
+	// set before the first check.
+	Fetch func(address string) ([]byte, error)
+	// FetchAdvice says how a person has such documents read, where Fetch is nil. It is set before the first check.
+	FetchAdvice string
+	// Helm4 leaves out defaults that are null, as Helm 4 does before it asks the schemas. Helm 3 keeps them. It is set before the first
+	// check.
+	Helm4 bool
+
+	mu      sync.Mutex
+	plans   map[string]func() (*plan, error)
+	schemas map[string]func() *compiled
+}
+
+// NewChecker returns a Checker that knows no chart yet.
+func NewChecker() *Checker {
+	return &Checker{plans: map[string]func() (*plan, error){}, schemas: map[string]func() *compiled{}}
+}
+
+// Warm does everything ahead that a check of the chart needs, the compiling of all its schemas above all. It fails only
+// when the chart cannot be loaded.
+func (k *Checker) Warm(c *chart.Chart) error {
+	p, err := k.plan(c)
+	if err != nil {
+		return err
+	}
+	p.variant(map[string]any{})
+	p.known()
+	p.reads()
+	return nil
+}
+
+// Keep drops what was worked out about every chart but those with the given digests, and the schemas that only the others
+// had. A chart that is checked meanwhile may have to be compiled again.
+func (k *Checker) Keep(digests map[string]bool) {
+	k.mu.Lock()
+	maps.DeleteFunc(k.plans, func(digest string, _ func() (*plan, error)) bool { return !digests[digest] })
+	kept := slices.Collect(maps.Values(k.plans))
+	k.mu.Unlock()
+	used := map[string]bool{}
+	for _, build := range kept {
+		if p, err := build(); err == nil {
+			for key := range p.schemas {
+				used[key] = true
+			}
+		}
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	maps.DeleteFunc(k.schemas, func(key string, _ func() *compiled) bool { return !used[key] })
+}
+
+// Check returns every fault of the values against the schema of the chart and of each enabled subchart, at the fields
+// the person wrote, in one order whatever the order of maps. The error says that the chart cannot be loaded, or that ctx
+// ended.
+func (k *Checker) Check(ctx context.Context, c *chart.Chart, e values.Effective) ([]finding.Fault, error) {
+	p, err := k.plan(c)
+	if err != nil {
+		return nil, err
+	}
+	return p.check(ctx, e)
+}
+
+// Defaults returns the default values of the chart with those of all its subcharts below, enabled or not.
+func (k *Checker) Defaults(c *chart.Chart) (map[string]any, error) {
+	p, err := k.plan(c)
+	if err != nil {
+		return nil, err
+	}
+	return values.DeepCopy(p.root.defaults()), nil
+}
+
+// Known returns what a chart has defaults for, with the globals of all its subcharts. It is shared and must not be changed.
+func (k *Checker) Known(c *chart.Chart) map[string]any {
+	p, err := k.plan(c)
+	if err != nil {
+		return nil
+	}
+	return p.known().defaults
+}
+
+// Knows reports whether a chart has a default at a path, a template that asks for it, or a map there that takes any key. A chart that
+// cannot be loaded knows nothing.
+func (k *Checker) Knows(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	if err != nil || len(path) == 0 {
+		return false
+	}
+	if _, there := lookup(p.known().defaults, path); there {
+		return true
+	}
+	_, below := lookup(p.known().defaults, path[:len(path)-1])
+	use := p.reads().Of(path)
+	return use == reads.ByName || (use == reads.AsAny && below && len(path) > 1)
+}
+
+// ReadsBelow reports whether a template reads keys of the value at a path, which then must be a map.
+func (k *Checker) ReadsBelow(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	if err != nil {
+		return false
+	}
+	names, _ := p.reads().Names(path)
+	return len(names) > 0
+}
+
+// AsksType reports whether a template asks for the type of the value at a path, so that it may have another one than the default.
+func (k *Checker) AsksType(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().AsksType(path)
+}
+
+func (k *Checker) plan(c *chart.Chart) (*plan, error) {
+	k.mu.Lock()
+	build, ok := k.plans[c.Digest]
+	if !ok {
+		build = sync.OnceValues(func() (*plan, error) { return k.build(c) })
+		k.plans[c.Digest] = build
+	}
+	k.mu.Unlock()
+	return build()
+}
+
+func (k *Checker) build(c *chart.Chart) (*plan, error) {
+	loaded, err := c.Helm()
+	if err != nil {
+		return nil, fmt.Errorf("reading the schema of chart %s: %w", c.Ref, err)
+	}
+	p := &plan{ref: c.Ref, variants: map[string]*variant{}, schemas: map[string]*compiled{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
+	p.root = outlineOf(loaded, func(key string, text []byte) { p.schemas[key] = k.schema(key, text) })
+	p.projection = project(p.root)
+	if len(p.root.deps) == 0 {
+		p.single = p.process(nil)
+	}
+	p.known = sync.OnceValue(func() *known { return newKnown(p) })
+	p.reads = sync.OnceValue(func() *reads.Tree { return readsOf(c) })
+	return p, nil
+}
+
+// readsOf loads the chart again: what it is made of is not kept.
+func readsOf(c *chart.Chart) *reads.Tree {
+	loaded, err := c.Helm()
+	if err != nil {
+		return &reads.Tree{} // It was loaded before.
+	}
+	return reads.Of(loaded)
+}
+
+func (k *Checker) schema(key string, text []byte) *compiled {
+	k.mu.Lock()
+	build, ok := k.schemas[key]
+	if !ok {
+		build = sync.OnceValue(func() *compiled { return compile(text, k.Fetch) })
+		k.schemas[key] = build
+	}
+	k.mu.Unlock()
+	return build()
+}

@@ -1,0 +1,44 @@
+package admit_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+)
+
+// TestRBACIsWarnedOfWhenItsListChanged: what comes with every apply is not read any more.
+func TestRBACIsWarnedOfWhenItsListChanged(t *testing.T) {
+	r := reviewer(t, nil)
+	warning := func(req admit.Request) string {
+		t.Helper()
+		review, err := r.Review(t.Context(), req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range review.Verdict.Warnings() {
+			if f.Code == finding.ObjectSkipped {
+				return f.Message
+			}
+		}
+		return ""
+	}
+	first := warning(admit.Request{New: object(t, good, "")})
+	if !strings.Contains(first, "Role instance-webservice") || !strings.Contains(first, "portcullis render --rbac -f FILE") {
+		t.Fatalf("a new resource is warned with %q", first)
+	}
+	if again := warning(admit.Request{New: object(t, good, ""), Old: object(t, good, "")}); again != first {
+		t.Errorf("before the reconciler has it on record, an update is warned with %q", again)
+	}
+	stored := object(t, good, fmt.Sprintf("status: {skippedObjectsDigest: %s}\n", plan.SkippedDigest(first)))
+	if again := warning(admit.Request{New: object(t, good+"  hostname: gitlab.example.com\n", ""), Old: stored}); again != "" {
+		t.Errorf("a change that leaves the list as it was is warned with %q", again)
+	}
+	const another = "  chart: {values: {extraResources: [{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {name: another}, rules: []}]}}\n"
+	if changed := warning(admit.Request{New: object(t, good+another, ""), Old: stored}); !strings.Contains(changed, "another") {
+		t.Errorf("a new Role is warned of with %q", changed)
+	}
+}

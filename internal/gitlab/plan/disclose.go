@@ -1,0 +1,147 @@
+package plan
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// disclosed returns faults as the audience may read them. It is the last step of every plan, so that no rule has to
+// remember it. A message that the plan also gives without the facts its audience may be unable to read is repeated. Of any
+// other, only the code, the template and the command that shows it are: a chart can encode a value in ways that no mask
+// knows.
+func (p *Plan) disclosed(ctx context.Context, tools chartcheck.Tools, faults []finding.Fault) []finding.Fault {
+	if len(faults) == 0 {
+		return faults // To know the secrets is most of the work.
+	}
+	public, hidden := p.public()
+	if len(hidden) == 0 {
+		return chartcheck.Masked(faults, p.Effective)
+	}
+	known, err := compose(ctx, tools, public, Options{})
+	if err != nil {
+		known = Plan{Inputs: public}
+	}
+	repeated := map[said]bool{}
+	p.note(repeated, slices.Concat(factFaults(p.Inputs), known.Faults))
+	unknown := func(f finding.Fault) bool { return !repeated[p.said(f)] && f.Code != finding.RenderSkipped }
+	if p.comparable() && slices.ContainsFunc(faults, unknown) {
+		p.note(repeated, known.render(ctx, tools))
+	}
+	texts := map[string]string{}
+	for i, f := range faults {
+		if unknown(f) {
+			faults[i] = p.withheld(f, hidden, repeated, texts)
+		}
+	}
+	// A mask tells the author of the text around it that they guessed a value, so anyone sees only those of their own.
+	if p.Audience == AnyCaller {
+		return chartcheck.Masked(faults, known.Effective)
+	}
+	return chartcheck.Masked(faults, p.Effective)
+}
+
+// public returns the inputs without what the audience may be unable to read, and what that is, as kubectl names it.
+func (in Inputs) public() (public Inputs, hidden []string) {
+	public, public.References = in, slices.Clone(in.References)
+	for i, r := range in.References {
+		if r.Missing || in.Audience == FileOwner || (in.Audience == ResourceReaders && !r.Sensitive) {
+			continue
+		}
+		public.References[i].Tree, public.References[i].Missing = nil, true
+		hidden = append(hidden, strings.ToLower(r.Kind)+"/"+r.Name)
+	}
+	if in.Audience == AnyCaller {
+		public.Dependencies = Dependencies{}
+		hidden = append(hidden, in.Dependencies.names()...)
+	}
+	slices.Sort(hidden)
+	return public, slices.Compact(hidden)
+}
+
+// names are the objects that were read, as kubectl names them.
+func (n Dependencies) names() []string {
+	var out []string
+	if core := n.GitLabCore.Object; core != nil {
+		out = append(out, "gitlabcore/"+core.Name)
+		for _, ref := range OfGitLabCore(core).valuesFrom() {
+			if ref.Kind == v2alpha1.ValuesReferenceConfigMap {
+				out = append(out, "configmap/"+ref.Name)
+			}
+		}
+	}
+	if n.Siphon.Object != nil {
+		out = append(out, "siphon/"+n.Siphon.Object.Name)
+	}
+	if n.Orbit.Object != nil {
+		out = append(out, "orbit/"+n.Orbit.Object.Name)
+	}
+	return out
+}
+
+// comparable reports whether a second render can tell if the messages of the first depend on what is hidden. One that
+// passed a limit would only pass it again, and one that was not finished says nothing of its values.
+func (p *Plan) comparable() bool {
+	e, failed := errors.AsType[*render.Error](p.RenderErr)
+	return p.Rendered != nil || (failed && e.Kind != render.Limit && e.Kind != render.Internal && e.Kind != render.Canceled)
+}
+
+// said is all that a fault says, or, without a message, where a rule found one.
+type said struct {
+	code           finding.Code
+	field, message string
+}
+
+// said leaves out whether missing values may resolve the fault.
+func (p *Plan) said(f finding.Fault) said {
+	return said{f.Code, f.Field, strings.TrimSuffix(f.Message, p.provisional())}
+}
+
+func (p *Plan) note(all map[said]bool, faults []finding.Fault) {
+	for _, f := range faults {
+		all[p.said(f)], all[said{f.Code, f.Field, ""}] = true, true
+	}
+}
+
+// withheld is a fault without its message. The render error is told to the log and the conditions, so it loses its text too.
+// Texts are those in use: they name every hidden object, and there can be as many faults as values.
+func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool, texts map[string]string) finding.Fault {
+	template := ""
+	if e, failed := errors.AsType[*render.Error](p.RenderErr); failed && f.Field != "" && f.Code == chartcheck.CodeOf(e) {
+		if e.Template != "" {
+			template = " in " + e.Template
+		}
+		p.RenderErr = &render.Error{Kind: e.Kind, Template: e.Template, Text: "the message depends on referenced values"}
+	}
+	suffix := ""
+	if strings.HasSuffix(f.Message, p.provisional()) {
+		suffix = p.provisional()
+	}
+	cause := string(f.Code) + template
+	if texts[cause+suffix] == "" {
+		texts[cause+suffix] = fmt.Sprintf("%s, caused by referenced values; for details, run: %s%s", cause, p.showing(hidden), suffix)
+	}
+	f.Message = texts[cause+suffix]
+	if strings.HasPrefix(f.Field, "spec.chart.valuesFrom[") {
+		f.Field, _, _ = strings.Cut(f.Field, " ") // The rest is the path of the value.
+	} else if !repeated[said{f.Code, f.Field, ""}] {
+		f.Field = "spec" // Which of many written values is named can tell a hidden one.
+	}
+	return f
+}
+
+// showing is the command that shows the messages in full. What the webhook checks is not stored yet.
+func (p *Plan) showing(hidden []string) string {
+	objects, files := strings.Join(hidden, " "), "FILE -"
+	if p.Audience != AnyCaller {
+		objects, files = p.Release.Kind+"/"+p.Release.Name+" "+objects, "-"
+	}
+	return fmt.Sprintf("kubectl get -n %s %s -o yaml | portcullis validate %s", p.Release.Namespace, objects, files)
+}

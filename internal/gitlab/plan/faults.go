@@ -1,0 +1,94 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+func referenceFaults(in Inputs) []finding.Fault {
+	var out []finding.Fault
+	for _, r := range in.References {
+		switch {
+		case r.Invalid:
+			out = append(out, chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, r.Field, r.Problem))
+		case r.Problem != "" && r.Incomplete():
+			out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Field, r.Problem))
+		}
+	}
+	return out
+}
+
+func shadowFaults(effective values.Effective) []finding.Fault {
+	shadows := effective.Shadows()
+	out := make([]finding.Fault, 0, len(shadows))
+	for _, s := range shadows {
+		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), s.Field(), s.Message()))
+	}
+	return out
+}
+
+func shadowCode(kind values.ShadowKind) finding.Code {
+	switch kind {
+	case values.OverrideReplaced:
+		return finding.OverriddenValue
+	case values.TableReplaced:
+		return finding.TableReplaced
+	case values.FieldShadowed:
+		return finding.ShadowedField
+	}
+	return finding.ShadowedField
+}
+
+// releaseFaults says what the rendered objects show.
+func releaseFaults(p *Plan) []finding.Fault {
+	out := boundaryFaults(p)
+	skipped, unserved := map[string][]string{}, map[string][]string{}
+	for _, o := range p.Rendered.Objects {
+		gvk := o.GroupVersionKind()
+		if _, never := object.NeverApplied(o); never {
+			skipped[gvk.Kind] = append(skipped[gvk.Kind], o.GetName())
+		} else if !p.Capabilities.Assumed && !p.Capabilities.Partial && !serves(p.Capabilities, gvk) {
+			key := object.KindKey(gvk)
+			unserved[key] = append(unserved[key], o.GetName())
+		}
+	}
+	if len(skipped) > 0 {
+		out = append(out, chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
+			"RBAC and definitions are not applied: "+listed(skipped)+"; an administrator creates them with: portcullis render --rbac -f FILE | kubectl apply -f -"))
+	}
+	for _, kind := range sortedKeys(unserved) {
+		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
+			"the cluster does not serve %s, so %s cannot be applied: install that API, or turn the component off in spec.chart.values", kind, strings.Join(unserved[kind], ", "))))
+	}
+	return out
+}
+
+func serves(c Capabilities, gvk schema.GroupVersionKind) bool {
+	return slices.Contains(c.APIVersions, gvk.GroupVersion().String()+"/"+gvk.Kind)
+}
+
+func listed(names map[string][]string) string {
+	parts := make([]string, 0, len(names))
+	for _, kind := range sortedKeys(names) {
+		parts = append(parts, kind+" "+strings.Join(names[kind], ", "))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func sortedKeys(m map[string][]string) []string {
+	keys := make([]string, 0, len(m))
+	for k := range m {
+		keys = append(keys, k)
+	}
+	slices.SortFunc(keys, cmp.Compare)
+	return keys
+}

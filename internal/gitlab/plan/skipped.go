@@ -1,0 +1,25 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// SkippedDigest tells one warning about objects that an administrator creates from another; it is empty for none.
+func SkippedDigest(message string) string {
+	if message == "" {
+		return ""
+	}
+	return values.Digest(map[string]any{"": message})
+}
+
+// WithoutKnownSkipped returns the faults without the warning about objects that an administrator creates, where a resource has
+// it on record: people stop reading what comes with every change. A message is compared as its reader would see it, so that
+// its absence tells nothing new.
+func WithoutKnownSkipped(faults []finding.Fault, recorded string) []finding.Fault {
+	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
+		return f.Code == finding.ObjectSkipped && recorded == SkippedDigest(f.Message)
+	})
+}

@@ -1,0 +1,128 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/Masterminds/semver/v3"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+)
+
+// versionFaults says why there is no chart to plan with, and why there is no way to it.
+func versionFaults(in Inputs) []finding.Fault {
+	if in.VersionErr != nil {
+		return unresolvedFaults(in)
+	}
+	out := chartFaults(in)
+	if broken, ok := errors.AsType[*version.PathError](in.PathErr); ok && in.Chart != nil {
+		out = append(out, chartcheck.Fault(finding.Error, finding.UpgradePathBroken, in.versionField(), broken.Error()))
+	}
+	if f, crosses := majorFault(in); crosses {
+		out = append(out, f)
+	}
+	return out
+}
+
+// UpgradeFaults says why an instance cannot go from what ran to the version it asks for, and what to know before it does. The values
+// are not looked at.
+func (in Inputs) UpgradeFaults() []finding.Fault {
+	out := versionFaults(in)
+	for _, f := range in.Rules(in.Resource.Object()) {
+		if f.Transition || f.Code == finding.VersionInvalid {
+			out = append(out, f)
+		}
+	}
+	for _, hop := range in.Path {
+		if missing, ok := errors.AsType[*chart.NotFoundError](hop.Err); ok && hop.Version != in.Target {
+			out = append(out, chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unavailable(missing)))
+		}
+	}
+	return out
+}
+
+// versionField is where the person wrote the version, or where it is read from.
+func (in Inputs) versionField() string {
+	switch spec := in.Resource.version(); {
+	case spec.Type == v2alpha1.VersionPatch:
+		return "spec.version.minor"
+	case spec.Type != v2alpha1.VersionStatic:
+		return "spec.version.major"
+	case in.versionReferenced():
+		return "spec.version.versionRef"
+	}
+	return "spec.version.version"
+}
+
+// chartFaults says why the chart of the target cannot be opened. One that is in a repository is pulled by the reconciler; until then
+// nothing can be checked against it.
+func chartFaults(in Inputs) []finding.Fault {
+	if pending, ok := errors.AsType[*chart.PendingError](in.ChartErr); ok {
+		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.ChartPending, in.versionField(), fmt.Sprintf(
+			"chart %s is in the repository and not pulled yet, so the values are not checked against it", pending.Ref))}
+	}
+	missing, ok := errors.AsType[*chart.NotFoundError](in.ChartErr)
+	if !ok {
+		return nil
+	}
+	severity, message := finding.Error, unavailable(missing)
+	if missing.MayExist {
+		severity = finding.Warning
+	}
+	if in.Audience == AnyCaller && in.versionReferenced() {
+		ref := in.Resource.version().VersionRef
+		message = fmt.Sprintf("chart %s not found in the version that key %s of ConfigMap %s holds", missing.Ref.Name, ref.Key, ref.Name)
+	}
+	return []finding.Fault{chartcheck.Fault(severity, finding.VersionUnavailable, in.versionField(), message)}
+}
+
+// unavailable names the missing chart and the nearest versions there are.
+func unavailable(missing *chart.NotFoundError) string {
+	suffix := ""
+	if missing.MayExist {
+		suffix = "; the repository is asked again"
+	}
+	if len(missing.Available) == 0 {
+		return fmt.Sprintf("chart %s %s not found; put its archive into the folder of HELM_CHARTS%s", missing.Ref.Name, missing.Ref.Version, suffix)
+	}
+	nearest := missing.Available[:min(3, len(missing.Available))]
+	return fmt.Sprintf("chart %s %s not found; available: %s%s", missing.Ref.Name, missing.Ref.Version, strings.Join(nearest, ", "), suffix)
+}
+
+// majorsAhead is how far the major of GitLab is ahead of its chart's: chart 10.2 deploys GitLab 19.2.
+const majorsAhead = 9
+
+// majorFault warns of an upgrade that follows releases into another major: it goes on to whatever comes out there.
+func majorFault(in Inputs) (finding.Fault, bool) {
+	ran, err := semver.StrictNewVersion(in.Resource.running().Version)
+	target, targetErr := semver.StrictNewVersion(in.Target)
+	if err != nil || targetErr != nil || in.Resource.version().Type == v2alpha1.VersionStatic || target.Major() <= ran.Major() {
+		return finding.Fault{}, false
+	}
+	return chartcheck.Fault(finding.Warning, finding.MajorUpgrade, in.versionField(), fmt.Sprintf(
+		"this upgrades from major %d to %d: chart %s ran, and type %s selects %s; read what GitLab %d removes first",
+		ran.Major(), target.Major(), ran.Original(), in.Resource.version().Type, target.Original(), target.Major()+majorsAhead)), true
+}
+
+// unresolvedFaults speaks of versions that are referenced or followed: what is wrong with a written one is a rule of its own.
+func unresolvedFaults(in Inputs) []finding.Fault {
+	if unreleased, ok := errors.AsType[*version.UnreleasedError](in.VersionErr); ok {
+		return []finding.Fault{chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unreleased.Error())}
+	}
+	if unread, ok := errors.AsType[*chart.IndexError](in.VersionErr); ok {
+		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.VersionUnresolved, in.versionField(), unread.Error()+", so the version is not checked")}
+	}
+	if reference, ok := errors.AsType[*version.ReferenceError](in.VersionErr); ok {
+		severity := finding.Warning
+		if !reference.Missing {
+			severity = finding.Error
+		}
+		return []finding.Fault{chartcheck.Fault(severity, finding.VersionUnresolved, "spec.version.versionRef", reference.Text)}
+	}
+	return nil
+}

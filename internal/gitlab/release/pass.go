@@ -1,0 +1,142 @@
+package release
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Step is how far a pass came. The conditions follow from the step a pass ended in and the outcome it ended with.
+type Step int
+
+// The steps of a pass, in their order.
+const (
+	// Gathering reads what the plan is made of. A pass that ends here says nothing about the resource.
+	Gathering Step = iota
+	// Planning checks the spec and renders its chart; Initialized says how it ended.
+	Planning
+	// Recording writes the kinds of the release into the status. A pass that ends here says nothing about the resource.
+	Recording
+	// Preparing applies what comes before the release and runs the hooks; Initialized says how it ended.
+	Preparing
+	// Upgrading applies a part of the release, on the way to its version. Available says how what runs does.
+	Upgrading
+	// Applying applies the release; Available says how it ended.
+	Applying
+	// CheckingWorkloads comes when every object is applied; Available says how it ended.
+	CheckingWorkloads
+)
+
+// Pass is one reconcile of one resource: what it found, and what its status will say. The status is written once, by Report.
+type Pass struct {
+	// Object is the resource as it was read.
+	Object plan.Object
+	// Owner is the resource as the owner of its release.
+	Owner apply.Owner
+	// Now is the time of the pass.
+	Now time.Time
+	// OldStatus is what earlier passes recorded, and NewStatus becomes the status.
+	OldStatus, NewStatus v2alpha1.ReleaseStatus
+	// Secrets knows what must not appear in a message.
+	Secrets values.Redactor
+	// Partial says that the cluster did not tell all it serves, so that nothing may be pruned.
+	Partial bool
+	// Version is the chart version that this pass applies: the target, or one on the way to it.
+	Version string
+	// Pick chooses what the pass applies of the objects that are rendered; nil is all of them.
+	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
+	// Part tells passes apart whose choices differ.
+	Part string
+	// GitLabVersion is what status.gitlabVersion says; without it, what the chart deploys.
+	GitLabVersion string
+	// Workloads are those that readiness is judged by, applied or not; nil means all that were applied.
+	Workloads []object.Ref
+	// Step is how far the pass came.
+	Step Step
+
+	// references says whether what the spec names exists; nil in a pass that could not tell.
+	references *metav1.Condition
+	// digest identifies the inputs, and the generation whose hooks must have run.
+	digest string
+	// excluded names what the chart renders and this release may not apply, each with the reason.
+	excluded []string
+	// rollout is how far the workloads are, as far as they were checked.
+	rollout Rollout
+	// awaits is what an add-on waits for while this pass repairs it.
+	awaits *outcome.Wait
+	// warnings are what the check of this pass warns of; nil where it made none.
+	warnings *warnings
+}
+
+// Begin begins a pass. What the resource has on record is watched from now on, also by a process that has applied nothing of
+// it yet and may not for a while, since the resource waits or is refused.
+func (e *Engine) Begin(owner apply.Owner, o plan.Object, now time.Time) *Pass {
+	status := o.GetReleaseStatus()
+	if e.Drift != nil {
+		// A watch that cannot be had is tried for again before the next apply, which then says so.
+		_ = e.Drift.Watch(status.RenderedKinds)
+	}
+	return &Pass{Object: o, Owner: owner, Now: now, OldStatus: *status.DeepCopy(), NewStatus: *status.DeepCopy()}
+}
+
+// OwnerOf is a resource as the owner of its release.
+func OwnerOf(resource plan.Resource, kind string) apply.Owner {
+	return apply.Owner{Release: resource.Release(), Object: resource.Object(), GVK: v2alpha1.GroupVersion.WithKind(kind)}
+}
+
+// HooksDone reports whether the hooks of the version of this pass completed for this generation in an earlier pass.
+func (p *Pass) HooksDone() bool {
+	return p.OldStatus.HooksGeneration == p.Object.GetGeneration() && p.OldStatus.HooksVersion == p.Version
+}
+
+// Ran reports whether a release of this resource was applied before.
+func (p *Pass) Ran() bool { return p.OldStatus.Version != "" }
+
+// initialized is the outcome that Initialized reports; nil leaves the condition as it was.
+func (p *Pass) initialized(o outcome.Outcome) outcome.Outcome {
+	switch p.Step {
+	case Planning, Preparing:
+		return o
+	case Upgrading, Applying, CheckingWorkloads:
+		return outcome.Continue{}
+	case Gathering, Recording:
+	}
+	return nil
+}
+
+// hooksAgain reports whether the hooks have to run again after a pass that ended before the release was applied: a spec that
+// gives no release, a hook that failed, a GitLabSecrets that the API server refused. A wait is no reason, nor is what the spec
+// is not to blame for: a render for which no process was free, a read that failed, a check that a webhook should have made.
+func hooksAgain(initialized outcome.Outcome) bool {
+	switch o := initialized.(type) {
+	case outcome.Refuse:
+		return o.Reason != v2alpha1.ReasonAdmissionRefused
+	case outcome.Fail:
+		return o.Reason == v2alpha1.ReasonHooksFailed || o.Reason == v2alpha1.ReasonApplyFailed
+	}
+	return false
+}
+
+// hooksFailed reports whether the last pass recorded a failure of this generation's hooks.
+func (p *Pass) hooksFailed() bool {
+	c := apimeta.FindStatusCondition(p.OldStatus.Conditions, v2alpha1.ConditionInitialized)
+	return c != nil && c.Reason == v2alpha1.ReasonHooksFailed && c.ObservedGeneration == p.Object.GetGeneration()
+}
+
+// hookToken names the run of the hooks: another generation or another version is another run.
+func (p *Pass) hookToken() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%d/%s", p.Object.GetUID(), p.Object.GetGeneration(), p.Version))
+	return hex.EncodeToString(sum[:8])
+}

@@ -1,0 +1,70 @@
+package release
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/policy"
+)
+
+func TestWhatAPolicyStopsOfAReleaseThatRan(t *testing.T) {
+	set := func(generation string) policy.Set {
+		return policy.Set{Policies: []*policy.Policy{{Name: "a", Identity: generation}}}
+	}
+	breaking := func(generation string, broken ...string) plan.Plan {
+		return plan.Plan{Inputs: plan.Inputs{Policies: set(generation)}, BrokenRules: broken}
+	}
+	on := func(generation string, broken, refused []string) *v2alpha1.PolicyStatus {
+		return &v2alpha1.PolicyStatus{Evaluated: evaluated(breaking(generation)), Broken: broken, Refused: refused}
+	}
+	one, other := []string{"a/1"}, []string{"a/2"}
+	for name, c := range map[string]struct {
+		before, want *v2alpha1.PolicyStatus
+		plan         plan.Plan
+		never, hop   bool
+		stops        bool
+	}{
+		"nothing that keeps its rules":                           {before: on("1", nil, nil), plan: breaking("1"), want: on("1", nil, nil)},
+		"a rule that is broken now and was not":                  {before: on("1", nil, nil), plan: breaking("1", "a/1"), want: on("1", nil, one), stops: true},
+		"no rule that what runs breaks":                          {before: on("1", one, nil), plan: breaking("1", "a/1"), want: on("1", one, nil)},
+		"another rule than the one that what runs breaks":        {before: on("1", one, nil), plan: breaking("1", "a/1", "a/2"), want: on("1", one, other), stops: true},
+		"no rule of a policy that came later":                    {plan: breaking("1", "a/1"), want: on("1", one, nil)},
+		"no rule of a policy that changed":                       {before: on("1", nil, nil), plan: breaking("2", "a/1"), want: on("2", one, nil)},
+		"what was refused, although another policy changed":      {before: on("1", nil, one), plan: breaking("2", "a/1"), want: on("1", nil, one), stops: true},
+		"nothing once the value is right again":                  {before: on("1", nil, one), plan: breaking("1"), want: on("1", nil, nil)},
+		"no upgrade under way":                                   {before: on("1", nil, nil), plan: breaking("1", "a/1"), hop: true, want: on("1", one, nil)},
+		"and nothing is on record for what never ran":            {plan: breaking("1", "a/1"), never: true},
+		"and nothing is on record without policies any more":     {before: on("1", one, nil), plan: plan.Plan{}},
+		"and what never ran has a record once it keeps them all": {plan: breaking("1"), never: true, want: on("1", nil, nil)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := &Pass{OldStatus: v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: c.before}}
+			if c.never {
+				p.OldStatus.Version = ""
+			}
+			if c.hop {
+				p.Part = "Step"
+			}
+			p.NewStatus = p.OldStatus
+			if stops := len(p.NotePolicies(c.plan)) > 0; stops != c.stops {
+				t.Errorf("it stops the release: %v", stops)
+			}
+			if diff := cmp.Diff(c.want, p.NewStatus.Policies); diff != "" {
+				t.Errorf("on record (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+// Which policies apply follows from labels that the owner of a release sets.
+func TestAnotherPolicyExcusesNoRuleOfThisOne(t *testing.T) {
+	one := &policy.Policy{Name: "a", Identity: "1"}
+	both := []*policy.Policy{one, {Name: "b", Identity: "1"}}
+	p := &Pass{OldStatus: v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: &v2alpha1.PolicyStatus{Evaluated: []string{"a@1"}}}}
+	if len(p.CheckPolicies(plan.Plan{Inputs: plan.Inputs{Policies: policy.Set{Policies: both}}, BrokenRules: []string{"a/1"}})) == 0 {
+		t.Error("a rule that is broken now is taken for one that came later")
+	}
+}

@@ -1,0 +1,159 @@
+package release
+
+import (
+	"context"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+)
+
+// Workloads returns the Deployments, StatefulSets and Jobs among what was applied: what readiness is judged by.
+func Workloads(changes apply.ChangeSet) []object.Ref {
+	var out []object.Ref
+	for _, c := range changes {
+		switch object.KindKey(c.Ref.GVK) {
+		case "apps/v1/Deployment", "apps/v1/StatefulSet", "batch/v1/Job":
+			if c.Action != apply.Excluded {
+				out = append(out, c.Ref)
+			}
+		}
+	}
+	return out
+}
+
+// Running returns the Deployments and StatefulSets of a release as the cluster has them, whoever applied them and
+// whenever: what readiness is judged by in a pass that applies nothing.
+func (e *Engine) Running(ctx context.Context, owner apply.Owner) ([]object.Ref, error) {
+	var out []object.Ref
+	for _, kind := range []string{"Deployment", "StatefulSet"} {
+		gvk := appsv1.SchemeGroupVersion.WithKind(kind)
+		list := &metav1.PartialObjectMetadataList{}
+		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(kind + "List"))
+		err := e.Client.List(ctx, list, client.InNamespace(owner.Release.Namespace), client.MatchingLabels(owner.Release.Labels()))
+		if err != nil {
+			return nil, fmt.Errorf("list every %s of %s: %w", kind, owner.Release, err)
+		}
+		for _, o := range list.Items {
+			out = append(out, object.Ref{GVK: gvk, Namespace: o.Namespace, Name: o.Name})
+		}
+	}
+	return out, nil
+}
+
+// Rollout is how far the workloads of a release are.
+type Rollout struct {
+	// Available is Continue when every Deployment and StatefulSet is rolled out. One that is not is a wait: it gets ready, or says
+	// why not, without the resource being changed.
+	Available outcome.Outcome
+	// Jobs is Continue unless a Job failed for good, or cannot run.
+	Jobs outcome.Outcome
+	// Down says that a workload has no available pod, so that the release does not serve.
+	Down bool
+}
+
+// done reports whether there is nothing left to look at until a workload changes.
+func (r Rollout) done() bool { return !r.Available.Stops() && !r.Jobs.Stops() }
+
+// maxCauses is how many workloads are asked for a cause in one pass.
+const maxCauses = 10
+
+// Readiness judges the live workloads and names all that are not rolled out, the worst first, with what the cluster gives as
+// the cause.
+func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout {
+	out := Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}}
+	var found, jobs []readiness.Finding
+	for _, ref := range workloads {
+		live := &unstructured.Unstructured{}
+		live.SetGroupVersionKind(ref.GVK)
+		err := e.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)
+		switch {
+		case apierrors.IsNotFound(err) && ref.GVK.Kind == "Job": // The next full pass creates it.
+		case apierrors.IsNotFound(err):
+			found = append(found, readiness.Finding{Name: ref.GVK.Kind + " " + ref.Name, Message: readiness.Missing(ref), Stuck: true, Down: true})
+		case err != nil:
+			out.Available = outcome.Fail{Reason: v2alpha1.ReasonWorkloadsNotReady, Err: fmt.Errorf("read %s: %w", ref, err)}
+			return out
+		case ref.GVK.Kind == "Job":
+			f, o := e.checkJob(ctx, live)
+			if o.Stops() {
+				jobs = append(jobs, f)
+			}
+			if _, failed := out.Jobs.(outcome.Refuse); !failed && o.Stops() {
+				out.Jobs = o
+			}
+		default:
+			if ready, message := readiness.Check(live); !ready {
+				found = append(found, e.finding(ctx, live, message, len(found) < maxCauses))
+			}
+		}
+	}
+	if len(found) > 0 {
+		for _, f := range found {
+			out.Down = out.Down || f.Down
+		}
+		out.Available = notReady(condition.Join(readiness.Findings(append(found, jobs...))))
+	}
+	return out
+}
+
+// finding says what is known of a workload that is not rolled out.
+func (e *Engine) finding(ctx context.Context, live *unstructured.Unstructured, message string, ask bool) readiness.Finding {
+	cause := ""
+	if ask {
+		cause = Cause(ctx, e.Client, live)
+	}
+	return readiness.Finding{
+		Name: live.GetKind() + " " + live.GetName(), Message: readiness.Explain(message, cause), Stuck: cause != "", Down: readiness.Down(live),
+	}
+}
+
+// checkJob says whether a Job that is part of the release gets to its end. One that failed for good stays as it is until a person
+// deletes it: its name is free then, and the next pass creates it.
+func (e *Engine) checkJob(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, outcome.Outcome) {
+	state, message := readiness.CheckJob(live)
+	f := readiness.Finding{Name: "Job " + live.GetName(), Message: message, Stuck: true, Down: true}
+	switch state {
+	case readiness.Failed:
+		f.Message = e.JobFailure(ctx, live)
+		return f, outcome.Refuse{Reason: v2alpha1.ReasonJobFailed, Message: f.Message}
+	case readiness.Running:
+		if cause := Cause(ctx, e.Client, live); cause != "" {
+			f.Message = readiness.Explain(message, cause)
+			return f, notReady(f.Message)
+		}
+	case readiness.Complete:
+	}
+	return f, outcome.Continue{}
+}
+
+// JobFailure says why a Job failed for good, and how it runs again.
+func (e *Engine) JobFailure(ctx context.Context, live *unstructured.Unstructured) string {
+	_, message := readiness.CheckJob(live)
+	return fmt.Sprintf("%s. To run it again: kubectl delete job -n %s %s", readiness.Explain(message, Cause(ctx, e.Client, live)), live.GetNamespace(), live.GetName())
+}
+
+// JobProgress says how far a running Job is, and whether it failed before and is being tried again.
+func (e *Engine) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
+	_, message = readiness.CheckJob(live)
+	pods, _ := podsOf(ctx, e.Client, live)
+	if attempts := readiness.Attempts(live, pods); attempts != "" {
+		return readiness.Explain(message, attempts), true
+	}
+	return readiness.Explain(message, Cause(ctx, e.Client, live)), false
+}
+
+func notReady(message string) outcome.Outcome {
+	return outcome.Wait{Reason: v2alpha1.ReasonWorkloadsNotReady, Message: message, After: reconciler.Interval}
+}

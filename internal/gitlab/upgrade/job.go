@@ -1,0 +1,172 @@
+package upgrade
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+)
+
+// LabelStep marks the Jobs of an upgrade with their step.
+const LabelStep = "operator.gitlab.com/upgrade-step"
+
+// Annotations of these Jobs, which say what they were created for.
+const (
+	annotationVersion    = "operator.gitlab.com/upgrade-version"
+	annotationGeneration = "operator.gitlab.com/upgrade-generation"
+)
+
+// Attempt is one try of a step: for a chart version, and for a generation of the resource, since a change of the spec is how a person
+// asks for another try.
+type Attempt struct {
+	Step       v2alpha1.UpgradeStep
+	Version    string
+	Generation int64
+}
+
+// maxName is the longest name of a Job: its pods carry it in a label.
+const maxName = 63
+
+// Job returns the Job of a step that runs one, made of what the chart renders. The one of the migrations is the chart's own, so that
+// it is there already when the upgrade is over. It is nil where the chart renders none to make it of.
+func (p Parts) Job(a Attempt) *unstructured.Unstructured {
+	if p.Migrations == nil {
+		return nil
+	}
+	job := p.Migrations.DeepCopy()
+	switch a.Step {
+	case v2alpha1.UpgradePreMigrations:
+		setEnv(job, "containers", containerMigrations, envSkipPost)
+		rename(job, a, "pre")
+	case v2alpha1.UpgradeBatchedMigrations:
+		if p.Batched != nil {
+			job = p.Batched.DeepCopy()
+			break
+		}
+		changeContainer(job, "containers", containerMigrations, func(c map[string]any) {
+			c["env"] = withoutEnv(c, envBypass)
+			c["args"] = []any{"/bin/bash", "-c", waitForBatched}
+		})
+		// The chart's deadline is meant for migrations; this wait may take days.
+		unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
+		rename(job, a, "bbm")
+	case v2alpha1.UpgradeMigrations, v2alpha1.UpgradeRollout, v2alpha1.UpgradeRestart:
+	}
+	mark(job, a)
+	return job
+}
+
+// waitForBatched ends when GitLab has no batched background migration left to do, in any of its databases. Failed ones never finish by
+// themselves, and the next version refuses to migrate with them.
+const waitForBatched = `set -e
+/scripts/wait-for-deps
+exec gitlab-rails runner '
+failures = 0
+loop do
+  left = failed = 0
+  begin
+    Gitlab::Database::EachDatabase.each_connection(include_shared: false) do
+      migrations = Gitlab::Database::BackgroundMigration::BatchedMigration
+      left += migrations.queued.count + migrations.with_status(:finalizing).count
+      failed += migrations.with_status(:failed).count
+    end
+    failures = 0
+  rescue ActiveRecord::ActiveRecordError => e
+    failures += 1
+    raise if failures == 10
+    puts "cannot count batched background migrations: #{e.class}"
+    sleep 30
+    next
+  end
+  puts "batched background migrations: #{left} left, #{failed} failed"
+  abort "failed batched background migrations have to be run again, see Admin > Monitoring > Background migrations" if left == 0 && failed > 0
+  break if left == 0
+  sleep 30
+end
+'
+`
+
+// rename gives a copy of the chart's Job a name of its own: that of the Job without its hash, then one of the attempt.
+func rename(job *unstructured.Unstructured, a Attempt, suffix string) {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s/%d", a.Version, a.Generation))
+	suffix = "-" + hex.EncodeToString(sum[:4]) + "-" + suffix
+	base := job.GetName()
+	if at := strings.LastIndex(base, "-"); at > 0 {
+		base = base[:at]
+	}
+	job.SetName(strings.TrimRight(base[:min(len(base), maxName-len(suffix))], "-") + suffix)
+}
+
+func mark(job *unstructured.Unstructured, a Attempt) {
+	metadata, _ := job.Object["metadata"].(map[string]any)
+	for field, entries := range map[string]map[string]string{
+		"labels":      {LabelStep: string(a.Step)},
+		"annotations": {annotationVersion: a.Version, annotationGeneration: strconv.FormatInt(a.Generation, 10)},
+	} {
+		written, ok := metadata[field].(map[string]any)
+		if !ok {
+			written = map[string]any{}
+			metadata[field] = written
+		}
+		for key, value := range entries {
+			written[key] = value
+		}
+	}
+}
+
+// Verdict is what the Jobs of a release mean for an attempt.
+type Verdict struct {
+	// Create says that there is none for it, and none is running.
+	Create bool
+	// Done says that one came to its end.
+	Done bool
+	// Running is one that has not ended, for whatever attempt: no other may run beside it.
+	Running *unstructured.Unstructured
+	// Failed is one of this very attempt that failed for good.
+	Failed *unstructured.Unstructured
+	// Outdated are those that failed in an earlier attempt. They are deleted before another one is created.
+	Outdated []*unstructured.Unstructured
+}
+
+// Judge looks at the live Jobs of an upgrade, those with LabelStep.
+func Judge(jobs []*unstructured.Unstructured, a Attempt) Verdict {
+	var v Verdict
+	for _, job := range jobs {
+		state, _ := readiness.CheckJob(job)
+		ofStep := job.GetLabels()[LabelStep] == string(a.Step) && job.GetAnnotations()[annotationVersion] == a.Version
+		switch {
+		case state == readiness.Running:
+			v.Running = job
+		case !ofStep:
+		case state == readiness.Complete:
+			v.Done = true
+		case job.GetAnnotations()[annotationGeneration] == strconv.FormatInt(a.Generation, 10) && job.GetDeletionTimestamp() == nil:
+			v.Failed = job
+		default:
+			v.Outdated = append(v.Outdated, job)
+		}
+	}
+	if v.Done {
+		return Verdict{Done: true}
+	}
+	v.Create = v.Running == nil && v.Failed == nil && len(v.Outdated) == 0
+	return v
+}
+
+// Owned keeps the Jobs that an owner controls.
+func Owned(jobs []unstructured.Unstructured, owner metav1.Object) []*unstructured.Unstructured {
+	var out []*unstructured.Unstructured
+	for i := range jobs {
+		if metav1.IsControlledBy(&jobs[i], owner) {
+			out = append(out, &jobs[i])
+		}
+	}
+	return out
+}

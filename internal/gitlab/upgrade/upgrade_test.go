@@ -1,0 +1,192 @@
+package upgrade_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+// rendered returns the objects of a chart with the given values of its migrations.
+func rendered(t *testing.T, version string, migrations map[string]any) []*unstructured.Unstructured {
+	t.Helper()
+	files, err := charts.Files(version)
+	if err != nil {
+		t.Fatal(err)
+	}
+	list := make([]chart.File, 0, len(files))
+	for name, data := range files {
+		list = append(list, chart.File{Name: name, Data: data})
+	}
+	c, err := chart.FromFiles(list, chart.DefaultLimits())
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := render.Render(t.Context(), render.Request{
+		Release: object.ReleaseKey{Name: "gitlab", Namespace: "prod"}, Chart: c, Capabilities: render.BuiltIn("v1.37.2"),
+		Values: map[string]any{
+			"global": map[string]any{
+				"appConfig":  map[string]any{"object_store": map[string]any{"enabled": true, "connection": map[string]any{"secret": "storage"}}},
+				"gatewayApi": map[string]any{"enabled": false, "installEnvoy": false},
+			},
+			"certmanager-issuer": map[string]any{"email": "a@example.com"},
+			"gitlab":             map[string]any{"migrations": migrations},
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Objects
+}
+
+func typed[T any](t *testing.T, u *unstructured.Unstructured) *T {
+	t.Helper()
+	out := new(T)
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, out); err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
+func value(env []corev1.EnvVar, name string) string {
+	at := slices.IndexFunc(env, func(e corev1.EnvVar) bool { return e.Name == name })
+	if at < 0 {
+		return ""
+	}
+	return env[at].Value
+}
+
+func TestTheWorkloadsInEachStep(t *testing.T) {
+	objects := rendered(t, "10.4.1", nil)
+	parts := upgrade.Split(objects)
+	if len(parts.Workloads) != 2 || parts.Migrations == nil || parts.Batched != nil {
+		t.Fatalf("got %d workloads, migrations %v, batched %v", len(parts.Workloads), parts.Migrations, parts.Batched)
+	}
+	type form struct{ Paused, Bypasses bool }
+	want := map[v2alpha1.UpgradeStep]form{
+		v2alpha1.UpgradePreMigrations: {Paused: true}, v2alpha1.UpgradeRollout: {Bypasses: true}, v2alpha1.UpgradeMigrations: {Bypasses: true},
+		v2alpha1.UpgradeRestart: {}, v2alpha1.UpgradeBatchedMigrations: {},
+	}
+	for _, step := range upgrade.Steps() {
+		applied := parts.Objects(step)
+		if len(applied) != len(objects)-1 {
+			t.Errorf("%s applies %d objects of %d: all but the migrations", step, len(applied), len(objects))
+		}
+		for _, o := range upgrade.Split(applied).Workloads {
+			d := typed[appsv1.Deployment](t, o)
+			at := slices.IndexFunc(d.Spec.Template.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == "dependencies" })
+			got := form{d.Spec.Paused, at >= 0 && value(d.Spec.Template.Spec.InitContainers[at].Env, "BYPASS_SCHEMA_VERSION") == "true"}
+			if got != want[step] {
+				t.Errorf("%s in %s: got %+v, want %+v", d.Name, step, got, want[step])
+			}
+		}
+	}
+}
+
+func TestTheJobsOfAnUpgrade(t *testing.T) {
+	parts := upgrade.Split(rendered(t, "10.4.1", nil))
+	attempt := func(step v2alpha1.UpgradeStep, generation int64) upgrade.Attempt {
+		return upgrade.Attempt{Step: step, Version: "10.4.1", Generation: generation}
+	}
+	pre := typed[batchv1.Job](t, parts.Job(attempt(v2alpha1.UpgradePreMigrations, 3)))
+	full := typed[batchv1.Job](t, parts.Job(attempt(v2alpha1.UpgradeMigrations, 3)))
+	wait := typed[batchv1.Job](t, parts.Job(attempt(v2alpha1.UpgradeBatchedMigrations, 3)))
+	if got := value(pre.Spec.Template.Spec.Containers[0].Env, "SKIP_POST_DEPLOYMENT_MIGRATIONS"); got != "true" {
+		t.Errorf("the first Job runs all migrations")
+	}
+	if full.Name != parts.Migrations.GetName() || value(full.Spec.Template.Spec.Containers[0].Env, "SKIP_POST_DEPLOYMENT_MIGRATIONS") != "" {
+		t.Errorf("the second Job is not the chart's own: %s", full.Name)
+	}
+	if args := strings.Join(wait.Spec.Template.Spec.Containers[0].Args, " "); !strings.Contains(args, "BatchedMigration") || wait.Spec.ActiveDeadlineSeconds != nil {
+		t.Errorf("the third Job does not wait for batched migrations, as long as they take: %s", args)
+	}
+	again := typed[batchv1.Job](t, parts.Job(attempt(v2alpha1.UpgradePreMigrations, 4)))
+	names := []string{pre.Name, full.Name, wait.Name, again.Name}
+	slices.Sort(names)
+	if len(slices.Compact(names)) != 4 {
+		t.Errorf("names are not unique: %v", names)
+	}
+	for _, name := range names {
+		if len(name) > 63 {
+			t.Errorf("%s is too long for a label of its pods", name)
+		}
+	}
+}
+
+func TestTheChartsOwnWaitForBatchedMigrationsIsUsedInUpgradesOnly(t *testing.T) {
+	objects := rendered(t, "10.4.1", map[string]any{"batchedBackgroundMigrationsCheck": map[string]any{"enabled": true}})
+	parts := upgrade.Split(objects)
+	if parts.Batched == nil || parts.Migrations == nil || parts.Batched.GetName() == parts.Migrations.GetName() {
+		t.Fatalf("one of the Jobs is taken for the other")
+	}
+	job := parts.Job(upgrade.Attempt{Step: v2alpha1.UpgradeBatchedMigrations, Version: "10.4.1"})
+	if job.GetName() != parts.Batched.GetName() {
+		t.Errorf("got Job %s", job.GetName())
+	}
+	if rest := upgrade.AtRest(objects); len(rest) != len(objects)-1 || upgrade.Split(rest).Batched != nil {
+		t.Errorf("an instance at rest waits for batched migrations")
+	}
+}
+
+func TestJudge(t *testing.T) {
+	now := upgrade.Attempt{Step: v2alpha1.UpgradeMigrations, Version: "10.4.1", Generation: 4}
+	parts := upgrade.Parts{Migrations: &unstructured.Unstructured{Object: map[string]any{"kind": "Job", "metadata": map[string]any{"name": "gitlab-migrations-abc"}}}}
+	job := func(change func(*upgrade.Attempt), condition string) *unstructured.Unstructured {
+		a := now
+		if change != nil {
+			change(&a)
+		}
+		out := parts.Job(a)
+		if condition != "" {
+			out.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": condition, "status": "True"}}}
+		}
+		return out
+	}
+	earlier := func(a *upgrade.Attempt) { a.Generation = 3 }
+	otherStep := func(a *upgrade.Attempt) { a.Step = v2alpha1.UpgradePreMigrations }
+	otherVersion := func(a *upgrade.Attempt) { a.Version = "10.3.0" }
+	for name, tc := range map[string]struct {
+		jobs []*unstructured.Unstructured
+		want string
+	}{
+		"without a Job one is created":                         {want: "create"},
+		"one that ended well ends the step":                    {jobs: []*unstructured.Unstructured{job(nil, "Complete")}, want: "done"},
+		"one of an earlier generation ends it too":             {jobs: []*unstructured.Unstructured{job(earlier, "Complete")}, want: "done"},
+		"one that ended for another step says nothing":         {jobs: []*unstructured.Unstructured{job(otherStep, "Complete")}, want: "create"},
+		"one that ended for another version says nothing":      {jobs: []*unstructured.Unstructured{job(otherVersion, "Complete")}, want: "create"},
+		"one that failed for another version says nothing":     {jobs: []*unstructured.Unstructured{job(otherVersion, "Failed")}, want: "create"},
+		"one that runs is waited for":                          {jobs: []*unstructured.Unstructured{job(nil, "")}, want: "wait"},
+		"one that runs for another version is waited for":      {jobs: []*unstructured.Unstructured{job(otherVersion, "")}, want: "wait"},
+		"one that failed is told":                              {jobs: []*unstructured.Unstructured{job(nil, "Failed")}, want: "failed"},
+		"one that failed before the spec changed goes first":   {jobs: []*unstructured.Unstructured{job(earlier, "Failed")}, want: "delete"},
+		"a new one runs beside none that failed before":        {jobs: []*unstructured.Unstructured{job(earlier, "Failed"), job(nil, "")}, want: "wait delete"},
+		"a failure counts no more once another try ended well": {jobs: []*unstructured.Unstructured{job(earlier, "Failed"), job(nil, "Complete")}, want: "done"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := upgrade.Judge(tc.jobs, now)
+			var got []string
+			for word, is := range map[string]bool{"create": v.Create, "done": v.Done, "wait": v.Running != nil, "failed": v.Failed != nil, "delete": len(v.Outdated) > 0} {
+				if is {
+					got = append(got, word)
+				}
+			}
+			slices.SortFunc(got, func(a, b string) int { return strings.Compare(b, a) })
+			if diff := cmp.Diff(tc.want, strings.Join(got, " ")); diff != "" {
+				t.Errorf("verdict (-want +got):\n%s", diff)
+			}
+		})
+	}
+}

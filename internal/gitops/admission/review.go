@@ -1,0 +1,176 @@
+// Package admission checks HelmReleases and Applications when they are applied, with the charts of those that were applied before.
+//
+// No request waits for a download or a template: charts are followed in the background, and templates run only in the
+// offline command. What does not exist yet is never a reason to refuse, since Flux tries all resources of a stage before it applies any.
+package admission
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+)
+
+// The values of the label by which a namespace says what becomes of a fault: enforce refuses the release, off checks nothing. Any other
+// value, and none, is a warning.
+const (
+	LabelGate   = "portcullis.dev/gate"
+	GateEnforce = "enforce"
+	GateOff     = "off"
+)
+
+// labelKustomization is what kustomize-controller puts on all that it applies.
+const labelKustomization = "kustomize.toolkit.fluxcd.io/name"
+
+// Reviewer checks releases. It is safe for concurrent use.
+type Reviewer struct {
+	// Resources reads sources and namespaces from a cache.
+	Resources client.Reader
+	// Charts are those there are.
+	Charts *Charts
+	// Schemas are the compiled ones of these charts.
+	Schemas *schemas.Checker
+	// Now is the clock.
+	Now func() time.Time
+
+	mu sync.Mutex
+	// begun are the checks under way, by a number.
+	begun map[int]time.Time
+	last  int
+}
+
+// checkTime is how long a check may go on after everyone has given it up.
+const checkTime = 30 * time.Second
+
+// ErrEndless says that a check does not end: a schema can be made to need more time than anyone has, and nothing else stops it.
+var ErrEndless = errors.New("the check of a release does not end")
+
+// Start ends the manager with an error when a check does not end.
+func (r *Reviewer) Start(ctx context.Context) error {
+	ticker := time.NewTicker(checkTime / 10)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		}
+		r.mu.Lock()
+		for _, since := range r.begun {
+			if r.Now().Sub(since) > checkTime {
+				r.mu.Unlock()
+				return ErrEndless
+			}
+		}
+		r.mu.Unlock()
+	}
+}
+
+// NeedLeaderElection says that every replica looks after its own checks.
+func (*Reviewer) NeedLeaderElection() bool { return false }
+
+// begin notes that a check is under way, and returns what ends it.
+func (r *Reviewer) begin() (end func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.begun == nil {
+		r.begun = map[int]time.Time{}
+	}
+	r.last++
+	number := r.last
+	r.begun[number] = r.Now()
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.begun, number)
+	}
+}
+
+// Verdict checks a release in front of the one that is stored, nil for a new one.
+func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
+	defer r.begin()()
+	gate, err := r.gate(ctx, next.GetNamespace())
+	if err != nil || gate == GateOff {
+		return finding.Verdict{}, err
+	}
+	faults, err := r.check(ctx, next)
+	if err != nil {
+		return finding.Verdict{}, err
+	}
+	if gate == GateEnforce && stored != nil && refuses(faults) {
+		before, err := r.check(ctx, stored)
+		if err != nil {
+			return finding.Verdict{}, err
+		}
+		warnOf(faults, func(f finding.Fault) bool { return slices.Contains(before, f) })
+	}
+	if gate != GateEnforce {
+		warnOf(faults, func(finding.Fault) bool { return true })
+	}
+	if refuses(faults) {
+		faults = append(faults, enforced(next))
+	}
+	return finding.Verdict{Faults: faults}, nil
+}
+
+func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: faults}.Refused() }
+
+// warnOf turns some faults into warnings.
+func warnOf(faults []finding.Fault, some func(finding.Fault) bool) {
+	for i, f := range faults {
+		if some(f) {
+			faults[i].Severity = finding.Warning
+		}
+	}
+}
+
+// enforced says whose decision a refusal is, and who else waits for it.
+func enforced(u *unstructured.Unstructured) finding.Fault {
+	message := fmt.Sprintf("%s has the label %s=%s; the value warn lets the release pass", u.GetNamespace(), LabelGate, GateEnforce)
+	if name := u.GetLabels()[labelKustomization]; name != "" {
+		message += "; until it passes, Flux applies no other resource of Kustomization " + name
+	}
+	return finding.Fault{Code: finding.GateEnforced, Field: "metadata.namespace", Message: message}
+}
+
+// gate reads the label of a namespace.
+func (r *Reviewer) gate(ctx context.Context, namespace string) (string, error) {
+	of := &metav1.PartialObjectMetadata{}
+	of.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "Namespace"})
+	if err := r.Resources.Get(ctx, client.ObjectKey{Name: namespace}, of); err != nil {
+		return "", fmt.Errorf("read namespace %s: %w", namespace, err)
+	}
+	return of.GetLabels()[LabelGate], nil
+}
+
+// check returns the faults of every chart that a resource installs.
+func (r *Reviewer) check(ctx context.Context, u *unstructured.Unstructured) ([]finding.Fault, error) {
+	charts := gitops.Charts{Catalogue: &chart.Catalogue{}, Pull: r.Charts.Chart, Limits: chart.DefaultLimits()}
+	releases, out := gitops.Releases(u, sources{ctx, r.Resources})
+	for _, release := range releases {
+		opened, err := charts.Open(ctx, release.Chart)
+		if err != nil {
+			out = append(out, release.Unchecked(err)...)
+			continue
+		}
+		checked, err := release.Check(ctx, gitops.Request{Tools: chartcheck.Tools{Schemas: r.Schemas}, Chart: opened, NoRender: true})
+		if err != nil {
+			return nil, fmt.Errorf("check the values: %w", err)
+		}
+		out = append(out, checked.Faults...)
+	}
+	return out, nil
+}

@@ -1,0 +1,82 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// permissions are the actions that Harbor 2.16 lets a robot have, by place and resource.
+func permissions(place string) map[string]string {
+	const all = "create read update delete list"
+	if place == "system" {
+		return map[string]string{
+			"audit-log": "list", "preheat-instance": all, "replication-policy": all, "registry": all, "scanner": all, "user": all, "user-group": all,
+			"project": "list create", "replication": "read create list", "replication-adapter": "list", "scan-all": "read update stop create",
+			"system-volumes": "read", "garbage-collection": "read create list update stop", "purge-audit": "read create list update stop",
+			"jobservice-monitor": "list stop", "label": "read create delete update", "security-hub": "read list", "catalog": "read",
+			"quota": "read list update", "robot": "create read list delete", "ldap-user": "create list",
+		}
+	}
+	return map[string]string{
+		"log": "list", "project": "read delete update", "metadata": all, "preheat-policy": all, "notification-policy": all, "tag-retention": all,
+		"label": all, "member": all, "repository": "read update delete list pull push", "artifact": "read create list delete",
+		"scan": "create read stop", "sbom": "create read stop", "tag": "create list delete", "accessory": "list", "artifact-addition": "read",
+		"artifact-label": "create delete", "scanner": "create read", "immutable-tag": "create delete list update", "quota": "read",
+		"robot": "create read list delete", "export-cve": "create read",
+	}
+}
+
+// permissionFaults refuses what no robot may do. A later Harbor may allow more, so a resource that is not known only warns.
+func permissionFaults(u *unstructured.Unstructured) []finding.Fault {
+	entries, _, err := unstructured.NestedSlice(u.Object, "spec", "permissions")
+	if err != nil {
+		return nil
+	}
+	var out []finding.Fault
+	for i, entry := range entries {
+		permission, _ := entry.(map[string]any)
+		place, _ := permission["kind"].(string)
+		access, _ := permission["access"].([]any)
+		for j, one := range access {
+			written, _ := one.(map[string]any)
+			resource, _ := written["resource"].(string)
+			action, _ := written["action"].(string)
+			if f, wrong := permissionFault(place, resource, action); wrong {
+				f.Field = fmt.Sprintf("spec.permissions[%d].access[%d].%s", i, j, f.Field)
+				out = append(out, f)
+			}
+		}
+	}
+	return out
+}
+
+func permissionFault(place, resource, action string) (finding.Fault, bool) {
+	if place != "system" && place != "project" || resource == "" || action == "" {
+		return finding.Fault{}, false // The definition refuses it.
+	}
+	known := permissions(place)
+	actions, ok := known[resource]
+	if !ok {
+		names := make([]string, 0, len(known))
+		for name := range known {
+			names = append(names, name)
+		}
+		slices.Sort(names)
+		f := fault(finding.PermissionUnknown, "resource", place+"/"+resource, fmt.Sprintf(
+			"is no resource that a robot has in kind %s: one of %s (found %q)", place, strings.Join(names, ", "), resource))
+		if resource != "*" {
+			f.Severity = finding.Warning
+		}
+		return f, true
+	}
+	if slices.Contains(strings.Fields(actions), action) {
+		return finding.Fault{}, false
+	}
+	return fault(finding.PermissionUnknown, "action", place+"/"+resource+"/"+action, fmt.Sprintf(
+		"is no action on %s that a robot can have: %s (found %q)", resource, strings.ReplaceAll(actions, " ", ", "), action)), true
+}

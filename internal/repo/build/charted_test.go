@@ -1,0 +1,65 @@
+package build
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const charted = `
+helmCharts:
+  - name: web
+    valuesInline:
+      replicas: 2
+resources: [pod.yaml]
+patches:
+  - patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: of-the-chart}
+      spec: {replicas: 3}
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: pod}
+      spec: {restartPolicy: Never}
+`
+
+func TestAKustomizationFileWithChartsIsAResourceOfItsOwn(t *testing.T) {
+	files := map[string]string{
+		"infra/web/kustomization.yaml":    charted,
+		"infra/web/pod.yaml":              "apiVersion: v1\nkind: Pod\nmetadata: {name: pod}\n",
+		"infra/part/kustomization.yaml":   "kind: Component\nhelmCharts: [{name: part}]\n",
+		"infra/broken/kustomization.yaml": "resources: []\nhelmCharts: [{name: broken, nothing: known}]\n",
+		"clusters/a/kustomization.yaml":   "resources: [../../infra/web]\ncomponents: [../../infra/part]\n",
+		"clusters/b/kustomization.yaml":   "namespace: apps\nresources: [../../infra/web]\n",
+	}
+	result := buildOf(t, files, "clusters", "infra/broken")
+	web := named(t, result, "Kustomization", "infra/web")
+	if at, _ := web.Position(values.Path{"helmCharts", "0", "valuesInline", "replicas"}); at != (Position{"infra/web/kustomization.yaml", 4, 7}) {
+		t.Errorf("the value is at %v", at)
+	}
+	named(t, result, "Component", "infra/part")
+	named(t, result, "Kustomization", "infra/broken")
+	if pod := result.Resources[0].Object; textAt(pod, "spec", "restartPolicy") != "Never" {
+		t.Errorf("the patch of the pod is lost: %v", pod)
+	}
+	if len(result.Problems) > 0 || len(result.Skipped) != 1 {
+		t.Errorf("problems %v, skipped %v", result.Problems, result.Skipped)
+	}
+	if web.Object["namespace"] != "apps" {
+		t.Errorf("the charts are installed in %v, not in the namespace of the overlay", web.Object["namespace"])
+	}
+	delete(web.Object, "namespace")
+	alone, ok := Charted(repositoryOf(files), "infra/web/kustomization.yaml")
+	if diff := cmp.Diff(web.Object, alone.Object); diff != "" || !ok {
+		t.Errorf("alone it is another one (-in a folder +alone):\n%s", diff)
+	}
+	for _, other := range []string{"clusters/a/kustomization.yaml", "infra/web/pod.yaml", "none.yaml"} {
+		if _, ok := Charted(repositoryOf(files), other); ok {
+			t.Errorf("%s has charts", other)
+		}
+	}
+}

@@ -1,0 +1,212 @@
+package build
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// The copy that Kustomize reads has three folders. It names everything by absolute paths and by paths that start with
+// "../", neither of which Kustomize can take for a URL.
+const (
+	repositoryRoot = "/repository"
+	patchRoot      = "/patches"
+	inputRoot      = "/inputs"
+)
+
+// copied is a file of the copy, for the true and for the marked build.
+type copied struct{ text, marked []byte }
+
+// folder is an overlay, with all that its kustomization file names rewritten to the copy.
+type folder struct {
+	dir string
+	// file is the kustomization file, empty if it was generated.
+	file          string
+	kustomization types.Kustomization
+	copied        map[string]copied
+	// bases are the folders it builds on, components too.
+	bases []string
+	// reads are the files of the repository that went into the copy.
+	reads   []string
+	skipped []Skipped
+	// charts are those that Kustomize would install from here.
+	charts []string
+	// problems are faults that stop Kustomize, but are left out of the copy.
+	problems []Problem
+	// err says why the folder cannot be built.
+	err error
+}
+
+// planner prepares folders for Kustomize, each one once.
+type planner struct {
+	repository *repository
+	marks      *marks
+	folders    map[string]*folder
+	// lock guards all of it once the builds are done and positions are asked for.
+	lock sync.Mutex
+}
+
+// folder prepares a folder with its kustomization file, or else with all manifests below it, as Flux does.
+func (p *planner) folder(dir string) *folder {
+	if known := p.folders[dir]; known != nil {
+		return known
+	}
+	f := &folder{dir: dir, file: p.repository.kustomizationFile(dir), copied: map[string]copied{}}
+	p.folders[dir] = f
+	if f.file == "" {
+		f.err = p.generate(f)
+	} else {
+		f.err = p.read(f)
+	}
+	return f
+}
+
+// read prepares a folder with a kustomization file.
+func (p *planner) read(f *folder) error {
+	source, err := p.repository.file(f.file)
+	if err != nil {
+		return err
+	}
+	roots, err := source.documents()
+	if err != nil {
+		return err
+	}
+	if len(roots) == 0 {
+		return fmt.Errorf("%w: %s is empty", errInvalid, f.file)
+	}
+	data, err := values.YAMLToJSON(source.text)
+	if err != nil {
+		return fmt.Errorf("%w: %s cannot be read", errInvalid, f.file)
+	}
+	if err := f.kustomization.Unmarshal(data); err != nil {
+		return fmt.Errorf("%s: %w", f.file, err)
+	}
+	f.reads = append(f.reads, f.file)
+	w := &rewriter{planner: p, folder: f, source: source, root: &origin{place: source.place(), at: roots[0], value: roots[0]}}
+	return w.rewrite()
+}
+
+// generate lists all manifests below a folder. Sub-folders with a kustomization file are bases.
+func (p *planner) generate(f *folder) error {
+	w := &rewriter{planner: p, folder: f}
+	err := fs.WalkDir(p.repository.files, f.dir, func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.IsDir() && name != f.dir && p.repository.kustomizationFile(name) != "":
+			w.base(name)
+			return fs.SkipDir
+		case entry.IsDir() && name != f.dir && (slices.Contains(leftOut(), entry.Name()) || IsChart(p.repository.files, name)):
+			return fs.SkipDir // Flux applies nothing of a folder with a chart in it.
+		case entry.IsDir() || !isYAML(name) || slices.Contains(leftOut(), entry.Name()):
+			return nil
+		}
+		w.manifest(name)
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("read %s: %w", f.dir, err)
+	}
+	w.finish()
+	return nil
+}
+
+// leftOut are the folders and files that no source of Flux has. Others are applied, even where their name starts with a dot.
+func leftOut() []string {
+	return []string{".git", ".github", ".circleci", ".travis.yml", ".gitlab-ci.yml", ".drone.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml"}
+}
+
+// errInvalid is behind every error about what a kustomization file says.
+var errInvalid = errors.New("invalid kustomization")
+
+// closure returns a folder and all that it builds on, and the first reason why one of them cannot be built.
+func (p *planner) closure(root *folder) ([]*folder, error) {
+	seen, out := map[string]bool{root.dir: true}, []*folder{root}
+	var err error
+	for i := 0; i < len(out); i++ {
+		if out[i].err != nil && err == nil {
+			err = out[i].err
+		}
+		for _, dir := range out[i].bases {
+			if !seen[dir] {
+				seen[dir] = true
+				out = append(out, p.folder(dir))
+			}
+		}
+	}
+	if err == nil && p.visits(root, map[string]int{}) > maxVisits {
+		err = fmt.Errorf("%w: %s builds on too many folders", errInvalid, root.dir)
+	}
+	return out, err
+}
+
+// absent returns something that the build leaves out although a patch may change it, empty for none.
+func (f *folder) absent() string {
+	switch {
+	case len(f.skipped) > 0:
+		return f.skipped[0].Name
+	case len(f.charts) > 0:
+		return "chart " + f.charts[0]
+	}
+	return ""
+}
+
+// maxVisits is how often a build may enter a folder; two bases that each have two bases grow without end otherwise.
+const maxVisits = 2_000
+
+func (p *planner) visits(f *folder, known map[string]int) int {
+	if n, ok := known[f.dir]; ok {
+		return n
+	}
+	known[f.dir] = 1 // also what ends a cycle, which Kustomize reports itself
+	total := 1
+	for _, dir := range f.bases {
+		total = min(total+p.visits(p.folder(dir), known), maxVisits+1)
+	}
+	known[f.dir] = total
+	return total
+}
+
+// clone returns a copy of the folder that can be changed.
+func (f *folder) clone() *folder {
+	out := *f
+	out.copied = maps.Clone(f.copied)
+	out.bases, out.reads, out.skipped = slices.Clone(f.bases), slices.Clone(f.reads), slices.Clone(f.skipped)
+	out.problems = slices.Clone(f.problems)
+	k := &out.kustomization
+	k.Patches, k.Images, k.Components = slices.Clone(k.Patches), slices.Clone(k.Images), slices.Clone(k.Components)
+	return &out
+}
+
+// copyPath returns where something of the repository stands in the copy, whose names allow few characters.
+func copyPath(root, name string) string {
+	var out strings.Builder
+	for _, c := range []byte(path.Join(root, name)) {
+		switch {
+		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '-', c == '_', c == '/',
+			c == '.' && !strings.HasSuffix(out.String(), "."):
+			out.WriteByte(c)
+		default:
+			fmt.Fprintf(&out, "_%02x", c)
+		}
+	}
+	return out.String()
+}
+
+// relative returns the path from one folder of the copy to another; it always starts with "../".
+func relative(from, to string) string {
+	depth := strings.Count(copyPath(repositoryRoot, from), "/")
+	return strings.Repeat("../", depth) + strings.TrimPrefix(copyPath(repositoryRoot, to), "/")
+}
+
+func index(i int) string { return strconv.Itoa(i) }

@@ -1,0 +1,103 @@
+package build
+
+import (
+	"bytes"
+	"path"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/types"
+)
+
+// inputs turns all that generators read into files of the copy: each value has a mark of its own.
+func (w *rewriter) inputs() {
+	k := &w.folder.kustomization
+	for i := range k.ConfigMapGenerator {
+		w.generator(&k.ConfigMapGenerator[i].KvPairSources, "configMapGenerator", index(i))
+	}
+	for i := range k.SecretGenerator {
+		w.generator(&k.SecretGenerator[i].KvPairSources, "secretGenerator", index(i))
+	}
+}
+
+func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
+	item := w.written(field...)
+	data := (&origin{place: item.place, at: item.at, value: item.value}).child("data", item.at, item.value)
+	var files, environments []string
+	for j, entry := range pairs.FileSources {
+		key, name, found := strings.Cut(entry, "=")
+		if !found {
+			key, name = path.Base(entry), entry
+		}
+		if source := w.input(name, append(field, "files", index(j))); source != nil {
+			mark := w.marks.add(&origin{place: source.place(), key: key, parent: data})
+			files = append(files, key+"="+w.store(source.text, []byte(mark)))
+		}
+	}
+	for j, entry := range pairs.LiteralSources {
+		key, value, found := strings.Cut(entry, "=")
+		o := w.written(append(field, "literals", index(j))...)
+		if !found || key == "" {
+			w.problem("a literal must be key=value", append(field, "literals", index(j))...)
+			continue
+		}
+		mark := w.marks.add(&origin{place: o.place, key: key, at: o.at, value: o.value, parent: data})
+		files = append(files, key+"="+w.store([]byte(unquote(value)), []byte(mark)))
+	}
+	for j, entry := range pairs.EnvSources {
+		if source := w.input(entry, append(field, "envs", index(j))); source != nil {
+			environments = append(environments, w.store(source.text, w.environment(source, data)))
+		}
+	}
+	pairs.FileSources, pairs.LiteralSources, pairs.EnvSources = files, nil, environments
+}
+
+// input returns a file that a generator reads, nil if it cannot be read.
+func (w *rewriter) input(name string, field []string) *file {
+	full, ok := resolve(w.folder.dir, name)
+	if strings.HasPrefix(name, "https://") {
+		return w.fetched(name, field...)
+	}
+	if !ok || !w.repository.isFile(full) {
+		w.missing("file", name, field...)
+		return nil
+	}
+	source, err := w.repository.file(full)
+	if err != nil {
+		w.problem(err.Error(), field...)
+		return nil
+	}
+	w.folder.reads = append(w.folder.reads, full)
+	return source
+}
+
+// store adds the content of one value to the copy and returns its path.
+func (w *rewriter) store(text, marked []byte) string {
+	target := copyPath(inputRoot, path.Join(w.folder.dir, "value-"+index(len(w.folder.copied))))
+	w.folder.copied[target] = copied{text, marked}
+	return target
+}
+
+// environment marks the values of a file of key=value lines.
+func (w *rewriter) environment(source *file, data *origin) []byte {
+	var out bytes.Buffer
+	number := 0
+	for line := range strings.Lines(string(source.text)) {
+		number++
+		key, _, found := strings.Cut(line, "=")
+		if trimmed := strings.TrimSpace(line); !found || strings.HasPrefix(trimmed, "#") {
+			out.WriteString(line)
+			continue
+		}
+		at := place{file: source.name, line: number - 1}
+		out.WriteString(key + "=" + w.marks.add(&origin{place: at, key: strings.TrimSpace(key), value: scalar(""), parent: data}) + "\n")
+	}
+	return out.Bytes()
+}
+
+// unquote removes one pair of quotes around a literal, as Kustomize does.
+func unquote(value string) string {
+	if len(value) >= 2 && (value[0] == '"' || value[0] == '\'') && value[0] == value[len(value)-1] {
+		return value[1 : len(value)-1]
+	}
+	return value
+}

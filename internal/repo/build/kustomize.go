@@ -1,0 +1,210 @@
+package build
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	nodes "go.yaml.in/yaml/v3"
+	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/resmap"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
+	"sigs.k8s.io/kustomize/kyaml/resid"
+)
+
+// errBuild is behind every error of Kustomize.
+var errBuild = errors.New("kustomize build failed")
+
+// built is one resource of a build, before variables are replaced.
+type built struct {
+	object  map[string]any
+	origins *resourceOrigins
+}
+
+// kustomize builds a folder with all that it builds on.
+func (p *planner) kustomize(root *folder) ([]built, error) {
+	folders, err := p.closure(root)
+	if err != nil {
+		return nil, err
+	}
+	resources, err := copiedBuild(root, folders, func(c copied) []byte { return c.text })
+	if err != nil && slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
+		folders = optionalPatches(folders)
+		root = folders[0]
+		resources, err = copiedBuild(root, folders, func(c copied) []byte { return c.text })
+	}
+	if err != nil {
+		return nil, err
+	}
+	second := &markedBuild{planner: p, root: root, folders: folders}
+	out := make([]built, 0, len(resources))
+	for i, r := range resources {
+		out = append(out, built{r.object, &resourceOrigins{marks: p.marks, build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
+	}
+	return out, nil
+}
+
+// resource is an object as Kustomize returns it, with the kind and the name it had in its file.
+type resource struct {
+	kind, name string
+	object     map[string]any
+}
+
+// copiedBuild hands Kustomize the copy of some folders. It may panic on hostile input.
+func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) (out []resource, err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("%w: kustomize stopped unexpectedly in %s", errBuild, root.dir)
+		}
+	}()
+	files, custom, err := memory(folders, content)
+	if err != nil {
+		return nil, err
+	}
+	if custom {
+		defer openapi.ResetOpenAPI()
+	}
+	found, err := krusty.MakeKustomizer(&krusty.Options{
+		Reorder: krusty.ReorderOptionNone, LoadRestrictions: types.LoadRestrictionsNone, PluginConfig: types.DisabledPluginConfig(),
+	}).Run(files, copyPath(repositoryRoot, root.dir))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s", errBuild, sentence(err.Error()))
+	}
+	return read(found)
+}
+
+// memory writes the copy, and reports whether it changes what Kustomize knows about kinds.
+func memory(folders []*folder, content func(copied) []byte) (files filesys.FileSystem, custom bool, err error) {
+	files = filesys.MakeFsInMemory()
+	for _, f := range folders {
+		if name := strayPath(f.kustomization); name != "" {
+			return nil, false, fmt.Errorf("%w: %s names %q, which is not copied", errInvalid, f.dir, name)
+		}
+		custom = custom || len(f.kustomization.OpenAPI) > 0
+		data, err := json.Marshal(f.kustomization)
+		if err != nil {
+			return nil, false, fmt.Errorf("write the kustomization of %s: %w", f.dir, err)
+		}
+		if err := files.WriteFile(copyPath(repositoryRoot, path.Join(f.dir, "kustomization.yaml")), data); err != nil {
+			return nil, false, fmt.Errorf("copy %s: %w", f.dir, err)
+		}
+		for name, c := range f.copied {
+			if err := files.WriteFile(name, content(c)); err != nil {
+				return nil, false, fmt.Errorf("copy %s: %w", name, err)
+			}
+		}
+	}
+	return files, custom, nil
+}
+
+// strayPath returns a path of a kustomization that leads out of the copy, where Kustomize would start git for it. It finds one only where a
+// field was forgotten when it was rewritten.
+func strayPath(k types.Kustomization) string {
+	paths := slices.Concat(k.Resources, k.Components, k.Generators, k.Transformers, k.Validators, k.Configurations, k.Crds)
+	for _, patch := range k.Patches {
+		paths = append(paths, patch.Path)
+	}
+	for _, replacement := range k.Replacements {
+		paths = append(paths, replacement.Path)
+	}
+	for _, name := range paths {
+		if name != "" && !regexp.MustCompile(`^(\.\./|/repository/|/patches/|/inputs/)[\w./-]*$`).MatchString(name) {
+			return name
+		}
+	}
+	return ""
+}
+
+func read(found resmap.ResMap) ([]resource, error) {
+	out := make([]resource, 0, found.Size())
+	for _, r := range found.Resources() {
+		data, err := r.MarshalJSON()
+		if err != nil {
+			return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
+		}
+		next := resource{kind: r.GetKind(), name: r.OrgId().Name}
+		if err := jsonnumbers.Unmarshal(data, &next.object); err != nil {
+			return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
+		}
+		out = append(out, next)
+	}
+	return out, nil
+}
+
+// optionalPatches returns the folders with patches that may match nothing: what they change can be in a remote base or in a chart. A
+// patch with a target is optional for Kustomize.
+func optionalPatches(folders []*folder) []*folder {
+	out := make([]*folder, 0, len(folders))
+	for _, f := range folders {
+		f = f.clone()
+		patches := make([]types.Patch, 0, len(f.kustomization.Patches))
+		for _, patch := range f.kustomization.Patches {
+			patches = append(patches, f.optional(patch)...)
+		}
+		f.kustomization.Patches = patches
+		out = append(out, f)
+	}
+	return out
+}
+
+// optional returns a patch for each document of a patch, with what the document names as its target.
+func (f *folder) optional(patch types.Patch) []types.Patch {
+	documents, _ := parse(f.copied[patch.Path].text)
+	marked, _ := parse(f.copied[patch.Path].marked)
+	if patch.Target != nil || len(documents) != len(marked) {
+		return []types.Patch{patch}
+	}
+	out := make([]types.Patch, 0, len(documents))
+	for i, document := range documents {
+		var one copied
+		var err [2]error
+		one.text, err[0] = nodes.Marshal(document)
+		one.marked, err[1] = nodes.Marshal(marked[i])
+		if errors.Join(err[:]...) != nil || document.Kind != nodes.MappingNode {
+			return []types.Patch{patch}
+		}
+		next := patch
+		next.Path, next.Target = patch.Path+"-"+index(i), targetOf(document)
+		f.copied[next.Path], out = one, append(out, next)
+	}
+	return out
+}
+
+func targetOf(document *nodes.Node) *types.Selector {
+	group, version, found := strings.Cut(text(document, "apiVersion"), "/")
+	if !found {
+		group, version = "", group
+	}
+	return &types.Selector{ResId: resid.ResId{
+		Gvk: resid.Gvk{Group: group, Version: version, Kind: text(document, "kind")}, Name: regexp.QuoteMeta(text(document, "metadata", "name")),
+	}}
+}
+
+// sentence takes the reason out of a message of Kustomize, which repeats itself for every folder on the way.
+func sentence(message string) string {
+	message = strings.NewReplacer(`\"`, `"`, repositoryRoot+"/", "", patchRoot+"/", "", inputRoot+"/", "").Replace(message)
+	if found := regexp.MustCompile(`accumulating resources from '([^']*)': (.*)': new root '`).FindStringSubmatch(message); found != nil {
+		message = found[1] + ": " + found[2]
+	}
+	for _, noise := range []string{
+		`recursed (?:accumulation of|merging from) path '[^']*': `, `accumulateDirectory: "`, `accumulating (?:resources|components): `,
+		"trouble configuring builtin [^`]*`[^`]*`: ",
+	} {
+		if found := regexp.MustCompile(noise).FindAllStringIndex(message, -1); found != nil {
+			message = message[found[len(found)-1][1]:]
+		}
+	}
+	message, _, _ = strings.Cut(message, "\n")
+	message = strings.TrimRight(message, `". `)
+	if len(message) > 300 {
+		message = message[:300] + "..."
+	}
+	return message
+}

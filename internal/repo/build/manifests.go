@@ -1,0 +1,111 @@
+// Package build builds what a GitOps repository applies: Kustomize overlays and Flux Kustomizations.
+//
+// The one idea: every overlay is built twice, once as it is and once with a mark in place of every value.
+// The first result is what the cluster gets, the second tells at which line of which file each value was written.
+// Kustomize reads a copy in memory that holds nothing but files of the repository, so a build reaches no network and
+// starts no process.
+package build
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"slices"
+
+	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Options are what a build cannot read from the repository itself.
+type Options struct {
+	// Remote is the URL of the repository, empty if unknown. It tells a Flux source that is this repository from others.
+	Remote string
+	// Fetch returns what a URL has, for resources that are not in the repository; nil to leave those out.
+	Fetch func(url string) ([]byte, error)
+}
+
+// Result is what the builds below some folders gave.
+type Result struct {
+	// Resources are in the order of the builds, and within a build in the order of the files.
+	Resources []Resource
+	// Consumed holds the files that went into a build that succeeded. By themselves they may be incomplete.
+	Consumed map[string]bool
+	// Skipped is what was not built, in the order of files and lines.
+	Skipped []Skipped
+	// Problems are faults that stop Flux, although the build went on here. They are in the order of files and lines.
+	Problems []Problem
+}
+
+// Skipped is something that was not built.
+type Skipped struct {
+	File string
+	Line int
+	// Name is what a person calls it: "Kustomization flux-system/apps", a folder, or the URL of a remote base.
+	Name string
+	// Reason is one sentence without a subject or a final stop.
+	Reason string
+	// Remote says that it can be built with Options.Fetch.
+	Remote bool
+}
+
+// Problem is a fault that makes Flux or Kustomize refuse a build.
+type Problem struct {
+	File string
+	Line int
+	// Name is the build in which it occurs, as in Resource.BuiltBy.
+	Name string
+	// Message is one sentence without a final stop.
+	Message string
+	// Passes says that older releases of Flux go on.
+	Passes bool
+}
+
+// Resource is an object as it would be applied.
+type Resource struct {
+	// Object holds JSON types: maps, lists, string, int64, float64, bool and nil.
+	Object map[string]any
+	// BuiltBy is what a person calls the build: "Kustomization flux-system/apps" or the folder of an overlay.
+	BuiltBy string
+	// Cluster is the folder from which the build was reached, relative to the folder that was asked for.
+	Cluster string
+	// Unknown are the fields whose value only the cluster knows. Object holds the text that stands in the file.
+	Unknown []values.Path
+
+	origins *resourceOrigins
+}
+
+// Position is where a field was written.
+type Position struct {
+	File         string
+	Line, Column int
+}
+
+// Locate returns where a field of a document was written, or its nearest written ancestor, for a file that no build has read. The
+// text is that of the whole file, of which some lines stand before the document. A path may lead on into a block of text that holds
+// YAML.
+func Locate(file string, text []byte, lines int, document *nodes.Node, path values.Path) Position {
+	o := &origin{place: place{file: file, source: text, line: lines}, at: document, value: document}
+	return o.descend(path).position()
+}
+
+// Position returns where the field was written, or its nearest written ancestor. It is false for a resource whose file is
+// not known. A path may lead on into a text that holds YAML. The first call for a build repeats that build; calls may come from several goroutines.
+func (r Resource) Position(path values.Path) (Position, bool) { return r.origins.position(path) }
+
+// Build builds every overlay and every Flux Kustomization that is found below some folders of a repository. What cannot be
+// built is named in the result; an error is that of the context or of a folder that cannot be read. Kustomize keeps state
+// of its own, so one build runs at a time.
+func Build(ctx context.Context, repository fs.FS, dirs []string, options Options) (*Result, error) {
+	return newRun(repository, options).build(ctx, dirs)
+}
+
+// sort puts what was not built, and why, into the order of the files.
+func (r *Result) sort() {
+	slices.SortStableFunc(r.Skipped, func(a, b Skipped) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Name, b.Name))
+	})
+	slices.SortStableFunc(r.Problems, func(a, b Problem) int {
+		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Message, b.Message))
+	})
+}

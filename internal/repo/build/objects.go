@@ -1,0 +1,143 @@
+package build
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+
+	nodes "go.yaml.in/yaml/v3"
+	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// objectKey names an object that a Flux Kustomization refers to.
+type objectKey struct{ cluster, kind, namespace, name string }
+
+// objects are the ConfigMaps, Secrets and sources of the repository. They outlast a pass, so that a Kustomization finds
+// what is built after it in the next one.
+type objects struct {
+	known map[objectKey]map[string]any
+	// missing are keys that were looked up in vain.
+	missing map[objectKey]bool
+	// injected says that a webhook adds variables to every Kustomization when it is applied.
+	injected bool
+}
+
+// injector is a webhook that many home clusters run. What it adds is not in the Kustomizations of the repository.
+const injector = "kustomize-mutating-webhook"
+
+func referable(kind string) bool {
+	return slices.Contains([]string{"ConfigMap", "Secret", "GitRepository", "OCIRepository", "Bucket", "ArtifactGenerator"}, kind)
+}
+
+func (o *objects) add(cluster string, object map[string]any) {
+	if kind := textAt(object, "kind"); referable(kind) {
+		o.known[objectKey{cluster, kind, textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")}] = object
+	}
+}
+
+// find returns an object of the cluster, or else one from any file. The next pass prefers what the cluster has by then.
+func (o *objects) find(key objectKey) map[string]any {
+	for _, cluster := range []string{key.cluster, ""} {
+		for _, namespace := range []string{key.namespace, ""} {
+			if found := o.known[objectKey{cluster, key.kind, namespace, key.name}]; found != nil {
+				return found
+			}
+		}
+		o.missing[key] = true
+	}
+	return nil
+}
+
+// resolved reports whether an object has been found since it was looked up.
+func (o *objects) resolved() bool {
+	for key := range o.missing {
+		if o.known[key] != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// variables collects what a Kustomization replaces. Later sources win, and inline values over all of them.
+func (o *objects) variables(cluster string, k *fluxKustomization) variables {
+	v := variables{known: map[string]string{}, unknown: map[string]bool{}, open: o.injected}
+	if k.Spec.PostBuild == nil {
+		return v
+	}
+	v.always = k.Spec.PostBuild.SubstituteStrategy == "Always"
+	for _, reference := range k.Spec.PostBuild.SubstituteFrom {
+		source := o.find(objectKey{cluster, reference.Kind, k.Metadata.Namespace, reference.Name})
+		if source == nil {
+			v.open = true
+			continue
+		}
+		for _, field := range []string{"data", "stringData"} {
+			data, _ := at(source, field).(map[string]any)
+			for name, value := range data {
+				text, _ := value.(string)
+				v.set(name, text, reference.Kind == "Secret" && field == "data")
+			}
+		}
+	}
+	for name, value := range k.Spec.PostBuild.Substitute {
+		v.set(name, value, false)
+	}
+	return v
+}
+
+func (v variables) set(name, value string, encoded bool) {
+	delete(v.known, name)
+	delete(v.unknown, name)
+	if isEncrypted(value) || strings.Contains(value, "${") {
+		v.unknown[name] = true
+		return
+	}
+	if encoded {
+		decoded, err := base64.StdEncoding.DecodeString(value)
+		if err != nil {
+			v.unknown[name] = true
+			return
+		}
+		value = string(decoded)
+	}
+	v.known[name] = strings.ReplaceAll(value, "\n", "")
+}
+
+// plainObject reads a document of a file as the API server would.
+func plainObject(root *nodes.Node) (map[string]any, error) {
+	text, err := nodes.Marshal(bare(root))
+	if err != nil {
+		return nil, fmt.Errorf("read a document: %w", err)
+	}
+	data, err := values.YAMLToJSON(text)
+	if err != nil {
+		return nil, fmt.Errorf("read a document: %w", err)
+	}
+	var object map[string]any
+	if err := jsonnumbers.Unmarshal(data, &object); err != nil {
+		return nil, fmt.Errorf("read a document: %w", err)
+	}
+	return object, nil
+}
+
+// all returns the objects of a kind, in the order of their names.
+func (o *objects) all(cluster, kind, namespace string) []map[string]any {
+	var keys []objectKey
+	for key := range o.known {
+		if (key.cluster == cluster || key.cluster == "") && key.kind == kind && (key.namespace == namespace || key.namespace == "") {
+			keys = append(keys, key)
+		}
+	}
+	slices.SortFunc(keys, func(a, b objectKey) int {
+		return cmp.Or(cmp.Compare(a.cluster, b.cluster), cmp.Compare(a.name, b.name))
+	})
+	out := make([]map[string]any, 0, len(keys))
+	for _, key := range keys {
+		out = append(out, o.known[key])
+	}
+	return out
+}

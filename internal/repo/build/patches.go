@@ -1,0 +1,76 @@
+package build
+
+import (
+	"path"
+
+	"sigs.k8s.io/kustomize/api/types"
+)
+
+// patches turns every patch into a file of the copy. The older fields become entries of patches, which keeps Kustomize
+// from printing that they are deprecated.
+func (w *rewriter) patches() {
+	k := &w.folder.kustomization
+	old, patches, json := k.PatchesStrategicMerge, k.Patches, k.PatchesJson6902 //nolint:staticcheck // many repositories have them
+	k.Patches, k.PatchesStrategicMerge, k.PatchesJson6902 = nil, nil, nil       //nolint:staticcheck // as above
+	for i, entry := range old {
+		patch := types.Patch{Patch: string(entry)}
+		if full, ok := resolve(w.folder.dir, string(entry)); ok && w.repository.isFile(full) {
+			patch = types.Patch{Path: string(entry)}
+		}
+		w.patch(patch, "patchesStrategicMerge", index(i))
+	}
+	for i, patch := range patches {
+		w.patch(patch, "patches", index(i), "patch")
+	}
+	for i, patch := range json {
+		w.patch(patch, "patchesJson6902", index(i), "patch")
+	}
+}
+
+func (w *rewriter) patch(patch types.Patch, field ...string) {
+	k := &w.folder.kustomization
+	if patch.Path == "" {
+		w.inline(patch, w.written(field...))
+		return
+	}
+	full, ok := resolve(w.folder.dir, patch.Path)
+	if !ok || !w.repository.isFile(full) {
+		w.missing("patch", patch.Path, field...)
+		return
+	}
+	source, roots, err := w.parsed(full)
+	if err != nil {
+		w.problem(err.Error(), field...)
+		return
+	}
+	patch.Path = copyPath(patchRoot, full)
+	w.add(patch.Path, source, roots, asPatch)
+	k.Patches = append(k.Patches, patch)
+}
+
+// inline adds a patch whose text stands in a field. It becomes a file too, so that no message of Kustomize quotes it.
+func (w *rewriter) inline(patch types.Patch, o *origin) {
+	k, text := &w.folder.kustomization, []byte(patch.Patch)
+	roots, err := parse(text)
+	if err != nil || len(roots) == 0 {
+		w.problemAt(o, "the patch cannot be read: "+reason(err))
+		return
+	}
+	marked := text
+	if o.value != nil {
+		if m, err := w.marks.copyOf(roots, o.within(), asPatch); err == nil {
+			marked = m
+		}
+	}
+	patch.Path = copyPath(patchRoot, path.Join(w.folder.dir, "inline-patch-"+index(len(w.folder.copied))))
+	patch.Patch = ""
+	w.folder.copied[patch.Path] = copied{text, marked}
+	k.Patches = append(k.Patches, patch)
+}
+
+func reason(err error) string {
+	if err == nil {
+		return "it is empty"
+	}
+	return err.Error()
+}

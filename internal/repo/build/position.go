@@ -1,0 +1,178 @@
+package build
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// resourceOrigins tells where the fields of one resource were written.
+type resourceOrigins struct {
+	marks *marks
+	// build is the build the resource came from, nil for one that was read from a file.
+	build *markedBuild
+	// number is the place of the resource among the count resources of the build; kind and name are those of its file.
+	number, count int
+	kind, name    string
+
+	loaded bool
+	// marked is the resource as the marked build gave it, nil if that build failed.
+	marked map[string]any
+	// documents are those of the same kind and name in the files of the build, patches last. They stand in for marks.
+	documents []*origin
+}
+
+// markedBuild repeats a build with marks. It runs when the first position is asked for, since most builds have no fault.
+type markedBuild struct {
+	planner   *planner
+	root      *folder
+	folders   []*folder
+	done      bool
+	resources []resource
+}
+
+// load runs the marked build. Kustomize has state of its own, so a lock keeps the builds of a repository apart.
+func (r *resourceOrigins) load() {
+	if r.build == nil {
+		return
+	}
+	b := r.build
+	b.planner.lock.Lock()
+	defer b.planner.lock.Unlock()
+	if !b.done {
+		b.done = true
+		if found, err := copiedBuild(b.root, b.folders, func(c copied) []byte { return c.marked }); err == nil {
+			b.resources = found
+		}
+	}
+	if r.loaded {
+		return
+	}
+	r.loaded = true
+	if len(b.resources) == r.count && b.resources[r.number].kind == r.kind {
+		r.marked = b.resources[r.number].object
+		return
+	}
+	r.documents = b.documents(r.kind, r.name)
+}
+
+// documents returns the documents of a build that have a kind and a name, those of its bases first.
+func (b *markedBuild) documents(kind, name string) []*origin {
+	var out []*origin
+	for _, f := range slices.Backward(b.folders) {
+		for _, file := range f.reads {
+			source, err := b.planner.repository.file(file)
+			if err != nil {
+				continue
+			}
+			for _, root := range source.roots {
+				if text(root, "kind") == kind && text(root, "metadata", "name") == name {
+					out = append(out, &origin{place: source.place(), at: root, value: root})
+				}
+			}
+		}
+	}
+	return out
+}
+
+func (r *resourceOrigins) position(path values.Path) (Position, bool) {
+	if o := r.origin(path); o != nil {
+		return o.position(), true
+	}
+	return Position{}, false
+}
+
+// origin returns where a field or its nearest ancestor was written, nil if nothing is known of the resource.
+func (r *resourceOrigins) origin(path values.Path) *origin {
+	if r == nil {
+		return nil
+	}
+	r.load()
+	for length := len(path); length >= 0 && r.marked != nil; length-- {
+		if o, ok := r.find(path[:length]); ok {
+			return o.descend(path[length:])
+		}
+	}
+	if len(r.documents) == 0 {
+		return nil
+	}
+	return r.written(path)
+}
+
+// find returns the origin of the value at a path that is part of the marked resource.
+func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
+	if mark, ok := r.marked[originKey].(string); ok && len(path) == 0 {
+		if number, ok := r.marks.find(mark); ok {
+			return r.marks.origins[number], true
+		}
+	}
+	var value any = r.marked
+	for _, key := range path {
+		var ok bool
+		if value, ok = step(value, key); !ok {
+			return nil, false
+		}
+	}
+	first, found := -1, (*origin)(nil)
+	r.visit(value, nil, func(number int, below values.Path) {
+		if first >= 0 && number > first {
+			return
+		}
+		o, ok := r.marks.origins[number].ancestor(below)
+		if ok && (o.key == "" || len(path) > 0 && o.key == path[len(path)-1]) {
+			first, found = number, o
+		}
+	})
+	return found, found != nil
+}
+
+// visit calls back for every mark below a value, with the path that leads there.
+func (r *resourceOrigins) visit(value any, path values.Path, found func(int, values.Path)) {
+	switch v := value.(type) {
+	case string:
+		if number, ok := r.marks.find(v); ok {
+			found(number, path)
+		}
+	case map[string]any:
+		for key, below := range v {
+			r.visit(below, append(slices.Clip(path), key), found)
+		}
+	case []any:
+		for i, below := range v {
+			r.visit(below, append(slices.Clip(path), strconv.Itoa(i)), found)
+		}
+	}
+}
+
+// written returns the last document that has the whole path, or else the deepest that any has.
+func (r *resourceOrigins) written(path values.Path) *origin {
+	best, depth := r.documents[0], -1
+	for _, document := range r.documents {
+		o := document.descend(path)
+		reached := 0
+		for at := o; at != document; at = at.parent {
+			reached++
+		}
+		if reached > depth || reached == len(path) {
+			best, depth = o, reached
+		}
+	}
+	return best
+}
+
+func step(value any, key string) (any, bool) {
+	switch v := value.(type) {
+	case map[string]any:
+		below, ok := v[key]
+		return below, ok
+	case []any:
+		i, err := strconv.Atoi(key)
+		if err != nil || i < 0 || i >= len(v) {
+			return nil, false
+		}
+		return v[i], true
+	default:
+		return nil, false
+	}
+}

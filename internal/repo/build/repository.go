@@ -1,0 +1,179 @@
+package build
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"regexp"
+	"strings"
+
+	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const (
+	// maxFileSize is more than any manifest has that a cluster would store.
+	maxFileSize = 16 << 20
+	// maxDepth is how deep maps and lists may nest, aliases followed.
+	maxDepth = 200
+	// maxGrowth is how many values aliases may add to a file.
+	maxGrowth = 200_000
+)
+
+// errTooLarge says that a file is larger than a manifest can be, as it is or with its aliases expanded.
+var errTooLarge = errors.New("is too large")
+
+// repository reads each file once.
+type repository struct {
+	files fs.FS
+	// fetch returns what a URL has; nil to fetch nothing.
+	fetch func(url string) ([]byte, error)
+	known map[string]*file
+}
+
+// file is a file of the repository; its documents are parsed when they are first needed.
+type file struct {
+	name   string
+	text   []byte
+	parsed bool
+	roots  []*nodes.Node
+	err    error
+}
+
+// place is where the first document of the file stands.
+func (f *file) place() place { return place{file: f.name, source: f.text} }
+
+func (r *repository) file(name string) (*file, error) {
+	if f, ok := r.known[name]; ok {
+		return f, f.err
+	}
+	f := &file{name: name}
+	r.known[name] = f
+	info, err := fs.Stat(r.files, name)
+	switch {
+	case err != nil:
+		f.err = fmt.Errorf("read %s: %w", name, err)
+	case !info.Mode().IsRegular():
+		f.err = fmt.Errorf("%s is not a file: %w", name, fs.ErrInvalid)
+	case info.Size() > maxFileSize:
+		f.err = fmt.Errorf("%s %w", name, errTooLarge)
+	default:
+		if f.text, err = fs.ReadFile(r.files, name); err != nil {
+			f.err = fmt.Errorf("read %s: %w", name, err)
+		}
+	}
+	return f, f.err
+}
+
+// fetched returns what a URL has as a file.
+func (r *repository) fetched(url string) *file {
+	f, known := r.known[url]
+	if !known {
+		f = &file{name: url}
+		f.text, f.err = r.fetch(url)
+		r.known[url] = f
+	}
+	return f
+}
+
+func (r *repository) isDir(name string) bool {
+	info, err := fs.Stat(r.files, name)
+	return err == nil && info.IsDir()
+}
+
+func (r *repository) isFile(name string) bool {
+	info, err := fs.Stat(r.files, name)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// IsChart reports whether a folder is a chart. A resource in a file of that name does not make it one.
+func IsChart(files fs.FS, dir string) bool {
+	text, err := fs.ReadFile(files, path.Join(dir, "Chart.yaml"))
+	return err == nil && !regexp.MustCompile(`(?m)^["']?kind["']?\s*:`).Match(text)
+}
+
+// kustomizationFile returns the file that makes a folder an overlay, empty if not found.
+func (r *repository) kustomizationFile(dir string) string {
+	for _, name := range []string{"kustomization.yaml", "kustomization.yml", "Kustomization"} {
+		if full := path.Join(dir, name); r.isFile(full) {
+			return full
+		}
+	}
+	return ""
+}
+
+// documents returns the documents that hold anything, with the positions of their fields.
+func (f *file) documents() ([]*nodes.Node, error) {
+	if !f.parsed && f.err == nil {
+		f.parsed = true
+		f.roots, f.err = parse(f.text)
+		if f.err != nil {
+			f.err = fmt.Errorf("%s %w", f.name, f.err)
+		}
+	}
+	return f.roots, f.err
+}
+
+// parse reads the documents of a text. Its errors quote nothing of it, since it may hold secrets.
+func parse(text []byte) ([]*nodes.Node, error) {
+	decoder, err := values.YAMLNodes(text)
+	if err != nil {
+		return nil, fmt.Errorf("cannot be read: %w", err)
+	}
+	var roots []*nodes.Node
+	budget := maxGrowth + len(text)
+	for {
+		var document nodes.Node
+		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+			return roots, nil
+		} else if err != nil {
+			return nil, syntaxError(text)
+		}
+		if len(document.Content) == 0 || document.Content[0].Tag == "!!null" {
+			continue
+		}
+		if !fits(document.Content[0], maxDepth, &budget) {
+			return nil, errTooLarge
+		}
+		roots = append(roots, document.Content[0])
+	}
+}
+
+// syntaxError describes a text that the parser refused without quoting it.
+func syntaxError(text []byte) error {
+	if _, err := values.Decode(text); err != nil {
+		if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
+			return syntax
+		}
+	}
+	return &values.SyntaxError{Format: "YAML"}
+}
+
+// fits reports whether a document stays within a budget of values and bytes once its aliases are expanded.
+func fits(n *nodes.Node, depth int, budget *int) bool {
+	if *budget -= 1 + len(n.Value)/16; *budget < 0 || depth == 0 {
+		return false
+	}
+	if n.Kind == nodes.AliasNode {
+		return n.Alias != nil && fits(n.Alias, depth-1, budget)
+	}
+	for _, child := range n.Content {
+		if !fits(child, depth-1, budget) {
+			return false
+		}
+	}
+	return true
+}
+
+// resolve returns the path of an entry of a file in a folder, and false if it leaves the repository.
+func resolve(dir, entry string) (string, bool) {
+	full := path.Join(dir, entry)
+	return full, !path.IsAbs(entry) && fs.ValidPath(full) && entry != ""
+}
+
+func isYAML(name string) bool {
+	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml")
+}

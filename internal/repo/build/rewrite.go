@@ -1,0 +1,276 @@
+package build
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	nodes "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// rewriter makes a kustomization name nothing but files of the copy, and takes out what reaches further.
+type rewriter struct {
+	*planner
+
+	folder *folder
+	// source and root are the kustomization file, nil for a generated one.
+	source *file
+	root   *origin
+}
+
+func (w *rewriter) rewrite() error {
+	k := &w.folder.kustomization
+	if len(k.HelmChartInflationGenerator) > 0 {
+		const field = "helmChartInflationGenerator"
+		w.skip(field, "it is deprecated; kustomize edit fix turns it into helmCharts", field)
+	}
+	k.FixKustomization()
+	resources, components := k.Resources, k.Components
+	k.Resources, k.Components = nil, nil
+	for i, name := range resources {
+		w.resource(i, name)
+	}
+	w.inputs()
+	w.patches()
+	w.plugins()
+	if err := w.settings(); err != nil {
+		return err
+	}
+	for i, name := range components {
+		dir, ok := resolve(w.folder.dir, name)
+		switch {
+		case ok && w.repository.kustomizationFile(dir) != "":
+			w.component(dir)
+		case isRemote(name):
+			w.skip(name, "remote components are not fetched", "components", index(i))
+		default:
+			w.missing("component", name, "components", index(i))
+		}
+	}
+	w.charts()
+	w.finish()
+	return nil
+}
+
+// finish removes what has no effect on values, and keeps Kustomize from refusing a folder that became empty.
+func (w *rewriter) finish() {
+	k := &w.folder.kustomization
+	k.SortOptions, k.BuildMetadata = nil, nil
+	if common := k.CommonLabels; len(common) > 0 { //nolint:staticcheck // many repositories have them
+		k.Labels = append(k.Labels, types.Label{Pairs: common, IncludeSelectors: true})
+		k.CommonLabels = nil //nolint:staticcheck // as above
+	}
+	if k.CheckEmpty() != nil {
+		k.BuildMetadata = []string{types.OriginAnnotations}
+	}
+}
+
+func (w *rewriter) resource(i int, name string) {
+	full, ok := resolve(w.folder.dir, name)
+	switch {
+	case ok && w.repository.isFile(full):
+		w.manifest(full, "resources", index(i))
+	case ok && w.repository.kustomizationFile(full) != "" && w.planner.folder(full).kustomization.Kind == types.ComponentKind:
+		w.problem(fmt.Sprintf("%q is a component; list it under components", name), "resources", index(i))
+	case ok && w.repository.kustomizationFile(full) != "":
+		w.base(full)
+	case ok && w.repository.isDir(full):
+		w.problem(fmt.Sprintf("folder %q has no kustomization.yaml", full), "resources", index(i))
+	case isRemote(name):
+		w.remote(name, "resources", index(i))
+	default:
+		w.missing("resource", name, "resources", index(i))
+	}
+}
+
+// remote adds the resources behind a URL, if that is allowed. A Git repository is never cloned.
+func (w *rewriter) remote(url string, field ...string) {
+	if !strings.HasPrefix(url, "https://") || !isYAML(url) {
+		w.skip(url, "remote Git repositories are not cloned", field...)
+		return
+	}
+	source := w.fetched(url, field...)
+	if source == nil {
+		return
+	}
+	roots, err := source.documents()
+	if err == nil && !areResources(roots) {
+		err = errNoResources
+	}
+	if err != nil {
+		w.skip(url, err.Error(), field...)
+		return
+	}
+	target := copyPath(repositoryRoot, url)
+	w.add(target, source, roots, asResource)
+	w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, target)
+}
+
+// fetched returns what a URL has, nil if it is not fetched.
+func (w *rewriter) fetched(url string, field ...string) *file {
+	if w.repository.fetch == nil {
+		w.skip(url, "remote files are not fetched", field...)
+		w.folder.skipped[len(w.folder.skipped)-1].Remote = true
+		return nil
+	}
+	source := w.repository.fetched(url)
+	if source.err != nil {
+		w.skip(url, source.err.Error(), field...)
+		return nil
+	}
+	return source
+}
+
+// errNoResources is about a URL that has something else.
+var errNoResources = errors.New("not a Kubernetes resource")
+
+// missing reports a file that Kustomize would stop at. The build goes on without it, so that the rest is still checked.
+func (w *rewriter) missing(what, name string, field ...string) {
+	w.problem(fmt.Sprintf("%s %q not found", what, name), field...)
+}
+
+func (w *rewriter) problem(message string, field ...string) {
+	w.problemAt(w.written(field...), message)
+}
+
+func (w *rewriter) problemAt(o *origin, message string) {
+	at := o.position()
+	w.folder.problems = append(w.folder.problems, Problem{File: at.File, Line: at.Line, Name: w.folder.dir, Message: message})
+}
+
+// manifest adds a file with resources.
+func (w *rewriter) manifest(name string, field ...string) {
+	source, roots, err := w.parsed(name)
+	if err != nil {
+		w.problem(err.Error(), field...)
+		return
+	}
+	if w.root == nil && !areResources(roots) {
+		w.folder.skipped = append(w.folder.skipped, Skipped{
+			File: name, Line: 1, Name: name, Reason: "not a Kubernetes resource; exclude it from the source with a .sourceignore file",
+		})
+		return
+	}
+	target := copyPath(repositoryRoot, name)
+	w.add(target, source, roots, asResource)
+	w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, target)
+}
+
+func (w *rewriter) parsed(name string) (*file, []*nodes.Node, error) {
+	source, err := w.repository.file(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	roots, err := source.documents()
+	return source, roots, err
+}
+
+func areResources(roots []*nodes.Node) bool {
+	for _, root := range roots {
+		if text(root, "kind") == "" || text(root, "apiVersion") == "" {
+			return false
+		}
+	}
+	return true
+}
+
+// add puts a file of the repository into the copy.
+func (w *rewriter) add(target string, source *file, roots []*nodes.Node, as role) {
+	w.folder.reads = append(w.folder.reads, source.name)
+	marked, err := w.marks.copyOf(roots, source.place(), as)
+	if err != nil {
+		marked = source.text
+	}
+	w.folder.copied[target] = copied{source.text, marked}
+}
+
+func (w *rewriter) base(dir string) {
+	w.folder.bases = append(w.folder.bases, dir)
+	w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, relative(w.folder.dir, dir))
+}
+
+func (w *rewriter) component(dir string) {
+	w.folder.bases = append(w.folder.bases, dir)
+	w.folder.kustomization.Components = append(w.folder.kustomization.Components, relative(w.folder.dir, dir))
+}
+
+// written returns the origin of a field of the kustomization file.
+func (w *rewriter) written(field ...string) *origin {
+	if w.root == nil {
+		return &origin{place: place{file: w.folder.dir}}
+	}
+	return w.root.descend(values.Path(field))
+}
+
+func (w *rewriter) skip(name, reason string, field ...string) {
+	w.folder.skipped = append(w.folder.skipped, Skipped{
+		File: w.folder.file, Line: w.written(field...).position().Line, Name: name, Reason: reason,
+	})
+}
+
+// charts takes out the Helm charts, which Kustomize would render with a process.
+func (w *rewriter) charts() {
+	k := &w.folder.kustomization
+	for _, chart := range k.HelmCharts {
+		w.folder.charts = append(w.folder.charts, chart.Name)
+	}
+	k.HelmCharts, k.HelmGlobals = nil, nil
+}
+
+// settings rewrites the files that tell Kustomize about kinds, and those that hold replacements.
+func (w *rewriter) settings() error {
+	k := &w.folder.kustomization
+	for _, names := range [][]string{k.Configurations, k.Crds} {
+		for i, name := range names {
+			target, err := w.plain(name)
+			if err != nil {
+				return err
+			}
+			names[i] = target
+		}
+	}
+	if name, ok := k.OpenAPI["path"]; ok {
+		target, err := w.plain(name)
+		if err != nil {
+			return err
+		}
+		k.OpenAPI["path"] = target
+	}
+	for i, replacement := range k.Replacements {
+		if replacement.Path == "" {
+			continue
+		}
+		target, err := w.plain(replacement.Path)
+		if err != nil {
+			return err
+		}
+		k.Replacements[i].Path = target
+	}
+	return nil
+}
+
+// plain adds a file that is the same in both builds.
+func (w *rewriter) plain(name string) (string, error) {
+	full, ok := resolve(w.folder.dir, name)
+	if !ok || !w.repository.isFile(full) {
+		return "", fmt.Errorf("%w: %s: file %q not found", errInvalid, w.folder.file, name)
+	}
+	source, _, err := w.parsed(full)
+	if err != nil {
+		return "", err
+	}
+	target := copyPath(inputRoot, full)
+	w.folder.reads = append(w.folder.reads, full)
+	w.folder.copied[target] = copied{source.text, source.text}
+	return target, nil
+}
+
+// isRemote reports whether Kustomize would fetch an entry: a URL, or a repository in the short form of Git.
+func isRemote(name string) bool {
+	lower := strings.ToLower(name)
+	return strings.Contains(lower, "://") || strings.HasPrefix(lower, "github.com/") || strings.HasPrefix(lower, "github.com:") ||
+		strings.HasPrefix(lower, "git::") || strings.Contains(lower, "?ref=") || strings.Contains(lower, "@") && strings.Contains(lower, ":")
+}

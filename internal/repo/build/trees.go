@@ -1,0 +1,86 @@
+package build
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// at returns the value below the keys of an object, nil if not found.
+func at(object map[string]any, keys ...string) any {
+	var value any = object
+	for _, key := range keys {
+		below, ok := value.(map[string]any)
+		if !ok {
+			return nil
+		}
+		value = below[key]
+	}
+	return value
+}
+
+// textAt is at for a string.
+func textAt(object map[string]any, keys ...string) string {
+	s, _ := at(object, keys...).(string)
+	return s
+}
+
+func extend(path values.Path, key string) values.Path { return append(slices.Clip(path), key) }
+
+func sortedKeys(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) }
+
+func sameKeys(a, b map[string]any) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	for key := range a {
+		if _, ok := b[key]; !ok {
+			return false
+		}
+	}
+	return true
+}
+
+// leaves returns the paths of the strings that match.
+func leaves(value any, path values.Path, matches func(string) bool) []values.Path {
+	var out []values.Path
+	switch v := value.(type) {
+	case string:
+		if matches(v) {
+			out = append(out, path)
+		}
+	case map[string]any:
+		for _, key := range sortedKeys(v) {
+			out = append(out, leaves(v[key], extend(path, key), matches)...)
+		}
+	case []any:
+		for i, below := range v {
+			out = append(out, leaves(below, extend(path, strconv.Itoa(i)), matches)...)
+		}
+	}
+	return out
+}
+
+// mentions reports whether a key or a string of an object contains a text.
+func mentions(value any, part string) bool {
+	switch v := value.(type) {
+	case string:
+		return strings.Contains(v, part)
+	case map[string]any:
+		for key, below := range v {
+			if strings.Contains(key, part) || mentions(below, part) {
+				return true
+			}
+		}
+	case []any:
+		for _, below := range v {
+			if mentions(below, part) {
+				return true
+			}
+		}
+	}
+	return false
+}

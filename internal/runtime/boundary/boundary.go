@@ -1,0 +1,70 @@
+// Package boundary decides what a release may touch: who may write a GitLabCore, Siphon or Orbit in a namespace gets what
+// creating Deployments, Services and Secrets there gives, and nothing else.
+//
+// The plan calls it to refuse early, and apply and hooks call it again before they write.
+// RBAC and definitions are never applied (see object.NeverApplied), so they are no matter of it.
+package boundary
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+)
+
+// Refusal says why a release may not apply an object.
+type Refusal struct {
+	// Field is what is wrong with the object, such as metadata.namespace.
+	Field string
+	// Value is the text at Field, empty where no single text is at fault.
+	Value string
+	// Text says what is wrong, what is expected and what to do.
+	Text string
+}
+
+// isGatewayClass reports whether a kind is the cluster-scoped one that a release may apply.
+func isGatewayClass(gk schema.GroupKind) bool {
+	return gk == schema.GroupKind{Group: "gateway.networking.k8s.io", Kind: "GatewayClass"}
+}
+
+// isOurs reports whether the operator itself acts on a kind, so that a release cannot contain it. GitLabSecrets are what
+// charts declare their Secrets with.
+func isOurs(gk schema.GroupKind) bool {
+	return gk.Group == "harbor.harbor-operator.io" || gk.Group == "apps.gitlab.com" && gk.Kind != "GitLabSecrets"
+}
+
+// Check returns the first reason why a release may not apply an object, nil when it may. Namespaced is what the cluster
+// says of the kind; a GatewayClass counts as cluster-scoped without it.
+func Check(release object.ReleaseKey, o *unstructured.Unstructured, namespaced bool) *Refusal {
+	gvk := o.GroupVersionKind()
+	if !namespaced || isGatewayClass(gvk.GroupKind()) {
+		return checkClusterScoped(release, o)
+	}
+	if found := o.GetNamespace(); found != "" && found != release.Namespace {
+		return &Refusal{Field: "metadata.namespace", Value: found, Text: fmt.Sprintf(
+			"metadata.namespace must be %q: a release applies nothing in other namespaces", release.Namespace)}
+	}
+	if isOurs(gvk.GroupKind()) {
+		return &Refusal{Field: "kind", Value: gvk.Kind, Text: fmt.Sprintf("a release cannot contain a %s: apply it on its own", gvk.Kind)}
+	}
+	return checkFields(release, o)
+}
+
+// checkClusterScoped allows the one GatewayClass that belongs to the release.
+func checkClusterScoped(release object.ReleaseKey, o *unstructured.Unstructured) *Refusal {
+	if !isGatewayClass(o.GroupVersionKind().GroupKind()) {
+		return &Refusal{Field: "kind", Value: o.GetKind(), Text: "a release applies no cluster-scoped objects except its own GatewayClass: " +
+			"have an administrator create it, or turn it off in the chart's values"}
+	}
+	if own := release.ClusterName(); o.GetName() != own {
+		return &Refusal{Field: "metadata.name", Value: o.GetName(), Text: fmt.Sprintf(
+			"metadata.name must be %q, the one GatewayClass this release owns; to use an existing one, set spec.networking.gatewayClass", own)}
+	}
+	namespace, _, _ := unstructured.NestedString(o.Object, "spec", "parametersRef", "namespace")
+	if namespace != "" && namespace != release.Namespace {
+		return &Refusal{Field: "spec.parametersRef.namespace", Value: namespace, Text: fmt.Sprintf("spec.parametersRef.namespace must be %q", release.Namespace)}
+	}
+	return nil
+}

@@ -1,6 +1,0 @@
-// Package reads finds the chart values that the templates of a chart read.
-//
-// Floor 1, pure. It follows the templates without running them: through variables, with and range, named templates and the maps
-// that templates build, in every branch, for the chart and all its subcharts. What it cannot follow it takes for read: a path that
-// it does not know is one that no template looks at.
-package reads
