@@ -18,6 +18,17 @@ const ConfigurationName = "portcullis"
 // TimeoutSeconds is how long the API server waits for an answer.
 const TimeoutSeconds = 10
 
+const (
+	// PathMutateApps is the path of the mutating webhook of the GitLab kinds.
+	//
+	// Deprecated: use MutatePath.
+	PathMutateApps = "/mutate/apps.gitlab.com"
+	// PathValidateApps is the path of the validating webhook of the GitLab kinds.
+	//
+	// Deprecated: use ValidatePath.
+	PathValidateApps = "/validate/apps.gitlab.com"
+)
+
 // MutatePath and ValidatePath are where the two entries of an API group are served.
 func MutatePath(group string) string { return "/mutate/" + group }
 

@@ -26,6 +26,7 @@ const FinalizerGitLabCore = "gitlabcore.apps.gitlab.com/finalizer"
 // +kubebuilder:printcolumn:name="TARGET",type=string,JSONPath=`.status.targetVersion`
 // +kubebuilder:printcolumn:name="STEP",type=string,JSONPath=`.status.upgrade.step`
 // +kubebuilder:printcolumn:name="GITLAB",type=string,JSONPath=`.status.gitlabVersion`
+// +kubebuilder:printcolumn:name="SUSPENDED",type=boolean,JSONPath=`.spec.suspend`
 // +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 53 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",fieldPath=".metadata",message="must be at most 53 characters of lower-case letters, digits and dashes, start with a letter and end with a letter or a digit: it becomes the release name and the prefix of every object"
 type GitLabCore struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -102,6 +103,14 @@ type GitLabCoreSpec struct {
 	// Chart holds free-form chart values. They win over every structured field, and the Operator's overrides over them.
 	// +optional
 	Chart *Chart `json:"chart,omitempty"`
+	// Suspend stops the operator from changing the objects of this resource. Its status is still reported, and deleting it
+	// still deletes them.
+	// +optional
+	Suspend bool `json:"suspend,omitempty"`
+	// AdoptHelmRelease takes over the objects of the Helm release that has the name and the namespace of this resource.
+	// Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
+	// +optional
+	AdoptHelmRelease bool `json:"adoptHelmRelease,omitempty"`
 }
 
 // License names the key of a GitLab license.

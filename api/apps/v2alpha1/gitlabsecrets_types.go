@@ -14,6 +14,7 @@ const KindGitLabSecrets = "GitLabSecrets"
 // +kubebuilder:printcolumn:name="READY",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="SUSPENDED",type=boolean,JSONPath=`.spec.suspend`
 type GitLabSecrets struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -50,6 +51,9 @@ type GitLabSecretsSpec struct {
 	// +listType=atomic
 	// +optional
 	Certificates []CertificateSet `json:"certificates,omitempty"`
+	// Suspend stops the operator from creating and changing the Secrets. Their state is still reported.
+	// +optional
+	Suspend bool `json:"suspend,omitempty"`
 }
 
 // SecretEntry is one Secret and the generators of its keys.
@@ -153,6 +157,9 @@ type GitLabSecretsStatus struct {
 	// ObservedGeneration is the generation this status speaks of.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+	// LastHandledReconcileAt is the value of the annotation reconcile.fluxcd.io/requestedAt that was last acted on.
+	// +optional
+	LastHandledReconcileAt string `json:"lastHandledReconcileAt,omitempty"`
 	// Conditions holds Ready and, while they apply, Reconciling and Stalled.
 	// +listType=map
 	// +listMapKey=type

@@ -80,7 +80,8 @@ type ValuesReference struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ValuesKey string `json:"valuesKey,omitempty"`
-	// Optional says that a missing object or key counts as no values, instead of a fault.
+	// Optional says that a missing object or key counts as no values. An object that exists without the label or
+	// annotation that allows reading it is still reported.
 	// +optional
 	Optional bool `json:"optional,omitempty"`
 }

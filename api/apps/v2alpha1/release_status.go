@@ -24,6 +24,9 @@ type ReleaseStatus struct {
 	// ObservedGeneration is the generation the last judged pass looked at.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+	// LastHandledReconcileAt is the value of the annotation reconcile.fluxcd.io/requestedAt that was last acted on.
+	// +optional
+	LastHandledReconcileAt string `json:"lastHandledReconcileAt,omitempty"`
 	// Phase is the one-word summary.
 	// +optional
 	Phase Phase `json:"phase,omitempty"`
@@ -86,6 +89,10 @@ type PolicyStatus struct {
 	// +listType=set
 	// +optional
 	Refused []string `json:"refused,omitempty"`
+	// Offenders identifies, as RULE#DIGEST, each object or value of the applied release that breaks a rule.
+	// +listType=atomic
+	// +optional
+	Offenders []string `json:"offenders,omitempty"`
 }
 
 // RanVersion is the chart version below which a release does not go, empty while none was applied.

@@ -46,6 +46,7 @@ const (
 // +kubebuilder:printcolumn:name="STATUS",type=string,JSONPath=`.status.phase`
 // +kubebuilder:printcolumn:name="VERSION",type=string,JSONPath=`.status.version`
 // +kubebuilder:printcolumn:name="TABLES",type=integer,priority=1,JSONPath=`.status.tableCount`
+// +kubebuilder:printcolumn:name="SUSPENDED",type=boolean,JSONPath=`.spec.suspend`
 // +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 31 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",fieldPath=".metadata",message="must be at most 31 characters of lower-case letters, digits and dashes, start with a letter and end with a letter or a digit: the longest name of the release adds -siphon-reconciler-clickhouse-sa to it and may have 63"
 type Siphon struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -85,6 +86,14 @@ type SiphonSpec struct {
 	// Chart holds free-form chart values.
 	// +optional
 	Chart *ChartValues `json:"chart,omitempty"`
+	// Suspend stops the operator from changing the objects of this resource. Its status is still reported, and deleting it
+	// still deletes them.
+	// +optional
+	Suspend bool `json:"suspend,omitempty"`
+	// AdoptHelmRelease takes over the objects of the Helm release that has the name and the namespace of this resource.
+	// Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
+	// +optional
+	AdoptHelmRelease bool `json:"adoptHelmRelease,omitempty"`
 }
 
 // SSLMode is how a connection to PostgreSQL is encrypted.

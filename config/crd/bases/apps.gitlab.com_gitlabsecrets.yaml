@@ -28,6 +28,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
+    - jsonPath: .spec.suspend
+      name: SUSPENDED
+      type: boolean
     name: v2alpha1
     schema:
       openAPIV3Schema:
@@ -594,6 +597,10 @@ spec:
                 maxItems: 128
                 type: array
                 x-kubernetes-list-type: atomic
+              suspend:
+                description: Suspend stops the operator from creating and changing
+                  the Secrets. Their state is still reported.
+                type: boolean
             type: object
             x-kubernetes-validations:
             - fieldPath: .certificates
@@ -685,6 +692,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              lastHandledReconcileAt:
+                description: LastHandledReconcileAt is the value of the annotation
+                  reconcile.fluxcd.io/requestedAt that was last acted on.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation this status speaks
                   of.

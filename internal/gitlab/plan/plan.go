@@ -83,6 +83,8 @@ type Plan struct {
 	Faults []finding.Fault
 	// BrokenRules are the rules of policies that refuse it, such as production/spec.validations[0], once they were checked.
 	BrokenRules []string
+	// Offenders identifies, as RULE#DIGEST, each object or value that breaks one of them.
+	Offenders []string
 
 	// complete says that the values were derived and could be checked, so that there is something to render.
 	complete bool

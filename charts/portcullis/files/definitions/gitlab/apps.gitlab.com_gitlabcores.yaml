@@ -34,6 +34,9 @@ spec:
     - jsonPath: .status.gitlabVersion
       name: GITLAB
       type: string
+    - jsonPath: .spec.suspend
+      name: SUSPENDED
+      type: boolean
     name: v2alpha1
     schema:
       openAPIV3Schema:
@@ -60,6 +63,11 @@ spec:
           spec:
             description: Spec is the instance the person asks for.
             properties:
+              adoptHelmRelease:
+                description: |-
+                  AdoptHelmRelease takes over the objects of the Helm release that has the name and the namespace of this resource.
+                  Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
+                type: boolean
               chart:
                 description: Chart holds free-form chart values. They win over every
                   structured field, and the Operator's overrides over them.
@@ -92,8 +100,9 @@ spec:
                           maxLength: 253
                           type: string
                         optional:
-                          description: Optional says that a missing object or key
-                            counts as no values, instead of a fault.
+                          description: |-
+                            Optional says that a missing object or key counts as no values. An object that exists without the label or
+                            annotation that allows reading it is still reported.
                           type: boolean
                         valuesKey:
                           description: ValuesKey is the key that holds the values.
@@ -582,6 +591,11 @@ spec:
                 - host
                 - passwordSecretRef
                 type: object
+              suspend:
+                description: |-
+                  Suspend stops the operator from changing the objects of this resource. Its status is still reported, and deleting it
+                  still deletes them.
+                type: boolean
               upgrade:
                 description: Upgrade tunes how the Operator steps from one version
                   to the next.
@@ -796,6 +810,10 @@ spec:
                   LastAttemptedVersion is the chart version that was begun to be applied last, whether or not all of it arrived. Its
                   migrations may have changed the database, so nothing below it is applied. It is written after the hooks and before the first object.
                 type: string
+              lastHandledReconcileAt:
+                description: LastHandledReconcileAt is the value of the annotation
+                  reconcile.fluxcd.io/requestedAt that was last acted on.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation the last judged
                   pass looked at.
@@ -827,6 +845,13 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: set
+                  offenders:
+                    description: Offenders identifies, as RULE#DIGEST, each object
+                      or value of the applied release that breaks a rule.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   refused:
                     description: Refused are the rules that keep the spec, or what
                       it refers to, from being applied.

@@ -31,6 +31,9 @@ spec:
     - jsonPath: .status.version
       name: VERSION
       type: string
+    - jsonPath: .spec.suspend
+      name: SUSPENDED
+      type: boolean
     name: v2alpha1
     schema:
       openAPIV3Schema:
@@ -58,6 +61,11 @@ spec:
           spec:
             description: Spec is the knowledge graph the person asks for.
             properties:
+              adoptHelmRelease:
+                description: |-
+                  AdoptHelmRelease takes over the objects of the Helm release that has the name and the namespace of this resource.
+                  Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
+                type: boolean
               chart:
                 description: Chart holds free-form chart values.
                 properties:
@@ -271,6 +279,11 @@ spec:
                   message: 'must be the name of a Siphon: lower-case letters, digits,
                     dashes and dots'
                   rule: self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+              suspend:
+                description: |-
+                  Suspend stops the operator from changing the objects of this resource. Its status is still reported, and deleting it
+                  still deletes them.
+                type: boolean
               tls:
                 description: TLS serves gRPC over TLS. Without it the Operator reports
                   no endpoint.
@@ -527,6 +540,10 @@ spec:
                   LastAttemptedVersion is the chart version that was begun to be applied last, whether or not all of it arrived. Its
                   migrations may have changed the database, so nothing below it is applied. It is written after the hooks and before the first object.
                 type: string
+              lastHandledReconcileAt:
+                description: LastHandledReconcileAt is the value of the annotation
+                  reconcile.fluxcd.io/requestedAt that was last acted on.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation the last judged
                   pass looked at.
@@ -558,6 +575,13 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: set
+                  offenders:
+                    description: Offenders identifies, as RULE#DIGEST, each object
+                      or value of the applied release that breaks a rule.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   refused:
                     description: Refused are the rules that keep the spec, or what
                       it refers to, from being applied.

@@ -32,6 +32,9 @@ spec:
       name: TABLES
       priority: 1
       type: integer
+    - jsonPath: .spec.suspend
+      name: SUSPENDED
+      type: boolean
     name: v2alpha1
     schema:
       openAPIV3Schema:
@@ -59,6 +62,11 @@ spec:
           spec:
             description: Spec is the pipeline the person asks for.
             properties:
+              adoptHelmRelease:
+                description: |-
+                  AdoptHelmRelease takes over the objects of the Helm release that has the name and the namespace of this resource.
+                  Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
+                type: boolean
               chart:
                 description: Chart holds free-form chart values.
                 properties:
@@ -354,6 +362,11 @@ spec:
                     create another one for the other database'
                   rule: '(has(self.database) ? self.database : ''gitlabhq_production'')
                     == (has(oldSelf.database) ? oldSelf.database : ''gitlabhq_production'')'
+              suspend:
+                description: |-
+                  Suspend stops the operator from changing the objects of this resource. Its status is still reported, and deleting it
+                  still deletes them.
+                type: boolean
               tables:
                 description: Tables says where the list of replicated tables comes
                   from. Absent means Auto.
@@ -544,6 +557,10 @@ spec:
                   LastAttemptedVersion is the chart version that was begun to be applied last, whether or not all of it arrived. Its
                   migrations may have changed the database, so nothing below it is applied. It is written after the hooks and before the first object.
                 type: string
+              lastHandledReconcileAt:
+                description: LastHandledReconcileAt is the value of the annotation
+                  reconcile.fluxcd.io/requestedAt that was last acted on.
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation the last judged
                   pass looked at.
@@ -575,6 +592,13 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: set
+                  offenders:
+                    description: Offenders identifies, as RULE#DIGEST, each object
+                      or value of the applied release that breaks a rule.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   refused:
                     description: Refused are the rules that keep the spec, or what
                       it refers to, from being applied.

@@ -1,0 +1,32 @@
+package v2alpha1
+
+// AnnotationReconcileRequest asks for a full reconcile whenever its value changes. It is Flux's annotation, so that the same
+// commands work here.
+const AnnotationReconcileRequest = "reconcile.fluxcd.io/requestedAt"
+
+const (
+	// ConditionSuspended is True while spec.suspend is set, and absent otherwise.
+	ConditionSuspended = "Suspended"
+	// ConditionAdopted says whether the move from Helm is complete. It is absent without spec.adoptHelmRelease.
+	ConditionAdopted = "Adopted"
+)
+
+const (
+	// ReasonSuspended says that spec.suspend keeps the spec from being applied.
+	ReasonSuspended = "Suspended"
+	// ReasonHelmReleaseExists says that a Helm release owns the objects and may not be adopted.
+	ReasonHelmReleaseExists = "HelmReleaseExists"
+	// ReasonHelmRecordRemains says that Helm still knows the adopted release, so that helm uninstall can delete its objects.
+	ReasonHelmRecordRemains = "HelmRecordRemains"
+	// ReasonHelmRecordRemoved says that the namespace has no release Secret of Helm for the adopted release.
+	ReasonHelmRecordRemoved = "HelmRecordRemoved"
+	// ReasonRenderPending is a wait: no render process was free.
+	ReasonRenderPending = "RenderPending"
+	// ReasonScaledToZero says that a workload that the release cannot serve without has zero replicas.
+	ReasonScaledToZero = "ScaledToZero"
+)
+
+// ReasonMinorChangeUnsupported said that the requested version is of another minor than the one that ran.
+//
+// Deprecated: such a change is an upgrade, and no condition has this reason.
+const ReasonMinorChangeUnsupported = "MinorChangeUnsupported"
