@@ -14,6 +14,9 @@ const (
 	AnnotationOwnerNamespace = "harbor.harbor-operator.io/owner-namespace"
 )
 
+// AnnotationTokenNonce on the Secret of a Robot is the spec.tokenNonce that its token was issued for.
+const AnnotationTokenNonce = "harbor.harbor-operator.io/token-nonce"
+
 // AnnotationRebind lets a resource go over to the connection its spec names now. Its value is the UID of that connection.
 const AnnotationRebind = "harbor.harbor-operator.io/rebind"
 
@@ -55,6 +58,9 @@ type HarborSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ReconcileNonce string `json:"reconcileNonce,omitempty"`
+	// Suspend stops all requests to Harbor for this resource. Deleting a suspended resource leaves its object in Harbor.
+	// +optional
+	Suspend bool `json:"suspend,omitempty"`
 }
 
 // DeletionPolicy says what becomes of the remote object when its resource is deleted.
@@ -125,7 +131,10 @@ type HarborStatus struct {
 	// AppliedSecretsHash tells the secrets that Harbor has from those it should have: it never shows them. It is salted.
 	// +optional
 	AppliedSecretsHash string `json:"appliedSecretsHash,omitempty"`
-	// Conditions are Ready, and Reconciling or Stalled while they apply.
+	// Ownership identifies the object in Harbor beyond its id, and says how the resource came to manage it.
+	// +optional
+	Ownership *Ownership `json:"ownership,omitempty"`
+	// Conditions are Ready, and Reconciling, Stalled, Suspended, SpecWarning or TokenUnavailable while they apply.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -172,16 +181,16 @@ type Policy struct {
 // Policy returns what the lifecycle depends on.
 func (s HarborSpec) Policy() Policy { return Policy{Harbor: s} }
 
-// Policy returns what the lifecycle depends on. Where Harbor has one object for each project, it is managed whether it is there or not.
+// Policy returns what the lifecycle depends on. GetPolicy of a resource returns its own creation policy instead.
 func (s SettingsSpec) Policy() Policy {
 	return Policy{Harbor: s.HarborSpec, Deletion: s.DeletionPolicy, Creation: CreationCreateOrAdopt}
 }
 
 // Policy returns what the lifecycle depends on.
-func (s OwnedSpec) Policy() Policy {
-	p := s.SettingsSpec.Policy()
-	p.Creation = s.CreationPolicy
-	return p
+func (s OwnedSpec) Policy() Policy { return s.policyWith(s.CreationPolicy) }
+
+func (s SettingsSpec) policyWith(creation CreationPolicy) Policy {
+	return Policy{Harbor: s.HarborSpec, Deletion: s.DeletionPolicy, Creation: creation}
 }
 
 // GetHarborStatus returns what every resource reports, to read and to change.

@@ -46,3 +46,38 @@ const (
 	// EventTokenRotated (Normal) says that a robot account has another token, which is in its Secret.
 	EventTokenRotated = "TokenRotated"
 )
+
+// Conditions that are present, and then True, only while they apply. They do not affect Ready.
+const (
+	// ConditionSuspended says that spec.suspend is set.
+	ConditionSuspended = "Suspended"
+	// ConditionSpecWarning says that Harbor accepts the spec but is likely to misread it. Its reason is a finding code.
+	ConditionSpecWarning = "SpecWarning"
+	// ConditionTokenUnavailable says that the Secret of a Robot has no working token.
+	ConditionTokenUnavailable = "TokenUnavailable"
+)
+
+// Further reasons of conditions and events.
+const (
+	// ReasonReconciling says that a new generation has not been compared with Harbor yet.
+	ReasonReconciling = "Reconciling"
+	// ReasonSuspended says that spec.suspend is set.
+	ReasonSuspended = "Suspended"
+	// ReasonDryRunRunning says that Harbor has not finished the dry run of a RetentionPolicy.
+	ReasonDryRunRunning = "DryRunRunning"
+	// ReasonDryRunFailed says that the dry run failed or was stopped.
+	ReasonDryRunFailed = "DryRunFailed"
+	// ReasonTokenKept says that an adopted robot account keeps a token that the Operator does not know.
+	ReasonTokenKept = "TokenKept"
+	// ReasonTokenRefused says that Harbor refuses a token, and that replacing it does not help.
+	ReasonTokenRefused = "TokenRefused"
+
+	// EventRecovered (Normal) says that a resource without status found its own object again.
+	EventRecovered = "Recovered"
+	// EventDryRunFinished (Normal) says how many artifacts a RetentionPolicy would delete.
+	EventDryRunFinished = "DryRunFinished"
+	// EventLeftInHarbor (Warning) says that a resource with deletionPolicy Delete is gone and its object is not.
+	EventLeftInHarbor = "LeftInHarbor"
+	// EventOwnershipNotSaved (Warning) says that the ownership Secret could not be written.
+	EventOwnershipNotSaved = "OwnershipNotSaved"
+)

@@ -35,6 +35,9 @@ type ConfigurationList struct {
 // ConfigurationSpec are settings by the names Harbor has for them.
 type ConfigurationSpec struct {
 	SettingsSpec `json:",inline"`
+	// CreationPolicy must be Adopt or CreateOrAdopt to replace anything but Harbor's defaults. Absent means the Operator's default.
+	// +optional
+	CreationPolicy CreationPolicy `json:"creationPolicy,omitempty"`
 	// Settings are those to set.
 	// +kubebuilder:validation:MaxProperties=100
 	// +optional

@@ -126,7 +126,7 @@ func (o *Label) GetRemoteID() string { return text(o.Status.HarborLabelID) }
 func (o *Label) SetRemoteID(id string) { o.Status.HarborLabelID = number(id) }
 
 // GetPolicy returns what the lifecycle depends on.
-func (o *Quota) GetPolicy() Policy { return o.Spec.Policy() }
+func (o *Quota) GetPolicy() Policy { return o.Spec.policyWith(o.Spec.CreationPolicy) }
 
 // GetHarborStatus returns what every resource reports.
 func (o *Quota) GetHarborStatus() *HarborStatus { return &o.Status.HarborStatus }
@@ -170,7 +170,7 @@ func (o *WebhookPolicy) SetRemoteID(id string) {
 }
 
 // GetPolicy returns what the lifecycle depends on.
-func (o *RetentionPolicy) GetPolicy() Policy { return o.Spec.Policy() }
+func (o *RetentionPolicy) GetPolicy() Policy { return o.Spec.policyWith(o.Spec.CreationPolicy) }
 
 // GetHarborStatus returns what every resource reports.
 func (o *RetentionPolicy) GetHarborStatus() *HarborStatus { return &o.Status.HarborStatus }
@@ -182,6 +182,9 @@ func (o *RetentionPolicy) GetRemoteID() string {
 
 // SetRemoteID records them.
 func (o *RetentionPolicy) SetRemoteID(id string) {
+	if id != o.GetRemoteID() {
+		o.Status.DryRun = nil
+	}
 	o.Status.HarborProjectID, o.Status.HarborRetentionID = parts(id)
 }
 
@@ -210,7 +213,7 @@ func (o *ScannerRegistration) GetRemoteID() string { return o.Status.HarborScann
 func (o *ScannerRegistration) SetRemoteID(id string) { o.Status.HarborScannerID = id }
 
 // GetPolicy returns what the lifecycle depends on.
-func (o *Configuration) GetPolicy() Policy { return o.Spec.Policy() }
+func (o *Configuration) GetPolicy() Policy { return o.Spec.policyWith(o.Spec.CreationPolicy) }
 
 // GetHarborStatus returns what every resource reports.
 func (o *Configuration) GetHarborStatus() *HarborStatus { return &o.Status.HarborStatus }
@@ -222,7 +225,7 @@ func (o *Configuration) GetRemoteID() string { return "0" }
 func (o *Configuration) SetRemoteID(string) {}
 
 // GetPolicy returns what the lifecycle depends on.
-func (o *GCSchedule) GetPolicy() Policy { return o.Spec.Policy() }
+func (o *GCSchedule) GetPolicy() Policy { return o.Spec.policyWith(o.Spec.CreationPolicy) }
 
 // GetHarborStatus returns what every resource reports.
 func (o *GCSchedule) GetHarborStatus() *HarborStatus { return &o.Status.HarborStatus }
@@ -234,7 +237,7 @@ func (o *GCSchedule) GetRemoteID() string { return "0" }
 func (o *GCSchedule) SetRemoteID(string) {}
 
 // GetPolicy returns what the lifecycle depends on.
-func (o *PurgeAuditSchedule) GetPolicy() Policy { return o.Spec.Policy() }
+func (o *PurgeAuditSchedule) GetPolicy() Policy { return o.Spec.policyWith(o.Spec.CreationPolicy) }
 
 // GetHarborStatus returns what every resource reports.
 func (o *PurgeAuditSchedule) GetHarborStatus() *HarborStatus { return &o.Status.HarborStatus }
@@ -246,7 +249,7 @@ func (o *PurgeAuditSchedule) GetRemoteID() string { return "0" }
 func (o *PurgeAuditSchedule) SetRemoteID(string) {}
 
 // GetPolicy returns what the lifecycle depends on.
-func (o *ScanAllSchedule) GetPolicy() Policy { return o.Spec.Policy() }
+func (o *ScanAllSchedule) GetPolicy() Policy { return o.Spec.policyWith(o.Spec.CreationPolicy) }
 
 // GetHarborStatus returns what every resource reports.
 func (o *ScanAllSchedule) GetHarborStatus() *HarborStatus { return &o.Status.HarborStatus }

@@ -9,6 +9,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:resource:categories=harbor
 // +kubebuilder:printcolumn:name="PROJECT",type=string,JSONPath=`.spec.projectRef.name`
 // +kubebuilder:printcolumn:name="USER",type=string,JSONPath=`.spec.memberUser.userRef.name`
+// +kubebuilder:printcolumn:name="USERNAME",type=string,priority=1,JSONPath=`.spec.memberUser.username`
 // +kubebuilder:printcolumn:name="GROUP",type=string,JSONPath=`.spec.memberGroup.groupClaimRef.name`
 // +kubebuilder:printcolumn:name="ROLE",type=string,JSONPath=`.spec.role`
 // +kubebuilder:printcolumn:name="READY",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
@@ -56,9 +57,17 @@ type MemberSpec struct {
 }
 
 // MemberUser names a person.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.userRef) != has(self.username)",fieldPath=".userRef",message="exactly one of userRef and username is needed"
 type MemberUser struct {
 	// UserRef names a User.
-	UserRef ResourceReference `json:"userRef"`
+	// +optional
+	UserRef ResourceReference `json:"userRef,omitzero"`
+	// Username names an account that has no User resource, such as one from OIDC or LDAP.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=255
+	// +optional
+	Username string `json:"username,omitempty"`
 }
 
 // MemberGroup names a group.

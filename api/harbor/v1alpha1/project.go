@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Project is a project in Harbor. Its name there is that of the resource.
+// Project is a project in Harbor. Its name there is spec.name, or that of the resource.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -13,7 +13,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')",fieldPath=".metadata",message="must be a name that Harbor takes for a project: lower-case letters and digits, with single dots, dashes or underscores between them"
+// +kubebuilder:validation:XValidation:rule="has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size() <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')",fieldPath=".metadata",message="must be a name that Harbor takes for a project: lower-case letters and digits, with single dots, dashes or underscores between them"
 type Project struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -35,8 +35,15 @@ type ProjectList struct {
 // ProjectSpec is a project.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.registryRef) == has(oldSelf.registryRef)",fieldPath=".registryRef",message="cannot be added or removed: a project is a proxy cache from its beginning or never"
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another Project"
 type ProjectSpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "team_a". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=255
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')",message="must be lower-case letters and digits, with single dots, dashes or underscores between them"
+	// +optional
+	Name string `json:"name,omitempty"`
 	// Public lets everyone pull.
 	Public bool `json:"public"`
 	// Owner is accepted and has no effect: the account of the connection owns the project.
@@ -47,6 +54,7 @@ type ProjectSpec struct {
 	// +optional
 	Metadata *ProjectMetadata `json:"metadata,omitempty"`
 	// CVEAllowlist lists vulnerabilities that do not keep an image from being pulled.
+	// A list with items makes metadata.reuse_sys_cve_allowlist default to "false", without which Harbor ignores it.
 	// +optional
 	CVEAllowlist *CVEAllowlist `json:"cve_allowlist,omitempty"`
 	// StorageLimit is the quota in bytes the project begins with, -1 for none. A Quota changes it later.

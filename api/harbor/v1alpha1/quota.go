@@ -34,6 +34,9 @@ type QuotaList struct {
 // QuotaSpec bounds the storage of one project.
 type QuotaSpec struct {
 	SettingsSpec `json:",inline"`
+	// CreationPolicy must be Adopt or CreateOrAdopt to replace anything but Harbor's defaults. Absent means the Operator's default.
+	// +optional
+	CreationPolicy CreationPolicy `json:"creationPolicy,omitempty"`
 	// ProjectRef names the Project it belongs to.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another resource for another project"
 	ProjectRef ResourceReference `json:"projectRef"`

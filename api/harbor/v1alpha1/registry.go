@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Registry is a registry that Harbor replicates with, or is a cache of. Its name there is that of the resource.
+// Registry is a registry that Harbor replicates with, or is a cache of. Its name there is spec.name, or that of the resource.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -13,7 +13,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 64",fieldPath=".metadata",message="must be at most 64 characters: Harbor takes no longer name for a registry"
+// +kubebuilder:validation:XValidation:rule="has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size() <= 64",fieldPath=".metadata",message="must be at most 64 characters: Harbor takes no longer name for a registry"
 type Registry struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -35,8 +35,14 @@ type RegistryList struct {
 // RegistrySpec is the endpoint of a registry.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.caCertificate) || !has(self.caCertificateRef)",fieldPath=".caCertificateRef",message="caCertificate and caCertificateRef exclude each other: keep one of them"
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another Registry"
 type RegistrySpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "Docker Hub". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Name string `json:"name,omitempty"`
 	// Type says which protocol of replication the registry speaks.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another Registry"
 	Type RegistryType `json:"type"`

@@ -5,7 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ReplicationPolicy copies images from another registry, or to it. Its name in Harbor is that of the resource.
+// ReplicationPolicy copies images from another registry, or to it. Its name in Harbor is spec.name, or that of the resource.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -40,8 +40,14 @@ type ReplicationPolicyList struct {
 // +kubebuilder:validation:XValidation:rule="has(self.sourceRegistryRef) != has(self.destinationRegistryRef)",fieldPath=".sourceRegistryRef",message="exactly one of sourceRegistryRef and destinationRegistryRef is needed: the other side is this Harbor"
 // +kubebuilder:validation:XValidation:rule="has(self.sourceRegistryRef) == has(oldSelf.sourceRegistryRef)",fieldPath=".sourceRegistryRef",message="cannot be changed: create another ReplicationPolicy"
 // +kubebuilder:validation:XValidation:rule="!has(self.singleActiveReplication) || !self.singleActiveReplication || !has(self.trigger) || self.trigger.type != 'event_based'",fieldPath=".singleActiveReplication",message="does not go with a trigger of type event_based"
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another ReplicationPolicy"
 type ReplicationPolicySpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "Nightly mirror". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=256
+	// +optional
+	Name string `json:"name,omitempty"`
 	// SourceRegistryRef names the Registry that images come from.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another ReplicationPolicy"
 	// +optional
@@ -59,7 +65,7 @@ type ReplicationPolicySpec struct {
 	// +optional
 	DestNamespace string `json:"destNamespace,omitempty"`
 	// DestNamespaceReplaceCount is how many parts of the path DestNamespace takes the place of; -1 for all.
-	// +kubebuilder:default=-1
+	// Absent means -1, except that an adopted policy keeps its value.
 	// +kubebuilder:validation:Minimum=-1
 	// +kubebuilder:validation:Maximum=127
 	// +optional
@@ -78,7 +84,7 @@ type ReplicationPolicySpec struct {
 	// Override replaces images of the same name.
 	// +optional
 	Override *bool `json:"override,omitempty"`
-	// Enabled lets the trigger work. Absent means true.
+	// Enabled lets the trigger work. Absent means true, except that an adopted policy keeps its value.
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
 	// Speed bounds the transfer, in KB/s; -1 for no bound.

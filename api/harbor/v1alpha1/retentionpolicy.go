@@ -37,6 +37,9 @@ type RetentionPolicyList struct {
 // RetentionPolicySpec are rules and when they are applied. What no rule keeps is deleted.
 type RetentionPolicySpec struct {
 	SettingsSpec `json:",inline"`
+	// CreationPolicy must be Adopt or CreateOrAdopt to replace anything but Harbor's defaults. Absent means the Operator's default.
+	// +optional
+	CreationPolicy CreationPolicy `json:"creationPolicy,omitempty"`
 	// ProjectRef names the Project it belongs to.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another resource for another project"
 	ProjectRef ResourceReference `json:"projectRef"`
@@ -48,6 +51,10 @@ type RetentionPolicySpec struct {
 	// Trigger says when. Absent means by hand.
 	// +optional
 	Trigger *RetentionTrigger `json:"trigger,omitempty"`
+	// DryRun stores the rules in Harbor without a schedule, starts Harbor's dry run once per generation, and reports in status.dryRun what
+	// the rules would delete.
+	// +optional
+	DryRun bool `json:"dryRun,omitempty"`
 }
 
 // RetentionRule keeps some tags.
@@ -106,4 +113,30 @@ type RetentionPolicyStatus struct {
 	// HarborRetentionID is the id of the policy.
 	// +optional
 	HarborRetentionID int64 `json:"harborRetentionID,omitempty"`
+	// DryRun is the latest dry run, while spec.dryRun is set.
+	// +optional
+	DryRun *RetentionDryRun `json:"dryRun,omitempty"`
+}
+
+// RetentionDryRun is one dry run in Harbor.
+type RetentionDryRun struct {
+	// ObservedGeneration is the generation whose rules were run.
+	ObservedGeneration int64 `json:"observedGeneration"`
+	// ExecutionID is the id of the run in Harbor, whose logs list every artifact.
+	ExecutionID int64 `json:"executionID"`
+	// Result is absent until the run has succeeded.
+	// +optional
+	Result *RetentionResult `json:"result,omitempty"`
+}
+
+// RetentionResult says what retention rules would delete.
+type RetentionResult struct {
+	// Total is the number of artifacts in the repositories that the rules select.
+	Total int64 `json:"total"`
+	// WouldDelete is how many of them would be deleted.
+	WouldDelete int64 `json:"wouldDelete"`
+	// Artifacts names up to 100 of those, as REPOSITORY:TAGS or REPOSITORY@DIGEST.
+	// +listType=atomic
+	// +optional
+	Artifacts []string `json:"artifacts,omitempty"`
 }

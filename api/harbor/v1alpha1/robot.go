@@ -14,7 +14,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')",fieldPath=".metadata",message="must be a name that Harbor takes for a robot: lower-case letters and digits, with single dots, dashes or underscores between them"
+// +kubebuilder:validation:XValidation:rule="has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size() <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')",fieldPath=".metadata",message="must be a name that Harbor takes for a robot: lower-case letters and digits, with single dots, dashes or underscores between them"
 type Robot struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -38,8 +38,15 @@ type RobotList struct {
 // +kubebuilder:validation:XValidation:rule="self.level != 'project' || self.permissions.size() == 1",fieldPath=".permissions",message="a robot of level project has exactly one entry"
 // +kubebuilder:validation:XValidation:rule="self.level != 'project' || self.permissions.all(p, p.kind == 'project' && has(p.projectRef))",fieldPath=".permissions",message="a robot of level project needs kind project and a projectRef"
 // +kubebuilder:validation:XValidation:rule="self.level != 'project' || oldSelf.level != 'project' || self.permissions[0].projectRef.name == oldSelf.permissions[0].projectRef.name",fieldPath=".permissions",message="the project of a robot of level project cannot be changed: create another Robot"
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another Robot"
 type RobotSpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "ci_push". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=255
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')",message="must be lower-case letters and digits, with single dots, dashes or underscores between them"
+	// +optional
+	Name string `json:"name,omitempty"`
 	// Level is project for a robot of one project, system for one of all of Harbor.
 	// +kubebuilder:validation:Enum=system;project
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another Robot"
@@ -57,7 +64,7 @@ type RobotSpec struct {
 	// +optional
 	Disable *bool `json:"disable,omitempty"`
 	// Duration is how many days its token is valid, -1 for ever. The Operator replaces the token before it expires.
-	// +kubebuilder:default=-1
+	// Absent means -1, except that an adopted account keeps its expiry.
 	// +kubebuilder:validation:XValidation:rule="self == -1 || self > 0 && self <= 2147483646",message="must be -1 for ever, or a number of days"
 	// +optional
 	Duration int64 `json:"duration,omitempty"`
@@ -70,6 +77,11 @@ type RobotSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	PullSecret string `json:"pullSecret,omitempty"`
+	// TokenNonce revokes the token and writes a new one into the Secret each time it gets a new value. An adopted account keeps its token
+	// until this is set.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	TokenNonce string `json:"tokenNonce,omitempty"`
 }
 
 // RobotPermission is what a robot may do in one place.

@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// ScannerRegistration is a scanner for vulnerabilities that Harbor may use. Its name there is that of the resource.
+// ScannerRegistration is a scanner for vulnerabilities that Harbor may use. Its name there is spec.name, or that of the resource.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -13,7 +13,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="AGE",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 128",fieldPath=".metadata",message="must be at most 128 characters: Harbor takes no longer name for a scanner"
+// +kubebuilder:validation:XValidation:rule="has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size() <= 128",fieldPath=".metadata",message="must be at most 128 characters: Harbor takes no longer name for a scanner"
 type ScannerRegistration struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -37,8 +37,14 @@ type ScannerRegistrationList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.accessCredential) || !has(self.accessCredentialSecretRef)",fieldPath=".accessCredentialSecretRef",message="accessCredential and accessCredentialSecretRef exclude each other: keep one of them"
 // +kubebuilder:validation:XValidation:rule="!has(self.auth) || self.auth.size() == 0 || has(self.accessCredential) || has(self.accessCredentialSecretRef)",fieldPath=".auth",message="needs a credential: set accessCredentialSecretRef"
 // +kubebuilder:validation:XValidation:rule="!has(self.default) || !self.default || !has(self.disabled) || !self.disabled",fieldPath=".disabled",message="the default scanner cannot be disabled"
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another ScannerRegistration"
 type ScannerRegistrationSpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "Trivy". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	Name string `json:"name,omitempty"`
 	// URL is the address of the scanner's adapter.
 	// +kubebuilder:validation:MaxLength=256
 	// +kubebuilder:validation:XValidation:rule="self.matches('^https?://[^/?#@]+(/[^?#]*)?$')",message="must be an http:// or https:// address without credentials and query"

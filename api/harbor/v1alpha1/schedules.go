@@ -47,6 +47,9 @@ type GCScheduleList struct {
 // GCScheduleSpec is when and how garbage is collected.
 type GCScheduleSpec struct {
 	SettingsSpec `json:",inline"`
+	// CreationPolicy must be Adopt or CreateOrAdopt to replace anything but Harbor's defaults. Absent means the Operator's default.
+	// +optional
+	CreationPolicy CreationPolicy `json:"creationPolicy,omitempty"`
 	// Schedule says when it runs.
 	Schedule Schedule `json:"schedule"`
 	// Parameters say how.
@@ -109,6 +112,9 @@ type PurgeAuditScheduleList struct {
 // PurgeAuditScheduleSpec is when and what is deleted.
 type PurgeAuditScheduleSpec struct {
 	SettingsSpec `json:",inline"`
+	// CreationPolicy must be Adopt or CreateOrAdopt to replace anything but Harbor's defaults. Absent means the Operator's default.
+	// +optional
+	CreationPolicy CreationPolicy `json:"creationPolicy,omitempty"`
 	// Schedule says when it runs.
 	Schedule Schedule `json:"schedule"`
 	// Parameters say what.
@@ -123,7 +129,7 @@ type PurgeAuditParameters struct {
 	AuditRetentionHour int64 `json:"auditRetentionHour"`
 	// IncludeEventTypes are the types that are deleted, separated by commas, such as create_artifact,delete_artifact.
 	// +kubebuilder:validation:MaxLength=1024
-	// +kubebuilder:validation:XValidation:rule="self.matches('^(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project)(,(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project))*$')",message="must be event types of Harbor, separated by commas, such as create_artifact,delete_artifact,pull_artifact"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project|other)(,(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project|other))*$')",message="must be event types of Harbor, separated by commas, such as create_artifact,delete_artifact,pull_artifact"
 	IncludeEventTypes string `json:"includeEventTypes"`
 	// DryRun deletes nothing.
 	// +optional
@@ -167,6 +173,9 @@ type ScanAllScheduleList struct {
 // ScanAllScheduleSpec is when images are scanned.
 type ScanAllScheduleSpec struct {
 	SettingsSpec `json:",inline"`
+	// CreationPolicy must be Adopt or CreateOrAdopt to replace anything but Harbor's defaults. Absent means the Operator's default.
+	// +optional
+	CreationPolicy CreationPolicy `json:"creationPolicy,omitempty"`
 	// Schedule says when it runs.
 	Schedule Schedule `json:"schedule"`
 }

@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// User is a local account in Harbor. Its name there is that of the resource.
+// User is a local account in Harbor. Its name there is spec.name, or that of the resource.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -31,13 +31,22 @@ type UserList struct {
 }
 
 // UserSpec is a local account.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another User"
+// +kubebuilder:validation:XValidation:rule="has(self.passwordSecretRef) || has(self.creationPolicy) && self.creationPolicy == 'Adopt'",fieldPath=".passwordSecretRef",reason=FieldValueRequired,message="is required unless creationPolicy is Adopt"
 type UserSpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "Jane_Doe". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=255
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[,\"~#%$]')",message="must not contain any of , \" ~ # % $"
+	// +optional
+	Name string `json:"name,omitempty"`
 	// Email is the address of the person.
 	// +kubebuilder:validation:Format=email
 	// +kubebuilder:validation:MaxLength=255
 	Email string `json:"email"`
-	// Realname is the name that Harbor shows. Absent means the name of the resource.
+	// Realname is the name that Harbor shows. Absent means the username.
 	// +kubebuilder:validation:MaxLength=255
 	// +kubebuilder:validation:XValidation:rule="!self.matches('[,\"~#%$]')",message="must not hold any of , \" ~ # % $"
 	// +optional
@@ -47,8 +56,9 @@ type UserSpec struct {
 	// +optional
 	Comment string `json:"comment,omitempty"`
 	// PasswordSecretRef names a key of a Secret of this namespace. A password that changes there is set in Harbor; until then people keep one
-	// that they set themselves.
-	PasswordSecretRef SecretKeySelector `json:"passwordSecretRef"`
+	// that they set themselves. Adoption does not set it. Required unless creationPolicy is Adopt.
+	// +optional
+	PasswordSecretRef SecretKeySelector `json:"passwordSecretRef,omitzero"`
 	// SysAdmin makes the person an administrator of all of Harbor, or takes that away. Absent leaves it as it is.
 	// +optional
 	SysAdmin *bool `json:"sysadmin,omitempty"`

@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// WebhookPolicy tells other services what happens in a project. Its name in Harbor is that of the resource.
+// WebhookPolicy tells other services what happens in a project. Its name in Harbor is spec.name, or that of the resource.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -32,8 +32,16 @@ type WebhookPolicyList struct {
 }
 
 // WebhookPolicySpec says who is told of what.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another WebhookPolicy"
+// +kubebuilder:validation:XValidation:rule="has(self.targets) || has(self.creationPolicy) && self.creationPolicy == 'Adopt'",fieldPath=".targets",reason=FieldValueRequired,message="is required unless creationPolicy is Adopt"
 type WebhookPolicySpec struct {
 	OwnedSpec `json:",inline"`
+	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "Team chat". Defaults to metadata.name. Immutable.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=256
+	// +optional
+	Name string `json:"name,omitempty"`
 	// ProjectRef names the Project it belongs to.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another resource for another project"
 	ProjectRef ResourceReference `json:"projectRef"`
@@ -42,7 +50,7 @@ type WebhookPolicySpec struct {
 	// +optional
 	Description string `json:"description,omitempty"`
 	// Enabled sends the messages.
-	// +kubebuilder:default=true
+	// Absent means true, except that an adopted policy keeps its value.
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
 	// EventTypes are what is told.
@@ -50,11 +58,12 @@ type WebhookPolicySpec struct {
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
 	EventTypes []WebhookEvent `json:"eventTypes"`
-	// Targets are who is told.
+	// Targets receive the events. Required unless creationPolicy is Adopt, where absent keeps those in Harbor.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=atomic
-	Targets []WebhookTarget `json:"targets"`
+	// +optional
+	Targets []WebhookTarget `json:"targets,omitempty"`
 }
 
 // WebhookEvent is an event of a project.

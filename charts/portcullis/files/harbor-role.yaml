@@ -16,8 +16,11 @@ rules:
   - secrets
   verbs:
   - create
+  - delete
   - get
+  - list
   - patch
+  - watch
 - apiGroups:
   - events.k8s.io
   resources:

@@ -40,7 +40,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: Registry is a registry that Harbor replicates with, or is a cache
-          of. Its name there is that of the resource.
+          of. Its name there is spec.name, or that of the resource.
         properties:
           apiVersion:
             description: |-
@@ -197,11 +197,21 @@ spec:
               insecure:
                 description: Insecure accepts any certificate.
                 type: boolean
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "Docker Hub". Defaults to metadata.name. Immutable.
+                maxLength: 64
+                minLength: 1
+                type: string
               reconcileNonce:
                 description: ReconcileNonce makes the Operator compare with Harbor
                   at once when it changes. Its text has no meaning.
                 maxLength: 253
                 type: string
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
               type:
                 description: Type says which protocol of replication the registry
                   speaks.
@@ -242,6 +252,10 @@ spec:
               message: 'caCertificate and caCertificateRef exclude each other: keep
                 one of them'
               rule: '!has(self.caCertificate) || !has(self.caCertificateRef)'
+            - fieldPath: .name
+              message: 'cannot be changed: create another Registry'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
           status:
             description: RegistryStatus is what a Registry reports.
             properties:
@@ -250,8 +264,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -323,6 +337,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.
@@ -353,7 +398,8 @@ spec:
         - fieldPath: .metadata
           message: 'must be at most 64 characters: Harbor takes no longer name for
             a registry'
-          rule: has(self.status) || self.metadata.name.size() <= 64
+          rule: has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size()
+            <= 64
     served: true
     storage: true
     subresources:

@@ -63,6 +63,14 @@ spec:
             description: RetentionPolicySpec are rules and when they are applied.
               What no rule keeps is deleted.
             properties:
+              creationPolicy:
+                description: CreationPolicy must be Adopt or CreateOrAdopt to replace
+                  anything but Harbor's defaults. Absent means the Operator's default.
+                enum:
+                - Create
+                - Adopt
+                - CreateOrAdopt
+                type: string
               deletionPolicy:
                 default: Delete
                 description: DeletionPolicy says what becomes of the remote object
@@ -79,6 +87,11 @@ spec:
                 x-kubernetes-validations:
                 - message: must not be negative
                   rule: duration(self) >= duration('0s')
+              dryRun:
+                description: |-
+                  DryRun stores the rules in Harbor without a schedule, starts Harbor's dry run once per generation, and reports in status.dryRun what
+                  the rules would delete.
+                type: boolean
               harborConnectionRef:
                 description: HarborConnectionRef names the connection. It may be left
                   out where the Operator runs with --harbor-connection.
@@ -233,6 +246,10 @@ spec:
                 minItems: 1
                 type: array
                 x-kubernetes-list-type: atomic
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
               trigger:
                 description: Trigger says when. Absent means by hand.
                 properties:
@@ -263,8 +280,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -328,6 +345,46 @@ spec:
                   the object and its answer is not on record yet: what is there then
                   is ours.'
                 type: boolean
+              dryRun:
+                description: DryRun is the latest dry run, while spec.dryRun is set.
+                properties:
+                  executionID:
+                    description: ExecutionID is the id of the run in Harbor, whose
+                      logs list every artifact.
+                    format: int64
+                    type: integer
+                  observedGeneration:
+                    description: ObservedGeneration is the generation whose rules
+                      were run.
+                    format: int64
+                    type: integer
+                  result:
+                    description: Result is absent until the run has succeeded.
+                    properties:
+                      artifacts:
+                        description: Artifacts names up to 100 of those, as REPOSITORY:TAGS
+                          or REPOSITORY@DIGEST.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      total:
+                        description: Total is the number of artifacts in the repositories
+                          that the rules select.
+                        format: int64
+                        type: integer
+                      wouldDelete:
+                        description: WouldDelete is how many of them would be deleted.
+                        format: int64
+                        type: integer
+                    required:
+                    - total
+                    - wouldDelete
+                    type: object
+                required:
+                - executionID
+                - observedGeneration
+                type: object
               harborProjectID:
                 description: HarborProjectID is the id of the project in Harbor.
                 format: int64
@@ -340,6 +397,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/url"
@@ -91,7 +92,7 @@ func (replications) Desired(ctx context.Context, refs *lifecycle.References, o *
 func replicationOf(o *v1alpha1.ReplicationPolicy) replicationBody {
 	enabled := o.Spec.Enabled == nil || *o.Spec.Enabled
 	want := replicationBody{
-		Name: o.Name, Description: o.Spec.Description, DestNamespace: o.Spec.DestNamespace, ReplaceCount: o.Spec.DestNamespaceReplaceCount,
+		Name: o.Name, Description: o.Spec.Description, DestNamespace: o.Spec.DestNamespace, ReplaceCount: cmp.Or(o.Spec.DestNamespaceReplaceCount, new(int64(-1))),
 		Trigger: replicationTrigger{Type: "manual"}, Filters: []replicationFilter{},
 		Deletion: o.Spec.ReplicateDeletion, Override: o.Spec.Override, Enabled: &enabled, CopyByChunk: o.Spec.CopyByChunk, Single: o.Spec.SingleActiveReplication,
 	}

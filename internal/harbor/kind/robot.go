@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -70,7 +71,7 @@ func robotQuery(want robotBody) url.Values {
 
 // Desired returns the robot that the resource asks for.
 func (*robots) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Robot) (robotBody, outcome.Outcome) {
-	want := robotBody{Name: o.Name, Description: o.Spec.Description, Level: o.Spec.Level, Disable: o.Spec.Disable, Duration: o.Spec.Duration}
+	want := robotBody{Name: o.Name, Description: o.Spec.Description, Level: o.Spec.Level, Disable: o.Spec.Disable, Duration: cmp.Or(o.Spec.Duration, -1)}
 	if o.Status.LastRotatedAt != nil {
 		want.made = o.Status.LastRotatedAt.Time
 	}

@@ -40,7 +40,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: Label is a label for images, of one project or of all. Its name
-          in Harbor is that of the resource.
+          in Harbor is spec.name, or that of the resource.
         properties:
           apiVersion:
             description: |-
@@ -113,6 +113,13 @@ spec:
                 required:
                 - name
                 type: object
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "Approved by QA". Defaults to metadata.name.
+                  Immutable.
+                maxLength: 128
+                minLength: 1
+                type: string
               projectRef:
                 description: ProjectRef names the Project of a label of scope p.
                 properties:
@@ -147,6 +154,10 @@ spec:
                 x-kubernetes-validations:
                 - message: 'cannot be changed: create another Label'
                   rule: self == oldSelf
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
             type: object
             x-kubernetes-validations:
             - fieldPath: .projectRef
@@ -155,6 +166,10 @@ spec:
             - fieldPath: .projectRef
               message: 'belongs to scope p: a label of scope g is for all projects'
               rule: self.scope != 'g' || !has(self.projectRef)
+            - fieldPath: .name
+              message: 'cannot be changed: create another Label'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
           status:
             description: LabelStatus is what a Label reports.
             properties:
@@ -163,8 +178,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -236,6 +251,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.
@@ -266,7 +312,8 @@ spec:
         - fieldPath: .metadata
           message: 'must be at most 128 characters: Harbor takes no longer name for
             a label'
-          rule: has(self.status) || self.metadata.name.size() <= 128
+          rule: has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size()
+            <= 128
     served: true
     storage: true
     subresources:

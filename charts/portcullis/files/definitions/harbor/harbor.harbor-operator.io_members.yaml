@@ -23,6 +23,10 @@ spec:
     - jsonPath: .spec.memberUser.userRef.name
       name: USER
       type: string
+    - jsonPath: .spec.memberUser.username
+      name: USERNAME
+      priority: 1
+      type: string
     - jsonPath: .spec.memberGroup.groupClaimRef.name
       name: GROUP
       type: string
@@ -154,12 +158,19 @@ spec:
                     required:
                     - name
                     type: object
-                required:
-                - userRef
+                  username:
+                    description: Username names an account that has no User resource,
+                      such as one from OIDC or LDAP.
+                    maxLength: 255
+                    minLength: 1
+                    type: string
                 type: object
                 x-kubernetes-validations:
                 - message: 'cannot be changed: create another Member'
                   rule: self == oldSelf
+                - fieldPath: .userRef
+                  message: exactly one of userRef and username is needed
+                  rule: has(self.userRef) != has(self.username)
               projectRef:
                 description: ProjectRef names the Project it belongs to.
                 properties:
@@ -194,6 +205,10 @@ spec:
                 - guest
                 - limitedGuest
                 type: string
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
             required:
             - projectRef
             - role
@@ -213,8 +228,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -290,6 +305,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.

@@ -39,8 +39,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: Project is a project in Harbor. Its name there is that of the
-          resource.
+        description: Project is a project in Harbor. Its name there is spec.name,
+          or that of the resource.
         properties:
           apiVersion:
             description: |-
@@ -71,8 +71,9 @@ spec:
                 - CreateOrAdopt
                 type: string
               cve_allowlist:
-                description: CVEAllowlist lists vulnerabilities that do not keep an
-                  image from being pulled.
+                description: |-
+                  CVEAllowlist lists vulnerabilities that do not keep an image from being pulled.
+                  A list with items makes metadata.reuse_sys_cve_allowlist default to "false", without which Harbor ignores it.
                 properties:
                   expires_at:
                     description: ExpiresAt is when the list ends, in seconds since
@@ -202,6 +203,16 @@ spec:
                     - critical
                     type: string
                 type: object
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "team_a". Defaults to metadata.name. Immutable.
+                maxLength: 255
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: must be lower-case letters and digits, with single dots,
+                    dashes or underscores between them
+                  rule: self.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')
               owner:
                 description: 'Owner is accepted and has no effect: the account of
                   the connection owns the project.'
@@ -244,6 +255,10 @@ spec:
                 - message: must be -1 for no limit, or a number of bytes up to 1125899906842624
                     (1024 TiB)
                   rule: self == -1 || self > 0 && self <= 1125899906842624
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
             required:
             - public
             type: object
@@ -252,6 +267,10 @@ spec:
               message: 'cannot be added or removed: a project is a proxy cache from
                 its beginning or never'
               rule: has(self.registryRef) == has(oldSelf.registryRef)
+            - fieldPath: .name
+              message: 'cannot be changed: create another Project'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
           status:
             description: ProjectStatus is what a Project reports.
             properties:
@@ -260,8 +279,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -333,6 +352,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.
@@ -363,7 +413,8 @@ spec:
         - fieldPath: .metadata
           message: 'must be a name that Harbor takes for a project: lower-case letters
             and digits, with single dots, dashes or underscores between them'
-          rule: has(self.status) || self.metadata.name.size() <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')
+          rule: has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size()
+            <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')
     served: true
     storage: true
     subresources:

@@ -62,6 +62,14 @@ spec:
           spec:
             description: PurgeAuditScheduleSpec is when and what is deleted.
             properties:
+              creationPolicy:
+                description: CreationPolicy must be Adopt or CreateOrAdopt to replace
+                  anything but Harbor's defaults. Absent means the Operator's default.
+                enum:
+                - Create
+                - Adopt
+                - CreateOrAdopt
+                type: string
               deletionPolicy:
                 default: Delete
                 description: DeletionPolicy says what becomes of the remote object
@@ -118,7 +126,7 @@ spec:
                     x-kubernetes-validations:
                     - message: must be event types of Harbor, separated by commas,
                         such as create_artifact,delete_artifact,pull_artifact
-                      rule: self.matches('^(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project)(,(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project))*$')
+                      rule: self.matches('^(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project|other)(,(create_artifact|delete_artifact|pull_artifact|create_project|delete_project|delete_repository|login_user|logout_user|create_user|delete_user|update_user|create_robot|delete_robot|update_configuration|create_member|delete_member|update_member|update_project|other))*$')
                 required:
                 - auditRetentionHour
                 - includeEventTypes
@@ -154,6 +162,10 @@ spec:
                     from the type, such as "0 0 0 * * *" for midnight'
                   rule: self.type == 'None' || has(self.cron) && self.cron.size()
                     > 0
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
             required:
             - parameters
             - schedule
@@ -166,8 +178,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -235,6 +247,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.

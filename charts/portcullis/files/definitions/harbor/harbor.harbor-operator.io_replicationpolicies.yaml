@@ -43,7 +43,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: ReplicationPolicy copies images from another registry, or to
-          it. Its name in Harbor is that of the resource.
+          it. Its name in Harbor is spec.name, or that of the resource.
         properties:
           apiVersion:
             description: |-
@@ -95,9 +95,9 @@ spec:
                 maxLength: 256
                 type: string
               destNamespaceReplaceCount:
-                default: -1
-                description: DestNamespaceReplaceCount is how many parts of the path
-                  DestNamespace takes the place of; -1 for all.
+                description: |-
+                  DestNamespaceReplaceCount is how many parts of the path DestNamespace takes the place of; -1 for all.
+                  Absent means -1, except that an adopted policy keeps its value.
                 format: int64
                 maximum: 127
                 minimum: -1
@@ -131,7 +131,8 @@ spec:
                 - message: must not be negative
                   rule: duration(self) >= duration('0s')
               enabled:
-                description: Enabled lets the trigger work. Absent means true.
+                description: Enabled lets the trigger work. Absent means true, except
+                  that an adopted policy keeps its value.
                 type: boolean
               filters:
                 description: Filters choose the images. Absent means all.
@@ -185,6 +186,13 @@ spec:
                 required:
                 - name
                 type: object
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "Nightly mirror". Defaults to metadata.name.
+                  Immutable.
+                maxLength: 256
+                minLength: 1
+                type: string
               override:
                 description: Override replaces images of the same name.
                 type: boolean
@@ -226,6 +234,10 @@ spec:
                 format: int64
                 minimum: -1
                 type: integer
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
               trigger:
                 description: Trigger says when. Absent means by hand.
                 properties:
@@ -266,6 +278,10 @@ spec:
               message: does not go with a trigger of type event_based
               rule: '!has(self.singleActiveReplication) || !self.singleActiveReplication
                 || !has(self.trigger) || self.trigger.type != ''event_based'''
+            - fieldPath: .name
+              message: 'cannot be changed: create another ReplicationPolicy'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
           status:
             description: ReplicationPolicyStatus is what a ReplicationPolicy reports.
             properties:
@@ -274,8 +290,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -347,6 +363,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.

@@ -98,9 +98,9 @@ spec:
                 - message: must not be negative
                   rule: duration(self) >= duration('0s')
               duration:
-                default: -1
-                description: Duration is how many days its token is valid, -1 for
-                  ever. The Operator replaces the token before it expires.
+                description: |-
+                  Duration is how many days its token is valid, -1 for ever. The Operator replaces the token before it expires.
+                  Absent means -1, except that an adopted account keeps its expiry.
                 format: int64
                 type: integer
                 x-kubernetes-validations:
@@ -135,6 +135,16 @@ spec:
                 x-kubernetes-validations:
                 - message: 'cannot be changed: create another Robot'
                   rule: self == oldSelf
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "ci_push". Defaults to metadata.name. Immutable.
+                maxLength: 255
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: must be lower-case letters and digits, with single dots,
+                    dashes or underscores between them
+                  rule: self.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')
               permissions:
                 description: Permissions are what it may do, and where.
                 items:
@@ -244,6 +254,16 @@ spec:
                 - fieldPath: .key
                   message: 'must not be username: that key has the name of the account'
                   rule: '!has(self.key) || self.key != ''username'''
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
+              tokenNonce:
+                description: |-
+                  TokenNonce revokes the token and writes a new one into the Secret each time it gets a new value. An adopted account keeps its token
+                  until this is set.
+                maxLength: 253
+                type: string
             required:
             - level
             - permissions
@@ -261,6 +281,10 @@ spec:
                 create another Robot'
               rule: self.level != 'project' || oldSelf.level != 'project' || self.permissions[0].projectRef.name
                 == oldSelf.permissions[0].projectRef.name
+            - fieldPath: .name
+              message: 'cannot be changed: create another Robot'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
           status:
             description: RobotStatus is what a Robot reports.
             properties:
@@ -269,8 +293,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -351,6 +375,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.
@@ -384,7 +439,8 @@ spec:
         - fieldPath: .metadata
           message: 'must be a name that Harbor takes for a robot: lower-case letters
             and digits, with single dots, dashes or underscores between them'
-          rule: has(self.status) || self.metadata.name.size() <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')
+          rule: has(self.status) || has(self.spec) && has(self.spec.name) || self.metadata.name.size()
+            <= 255 && self.metadata.name.matches('^[a-z0-9]+([._-][a-z0-9]+)*$')
     served: true
     storage: true
     subresources:

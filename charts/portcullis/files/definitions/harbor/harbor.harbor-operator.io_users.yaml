@@ -36,8 +36,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: User is a local account in Harbor. Its name there is that of
-          the resource.
+        description: User is a local account in Harbor. Its name there is spec.name,
+          or that of the resource.
         properties:
           apiVersion:
             description: |-
@@ -111,10 +111,19 @@ spec:
                 required:
                 - name
                 type: object
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "Jane_Doe". Defaults to metadata.name. Immutable.
+                maxLength: 255
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: 'must not contain any of , " ~ # % $'
+                  rule: '!self.matches(''[,"~#%$]'')'
               passwordSecretRef:
                 description: |-
                   PasswordSecretRef names a key of a Secret of this namespace. A password that changes there is set in Harbor; until then people keep one
-                  that they set themselves.
+                  that they set themselves. Adoption does not set it. Required unless creationPolicy is Adopt.
                 properties:
                   key:
                     description: Key inside the Secret.
@@ -132,7 +141,7 @@ spec:
                 type: object
               realname:
                 description: Realname is the name that Harbor shows. Absent means
-                  the name of the resource.
+                  the username.
                 maxLength: 255
                 type: string
                 x-kubernetes-validations:
@@ -143,14 +152,27 @@ spec:
                   at once when it changes. Its text has no meaning.
                 maxLength: 253
                 type: string
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
               sysadmin:
                 description: SysAdmin makes the person an administrator of all of
                   Harbor, or takes that away. Absent leaves it as it is.
                 type: boolean
             required:
             - email
-            - passwordSecretRef
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .name
+              message: 'cannot be changed: create another User'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
+            - fieldPath: .passwordSecretRef
+              message: is required unless creationPolicy is Adopt
+              reason: FieldValueRequired
+              rule: has(self.passwordSecretRef) || has(self.creationPolicy) && self.creationPolicy
+                == 'Adopt'
           status:
             description: UserStatus is what a User reports.
             properties:
@@ -159,8 +181,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -232,6 +254,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.

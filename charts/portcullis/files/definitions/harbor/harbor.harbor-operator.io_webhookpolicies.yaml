@@ -40,7 +40,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: WebhookPolicy tells other services what happens in a project.
-          Its name in Harbor is that of the resource.
+          Its name in Harbor is spec.name, or that of the resource.
         properties:
           apiVersion:
             description: |-
@@ -91,8 +91,9 @@ spec:
                 - message: must not be negative
                   rule: duration(self) >= duration('0s')
               enabled:
-                default: true
-                description: Enabled sends the messages.
+                description: |-
+                  Enabled sends the messages.
+                  Absent means true, except that an adopted policy keeps its value.
                 type: boolean
               eventTypes:
                 description: EventTypes are what is told.
@@ -133,6 +134,12 @@ spec:
                 required:
                 - name
                 type: object
+              name:
+                description: Name is the name in Harbor, for one that Kubernetes does
+                  not allow, such as "Team chat". Defaults to metadata.name. Immutable.
+                maxLength: 256
+                minLength: 1
+                type: string
               projectRef:
                 description: ProjectRef names the Project it belongs to.
                 properties:
@@ -158,8 +165,13 @@ spec:
                   at once when it changes. Its text has no meaning.
                 maxLength: 253
                 type: string
+              suspend:
+                description: Suspend stops all requests to Harbor for this resource.
+                  Deleting a suspended resource leaves its object in Harbor.
+                type: boolean
               targets:
-                description: Targets are who is told.
+                description: Targets receive the events. Required unless creationPolicy
+                  is Adopt, where absent keeps those in Harbor.
                 items:
                   description: WebhookTarget is an address that is told.
                   properties:
@@ -231,8 +243,17 @@ spec:
             required:
             - eventTypes
             - projectRef
-            - targets
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .name
+              message: 'cannot be changed: create another WebhookPolicy'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
+                == oldSelf.name)
+            - fieldPath: .targets
+              message: is required unless creationPolicy is Adopt
+              reason: FieldValueRequired
+              rule: has(self.targets) || has(self.creationPolicy) && self.creationPolicy
+                == 'Adopt'
           status:
             description: WebhookPolicyStatus is what a WebhookPolicy reports.
             properties:
@@ -241,8 +262,8 @@ spec:
                   from those it should have: it never shows them. It is salted.'
                 type: string
               conditions:
-                description: Conditions are Ready, and Reconciling or Stalled while
-                  they apply.
+                description: Conditions are Ready, and Reconciling, Stalled, Suspended,
+                  SpecWarning or TokenUnavailable while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -318,6 +339,37 @@ spec:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
                 type: integer
+              ownership:
+                description: Ownership identifies the object in Harbor beyond its
+                  id, and says how the resource came to manage it.
+                properties:
+                  fields:
+                    description: Fields lists every field that the spec has ever named,
+                      for an adopted object or a Configuration.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  fingerprint:
+                    description: Fingerprint distinguishes the object from another
+                      with the same id. For most kinds it is the creation time.
+                    type: string
+                  origin:
+                    description: Origin is Created, Adopted or Migrated. It is absent
+                      while the resource manages no object.
+                    type: string
+                  project:
+                    description: Project is the name in Harbor of the project that
+                      contains the object.
+                    type: string
+                  projectFingerprint:
+                    description: ProjectFingerprint is the creation time of that project.
+                    type: string
+                  salt:
+                    description: Salt is the salt of appliedSecretsHash. Unlike the
+                      UID of the resource, it survives a restore of the cluster.
+                    type: string
+                type: object
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.

@@ -1,0 +1,39 @@
+package v1alpha1
+
+// SecretTypeOwnership is the type of the Secrets that let resources find their objects again after their status was lost.
+const SecretTypeOwnership = "harbor.harbor-operator.io/ownership"
+
+// Origin says how a resource came to manage its object.
+type Origin string
+
+const (
+	// OriginCreated is an object that the resource created, or a default of Harbor that it replaced.
+	OriginCreated Origin = "Created"
+	// OriginAdopted is an object that existed before. It keeps the fields that the spec has never named.
+	OriginAdopted Origin = "Adopted"
+	// OriginMigrated is an object that the resource managed before origins were recorded. It is treated as created.
+	OriginMigrated Origin = "Migrated"
+)
+
+// Ownership identifies an object in Harbor. An id alone does not: Harbor reuses ids after it is restored from a backup.
+type Ownership struct {
+	// Origin is Created, Adopted or Migrated. It is absent while the resource manages no object.
+	// +optional
+	Origin Origin `json:"origin,omitempty"`
+	// Fingerprint distinguishes the object from another with the same id. For most kinds it is the creation time.
+	// +optional
+	Fingerprint string `json:"fingerprint,omitempty"`
+	// Project is the name in Harbor of the project that contains the object.
+	// +optional
+	Project string `json:"project,omitempty"`
+	// ProjectFingerprint is the creation time of that project.
+	// +optional
+	ProjectFingerprint string `json:"projectFingerprint,omitempty"`
+	// Fields lists every field that the spec has ever named, for an adopted object or a Configuration.
+	// +listType=atomic
+	// +optional
+	Fields []string `json:"fields,omitempty"`
+	// Salt is the salt of appliedSecretsHash. Unlike the UID of the resource, it survives a restore of the cluster.
+	// +optional
+	Salt string `json:"salt,omitempty"`
+}
