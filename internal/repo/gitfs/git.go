@@ -1,0 +1,101 @@
+// Package gitfs reads a Git revision as an fs.FS, without touching the checkout.
+//
+// It runs only Git commands that read objects. They apply no filter, run no hook and may use no transport, so neither the files nor the
+// configuration of a repository can start a program.
+package gitfs
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+)
+
+// ErrUnknownRevision reports a branch, tag or commit that the clone does not have.
+var ErrUnknownRevision = errors.New("unknown revision")
+
+const unshallow = `run "git fetch --unshallow", or clone with fetch-depth: 0 (GitHub Actions) or GIT_DEPTH: 0 (GitLab CI)`
+
+// Resolve returns the commit that a revision names in the repository at dir.
+func Resolve(ctx context.Context, dir, revision string) (string, error) {
+	commit, err := output(ctx, dir, "rev-parse", "--verify", "--quiet", "--end-of-options", revision+"^{commit}")
+	if notFound(err) || strings.HasPrefix(commit, "^") {
+		return "", fmt.Errorf("%w %q", ErrUnknownRevision, revision)
+	}
+	return commit, err
+}
+
+// Tags returns the names of the tags of the repository at dir.
+func Tags(ctx context.Context, dir string) ([]string, error) {
+	names, err := output(ctx, dir, "for-each-ref", "--format=%(refname:strip=2)", "refs/tags")
+	return strings.Fields(names), err
+}
+
+// MergeBase returns the commit at which HEAD branched off from a revision. Its errors say how to get the missing history.
+func MergeBase(ctx context.Context, dir, revision string) (string, error) {
+	commit, err := Resolve(ctx, dir, revision)
+	if errors.Is(err, ErrUnknownRevision) {
+		return "", fmt.Errorf("%w; %s", err, fetchAdvice(ctx, dir, revision))
+	}
+	if err != nil {
+		return "", err
+	}
+	base, err := output(ctx, dir, "merge-base", commit, "HEAD")
+	switch {
+	case !notFound(err):
+		return base, err
+	case isShallow(ctx, dir):
+		return "", fmt.Errorf("this shallow clone has no merge base of %q and HEAD; %s", revision, unshallow)
+	}
+	return "", fmt.Errorf("%q and HEAD have no common history; check it out elsewhere and pass that directory", revision)
+}
+
+func fetchAdvice(ctx context.Context, dir, revision string) string {
+	if _, err := Resolve(ctx, dir, "origin/"+revision); err == nil {
+		return fmt.Sprintf("did you mean %q?", "origin/"+revision)
+	}
+	if isShallow(ctx, dir) {
+		return "this is a shallow clone: fetch that branch and " + unshallow
+	}
+	return `check the name, or run "git fetch"`
+}
+
+func isShallow(ctx context.Context, dir string) bool {
+	answer, err := output(ctx, dir, "rev-parse", "--is-shallow-repository")
+	return err == nil && answer == "true"
+}
+
+// notFound tells Git's "no result" (exit code 1) from its failures (128).
+func notFound(err error) bool {
+	exit, ok := errors.AsType[*exec.ExitError](err)
+	return ok && exit.ExitCode() == 1
+}
+
+func command(ctx context.Context, dir string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", dir, "-c", "core.fsmonitor=false", "--no-replace-objects"}, args...)...)
+	// Inside a Git hook these variables name the hook's repository, whatever dir is.
+	inherited := slices.DeleteFunc(cmd.Environ(), func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR"}, name)
+	})
+	// A partial clone would fetch missing objects, with whatever program its configuration names.
+	cmd.Env = slices.Concat(inherited, []string{"GIT_ALLOW_PROTOCOL=", "GIT_NO_LAZY_FETCH=1", "GIT_OPTIONAL_LOCKS=0", "LC_ALL=C"})
+	return cmd
+}
+
+func output(ctx context.Context, dir string, args ...string) (string, error) {
+	var stderr bytes.Buffer
+	cmd := command(ctx, dir, args...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if errors.Is(err, exec.ErrNotFound) {
+		return "", fmt.Errorf("reading a revision needs Git: %w", err)
+	}
+	if err != nil {
+		return "", fmt.Errorf("git %s: %s (%w)", args[0], strings.Join(strings.Fields(stderr.String()), " "), err)
+	}
+	return strings.TrimSuffix(string(out), "\n"), nil
+}
