@@ -56,27 +56,12 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 	if err := ctx.Err(); err != nil {
 		return finding.Verdict{}, fmt.Errorf("check %s %s: %w", next.GetKind(), next.GetName(), err)
 	}
-	own := finding.Verdict{Faults: check(next)}
+	own := check(next)
 	if stored != nil {
-		own = finding.Ratchet(finding.Verdict{Faults: check(stored)}, own)
+		own = ratchet(check(stored), own)
 	}
-	v.Add(own.Faults...)
+	v.Add(own...)
 	return v.Sorted(), nil
-}
-
-// check returns the faults that no definition can tell.
-func check(u *unstructured.Unstructured) []finding.Fault {
-	switch u.GetKind() {
-	case "GCSchedule", "PurgeAuditSchedule", "ScanAllSchedule":
-		return cronFaults(u, false, "spec", "schedule", "cron")
-	case "RetentionPolicy":
-		return cronFaults(u, false, "spec", "trigger", "settings", "cron")
-	case "ReplicationPolicy":
-		return cronFaults(u, true, "spec", "trigger", "settings", "cron")
-	case "Robot":
-		return permissionFaults(u)
-	}
-	return nil
 }
 
 func fault(code finding.Code, field, value, message string) finding.Fault {

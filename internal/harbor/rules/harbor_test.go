@@ -78,7 +78,9 @@ func TestTheSamplesAreGood(t *testing.T) {
 		t.Fatal("there is no sample")
 	}
 	for _, u := range samples {
-		u.SetNamespace("team")
+		if u.GetKind() != "ClusterHarborConnection" {
+			u.SetNamespace("team")
+		}
 		verdict, err := reviewer.Verdict(t.Context(), u, nil)
 		if err != nil {
 			t.Fatal(err)

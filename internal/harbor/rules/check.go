@@ -1,0 +1,112 @@
+package rules
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// Misread returns the rules of a typed resource that Harbor accepts and applies differently from how they read, errors first.
+// Admission rejects the errors in a new resource; a stored one reports them in a condition.
+func Misread(obj runtime.Object) []finding.Fault {
+	var found []finding.Fault
+	switch o := obj.(type) {
+	case *v1alpha1.RetentionPolicy:
+		found = checkRetention(o.Spec)
+	case *v1alpha1.ImmutableTagRule:
+		found = checkImmutable(o.Spec)
+	case *v1alpha1.ReplicationPolicy:
+		found = checkReplication(o.Spec)
+	}
+	found = slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code != finding.RuleMisread })
+	if len(found) == 0 {
+		return nil
+	}
+	return finding.Verdict{Faults: found}.Sorted().Faults
+}
+
+// check returns the findings that the CRDs do not express.
+func check(u *unstructured.Unstructured) []finding.Fault {
+	return append(checkKind(u), checkSecretReferences("spec", u.Object["spec"])...)
+}
+
+func checkKind(u *unstructured.Unstructured) []finding.Fault {
+	switch u.GetKind() {
+	case "GCSchedule", "PurgeAuditSchedule", "ScanAllSchedule":
+		return cronFaults(u, false, "spec", "schedule", "cron")
+	case "RetentionPolicy":
+		return append(cronFaults(u, false, "spec", "trigger", "settings", "cron"), withSpec(u, checkRetention)...)
+	case "ImmutableTagRule":
+		return withSpec(u, checkImmutable)
+	case "ReplicationPolicy":
+		return append(cronFaults(u, true, "spec", "trigger", "settings", "cron"), withSpec(u, checkReplication)...)
+	case "Robot":
+		secrets := func(spec v1alpha1.RobotSpec) []finding.Fault { return checkRobotSecrets(u.GetName(), spec) }
+		return append(permissionFaults(u), withSpec(u, secrets)...)
+	case "Project":
+		return withSpec(u, checkProject)
+	case "Registry":
+		return withSpec(u, checkRegistry)
+	case "HarborConnection", "ClusterHarborConnection":
+		return withSpec(u, checkConnection)
+	case "UserGroupClaim":
+		return withSpec(u, checkGroup)
+	case "Configuration":
+		return withSpec(u, checkConfiguration)
+	}
+	return nil
+}
+
+// withSpec runs a check on the typed spec. A spec that does not decode fails the CRD's schema, which reports why.
+func withSpec[S any](u *unstructured.Unstructured, check func(S) []finding.Fault) []finding.Fault {
+	var spec S
+	if text, err := json.Marshal(u.Object["spec"]); err != nil || json.Unmarshal(text, &spec) != nil {
+		return nil
+	}
+	return check(spec)
+}
+
+// ratchet turns each error that the stored resource has too into a warning. Unlike finding.Ratchet it ignores list indexes, so
+// that removing one wrong rule is not rejected because the next one moves up.
+func ratchet(stored, next []finding.Fault) []finding.Fault {
+	key := func(f finding.Fault) string {
+		return fmt.Sprint(f.Severity, f.Code, strings.FieldsFunc(f.Field, unicode.IsDigit), f.Value)
+	}
+	known := map[string]int{}
+	for _, f := range stored {
+		known[key(f)]++
+	}
+	for i, f := range next {
+		if known[key(f)] > 0 {
+			known[key(f)]--
+			next[i].Severity = finding.Warning
+		}
+	}
+	return next
+}
+
+// reject returns one error. Its message identifies it across updates, so it has to quote the offending value.
+func reject(code finding.Code, field, format string, args ...any) []finding.Fault {
+	message := fmt.Sprintf(format, args...)
+	return []finding.Fault{fault(code, field, message, message)}
+}
+
+// warn returns one warning.
+func warn(code finding.Code, field, format string, args ...any) []finding.Fault {
+	return asWarnings(reject(code, field, format, args...))
+}
+
+func asWarnings(found []finding.Fault) []finding.Fault {
+	for i := range found {
+		found[i].Severity = finding.Warning
+	}
+	return found
+}

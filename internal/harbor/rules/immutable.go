@@ -1,0 +1,34 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+func checkImmutable(spec v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
+	ofTags, ofRepositories := selectorLists("spec", spec.TagSelectors, spec.ScopeSelectors)
+	var out []finding.Fault
+	for _, l := range []selectorList{ofTags, ofRepositories} {
+		out = slices.Concat(out, l.checkEach(spec.ProjectRef.Name), checkSingleSelector(l), l.checkNoExtras())
+	}
+	if spec.Disabled {
+		return asWarnings(out)
+	}
+	return out
+}
+
+// checkSingleSelector reports the selectors after the first, which Harbor stores and never evaluates.
+func checkSingleSelector(l selectorList) []finding.Fault {
+	if len(l.items) <= 1 {
+		return nil
+	}
+	matching, excluding := l.patterns()
+	fix := fmt.Sprintf("write one selector with pattern %q", union(slices.Concat(matching, excluding)...))
+	if len(matching) > 0 && len(excluding) > 0 {
+		fix = fmt.Sprintf("one rule cannot both match %q and exclude %q, so write one narrower pattern", union(matching...), union(excluding...))
+	}
+	return reject(finding.RuleMisread, l.at(1), "Harbor ignores every %s selector of an immutable tag rule but the first; %s", l.of, fix)
+}

@@ -1,0 +1,68 @@
+package rules
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// everything matches every name. The reconciler sends it for an empty pattern.
+const everything = "**"
+
+var (
+	// regexpWildcard is a word followed by ".*", unlike the globs v1.* and *-rc.*, whose dot is meant.
+	regexpWildcard = regexp.MustCompile(`^[A-Za-z_/-]+\.\*$|[-_/]\.\*`)
+	// partialDoubleStar is a ** that is not a whole path segment, or opens an alternative: it does not cross a slash.
+	partialDoubleStar = regexp.MustCompile(`[^/]\*\*|\*\*[^/,}]`)
+	separators        = regexp.MustCompile(`\s*[,;|]\s*|\s+`)
+	paddedBrace       = regexp.MustCompile(`(\{)\s+|\s+(\})`)
+)
+
+// checkPattern reports a pattern that does not match what it appears to.
+func checkPattern(field, pattern string, of subject) []finding.Fault {
+	if err := globError(pattern, of); err != nil {
+		return reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v%s", pattern, err, correction(pattern, of))
+	}
+	for _, part := range alternatives(pattern) {
+		if regexpWildcard.MatchString(part) {
+			return warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot; for any characters write %q",
+				part, strings.ReplaceAll(part, ".*", "*"))
+		}
+	}
+	if of != tags && partialDoubleStar.MatchString(pattern) {
+		return warn(finding.RuleMisread, field,
+			`in %q, ** does not match a slash; for nested repositories make it a whole path segment, as in "team/**" or "**/{api,web}"`, pattern)
+	}
+	return nil
+}
+
+// correction suggests the spelling that a wrong pattern most likely stands for, if there is a valid one.
+func correction(pattern string, of subject) string {
+	fixed := paddedBrace.ReplaceAllString(strings.TrimSpace(pattern), "$1$2")
+	if strings.HasPrefix(fixed, "[") && strings.Index(fixed, "]") == len(fixed)-1 && strings.ContainsAny(fixed, ",|*") {
+		fixed = strings.Trim(fixed, "[]")
+	}
+	if strings.ContainsAny(fixed, `\^$()+`) || strings.HasPrefix(fixed, ".") {
+		if strings.Contains(fixed, "?") || strings.Contains(fixed, "{") {
+			return "" // Quantifiers and variables have no translation.
+		}
+		fixed = strings.NewReplacer(`\.`, ".", ".*", "*", ".+", "?*", `\d+`, "[0-9]*", `\d`, "[0-9]", "]+", "]*",
+			"[^", "[^", "^", "", "$", "", "(", "{", ")", "}").Replace(fixed)
+	}
+	fixed = union(separators.ReplaceAllString(strings.ReplaceAll(fixed, "[!", "[^"), ","))
+	if of == repositories {
+		fixed = strings.ToLower(fixed)
+	}
+	if fixed = strings.TrimPrefix(fixed, "/"); strings.HasSuffix(fixed, "/") {
+		fixed += everything
+	}
+	if fixed == "*" {
+		fixed = everything
+	}
+	if fixed == "" || globError(fixed, of) != nil {
+		return ""
+	}
+	return fmt.Sprintf("; write %q", fixed)
+}
