@@ -15,6 +15,7 @@ metadata:
   name: apps                      # its name in Harbor
 spec:
   harborConnectionRef: {name: harbor}
+  creationPolicy: Create          # reports Conflict if Harbor has one already
   public: false
   metadata: {auto_scan: "true"}
 ---
@@ -24,6 +25,7 @@ metadata:
   name: builder
 spec:
   harborConnectionRef: {name: harbor}
+  creationPolicy: Create          # reports Conflict if Harbor has one already
   level: project
   duration: 90                    # days; the token is replaced before it expires
   pullSecret: apps-pull           # for imagePullSecrets, beside the Secret builder-secret
@@ -33,17 +35,3 @@ spec:
       access:
         - {resource: repository, action: push}
         - {resource: repository, action: pull}
----
-apiVersion: harbor.harbor-operator.io/v1alpha1
-kind: RetentionPolicy
-metadata:
-  name: apps
-spec:
-  harborConnectionRef: {name: harbor}
-  projectRef: {name: apps}
-  trigger: {kind: Schedule, settings: {cron: "0 0 3 * * *"}}
-  rules:
-    - action: retain
-      template: latestPushedK
-      params: {latestPushedK: 10}
-      tagSelectors: [{pattern: "v*"}]
