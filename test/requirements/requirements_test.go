@@ -1,5 +1,5 @@
-// Package docs_test holds the documents to the code.
-package docs_test
+// Package requirements_test checks that each requirement names a test that exists.
+package requirements_test
 
 import (
 	"go/ast"
@@ -55,7 +55,7 @@ func testNames(t *testing.T) map[string]bool {
 	t.Helper()
 	known := map[string]bool{}
 	files := token.NewFileSet()
-	err := filepath.WalkDir("..", func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir("../..", func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
