@@ -36,7 +36,7 @@ shared-secrets:
 	connection = `
   appConfig: {object_store: {enabled: true, connection: {secret: storage, key: connection}}}
 `
-	unrouted = "  gatewayApi: {enabled: false, installEnvoy: false}\n"
+	unrouted = "  gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}\n"
 	routed   = "  gatewayApi: {enabled: true, installEnvoy: false, configureEnvoy: true, configureCertmanager: false}\n"
 	ownClass = `
 gatewayApiResources:
@@ -122,6 +122,14 @@ func TestWhatTheChartItselfRefuses(t *testing.T) {
 		},
 		"certificates for the Gateway without an address": {
 			values: "global: {appConfig: {object_store: {enabled: true, connection: {secret: a}}}}",
+			want:   "certmanager-issuer.email",
+		},
+		"the issuer without an address while the Gateway API is off": {
+			values: strings.Replace(minimal, ", configureCertmanager: false", "", 1),
+			want:   "certmanager-issuer.email",
+		},
+		"certificates for the Ingress without an address": {
+			values: strings.Replace(minimal, unrouted, unrouted+"  ingress: {configureCertmanager: true}\n", 1),
 			want:   "certmanager-issuer.email",
 		},
 		"a key of the Gateway that has moved": {

@@ -107,7 +107,7 @@ func TestOddShapesAreStillThere(t *testing.T) {
 	if class := out.find(t, "GatewayClass", "team.gl"); class.metadata()["namespace"] != "team" {
 		t.Error("the GatewayClass names no namespace")
 	}
-	if info := out.find(t, "ConfigMap", "gl-chart-info"); info.metadata()["namespace"] != nil {
+	if info := out.find(t, "ConfigMap", "gl-gitlab-chart-info"); info.metadata()["namespace"] != nil {
 		t.Error("every object names its namespace")
 	} else if got := info["data"].(map[string]any)["maxRequestsPerDay"]; got != "1e+06" {
 		t.Errorf("a bare float64 prints as %v", got)

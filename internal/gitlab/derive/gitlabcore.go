@@ -2,6 +2,7 @@ package derive
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -71,17 +72,18 @@ const (
 // reference, the free-form values, the overrides. The free-form values win over every structured field, which keeps
 // them a way out, and the overrides win over everything. The error is a *FieldError.
 func GitLabCore(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts) ([]values.Layer, error) {
-	layers := append([]values.Layer{derived(obj, facts)}, references(facts.References)...)
 	freeForm, err := freeFormLayer(obj.Spec.Chart)
 	if err != nil {
 		return nil, err
 	}
-	return append(layers, freeForm, overrides()), nil
+	written := append(references(facts.References), freeForm)
+	return slices.Concat([]values.Layer{derived(obj, facts, written)}, written, []values.Layer{overrides()}), nil
 }
 
-func derived(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts) values.Layer {
+func derived(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.Layer) values.Layer {
 	b := values.NewBuilder(values.Derived)
 	defaults(b, facts.Settings)
+	defaultIssuer(b, facts.ChartVersion, written)
 	setHosts(b, obj.Spec.Hostname)
 	setEdition(b, obj.Spec.Edition)
 	setLicense(b, obj.Spec.License)

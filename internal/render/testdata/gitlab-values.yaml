@@ -24,5 +24,5 @@ global:
   minio: {enabled: false}
   registry: {enabled: false}
   appConfig: {object_store: {enabled: true, connection: {secret: storage, key: connection}}}
-  gatewayApi: {enabled: false, installEnvoy: false}
+  gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}
   ingress: {configureCertmanager: false}

@@ -47,6 +47,7 @@ global:
     customCAs: []
   ingress:
     enabled: true
+    configureCertmanager: false
     class: null
     annotations: {}
   gatewayApi:

@@ -15,13 +15,14 @@ data:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "gitlab.release" . }}-chart-info
+  name: {{ include "gitlab.release" . }}-gitlab-chart-info
   labels:
     {{- include "gitlab.labels" . | nindent 4 }}
   creationTimestamp: null
 data:
   edition: {{ .Values.global.edition }}
   gitlabVersion: {{ include "gitlab.version" . | quote }}
+  gitlabChartVersion: {{ .Chart.Version | quote }}
   kubeVersion: {{ .Capabilities.KubeVersion.Version | quote }}
   isInstall: {{ .Release.IsInstall | quote }}
   revision: {{ .Release.Revision | quote }}

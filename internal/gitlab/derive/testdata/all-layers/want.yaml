@@ -3,6 +3,7 @@ gitlab.webservice.minReplicas: 2  # values reference: spec.chart.valuesFrom[0] (
 gitlab.webservice.tolerations: [{"key":"[masked]","operator":"Exists"}]  # free-form values: spec.chart.values.gitlab.webservice.tolerations
 gitlab-runner.install: false  # Operator override: Operator override
 global.edition: "ce"  # values reference: spec.chart.valuesFrom[0] (ConfigMap platform, global.edition)
+global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
 global.hosts.domain: "other.example.com"  # free-form values: spec.chart.values.global.hosts.domain

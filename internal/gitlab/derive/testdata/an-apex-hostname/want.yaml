@@ -1,6 +1,7 @@
 gatewayApiResources.class.name: "gitlab.prod"  # derived: operator default
 gitlab-runner.install: false  # Operator override: Operator override
 global.edition: "ee"  # derived: operator default
+global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
 global.hosts.domain: "example.co.uk"  # derived: spec.hostname

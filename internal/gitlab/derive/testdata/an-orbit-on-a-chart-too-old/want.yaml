@@ -1,5 +1,6 @@
 gitlab-runner.install: false  # Operator override: Operator override
 global.edition: "ee"  # derived: operator default
+global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
 haproxy.install: false  # Operator override: Operator override

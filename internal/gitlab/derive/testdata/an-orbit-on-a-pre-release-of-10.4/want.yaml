@@ -4,6 +4,7 @@ global.appConfig.orbit.enabled: true  # derived: spec.orbitRef
 global.appConfig.orbit.grpcEndpoint: "tls://orbit.example.com:50054"  # derived: spec.orbitRef
 global.appConfig.orbit.jwtSecret.secret: "orbit-jwt"  # derived: spec.orbitRef
 global.edition: "ee"  # derived: operator default
+global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
 haproxy.install: false  # Operator override: Operator override

@@ -14,6 +14,7 @@ global.clickhouse.main.password.secret: "gitlab-clickhouse"  # derived: spec.cli
 global.clickhouse.main.url: "https://clickhouse.example.com:8443"  # derived: spec.clickhouse.url
 global.clickhouse.main.username: "gitlab"  # derived: spec.clickhouse.username
 global.edition: "ce"  # derived: spec.edition
+global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
 global.gitlab.license.key: "license"  # derived: spec.license.secretRef.key
