@@ -94,14 +94,17 @@ func (r retrieval) retrieve(ctx context.Context, asked wanted) error {
 	var err error
 	if strings.HasPrefix(asked.repository, pull.RegistryScheme) {
 		r.say("retrieving " + target + " ...")
-		archive, err = pull.Registry{AllowHTTP: r.allowHTTP}.Archive(ctx, asked.repository, asked.version, asked.digest)
+		archive, err = pull.Registry{AllowHTTP: r.allowHTTP, Unpinned: asked.digest == ""}.Archive(ctx, asked.repository, asked.version, asked.digest)
 	} else {
 		archive, err = r.fromIndex(ctx, asked, target, present)
 	}
-	if err != nil || archive == nil {
-		return err
+	if err == nil && archive != nil {
+		present, err = digest(archive), write(target, archive)
 	}
-	return write(target, archive)
+	if err == nil && asked.digest == "" {
+		r.say("not pinned; to pin it, add to " + r.versionsFile + ": " + asked.pinned(present))
+	}
+	return err
 }
 
 // source reads an index, once.

@@ -67,7 +67,7 @@ func TestRetrieve(t *testing.T) {
 		"a digest of another kind is refused":                   {versions: "10.3.0\n10.4.1 md5:0\n", wantErr: true, wantIs: errBadList},
 		"a digest that is cut short is refused":                 {versions: "10.3.0\n10.4.1 sha256:0\n", wantErr: true, wantIs: errBadList},
 		"two digests of one version are refused":                {versions: "#\n10.4.1 sha256:" + digest(archive) + "\n10.4.1 sha256:" + digest([]byte("another")) + "\n", wantErr: true, wantIs: errBadList},
-		"a chart with a repository and no digest is refused":    {versions: "orbit 4.4.0 oci://example.com/orbit\n", wantErr: true, wantIs: errBadList},
+		"a chart with a digest and no repository is refused":    {versions: "orbit 4.4.0 sha256:0\n", wantErr: true, wantIs: errBadList},
 		"a name that leads out of the folder is refused":        {versions: "../orbit 4.4.0 oci://example.com/orbit sha256:" + digest(archive) + "\n", wantErr: true, wantIs: errBadList},
 		"a version that was retrieved before is left as it was": {versions: "10.4.1\n10.4.1\n", want: []string{"gitlab-10.4.1.tgz"}},
 	}
@@ -133,5 +133,31 @@ func TestOtherChartsComeFromTheirOwnRepositories(t *testing.T) {
 	}
 	if strings.Count(said.String(), "retrieving") != 2 || strings.Count(said.String(), "is there already") != 2 {
 		t.Errorf("the second run retrieved again:\n%s", said.String())
+	}
+	if err := os.WriteFile(list, []byte(strings.ReplaceAll(text, pin, "\n")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r.folder = t.TempDir()
+	if err := r.run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range strings.Split(text, "\n")[1:3] {
+		if !strings.Contains(said.String(), line) {
+			t.Errorf("an unpinned chart does not print %q:\n%s", line, said.String())
+		}
+	}
+}
+
+func TestTheDefaultListHasEveryChartOfTheOperator(t *testing.T) {
+	list, err := readVersions("../../CHART_VERSIONS")
+	if err != nil {
+		t.Fatal(err)
+	}
+	missing := map[string]bool{"gitlab": true, "siphon": true, "orbit": true}
+	for _, w := range list {
+		delete(missing, w.name)
+	}
+	if len(missing) > 0 {
+		t.Errorf("CHART_VERSIONS lacks %v", missing)
 	}
 }

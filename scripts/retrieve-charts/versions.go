@@ -24,10 +24,19 @@ type wanted struct {
 	digest string
 }
 
+// pinned returns the line that pins the chart to a digest, without the credentials of its repository.
+func (w wanted) pinned(digest string) string {
+	if w.repository == "" {
+		return w.version + " sha256:" + digest
+	}
+	repository := regexp.MustCompile(`://[^/]*@`).ReplaceAllString(w.repository, "://")
+	return w.name + " " + w.version + " " + repository + " sha256:" + digest
+}
+
 // readVersions reads a file with one version a line, in its order and each once. A line may end in the digest of the
 // archive, as sha256:HEX. The first line may not: its whole text is taken for a version elsewhere (head -n1), so the
-// version there is pinned on a line of its own further down. Another chart than GitLab's has its name before the version,
-// its repository after it, and always a digest.
+// version there is pinned on a line of its own further down. Another chart than GitLab's has its name before the version
+// and its repository after it.
 func readVersions(file string) ([]wanted, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -62,17 +71,21 @@ func readLine(line string) (wanted, bool, error) {
 		out.version = words[0]
 	case 2:
 		out.version, pin = words[0], words[1]
+	case 3:
+		out.name, out.version, out.repository = words[0], words[1], words[2]
 	case 4:
 		out.name, out.version, out.repository, pin = words[0], words[1], words[2], words[3]
 	default:
-		return wanted{}, false, errors.New("expected VERSION, VERSION sha256:HEX or NAME VERSION REPOSITORY sha256:HEX")
+		return wanted{}, false, errors.New("expected VERSION [sha256:HEX] or NAME VERSION REPOSITORY [sha256:HEX]")
 	}
 	switch {
 	case !regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*$`).MatchString(out.name):
 		return wanted{}, false, fmt.Errorf("%q is not the name of a chart", out.name)
 	case chart.VersionKey(out.version) == "":
 		return wanted{}, false, fmt.Errorf("%q is not a version", out.version)
-	case len(words) > 1 && !regexp.MustCompile(`^sha256:[0-9a-f]{64}$`).MatchString(pin):
+	case len(words) > 2 && !strings.Contains(out.repository, "://"):
+		return wanted{}, false, fmt.Errorf("%q is not the URL of a repository", out.repository)
+	case pin != "" && !regexp.MustCompile(`^sha256:[0-9a-f]{64}$`).MatchString(pin):
 		return wanted{}, false, fmt.Errorf("the line must end in sha256: and 64 hexadecimal digits in lower case, not in %q", pin)
 	}
 	out.digest = strings.TrimPrefix(pin, "sha256:")
