@@ -3,6 +3,7 @@ package sandbox
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"runtime/debug"
 
 	"golang.org/x/sys/unix"
@@ -30,24 +31,14 @@ const filesOpen = 64
 // through. RLIMIT_AS stops the reservation. It is set relative to what the process has reserved already, most of which it
 // never uses. The runtime's own limit lies below both, so that the collector works harder before the kernel refuses.
 func bound(memory int64) error {
-	reserved, err := addressSpace()
-	if err != nil {
-		return err
-	}
 	debug.SetMemoryLimit(memory / 4 * 3)
 	debug.SetGCPercent(collectAt)
 	debug.SetMaxStack(int(memory / stackShare))
-	for _, limit := range []struct {
-		name     string
-		resource int
-		value    int64
-	}{
-		{"memory", unix.RLIMIT_DATA, memory},
-		{"address space", unix.RLIMIT_AS, reserved + memory + addressSlack},
-		{"core dumps", unix.RLIMIT_CORE, 0},
-		{"file size", unix.RLIMIT_FSIZE, 0},
-		{"open files", unix.RLIMIT_NOFILE, filesOpen},
-	} {
+	limits, err := resourceLimits(os.DirFS("/proc"), runtime.GOOS, memory)
+	if err != nil {
+		return err
+	}
+	for _, limit := range limits {
 		value := uint64(limit.value) //nolint:gosec // no limit is negative
 		if err := unix.Setrlimit(limit.resource, &unix.Rlimit{Cur: value, Max: value}); err != nil {
 			return fmt.Errorf("bounding %s: %w", limit.name, err)
@@ -62,16 +53,3 @@ const niceness = 10
 // yield lowers the priority of all threads of the process, which has a process group of its own. Where it fails the process
 // is only less polite.
 func yield() { _ = unix.Setpriority(unix.PRIO_PGRP, 0, niceness) }
-
-// addressSpace returns how much address space the process has taken so far, in bytes.
-func addressSpace() (int64, error) {
-	statm, err := os.ReadFile("/proc/self/statm")
-	if err != nil {
-		return 0, fmt.Errorf("measuring the address space: %w", err)
-	}
-	var pages int64
-	if _, err := fmt.Sscan(string(statm), &pages); err != nil {
-		return 0, fmt.Errorf("measuring the address space: %w", err)
-	}
-	return pages * int64(os.Getpagesize()), nil
-}
