@@ -34,6 +34,7 @@ func Check(tree fs.FS, module string) ([]string, error) {
 		}
 	}
 	found = append(found, cones(packages, plan)...)
+	found = append(found, crossings(packages)...)
 	slices.Sort(found)
 	return found, nil
 }

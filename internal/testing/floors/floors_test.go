@@ -108,11 +108,11 @@ func TestCheckFinds(t *testing.T) {
 		},
 		"an import that goes up in a file behind a build tag": {
 			tree: fstest.MapFS{
-				"internal/values/a.go":        file(),
-				"internal/values/b.go":        {Data: []byte("//go:build bridge\n\npackage p\nimport _ \"" + module + "/internal/gitlab/derive\"\n")},
-				"internal/gitlab/derive/a.go": file(),
+				"internal/values/a.go": file(),
+				"internal/values/b.go": {Data: []byte("//go:build bridge\n\npackage p\nimport _ \"" + module + "/internal/chart\"\n")},
+				"internal/chart/a.go":  file(),
 			},
-			want: []string{"internal/values (floor 0) may not import internal/gitlab/derive (floor 1); move the shared type to floor 0"},
+			want: []string{"internal/values (floor 0) may not import internal/chart (floor 1); move the shared type to floor 0"},
 		},
 		"a package that is not in the table": {
 			tree: fstest.MapFS{"internal/util/a.go": file()},

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
-	"go/doc"
 	"go/parser"
 	"go/token"
 	"io/fs"
@@ -21,8 +20,6 @@ type source struct {
 	inside         []string
 	outside        []string
 	literalReasons []string
-	// synopsis is the first sentence of its package comment.
-	synopsis string
 }
 
 // read collects the packages of the module below tree.
@@ -84,12 +81,9 @@ func add(found map[string]*source, tree fs.FS, name, module string) error {
 		found[s.path] = s
 	}
 	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, name, data, parser.SkipObjectResolution|parser.ParseComments)
+	file, err := parser.ParseFile(files, name, data, parser.SkipObjectResolution)
 	if err != nil {
 		return fmt.Errorf("parse %s: %w", name, err)
-	}
-	if file.Doc != nil {
-		s.synopsis = new(doc.Package).Synopsis(file.Doc.Text())
 	}
 	for _, spec := range file.Imports {
 		target, err := strconv.Unquote(spec.Path.Value)

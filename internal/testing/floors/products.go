@@ -1,0 +1,43 @@
+package floors
+
+import "fmt"
+
+// separation forbids the packages below from to import those below to.
+type separation struct {
+	from, to []string
+	why      string
+}
+
+func separations() []separation {
+	return []separation{
+		{
+			from: []string{
+				"internal/lint", "internal/gitops", "internal/repo", "internal/chartcheck", "internal/render", "internal/chart",
+				"internal/policy", "internal/runtime", "internal/kube", "internal/values", "internal/finding",
+			},
+			to:  []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
+			why: "the checker and the shared base know neither operator",
+		},
+		{
+			from: []string{"internal/repo"},
+			to:   []string{"internal/chart", "internal/chartcheck", "internal/render", "internal/gitops"},
+			why:  "repo knows files and positions, not charts",
+		},
+		{from: []string{"internal/gitops"}, to: []string{"internal/repo"}, why: "gitops knows releases, not line numbers"},
+	}
+}
+
+// crossings reports the imports that go down but cross from one product into another.
+func crossings(packages []source) []string {
+	var found []string
+	for _, s := range separations() {
+		for _, p := range packages {
+			for _, name := range p.inside {
+				if within(p.path, s.from) && within(name, s.to) {
+					found = append(found, fmt.Sprintf("%s may not import %s: %s", p.path, name, s.why))
+				}
+			}
+		}
+	}
+	return found
+}

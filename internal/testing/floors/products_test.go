@@ -1,0 +1,18 @@
+package floors
+
+import "testing"
+
+func TestProductsStayApart(t *testing.T) {
+	for edge, want := range map[[2]string]int{
+		{"internal/lint/report", "internal/gitlab/plan"}: 1,
+		{"internal/kube/diff", "internal/harbor/rules"}:  1,
+		{"internal/repo/build", "internal/chart"}:        1,
+		{"internal/gitops", "internal/repo"}:             1,
+		{"internal/gitlab/offline", "internal/lint"}:     0,
+		{"internal/lint", "internal/repo"}:               0,
+	} {
+		if got := crossings([]source{{path: edge[0], inside: edge[1:]}}); len(got) != want {
+			t.Errorf("%s imports %s: got %q", edge[0], edge[1], got)
+		}
+	}
+}
