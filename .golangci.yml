@@ -2,7 +2,8 @@
 # The limits of the house, function and file length, are below; the floors are a test, internal/testing/floors.
 version: "2"
 run:
-  timeout: 20m
+  timeout: 30m
+  relative-path-mode: cfg
   build-tags: [bridge, e2e]
 linters:
   default: none

@@ -1,10 +1,14 @@
 #!/usr/bin/env bash
 # Every test, in order: those that need no cluster (unit), the suites against a real API server (envtest), and those against a
-# whole cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four.
+# whole cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four,
+# or the race detector (race), which needs a C compiler.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
 export CGO_ENABLED=0
+# scripts/lint.sh runs go vet; a second run here would analyse every dependency again.
+GOFLAGS="$(go env GOFLAGS) -vet=off"
+export GOFLAGS
 
 unit() {
   echo "== unit tests"
@@ -33,6 +37,15 @@ demo() {
   bash scripts/demo.sh down
 }
 
+# The packages with goroutines or locks of their own whose tests need no cluster. The skipped test gives a render process
+# less memory than the detector needs.
+race() {
+  echo "== race detector"
+  CGO_ENABLED=1 go test -race -tags bridge -timeout 30m -skip TestNothingATemplateDoesTakesTheParentDown \
+    ./internal/chart/... ./internal/controller/... ./internal/gitlab/{facts,release,tables} ./internal/harborclient \
+    ./internal/operator ./internal/render/sandbox ./internal/runtime/{certs,turns} ./webhooks
+}
+
 case ${1:-all} in
 all)
   unit
@@ -40,9 +53,9 @@ all)
   e2e
   demo
   ;;
-unit | envtest | e2e | demo) "$1" ;;
+unit | envtest | e2e | demo | race) "$1" ;;
 *)
-  echo "usage: bash scripts/test.sh [unit|envtest|e2e|demo]" >&2
+  echo "usage: bash scripts/test.sh [unit|envtest|e2e|demo|race]" >&2
   exit 2
   ;;
 esac
