@@ -138,7 +138,7 @@ func mask(value any, hide bool) any {
 		if hide && v != "" {
 			return masked{}
 		}
-		return v
+		return WithoutCredentials(v)
 	default:
 		if hide {
 			return masked{}

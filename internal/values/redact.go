@@ -113,7 +113,8 @@ func (r Redactor) known(text string) int {
 }
 
 // Secrets returns a Redactor for this tree. It knows every scalar of every layer that came from a Secret, also where a
-// higher layer replaced it, and those under sensitive keys of the layers people write. The given names are no secrets.
+// higher layer replaced it, and those under sensitive keys of the layers people write, with the credentials inside their strings.
+// The given names are no secrets.
 func (e Effective) Secrets(names ...string) Redactor {
 	texts, words := map[string]bool{}, sync.OnceValue(func() map[string]bool { return e.words(names) })
 	for _, layer := range e.layers {
@@ -123,6 +124,13 @@ func (e Effective) Secrets(names ...string) Redactor {
 		layer.root.scalars(false, func(value any, hide bool) {
 			if layer.sensitive || hide && !isWord(value, words) {
 				addForms(texts, value)
+			}
+			text, _ := value.(string)
+			for _, span := range inlineCredentials(text) {
+				// A password that is also the scheme, user or host would blank that word everywhere.
+				if secret := text[span[0]:span[1]]; !isWord(secret, words) && !strings.Contains(text[max(0, span[0]-maxPrinted):span[0]], secret) {
+					addForms(texts, secret)
+				}
 			}
 		})
 	}
