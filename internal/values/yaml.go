@@ -70,7 +70,7 @@ func checkDirectives(text []byte) error {
 // itself where maps and lists multiply. A text without aliases is not parsed, and what is wrong with one the conversion
 // says.
 func expands(text []byte) bool {
-	if !bytes.ContainsRune(text, '&') || !bytes.ContainsRune(text, '*') {
+	if !mayHaveAlias(text) {
 		return false
 	}
 	var tree any
@@ -79,4 +79,33 @@ func expands(text []byte) bool {
 	}
 	e := extentOf(tree)
 	return e.values > len(text)+maxGrowth/100 || e.bytes > len(text)+maxGrowth
+}
+
+// mayHaveAlias reports whether some name follows both a & and a *. Scripts and CRDs are full of either character.
+func mayHaveAlias(text []byte) bool {
+	if bytes.IndexByte(text, 0) >= 0 {
+		return true // UTF-16, which the parser reads as well.
+	}
+	anchors := namesAfter(text, '&')
+	if len(anchors) == 0 {
+		return false
+	}
+	for name := range namesAfter(text, '*') {
+		if anchors[name] {
+			return true
+		}
+	}
+	return false
+}
+
+func namesAfter(text []byte, sign byte) map[string]bool {
+	const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
+	names := map[string]bool{}
+	for at := bytes.IndexByte(text, sign); at >= 0; at = bytes.IndexByte(text, sign) {
+		text = text[at+1:]
+		if length := len(text) - len(bytes.TrimLeft(text, letters)); length > 0 {
+			names[string(text[:length])] = true
+		}
+	}
+	return names
 }
