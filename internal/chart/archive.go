@@ -103,7 +103,8 @@ func readEntry(header *tar.Header, content io.Reader, b *budget) (File, bool, er
 	case tar.TypeXGlobalHeader:
 		return File{}, false, b.take(header.Name, 0)
 	case tar.TypeDir:
-		if err := b.take(header.Name, 0); err != nil {
+		// "flux push artifact" writes an entry for the top of the archive.
+		if err := b.take(header.Name, 0); err != nil || header.Name == "." {
 			return File{}, false, err
 		}
 		return File{}, false, checkName(strings.TrimSuffix(strings.ReplaceAll(header.Name, `\`, "/"), "/"), b.limits.Name)

@@ -53,7 +53,7 @@ func OpenCatalogue(fsys fs.FS, limits Limits) (*Catalogue, []Problem) {
 }
 
 // Open opens a chart folder or archive; it is nil for a path that is neither. The path may be a link, as mounted volumes make them;
-// what lies inside a chart may not. The error is a *Problem.
+// what lies inside a chart only with Limits.FollowLinks. The error is a *Problem.
 func Open(fsys fs.FS, name string, limits Limits) (*Chart, error) {
 	info, err := fs.Stat(fsys, name)
 	if err != nil {
@@ -92,9 +92,7 @@ func openFolder(fsys fs.FS, name string, limits Limits) (*Chart, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.packed, err = pack(files); err != nil {
-		return nil, err
-	}
+	c.files = files
 	return c, nil
 }
 

@@ -1,14 +1,14 @@
 package chart
 
 import (
-	"archive/tar"
 	"bytes"
-	"compress/gzip"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"sync"
+	"weak"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
@@ -35,6 +35,9 @@ type Chart struct {
 	limits Limits
 	packed []byte // a gzipped tar; nil when the chart was made from files
 	files  []File // in name order; nil when packed is set
+
+	loading sync.Mutex
+	loaded  weak.Pointer[helmchart.Chart]
 }
 
 // FromFiles makes a chart of files that are already in memory. The data is kept, not copied. The error is a *Problem.
@@ -126,6 +129,19 @@ func (c *Chart) Helm() (*helmchart.Chart, error) {
 	return loaded, nil
 }
 
+// Shared returns the loaded chart for callers that only read it. It is parsed once for as long as any of them holds it, so an idle
+// chart costs no more memory than its files. The error is a *Problem.
+func (c *Chart) Shared() (*helmchart.Chart, error) {
+	c.loading.Lock()
+	defer c.loading.Unlock()
+	if loaded := c.loaded.Value(); loaded != nil {
+		return loaded, nil
+	}
+	loaded, err := c.Helm()
+	c.loaded = weak.Make(loaded)
+	return loaded, err
+}
+
 // load runs Helm's loader, which may panic on hostile YAML.
 func load(files []File) (loaded *helmchart.Chart, err error) {
 	defer func() {
@@ -158,30 +174,4 @@ func digest(files []File) string {
 		part(f.Data)
 	}
 	return hex.EncodeToString(h.Sum(nil))
-}
-
-// pack makes the archive a folder is kept as. Speed counts more than size: it is done once per folder and start.
-func pack(files []File) ([]byte, error) {
-	var out bytes.Buffer
-	zipped, err := gzip.NewWriterLevel(&out, gzip.BestSpeed)
-	if err != nil {
-		return nil, fmt.Errorf("packing a chart folder: %w", err)
-	}
-	entries := tar.NewWriter(zipped)
-	for _, f := range files {
-		header := &tar.Header{Typeflag: tar.TypeReg, Name: "chart/" + f.Name, Mode: 0o644, Size: int64(len(f.Data))}
-		if err := entries.WriteHeader(header); err != nil {
-			return nil, fmt.Errorf("packing %s: %w", f.Name, err)
-		}
-		if _, err := entries.Write(f.Data); err != nil {
-			return nil, fmt.Errorf("packing %s: %w", f.Name, err)
-		}
-	}
-	if err := entries.Close(); err != nil {
-		return nil, fmt.Errorf("packing a chart folder: %w", err)
-	}
-	if err := zipped.Close(); err != nil {
-		return nil, fmt.Errorf("packing a chart folder: %w", err)
-	}
-	return out.Bytes(), nil
 }

@@ -1,6 +1,6 @@
 // Package chart is the catalogue of Helm charts: it finds and opens them by name and version.
 //
-// It reads an fs.FS it is given, and nothing else. Charts stay packed in memory and are never unpacked to
+// It reads an fs.FS it is given, and nothing else. Archives stay packed in memory and are never unpacked to
 // a disk. A Helm chart object is spent by one render (dependency processing deletes parts of it and templates write into
 // its values), so every call of Chart.Helm loads a fresh one; what is shared is the packed bytes.
 //

@@ -2,9 +2,11 @@ package chart
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"io/fs"
+	"path"
 
 	"helm.sh/helm/v3/pkg/ignore"
 )
@@ -15,38 +17,56 @@ func readFolder(folder fs.FS, b *budget) ([]File, error) {
 	if err != nil {
 		return nil, err
 	}
-	var files []File
-	err = fs.WalkDir(folder, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return problem(ErrUnreadable, "%q in it cannot be read: %v", name, err)
-		}
-		if name == "." {
-			return nil
-		}
-		info, err := entry.Info()
-		if err != nil {
-			return problem(ErrUnreadable, "%q in it cannot be read: %v", name, err)
-		}
-		if rules.Ignore(name, info) {
-			if entry.IsDir() {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if entry.IsDir() {
-			return checkName(name, b.limits.Name)
-		}
-		file, err := readFolderFile(folder, name, info, b)
-		if err != nil {
+	r := folderReader{folder: folder, rules: rules, budget: b}
+	if err := r.directory("."); err != nil {
+		return nil, err
+	}
+	return sortFiles(r.files, b)
+}
+
+type folderReader struct {
+	folder fs.FS
+	rules  *ignore.Rules
+	budget *budget
+	files  []File
+}
+
+func (r *folderReader) directory(name string) error {
+	entries, err := fs.ReadDir(r.folder, name)
+	if err != nil {
+		return problem(ErrUnreadable, "%q in it cannot be read: %v", name, err)
+	}
+	for _, entry := range entries {
+		if err := r.entry(path.Join(name, entry.Name()), entry); err != nil {
 			return err
 		}
-		files = append(files, file)
-		return nil
-	})
-	if err != nil {
-		return nil, damaged(err)
 	}
-	return sortFiles(files, b)
+	return nil
+}
+
+func (r *folderReader) entry(name string, entry fs.DirEntry) error {
+	info, err := entry.Info()
+	if err != nil {
+		return problem(ErrUnreadable, "%q in it cannot be read: %v", name, err)
+	}
+	if info.Mode()&fs.ModeSymlink != 0 && r.budget.limits.FollowLinks && !r.rules.Ignore(name, info) {
+		if info, err = fs.Stat(r.folder, name); err != nil {
+			return problem(ErrNoFile, "the symbolic link %q in it is broken, circular or leads out of the repository", name)
+		}
+	}
+	switch {
+	case r.rules.Ignore(name, info):
+		return nil
+	case info.IsDir():
+		// Directories count as well, so that links between them cannot make the walk endless.
+		if err := cmp.Or(checkName(name, r.budget.limits.Name), r.budget.take(name, 0)); err != nil {
+			return damaged(err)
+		}
+		return r.directory(name)
+	}
+	file, err := readFolderFile(r.folder, name, info, r.budget)
+	r.files = append(r.files, file)
+	return err
 }
 
 func readFolderFile(folder fs.FS, name string, info fs.FileInfo, b *budget) (File, error) {

@@ -15,6 +15,8 @@ type Limits struct {
 	Nesting int
 	// Name is the longest file name, in bytes.
 	Name int
+	// FollowLinks follows symbolic links in a chart folder, as Helm does. It is only for a file system that lets no link lead out of it.
+	FollowLinks bool
 }
 
 // DefaultLimits returns the limits of the admission contract: 64 MiB packed, 256 MiB unpacked, 8 MiB a file.
