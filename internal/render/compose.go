@@ -19,24 +19,28 @@ const notesFile = "NOTES.txt"
 const maxInvalid = 100
 
 // compose makes a release out of the text the templates left.
-func compose(req Request, out output, shapes *builtin.Shapes) (Result, error) {
-	notes := takeNotes(out.files, out.chart.Name())
-	docs, err := documents(out.files, req.Limits.Documents)
+func (p *Prepared) compose(req Request, out output) (Result, error) {
+	shapes, err := p.shapes()
+	if err != nil {
+		return Result{}, &Error{Kind: Internal, Text: err.Error(), Cause: err}
+	}
+	notes := takeNotes(out.Files, out.chart.Name())
+	docs, err := documents(out.Files, req.Limits.Documents, req.Helm4)
 	if err != nil {
 		return Result{}, err
 	}
-	release, err := splitHooks(req.Release, docs, shapes)
+	release, err := splitHooks(req, docs, shapes)
 	if err != nil {
 		return Result{}, err
 	}
 	if err := release.withinSize(req.Limits.Size); err != nil {
 		return Result{}, err
 	}
-	if release.Definitions, err = definitions(out.chart, req.Limits.Documents); err != nil {
+	if release.Definitions, err = p.definitions(out.chart, release.Templates, req.Limits.Documents); err != nil {
 		return Result{}, err
 	}
 	release.Notes = notes
-	release.Lookups = out.lookups
+	release.Lookups, release.LookedUp, release.Volatile = out.lookups, out.LookedUp, out.Volatile
 	release.AppVersion = appVersion(release, out.chart.AppVersion())
 	return release, nil
 }
@@ -54,8 +58,8 @@ func takeNotes(files map[string]string, chartName string) string {
 }
 
 // splitHooks tells hooks from objects, stamps both, and puts both in order.
-func splitHooks(owner object.ReleaseKey, docs []document, shapes *builtin.Shapes) (Result, error) {
-	var release Result
+func splitHooks(req Request, docs []document, shapes *builtin.Shapes) (Result, error) {
+	owner, release := req.Release, Result{Templates: map[object.Ref]string{}}
 	var hooks []*unstructured.Unstructured
 	byObject := map[*unstructured.Unstructured]Hook{}
 	for _, doc := range docs {
@@ -69,9 +73,10 @@ func splitHooks(owner object.ReleaseKey, docs []document, shapes *builtin.Shapes
 		if isHook && len(hook.Events) == 0 {
 			continue
 		}
-		if err := named(u); err != nil {
+		if err := named(u, req.Helm4); err != nil {
 			return Result{}, &Error{Kind: Template, Template: doc.template, Text: err.Error()}
 		}
+		release.Templates[object.RefOf(u)] = doc.template
 		if len(doc.duplicates) > 0 {
 			release.Warnings = append(release.Warnings, Warning{
 				Reason: DuplicateKey, Template: doc.template, Object: object.RefOf(u),
@@ -121,10 +126,10 @@ func unknownEvents(template string, u *unstructured.Unstructured, events []strin
 	}
 }
 
-// named refuses an object that could not be applied a second time.
-func named(u *unstructured.Unstructured) error {
+// named refuses an object that could not be applied a second time. Helm and Argo CD do create objects with a generated name.
+func named(u *unstructured.Unstructured, mayGenerate bool) error {
 	switch {
-	case u.GetName() != "":
+	case u.GetName() != "", mayGenerate && u.GetGenerateName() != "":
 		return nil
 	case u.GetGenerateName() != "":
 		return fmt.Errorf("a %s has generateName and no name; only an object with a name of its own can be applied again", u.GetKind())
@@ -134,17 +139,17 @@ func named(u *unstructured.Unstructured) error {
 }
 
 // definitions reads the crds folders of the chart and of its enabled subcharts. They are no templates.
-func definitions(c *helmchart.Chart, limit int) ([]*unstructured.Unstructured, error) {
+func (p *Prepared) definitions(c *helmchart.Chart, files map[object.Ref]string, limit int) ([]*unstructured.Unstructured, error) {
 	var out []*unstructured.Unstructured
 	for _, file := range c.CRDObjects() {
-		docs, err := readFile(file.Filename, string(file.File.Data))
+		docs, err := p.crdFile(file)
 		if err != nil {
 			return nil, err
 		}
 		for _, doc := range docs {
-			u := &unstructured.Unstructured{Object: doc.content}
+			u := (&unstructured.Unstructured{Object: doc.content}).DeepCopy()
 			object.DropNulls(u)
-			out = append(out, u)
+			out, files[object.RefOf(u)] = append(out, u), file.Filename
 		}
 		if len(out) > limit {
 			return nil, &Error{Kind: Limit, Template: file.Filename, Text: fmt.Sprintf("the chart carries more than %d definitions", limit)}
@@ -152,4 +157,17 @@ func definitions(c *helmchart.Chart, limit int) ([]*unstructured.Unstructured, e
 	}
 	object.SortInstall(out)
 	return out, nil
+}
+
+// crdFile decodes a file of a crds folder once. The documents are shared.
+func (p *Prepared) crdFile(file helmchart.CRD) ([]document, error) {
+	cached, _ := p.crds.Load(file.Filename)
+	if docs, ok := cached.([]document); ok {
+		return docs, nil
+	}
+	docs, err := readFile(file.Filename, string(file.File.Data), true)
+	if err == nil {
+		p.crds.Store(file.Filename, docs)
+	}
+	return docs, err
 }

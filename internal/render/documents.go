@@ -24,13 +24,13 @@ type document struct {
 
 // documents reads all objects out of rendered templates, in the order of the paths and within a file as written. That
 // order is Helm's, and with it the install order is the same on every run.
-func documents(files map[string]string, limit int) ([]document, error) {
+func documents(files map[string]string, limit int, helm4 bool) ([]document, error) {
 	var out []document
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if strings.HasPrefix(path.Base(name), "_") {
 			continue
 		}
-		docs, err := readFile(name, files[name])
+		docs, err := readFile(name, files[name], helm4)
 		if err != nil {
 			return nil, err
 		}
@@ -42,9 +42,9 @@ func documents(files map[string]string, limit int) ([]document, error) {
 }
 
 // readFile reads the objects of one file. Lists are taken apart, as kubectl does.
-func readFile(name, text string) ([]document, error) {
+func readFile(name, text string, helm4 bool) ([]document, error) {
 	var out []document
-	parts := splitDocuments(text)
+	parts := manifest(text, helm4)
 	for i, part := range parts {
 		content, duplicates, err := decodeDocument(part)
 		if err == nil && content != nil {

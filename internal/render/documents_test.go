@@ -116,7 +116,7 @@ func TestDecoding(t *testing.T) {
 
 func TestTypedListsAreTakenApart(t *testing.T) {
 	docs, err := readFile("t.yaml", "apiVersion: rbac.authorization.k8s.io/v1\nkind: RoleList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n"+
-		"---\napiVersion: example.com/v1\nkind: Basket\nmetadata: {name: c}\nitems: [1]")
+		"---\napiVersion: example.com/v1\nkind: Basket\nmetadata: {name: c}\nitems: [1]", false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +141,7 @@ func FuzzDocuments(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		docs, err := readFile("t.yaml", text)
+		docs, err := readFile("t.yaml", text, true)
 		if err != nil {
 			if strings.Contains(err.Error(), "interface {}") {
 				t.Errorf("the message speaks of types: %v", err)

@@ -38,6 +38,12 @@ type Error struct {
 	Text string
 	// Paths are the values that the template reads where it failed, as far as it names them, the nearest first.
 	Paths []values.Path
+	// KubeVersions is the range that Chart.yaml demands, where the cluster's version is outside it.
+	KubeVersions string
+	// AfterLookup says that the template called lookup, so it may work in a cluster. APIs are those that templates looked for, the most
+	// recent last. Both are known for Helm 4 only.
+	AfterLookup bool
+	APIs        []string
 	// Cause is kept for errors.Is and errors.As. It is not part of the message.
 	Cause error
 }

@@ -8,12 +8,14 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/portcullis-operator/portcullis/internal/render/templates"
 )
 
 // output is what the template engine left: the text of every template by its path, and the chart without its disabled
 // subcharts.
 type output struct {
-	files   map[string]string
+	templates.Output
 	chart   *helmchart.Chart
 	lookups []LookupKey
 }
@@ -32,14 +34,17 @@ func check(req Request) error {
 	return nil
 }
 
-// execute runs the template engine. Dependency processing and the templates both change what they work on; the chart
+// execute runs the template engine of Helm 3. Dependency processing and the templates both change what they work on; the chart
 // and the values of the request are spent afterwards.
 func execute(req Request, c *helmchart.Chart) (output, error) {
+	if err := check(req); err != nil {
+		return output{}, err
+	}
 	caps, err := req.Capabilities.helm()
 	if err != nil {
 		return output{}, err
 	}
-	if err := installable(c, caps); err != nil {
+	if err := installable(c, caps.KubeVersion.Version); err != nil {
 		return output{}, err
 	}
 	if err := chartutil.ProcessDependenciesWithMerge(c, req.Values); err != nil {
@@ -61,17 +66,17 @@ func execute(req Request, c *helmchart.Chart) (output, error) {
 	if len(lookups.asked) > req.Limits.Lookups {
 		return output{}, &Error{Kind: Limit, Text: fmt.Sprintf("the templates look up %d objects, and at most %d are allowed", len(lookups.asked), req.Limits.Lookups)}
 	}
-	return output{files: files, chart: c, lookups: lookups.keys()}, nil
+	return output{Output: templates.Output{Files: files}, chart: c, lookups: lookups.keys()}, nil
 }
 
 // installable refuses a chart that Helm would not install.
-func installable(c *helmchart.Chart, caps *chartutil.Capabilities) error {
+func installable(c *helmchart.Chart, kubeVersion string) error {
 	if t := c.Metadata.Type; t != "" && t != "application" {
 		return &Error{Kind: Chart, Text: fmt.Sprintf("the chart %s is of the type %s and cannot be installed by itself", c.Name(), t)}
 	}
-	if want := c.Metadata.KubeVersion; want != "" && !chartutil.IsCompatibleRange(want, caps.KubeVersion.Version) {
+	if want := c.Metadata.KubeVersion; want != "" && !chartutil.IsCompatibleRange(want, kubeVersion) {
 		return &Error{Kind: Chart, Text: fmt.Sprintf("the chart %s %s needs Kubernetes %s, and the cluster runs %s",
-			c.Name(), c.Metadata.Version, want, caps.KubeVersion.Version)}
+			c.Name(), c.Metadata.Version, want, kubeVersion), KubeVersions: want}
 	}
 	return nil
 }

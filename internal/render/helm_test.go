@@ -114,7 +114,7 @@ func compare(t *testing.T, req Request) {
 	var want []*unstructured.Unstructured
 	for _, m := range manifests {
 		var content map[string]any
-		if err := yaml.Unmarshal([]byte(m.Content), &content); err != nil {
+		if err := yaml.Unmarshal([]byte(m.Content+"\n"), &content); err != nil {
 			t.Fatal(err)
 		}
 		if content == nil {

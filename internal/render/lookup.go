@@ -52,6 +52,15 @@ func (r *recorder) answer(key LookupKey) (map[string]any, error) {
 	return nil, fmt.Errorf("lookup: %w", apierrors.NewNotFound(schema.GroupResource{Resource: key.Kind}, key.Name))
 }
 
+// lookup is the template function.
+func (r *recorder) lookup(apiVersion, kind, namespace, name string) map[string]any {
+	live, err := r.answer(LookupKey{APIVersion: apiVersion, Kind: kind, Namespace: namespace, Name: name})
+	if err != nil {
+		return map[string]any{}
+	}
+	return live
+}
+
 // lookupClient is the part of a client that lookup uses. The embedded interface is nil: the engine reads only.
 type lookupClient struct {
 	dynamic.NamespaceableResourceInterface

@@ -71,7 +71,7 @@ func line(c *helmchart.Chart, at frame) string {
 	if err != nil {
 		return ""
 	}
-	for _, file := range templates(c, c.Name()) {
+	for _, file := range templateFiles(c, c.Name()) {
 		if lines := strings.Split(string(file.Data), "\n"); file.Name == at.file && number <= len(lines) {
 			return lines[number-1]
 		}
@@ -79,14 +79,14 @@ func line(c *helmchart.Chart, at frame) string {
 	return ""
 }
 
-// templates returns the templates of a chart and its subcharts under the names they have in errors.
-func templates(c *helmchart.Chart, name string) []helmchart.File {
+// templateFiles returns the templates of a chart and its subcharts under the names they have in errors.
+func templateFiles(c *helmchart.Chart, name string) []helmchart.File {
 	out := make([]helmchart.File, 0, len(c.Templates))
 	for _, file := range c.Templates {
 		out = append(out, helmchart.File{Name: path.Join(name, file.Name), Data: file.Data})
 	}
 	for _, sub := range c.Dependencies() {
-		out = append(out, templates(sub, name+"/charts/"+sub.Name())...)
+		out = append(out, templateFiles(sub, name+"/charts/"+sub.Name())...)
 	}
 	return out
 }

@@ -57,7 +57,7 @@ func typeInWords(kind string) string {
 		return "nothing"
 	case "bool":
 		return "a boolean"
-	case "map[string]interface {}", "map[string]any", "chartutil.Values":
+	case "map[string]interface {}", "map[string]any", "chartutil.Values", "common.Values":
 		return "a map"
 	case "[]interface {}", "[]any", "[]string":
 		return "a list"
@@ -71,7 +71,7 @@ func typeInWords(kind string) string {
 // typesInWords replaces the names of types within a text. Longer names go first, since they hold the shorter ones.
 func typesInWords(text string) string {
 	return strings.NewReplacer(
-		"map[string]interface {}", "map", "map[string]any", "map", "chartutil.Values", "map",
+		"map[string]interface {}", "map", "map[string]any", "map", "chartutil.Values", "map", "common.Values", "map",
 		"[]interface {}", "list", "[]any", "list", "interface {}", "value",
 		"float64", "number", "int64", "number", "<nil>", "nothing", "%!", "",
 	).Replace(text)

@@ -2,12 +2,17 @@ package render
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"sync"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
+	chart4 "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
+	"github.com/portcullis-operator/portcullis/internal/render/templates"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Prepared is a chart that is parsed and can be rendered again and again. To parse a chart of GitLab's size takes a
@@ -15,7 +20,11 @@ import (
 type Prepared struct {
 	// pristine is never handed to Helm: a render spends the chart it is given.
 	pristine *helmchart.Chart
-	shapes   *builtin.Shapes
+	shapes   func() (*builtin.Shapes, error)
+	helm4    func() (*chart4.Chart, error)
+	engine   templates.Engine
+	// crds has the decoded documents of each file in a crds folder, by its path.
+	crds sync.Map
 }
 
 // Prepare parses a chart. A failure is an *Error.
@@ -23,53 +32,59 @@ func Prepare(c *chart.Chart) (*Prepared, error) {
 	if c == nil {
 		return nil, &Error{Kind: Input, Text: "there is no chart to render"}
 	}
-	parsed, err := c.Helm()
+	parsed, err := c.Shared()
 	if err != nil {
 		return nil, &Error{Kind: Chart, Text: err.Error(), Cause: err}
 	}
-	shapes, err := builtin.NewShapes()
-	if err != nil {
-		return nil, &Error{Kind: Internal, Text: err.Error(), Cause: err}
-	}
-	return &Prepared{pristine: parsed, shapes: shapes}, nil
+	helm4 := sync.OnceValues(func() (*chart4.Chart, error) { return asHelm4(parsed) })
+	return &Prepared{pristine: parsed, helm4: helm4, shapes: sync.OnceValues(builtin.NewShapes)}, nil
 }
 
 // Render renders the prepared chart; the chart of the request is not looked at. It behaves as the function Render does.
 func (p *Prepared) Render(ctx context.Context, req Request) (Result, error) {
-	if ctx.Err() != nil {
-		return Result{}, canceled()
-	}
 	req = isolate(req)
+	return interruptible(ctx, func() (Result, error) { return p.render(ctx, req) })
+}
+
+// interruptible returns when work does or when ctx ends, whichever is first.
+func interruptible[T any](ctx context.Context, work func() (T, error)) (T, error) {
+	var none, result T
+	if ctx.Err() != nil {
+		return none, canceled()
+	}
 	if ctx.Done() == nil {
-		return p.render(req)
+		return work()
 	}
-	type result struct {
-		release Result
-		err     error
-	}
-	done := make(chan result, 1)
+	done := make(chan error, 1)
 	go func() {
-		release, err := p.render(req)
-		done <- result{release, err}
+		var err error
+		result, err = work()
+		done <- err
 	}()
 	select {
 	case <-ctx.Done():
-		return Result{}, canceled()
-	case r := <-done:
-		return r.release, r.err
+		return none, canceled()
+	case err := <-done:
+		return result, err
 	}
 }
 
 // render composes the release of a request that nobody else holds.
-func (p *Prepared) render(req Request) (Result, error) {
-	if err := check(req); err != nil {
-		return Result{}, err
+func (p *Prepared) render(ctx context.Context, req Request) (result Result, err error) {
+	var out output
+	if req.Helm4 {
+		out, err = p.executeHelm4(ctx, req)
+	} else {
+		out, err = execute(req, p.copy())
 	}
-	out, err := execute(req, p.copy())
-	if err != nil {
-		return Result{}, err
+	if err == nil {
+		result, err = p.compose(req, out)
 	}
-	return compose(req, out, p.shapes)
+	if failure, ok := errors.AsType[*Error](err); ok {
+		failure.Text = values.WithoutCredentials(failure.Text)
+		failure.AfterLookup, failure.APIs = slices.Contains(out.LookedUp, failure.Template), out.APIs
+	}
+	return result, err
 }
 
 // copy returns a chart of which a render may change what renders change: the tree of subcharts and the list of

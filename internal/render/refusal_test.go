@@ -142,7 +142,7 @@ func TestRefusals(t *testing.T) {
 			if !errors.As(err, &got) {
 				t.Fatalf("Render = %v, want an *Error", err)
 			}
-			if diff := cmp.Diff(c.want, *got, cmpopts.IgnoreFields(Error{}, "Cause", "Paths")); diff != "" {
+			if diff := cmp.Diff(c.want, *got, cmpopts.IgnoreFields(Error{}, "Cause", "KubeVersions", "Paths")); diff != "" {
 				t.Errorf("the error (-want +got):\n%s", diff)
 			}
 			if strings.Contains(got.Error(), "s3cret") {

@@ -25,6 +25,10 @@ type Request struct {
 	Found map[LookupKey]map[string]any
 	// Limits bound what the render may produce. A zero field takes its default.
 	Limits Limits
+	// Helm4 renders as Flux, Argo CD and Kustomize do. The operator's own releases use Helm 3, and so does package sandbox.
+	Helm4 bool
+
+	probe bool // set by Probe
 }
 
 // Limits bound what a render may produce.
@@ -92,6 +96,11 @@ type Result struct {
 	Warnings []Warning
 	// Lookups are what the templates asked the cluster for, sorted and each once.
 	Lookups []LookupKey
+	// Templates has the file that each object, hook and definition comes from, from the chart's name on. It must not be changed.
+	Templates map[object.Ref]string
+	// LookedUp names the templates that called lookup, and Volatile says that one used randomness or the clock. Both are known for Helm 4 only.
+	LookedUp []string
+	Volatile bool
 }
 
 // Hook is an object that runs at an event of the release instead of belonging to it.
@@ -149,7 +158,7 @@ type Warning struct {
 // Render renders a chart once; who renders the same chart again keeps a Prepared. Values are not checked against the
 // chart's schema here. A failure is an *Error.
 //
-// When ctx ends first, Render returns an Error of kind Canceled at once, but the template engine knows no way to stop:
+// When ctx ends first, Render returns an Error of kind Canceled at once, but the engine of Helm 3 knows no way to stop:
 // it goes on in a goroutine of its own, on copies nobody else sees, until its templates are through. A program that ends
 // soon can bear that; a server renders through package sandbox.
 func Render(ctx context.Context, req Request) (Result, error) {

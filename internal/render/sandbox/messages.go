@@ -57,6 +57,7 @@ type answer struct {
 	Invalid    []render.Invalid
 	Warnings   []render.Warning
 	Lookups    []render.LookupKey
+	Templates  map[object.Ref]string
 }
 
 // failure is a render.Error without its cause, which does not travel.

@@ -1,0 +1,146 @@
+package templates
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/template"
+
+	"github.com/Masterminds/sprig/v3"
+	"helm.sh/helm/v4/pkg/chart/common"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// allFunctions returns the template functions of Helm 4, bound to the run.
+func (r *run) allFunctions(ctx context.Context) template.FuncMap {
+	all := sprig.TxtFuncMap()
+	delete(all, "env")
+	delete(all, "expandenv")
+	for name := range strings.FieldsSeq(helmFunctions) {
+		all[name] = func(arguments ...any) (any, error) { return callHelm(ctx, name, arguments...) }
+	}
+	has, _ := all["has"].(func(any, any) bool)
+	maps.Copy(all, template.FuncMap{
+		"include": r.include, "tpl": r.tpl, "lookup": r.lookup, noteAPI: r.noteAPI, "required": required, "toYaml": toYAML,
+		"keys": sortedKeys, "values": sortedValues,
+		"fail":          func(message string) (string, error) { return "", refusalError(message) },
+		"getHostByName": func(string) string { return "" },
+		"fromYaml":      decoder(ctx, "fromYaml", values.YAMLToJSON),
+		"fromJson":      decoder(ctx, "fromJson", func(text []byte) ([]byte, error) { return text, nil }),
+		"has": func(needle, list any) bool {
+			if _, ok := list.(common.VersionSet); ok {
+				r.noteAPI(fmt.Sprint(needle))
+			}
+			return has(needle, list)
+		},
+	})
+	r.watchVolatile(all)
+	r.bound(all)
+	if r.options.Comparable {
+		makeComparable(all)
+	}
+	return all
+}
+
+func (r *run) include(name string, data any) (string, error) {
+	t := r.set.Lookup(name)
+	if t == nil {
+		return "", fmt.Errorf("template: no template %q associated with template %q", name, rootName)
+	}
+	before := r.lookedUp
+	text, err := r.execute(t, data)
+	if err == nil && strings.Contains(name, "/templates/") && !isPartial(name) {
+		r.lookedUp = before // Another manifest is included for its checksum, which decides nothing.
+	}
+	return text, err
+}
+
+func (r *run) tpl(text string, data any) (string, error) {
+	if !strings.Contains(text, "{{") {
+		return withoutNoValue(text), nil
+	}
+	parsed, err := r.parse(rootName, text)
+	if err != nil {
+		return "", err
+	}
+	if len(parsed) > 1 { // What the string defines holds only while it runs.
+		outer := r.set
+		defer func() { r.set = outer }()
+		if r.set, err = outer.Clone(); err != nil {
+			return "", fmt.Errorf("copy the templates: %w", err)
+		}
+		if err := parsed.addTo(r.set.Option("missingkey=zero")); err != nil {
+			return "", err
+		}
+	}
+	t := r.set.New(rootName)
+	t.Tree = parsed[rootName]
+	text, err = r.execute(t, data)
+	return withoutNoValue(text), err
+}
+
+func (r *run) lookup(apiVersion, kind, namespace, name string) map[string]any {
+	r.lookedUp = true
+	return r.options.Lookup(apiVersion, kind, namespace, name)
+}
+
+// maxAPIs is how many of the APIs asked for are remembered.
+const maxAPIs = 256
+
+func (r *run) noteAPI(api string) string {
+	others := slices.DeleteFunc(r.out.APIs, func(other string) bool { return other == api })
+	r.out.APIs = others[max(0, len(others)-maxAPIs):]
+	r.out.APIs = append(r.out.APIs, api)
+	return api
+}
+
+func required(message string, value any) (any, error) {
+	if value == nil || value == "" {
+		return nil, refusalError(message)
+	}
+	return value, nil
+}
+
+// toYAML gives an empty string for what has no YAML form, as in Helm.
+func toYAML(value any) string {
+	text, _ := yaml.Marshal(value)
+	return strings.TrimSuffix(string(text), "\n")
+}
+
+// decoder returns fromYaml or fromJson. Helm puts its error message into the result, so bad input is left to it.
+func decoder(ctx context.Context, name string, toJSON func([]byte) ([]byte, error)) func(string) (any, error) {
+	return func(text string) (any, error) {
+		data, err := toJSON([]byte(text))
+		if _, ok := errors.AsType[*values.ExpansionError](err); ok {
+			return nil, ErrLimit
+		}
+		out := map[string]any{}
+		if err != nil || json.Unmarshal(data, &out) != nil {
+			return callHelm(ctx, name, text)
+		}
+		return out, nil
+	}
+}
+
+// sortedKeys and sortedValues fix an order that Sprig leaves to chance, so that two renders can be compared.
+func sortedKeys(tables ...map[string]any) []string {
+	out := make([]string, 0, len(tables))
+	for _, table := range tables {
+		out = append(out, slices.Sorted(maps.Keys(table))...)
+	}
+	return out
+}
+
+func sortedValues(table map[string]any) []any {
+	out := make([]any, 0, len(table))
+	for _, key := range sortedKeys(table) {
+		out = append(out, table[key])
+	}
+	return out
+}
