@@ -1,17 +1,41 @@
-// Package docs carries docs/codes.md, so that reports explain a code in the words of the documents.
+// Package docs carries docs/codes*.md, so that reports explain a code in the words of the documents.
 package docs
 
 import (
-	_ "embed"
+	"embed"
+	"slices"
 	"strings"
 )
 
-//go:embed codes.md
-var codes string
+//go:embed codes*.md
+var pages embed.FS
 
-// Code returns what docs/codes.md says of a code, as Markdown without the examples; empty for one that it does not explain.
+// codes returns the text of all pages.
+func codes() string {
+	var all []byte
+	entries, _ := pages.ReadDir(".") // Embedded files can always be read.
+	for _, entry := range entries {
+		text, _ := pages.ReadFile(entry.Name())
+		all = append(append(all, "\n#\n"...), text...)
+	}
+	return string(all)
+}
+
+// Codes returns the documented finding codes, sorted.
+func Codes() []string {
+	var out []string
+	for line := range strings.Lines(codes()) {
+		if code, ok := strings.CutPrefix(line, "### "); ok {
+			out = append(out, strings.TrimSpace(code))
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+// Code returns what docs/codes*.md says of a code, as Markdown without the examples; empty for one that it does not explain.
 func Code(code string) string {
-	_, section, _ := strings.Cut(codes, "\n### "+code+"\n")
+	_, section, _ := strings.Cut(codes(), "\n### "+code+"\n")
 	section, _, _ = strings.Cut(section, "\n#")
 	var paragraphs []string
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(section), "\n\n") {

@@ -50,34 +50,34 @@ func (t *trace) meant(ctx context.Context, one problem) values.Path {
 
 // likelyField is where a problem stands that no value is proven to be behind: the value that the chart's words name, written or not, or the
 // nearest map that was written above what the template reads. Where there is neither, it is that of all values.
-func (t *trace) likelyField(one problem) string {
+func (t *trace) likelyField(one problem) values.Origin {
 	e := t.release.Effective
 	for _, path := range one.named {
-		if field := e.Origin(path).Field; field != "" && e.SetAnywhere(path) {
-			return field
+		if origin := e.Origin(path); origin.Field != "" && e.SetAnywhere(path) {
+			return origin
 		}
 	}
 	if len(one.named) > 0 {
-		return e.FieldFor(one.named[0])
+		return values.Origin{Field: e.FieldFor(one.named[0])}
 	}
 	if one.code != finding.RenderFailed || !one.traceable {
-		return one.field
+		return values.Origin{Field: one.field}
 	}
 	for _, path := range one.paths {
 		for i := len(path) - 1; i > 0; i-- {
 			if e.SetAnywhere(path[:i]) {
-				return e.Origin(path[:i]).Field
+				return e.Origin(path[:i])
 			}
 		}
 	}
 	mentions := wordingOf(one.said).mentions(e.Written())
 	if i := slices.IndexFunc(mentions, func(m mention) bool { return m.spelled }); i >= 0 {
-		return e.Origin(mentions[i].path).Field
+		return e.Origin(mentions[i].path)
 	}
 	if all := e.Origin(nil); all.Kind == values.FreeForm {
-		return all.Field
+		return all
 	}
-	return one.field
+	return values.Origin{Field: one.field}
 }
 
 func within(path, above values.Path) bool {

@@ -62,15 +62,15 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding.Fault {
 	var out []finding.Fault
 	for _, m := range r.mismatches(tools) {
-		field := r.Effective.Origin(m.path).Field
-		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == field }) || tools.Schemas.AsksType(r.Chart, m.path) {
+		origin := r.Effective.Origin(m.path)
+		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == origin.Field }) || tools.Schemas.AsksType(r.Chart, m.path) {
 			continue
 		}
 		switch {
 		case m.defaults > 0:
-			out = append(out, Fault(finding.Warning, finding.TableReplaced, field, m.String()+": all defaults of the chart there are lost"))
+			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+": all defaults of the chart there are lost").At(origin))
 		case (m.wants == aBoolean || m.wants == aNumber) && (m.wrote == aMap || m.wrote == aList):
-			out = append(out, Fault(finding.Warning, finding.TableReplaced, field, m.String()+", as the chart's default is"))
+			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+", as the chart's default is").At(origin))
 		}
 	}
 	return out

@@ -36,12 +36,12 @@ type problem struct {
 }
 
 // fault is the problem at a field.
-func (x problem) fault(r Release, field string) finding.Fault {
+func (x problem) fault(r Release, at values.Origin) finding.Fault {
 	source := fmt.Sprintf(" (chart %s %s", r.Chart.Ref.Name, r.Chart.Ref.Version)
 	if x.template != "" {
 		source += ", " + x.template
 	}
-	return Fault(x.severity, x.code, field, x.text+source+")")
+	return Fault(x.severity, x.code, "", x.text+source+")").At(at)
 }
 
 // problems returns what is wrong with a render.

@@ -32,7 +32,21 @@ type Release struct {
 	Fields Fields
 	// DropsUnknownFields says that objects may be applied without the fields that their kind does not have.
 	DropsUnknownFields bool
+	// Applier is the program that applies the objects.
+	Applier Applier
 }
+
+// Applier is the program that applies the objects of a release.
+type Applier string
+
+// The appliers. Helm stands for a chart folder that no resource of the repository installs.
+const (
+	Operator  Applier = ""
+	Flux      Applier = "Flux"
+	ArgoCD    Applier = "Argo CD"
+	Kustomize Applier = "Kustomize"
+	Helm      Applier = "Helm"
+)
 
 // Fields are where faults stand that no single value is behind.
 type Fields struct {
@@ -97,7 +111,7 @@ func (r Release) objectFaults(rendered render.Result) []finding.Fault {
 		}
 	}
 	out = append(out, r.scaledTwice(rendered.Objects)...)
-	for _, ref := range rendered.DuplicateObjects() {
+	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {
 		out = append(out, Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
 			"chart %s renders %s more than once with these values; one would overwrite the other", r.Chart.Ref, ref)))
 	}
@@ -114,8 +128,11 @@ func (r Release) scaledTwice(objects []*unstructured.Unstructured) []finding.Fau
 			if err != nil || !set || replicas == nil || !target.Same(object.RefOf(o)) {
 				continue
 			}
-			out = append(out, Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(
-				"%s %s sets the replicas of %s %s, so spec.replicas %v of the chart is ignored; remove one of the two from the values",
+			format := "%s %s sets the replicas of %s %s, so spec.replicas %v of the chart is ignored"
+			if r.Applier != Operator {
+				format = "%[3]s %[4]s sets spec.replicas and is also scaled by %[1]s %[2]s; applying the release can reset it to %[5]v"
+			}
+			out = append(out, Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format+"; remove one of the two from the values",
 				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)))
 		}
 	}
@@ -137,6 +154,10 @@ func Masked(faults []finding.Fault, effective values.Effective, names ...string)
 			message, clean = f.Message, secrets.Clean(f.Message)
 		}
 		faults[i].Message = clean
+		if f.Remedy != "" || f.Object != (finding.Object{}) {
+			o := &faults[i].Object
+			faults[i].Remedy, o.Name, o.Namespace, o.Field = secrets.Clean(f.Remedy), secrets.Clean(o.Name), secrets.Clean(o.Namespace), secrets.Clean(o.Field)
+		}
 	}
 	return faults
 }

@@ -87,7 +87,7 @@ func (t *trace) locate(ctx context.Context, problems []problem) bool {
 			text, _, _ := strings.Cut(one.text, ": looks for ")
 			one.text = m.String() + ": " + text
 		}
-		t.faults = append(t.faults, one.fault(t.release, t.release.Effective.Origin(culprit).Field))
+		t.faults = append(t.faults, one.fault(t.release, t.release.Effective.Origin(culprit)))
 		culprits = append(culprits, culprit)
 	}
 	t.removed = append(t.removed, culprits...)

@@ -21,11 +21,12 @@ const (
 
 // options are what the flags say.
 type options struct {
-	charts        string
-	kubeVersion   string
-	apiVersions   []string
-	noRender      bool
-	failOnWarning bool
+	charts         string
+	kubeVersion    string
+	kubeVersionSet bool
+	apiVersions    []string
+	noRender       bool
+	failOnWarning  bool
 	// allowUnchecked lets a run pass that could not check everything.
 	allowUnchecked bool
 	pull           bool
@@ -39,12 +40,6 @@ type options struct {
 	from, to       string
 	chartVersion   string
 	policies       []string
-}
-
-func (o *options) addChartsFlag(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.charts, "charts", "", "`DIR` with the charts, as archives or unpacked (default: HELM_CHARTS, then ./charts)")
-	_ = cmd.MarkFlagDirname("charts") // fails for an undefined flag only, as the calls below do
-	cmd.Flags().BoolVar(&o.pull, "pull", false, "get missing charts of Flux, Argo CD and Kustomize from their repositories")
 }
 
 func (o *options) addClusterFlags(cmd *cobra.Command) {
@@ -90,6 +85,7 @@ func defaultOptions() options { return options{kubeVersion: defaultKubeVersion, 
 // checkFlags returns every invalid value of a flag, and writes the Kubernetes version in full.
 func (o *options) checkFlags(cmd *cobra.Command) error {
 	var invalid []error
+	o.kubeVersionSet = cmd.Flags().Changed("kube-version")
 	if v, err := semver.NewVersion(o.kubeVersion); err != nil {
 		invalid = append(invalid, fmt.Errorf("invalid --kube-version %q; use a version such as %s", o.kubeVersion, defaultKubeVersion))
 	} else {

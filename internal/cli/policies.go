@@ -1,19 +1,18 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // kindNamespace is the kind whose labels policies select by.
@@ -23,76 +22,42 @@ func (o *options) addPoliciesFlag(cmd *cobra.Command) {
 	cmd.Flags().StringArrayVar(&o.policies, "policies", nil, "`PATH` of ReleasePolicies that the resources have to keep")
 }
 
-// policyKinds returns the group of policies. Every build has them.
-func policyKinds() kindGroup {
-	// The definition takes a moment to read, which a run without a policy is spared.
-	reviewer := sync.OnceValues(policy.NewReviewer)
-	return kindGroup{
-		kinds: []schema.GroupVersionKind{v1alpha1.GroupVersion.WithKind(v1alpha1.KindReleasePolicy)},
-		review: func(ctx context.Context, u *unstructured.Unstructured, _ request) (*reviewed, error) {
-			r, err := reviewer()
-			if err != nil {
-				return nil, err
-			}
-			verdict, err := r.Verdict(ctx, u, nil)
-			if err != nil {
-				return nil, fmt.Errorf("internal error: %w", err)
-			}
-			return &reviewed{faults: append(verdict.Faults, r.Unknown(u)...)}, nil
-		},
-		schema: func(_ context.Context, u *unstructured.Unstructured) (map[string]any, error) {
-			return definitionSchema(crd.Policies, u)
-		},
-	}
+// policyChecker returns the checker of ReleasePolicies themselves.
+func policyChecker() lint.Checker {
+	kind := v1alpha1.GroupVersion.WithKind(v1alpha1.KindReleasePolicy)
+	return lint.Admitted([]schema.GroupVersionKind{kind}, policy.NewReviewer, crd.Policies, kind.Kind)
 }
 
-// readPolicies returns the policies of --policies, by namespace; nil without the flag. The report takes the faults of those that are not
-// among the files of the run, which reports its own.
-func (c *command) readPolicies(ctx context.Context, in *input, r *report) (func(namespace string) policy.Set, error) {
+// addPolicies makes a run enforce the policies of --policies, and check those that are not among its files.
+func (c *command) addPolicies(snapshot *repo.Snapshot, options *lint.Options) error {
 	if len(c.policies) == 0 {
-		return nil, nil //nolint:nilnil // no policies are no error
+		return nil
 	}
 	found, err := c.policiesIn(c.policies)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, d := range found {
-		if slices.ContainsFunc(in.documents, func(other document) bool { return other.file == d.file }) {
-			continue
+		if !slices.ContainsFunc(snapshot.Documents, func(other *repo.Document) bool { return other.File == d.File }) {
+			options.Extra = append(options.Extra, d)
 		}
-		result, err := in.check(ctx, d, request{})
-		if err != nil {
-			return nil, err
-		}
-		r.add(d, result)
 	}
 	compiled, err := compilePolicies(found)
-	if err != nil {
-		return nil, err
+	options.Policies = func(cluster, namespace string) policy.Set {
+		return policy.Set{Policies: compiled, Namespace: snapshot.Cluster(cluster).Resource("", kindNamespace, "", namespace)}
 	}
-	return func(namespace string) policy.Set {
-		set := policy.Set{Policies: compiled}
-		if n, known := in.clusters[""].resources.find(kindNamespace, "", namespace); known {
-			set.Namespace = n.Object
-		}
-		return set
-	}, nil
+	return err
 }
 
 // policiesIn returns the policies of some paths. Other resources there are ignored, such as the examples of their tests.
-func (c *command) policiesIn(paths []string) ([]document, error) {
-	sources, err := c.read(paths, nil)
+func (c *command) policiesIn(paths []string) ([]*repo.Document, error) {
+	out, err := c.read(paths)
 	if err != nil {
 		return nil, err
 	}
-	var out []document
-	for _, s := range sources {
-		for _, d := range documents(s) {
-			if d.unreadable != nil || groupOf(d.GetAPIVersion()) == groupPolicy {
-				out = append(out, d)
-			}
-		}
-	}
+	out = slices.DeleteFunc(out, func(d *repo.Document) bool {
+		return d.Problem == nil && repo.GroupOf(d.GetAPIVersion()) != repo.GroupPolicy
+	})
 	if len(out) == 0 {
 		return nil, fmt.Errorf("no %s found in %s", v1alpha1.KindReleasePolicy, joinPaths(paths))
 	}
@@ -100,7 +65,7 @@ func (c *command) policiesIn(paths []string) ([]document, error) {
 }
 
 // compilePolicies compiles policies. One that cannot be read is left out: its own check says so.
-func compilePolicies(found []document) ([]*policy.Policy, error) {
+func compilePolicies(found []*repo.Document) ([]*policy.Policy, error) {
 	var stored []v1alpha1.ReleasePolicy
 	for _, d := range found {
 		var p v1alpha1.ReleasePolicy

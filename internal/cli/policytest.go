@@ -16,12 +16,14 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // What a file of tests is called. It is no resource: its group is that of policies below "test", so that no other command takes it for one.
 const (
-	groupPolicyTest = "test." + groupPolicy
+	groupPolicyTest = "test." + repo.GroupPolicy
 	kindPolicyTest  = "PolicyTest"
 )
 
@@ -80,30 +82,30 @@ func (c *command) testPolicies(ctx context.Context, paths []string) (int, error)
 		return 0, err
 	}
 	passed, failed := 0, 0
-	for _, d := range in.documents {
-		if groupOf(d.GetAPIVersion()) != groupPolicyTest {
+	for _, d := range in.Documents {
+		if repo.GroupOf(d.GetAPIVersion()) != groupPolicyTest {
 			continue
 		}
 		test, err := readPolicyTest(d)
 		if err != nil {
 			return 0, err
 		}
-		policies, err := c.testedPolicies(d.file, test)
+		policies, err := c.testedPolicies(d.File, test)
 		if err != nil {
 			return 0, err
 		}
 		for _, example := range test.Cases {
-			problems, err := in.runCase(ctx, test, example, policies)
+			problems, err := c.runCase(ctx, in, test, example, policies)
 			if err != nil {
-				return 0, fmt.Errorf("%s: %s: %w", d.file, example.Name, err)
+				return 0, fmt.Errorf("%s: %s: %w", d.File, example.Name, err)
 			}
 			if len(problems) == 0 {
 				passed++
-				printf(c.Stdout, "ok    %s: %s\n", d.file, example.Name)
+				printf(c.Stdout, "ok    %s: %s\n", d.File, example.Name)
 				continue
 			}
 			failed++
-			printf(c.Stdout, "FAIL  %s: %s\n        %s\n", d.file, example.Name, strings.Join(problems, "\n        "))
+			printf(c.Stdout, "FAIL  %s: %s\n        %s\n", d.File, example.Name, strings.Join(problems, "\n        "))
 		}
 	}
 	if passed+failed == 0 {
@@ -119,7 +121,7 @@ func (c *command) testPolicies(ctx context.Context, paths []string) (int, error)
 func joinPaths(paths []string) string { return strings.Join(paths, ", ") }
 
 // readPolicyTest reads a file of tests. An unknown field is an error: a misspelled expectation would pass.
-func readPolicyTest(d document) (policyTest, error) {
+func readPolicyTest(d *repo.Document) (policyTest, error) {
 	var test policyTest
 	text, err := json.Marshal(d.Object)
 	if err == nil {
@@ -128,10 +130,10 @@ func readPolicyTest(d document) (policyTest, error) {
 		err = strict.Decode(&test)
 	}
 	if err != nil {
-		return test, fmt.Errorf("read the tests in %s: %w", d.file, err)
+		return test, fmt.Errorf("read the tests in %s: %w", d.File, err)
 	}
 	if test.Kind != kindPolicyTest || len(test.Policies) == 0 || len(test.Cases) == 0 {
-		return test, fmt.Errorf("%s must be a %s with policies and cases", d.file, kindPolicyTest)
+		return test, fmt.Errorf("%s must be a %s with policies and cases", d.File, kindPolicyTest)
 	}
 	return test, nil
 }
@@ -159,21 +161,23 @@ func (c *command) testedPolicies(file string, test policyTest) ([]*policy.Policy
 }
 
 // runCase returns what is different from what a case expects, nothing where it passes.
-func (in *input) runCase(ctx context.Context, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
+func (c *command) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
 	u := &unstructured.Unstructured{Object: mergePatch(test.Resource, example.Change)}
-	group := in.clusters[""].groups.find(u.GroupVersionKind())
-	if group == nil {
-		return nil, errors.New("the resource: " + unsupported(u.GroupVersionKind(), in.kinds))
+	checker := c.checkers(ctx).For(u.GroupVersionKind())
+	if checker == nil {
+		return nil, errors.New("the resource: " + lint.Unsupported(u.GroupVersionKind(), c.checkers(ctx).Kinds()))
 	}
 	if u.GetNamespace() == "" {
-		u.SetNamespace(defaultNamespace)
+		u.SetNamespace(repo.DefaultNamespace)
 	}
 	namespace := map[string]any{"metadata": map[string]any{"name": u.GetNamespace(), "labels": test.NamespaceLabels}}
-	result, err := group.review(ctx, u, request{policies: func(string) policy.Set { return policy.Set{Policies: policies, Namespace: namespace} }})
+	result, err := checker.Check(ctx, lint.Request{
+		Target: c.target(""), Object: u, Resources: in.Cluster(""), Policies: policy.Set{Policies: policies, Namespace: namespace},
+	})
 	if err != nil {
 		return nil, err
 	}
-	return compareViolations(example.Violations, result.faults), nil
+	return compareViolations(example.Violations, result[0].Faults), nil
 }
 
 // compareViolations returns the violations that are missing, and those that are not expected. A resource that is refused for something else

@@ -4,40 +4,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
-
-func TestGitHubCommandsKeepTheirSyntaxWhateverTheTextIs(t *testing.T) {
-	r := report{results: []result{{File: "a,b:c.yaml", Line: 2, Column: 3, Severity: "error", Message: "100% wrong:\n  see, above", Code: "RenderFailed"}}}
-	var out strings.Builder
-	if err := r.write(&out, "github"); err != nil {
-		t.Fatal(err)
-	}
-	if want := "::error file=a%2Cb%3Ac.yaml,line=2,col=3,title=RenderFailed::100%25 wrong:%0A  see, above\n"; out.String() != want {
-		t.Errorf("printed %q, want %q", out.String(), want)
-	}
-}
-
-func TestFingerprintsStayWhenLinesMoveAndDifferFromEachOther(t *testing.T) {
-	results := []result{
-		{File: "in/a.yaml", Line: 4, Field: "spec.hostname", Code: "FieldDuplicate", Message: "duplicate key, first set on line 3"},
-		{File: "in/a.yaml", Line: 5, Field: "spec.hostname", Code: "FieldDuplicate", Message: "duplicate key, first set on line 3"},
-		{File: "in/a.yaml", Line: 5, Field: "spec.edition", Code: "FieldInvalid"},
-	}
-	before, seen := fingerprints(results), map[string]bool{}
-	for i := range results {
-		results[i].Line += 10
-		results[i].Message = strings.Replace(results[i].Message, "line 3", "line 13", 1)
-		seen[before[i]] = true
-	}
-	for i, after := range fingerprints(results) {
-		if after != before[i] {
-			t.Errorf("result %d has another fingerprint after its line moved", i)
-		}
-	}
-	if len(seen) != len(results) {
-		t.Errorf("%d results have %d fingerprints", len(results), len(seen))
-	}
-}
 
 func TestTextHasColoursOnlyOnATerminalThatShowsThem(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -54,8 +23,8 @@ func TestTextHasColoursOnlyOnATerminalThatShowsThem(t *testing.T) {
 			value, ok := c.env[name]
 			return value, ok
 		}}}
-		r, out := report{colour: command.colour(), results: []result{{Severity: "error"}}}, strings.Builder{}
-		r.writeLines(&out)
+		var out strings.Builder
+		report.WriteLines(&out, []report.Line{{Severity: "error"}}, command.colour())
 		if got := strings.Contains(out.String(), "\x1b["); got != c.want {
 			t.Errorf("%s: colours %v, want %v", name, got, c.want)
 		}

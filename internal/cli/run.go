@@ -1,7 +1,7 @@
 // Package cli is the offline command: it validates resources in files as the webhook and the controllers do, without a
 // cluster, and prints the chart values and objects they lead to.
 //
-// It has no rules of its own: it reads files, calls package admit, and prints each fault with its line. The build tag bridge
+// It decides no finding: it parses flags, calls repo.Load, lint.Run and report.Write, and returns the exit code. The build tag bridge
 // adds the GitLab kinds; without it, each of their resources is an error.
 package cli
 
@@ -12,10 +12,14 @@ import (
 	"io"
 	"io/fs"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
 // The exit codes of the command.
@@ -53,14 +57,6 @@ type Env struct {
 	Build Build
 }
 
-// Puller downloads what a chart repository has.
-type Puller interface {
-	// Chart returns a chart of a repository, whose address starts with https:// or oci://. The version may be a range.
-	Chart(ctx context.Context, repository, name, version string) (*chart.Chart, error)
-	// File returns what an https:// address has. One whose content never changes may be kept for later runs.
-	File(ctx context.Context, address string, fixed bool) ([]byte, error)
-}
-
 // command is one run of the command.
 type command struct {
 	Env
@@ -70,6 +66,9 @@ type command struct {
 	code    int
 	// puller downloads charts; nil without --pull.
 	puller Puller
+	// catalogue opens the charts of --charts, once.
+	catalogue func() (*chart.Catalogue, error)
+	wired     lint.Checkers
 }
 
 // Run runs one command line, without the program's name, and returns the exit code.
@@ -77,6 +76,7 @@ func Run(ctx context.Context, env Env, args []string) int {
 	out := bufio.NewWriter(env.Stdout)
 	env.Stdout = out
 	c := &command{Env: env, options: defaultOptions()}
+	c.catalogue = sync.OnceValues(c.openCharts)
 	root := c.root()
 	root.SetArgs(args)
 	cmd, err := root.ExecuteContextC(ctx)
@@ -163,9 +163,8 @@ func (c *command) env(name, otherwise string) string {
 
 // logf writes a line to standard error.
 func (c *command) logf(format string, args ...any) {
-	printf(c.Stderr, "%s: %s\n", c.Name, fmt.Sprintf(format, args...))
+	printf(c.Stderr, "%s: %s\n", c.Name, report.Plain(finding.WithoutCredentials(fmt.Sprintf(format, args...))))
 }
 
-// printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has
-// nowhere to be reported.
+// printf ignores errors: standard output is checked when it is flushed, and a lost standard error has nowhere to be reported.
 func printf(w io.Writer, format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) }

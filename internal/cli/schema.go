@@ -8,8 +8,11 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 func (c *command) schemaCommand() *cobra.Command {
@@ -36,43 +39,44 @@ func (c *command) schema(ctx context.Context, args []string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	var d document
+	checkers := c.checkers(ctx)
+	var d *repo.Document
 	if len(args) > 0 {
-		d, err = ofKind(args[0], in.kinds)
+		d, err = ofKind(args[0], checkers.Kinds())
 	} else {
-		d, err = in.first(c.files[0])
+		d, err = first(in, c.files[0], checkers.Kinds())
 	}
 	if err != nil {
 		return 0, err
 	}
-	u := d.inNamespace()
+	u := checkers.InNamespace(d.DeepCopy())
 	if c.chartVersion != "" {
 		u.Object["spec"] = map[string]any{"version": map[string]any{"type": "Static", "version": c.chartVersion}}
 	}
-	document, err := in.groups(d).find(u.GroupVersionKind()).schema(ctx, u)
+	document, err := checkers.For(u.GroupVersionKind()).Schema(ctx, lint.Request{Target: c.target(d.Cluster), Object: u, Resources: in.Cluster(d.Cluster)})
 	if err != nil {
 		return 0, err
 	}
-	return ExitOK, writeJSON(c.Stdout, document)
+	return ExitOK, report.WriteJSON(c.Stdout, document)
 }
 
 // ofKind returns an empty resource of a kind, which may be written in lower case.
-func ofKind(name string, supported []schema.GroupVersionKind) (document, error) {
+func ofKind(name string, supported []schema.GroupVersionKind) (*repo.Document, error) {
 	i := slices.IndexFunc(supported, func(k schema.GroupVersionKind) bool { return strings.EqualFold(k.Kind, name) })
 	if i < 0 {
-		return document{}, fmt.Errorf("unknown kind %q; supported: %s", name, joinKinds(supported))
+		return nil, fmt.Errorf("unknown kind %q; supported: %s", name, lint.JoinKinds(supported))
 	}
-	d := document{Unstructured: unstructured.Unstructured{Object: map[string]any{}}}
+	d := &repo.Document{}
 	d.SetGroupVersionKind(supported[i])
 	return d, nil
 }
 
 // first returns the first resource of a supported kind.
-func (in *input) first(file string) (document, error) {
-	for _, d := range in.documents {
-		if slices.Contains(in.kinds, d.GroupVersionKind()) {
+func first(in *repo.Snapshot, file string, supported []schema.GroupVersionKind) (*repo.Document, error) {
+	for _, d := range in.Documents {
+		if slices.Contains(supported, d.GroupVersionKind()) {
 			return d, nil
 		}
 	}
-	return document{}, fmt.Errorf("no resource of a supported kind found in %s; supported: %s", file, joinKinds(in.kinds))
+	return nil, fmt.Errorf("no resource of a supported kind found in %s; supported: %s", file, lint.JoinKinds(supported))
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // Build holds the versions of the program and of what it was built with.
@@ -19,10 +21,6 @@ func (c *command) versionCommand() *cobra.Command {
 func (c *command) version(ctx context.Context, _ []string) (int, error) {
 	printf(c.Stdout, "portcullis %s\n", c.Build.Version)
 	printf(c.Stdout, "built with %s, Helm %s, Kubernetes libraries %s\n", c.Build.Go, c.Build.Helm, c.Build.Kubernetes)
-	groups, err := c.kindGroups(ctx, &repository{})
-	if err != nil {
-		return 0, err
-	}
-	printf(c.Stdout, "supported kinds: %s\n", joinKinds(groups(nil).kinds()))
+	printf(c.Stdout, "supported kinds: %s\n", lint.JoinKinds(c.checkers(ctx).Kinds()))
 	return ExitOK, nil
 }

@@ -76,6 +76,10 @@ const (
 	TooManyFaults Code = "TooManyFaults"
 	// ManifestInvalid is a file the offline command cannot read as YAML or JSON.
 	ManifestInvalid Code = "ManifestInvalid"
+	// NotBuilt is a part of a repository that was not built, so that its resources were not checked.
+	NotBuilt Code = "NotBuilt"
+	// CheckFailed is a resource whose check did not finish.
+	CheckFailed Code = "CheckFailed"
 	// GateEnforced says that a HelmRelease or an Application is refused since its namespace asks for it.
 	GateEnforced Code = "GateEnforced"
 	// FieldDuplicate is a key that stands twice in one map of a file or of a rendered object: the last one is taken.

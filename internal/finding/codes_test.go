@@ -7,18 +7,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/docs"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
 // TestEveryCodeIsProduced keeps codes away that nothing says yet: a reader of the list would wait for them.
 func TestEveryCodeIsProduced(t *testing.T) {
-	text, err := os.ReadFile("codes.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	codes := regexp.MustCompile(`(?m)^\t(\w+) +Code = "(\w+)"$`).FindAllStringSubmatch(string(text), -1)
-	if len(codes) < 30 {
-		t.Fatalf("found only %d codes in codes.go", len(codes))
-	}
+	codes := declared(t)
 	produced := map[string]bool{}
 	used := regexp.MustCompile(`\bfinding\.(\w+)`)
 	for _, folder := range []string{"..", "../../webhooks"} {
@@ -43,5 +39,34 @@ func TestEveryCodeIsProduced(t *testing.T) {
 		if !produced[c[1]] {
 			t.Errorf("nothing produces %s", c[1])
 		}
+	}
+}
+
+// declared returns the name and the value of each code, as submatches.
+func declared(t *testing.T) [][]string {
+	t.Helper()
+	files, err := filepath.Glob("codes*.go")
+	var codes [][]string
+	for _, file := range files {
+		codes = append(codes, regexp.MustCompile(`(?m)^(?:\t|const )(\w+) +Code = "(\w+)"`).FindAllStringSubmatch(testfile.Text(t, file), -1)...)
+	}
+	if err != nil || len(codes) < 30 {
+		t.Fatalf("found only %d codes: %v", len(codes), err)
+	}
+	return codes
+}
+
+func TestEveryCodeIsDocumentedOnce(t *testing.T) {
+	known := map[string]bool{}
+	for _, c := range declared(t) {
+		if known[c[2]] = true; docs.Code(c[2]) == "" {
+			t.Errorf("docs/codes*.md does not explain %s", c[2])
+		}
+	}
+	for _, code := range docs.Codes() {
+		if !known[code] {
+			t.Errorf("%s is not a code, or is explained twice", code)
+		}
+		delete(known, code)
 	}
 }

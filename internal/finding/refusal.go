@@ -18,7 +18,7 @@ func Refusal(kind schema.GroupKind, name string, faults []Fault) *metav1.Status 
 	causes := make([]metav1.StatusCause, 0, len(faults))
 	lines := make([]string, 0, len(faults))
 	for _, f := range faults {
-		causes = append(causes, metav1.StatusCause{Type: metav1.CauseType(f.Code), Field: f.Field, Message: f.Message + " [" + string(f.Code) + "]"})
+		causes = append(causes, metav1.StatusCause{Type: metav1.CauseType(f.Code), Field: f.Field, Message: f.Text() + " [" + string(f.Code) + "]"})
 		lines = append(lines, "* "+strings.ReplaceAll(f.Line(), "\n", "\n  "))
 	}
 	reason, code := answer(faults)
@@ -46,7 +46,7 @@ func answer(faults []Fault) (metav1.StatusReason, int32) {
 
 // Line returns the fault as one text: field, message, code.
 func (f Fault) Line() string {
-	text := f.Message + " [" + string(f.Code) + "]"
+	text := f.Text() + " [" + string(f.Code) + "]"
 	if f.Field == "" {
 		return text
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Severity says whether a fault refuses the object or only warns about it.
@@ -39,6 +41,14 @@ type Fault struct {
 	Field string
 	// Message says what is expected and what was found, in plain words and without any secret.
 	Message string
+	// Remedy says what to do, where Message does not. It is printed after the message.
+	Remedy string
+	// Source locates the value where a referenced file or object holds it. At sets it together with Field.
+	Source values.Source
+	// Object is the rendered object that the finding is about, if any.
+	Object Object
+	// Unchecked is set where the finding says that something was not checked.
+	Unchecked Cause
 	// Value is a digest of the value at Field, so that Ratchet can tell an old fault from a new one, or Absent. It is
 	// never printed.
 	Value string

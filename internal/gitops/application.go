@@ -108,6 +108,7 @@ func (a application) release(source fields, field string, from Source) Release {
 		},
 		Chart:       from,
 		AsItIs:      helm == nil && from.Files != nil && len(from.subcharts()) > 0,
+		Applier:     chartcheck.ArgoCD,
 		KeepsLast:   true,
 		SkipsSchema: helm.is("skipSchemaValidation"),
 		KubeVersion: helm.text("kubeVersion"),

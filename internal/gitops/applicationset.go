@@ -2,8 +2,6 @@ package gitops
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -39,43 +37,3 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 	}
 	return out, faults
 }
-
-// Joined returns what was found in each release. What several Applications of a set have in common is said once; what only some of them
-// have names them.
-func Joined(releases []Release, found [][]finding.Fault) []finding.Fault {
-	type sentence struct{ field, message string }
-	in := map[sentence][]string{}
-	applications := map[string]bool{}
-	of := func(i int, f finding.Fault) sentence { // What a chart renders has the name of the Application.
-		return sentence{f.Field, strings.ReplaceAll(f.Message, releases[i].Key.Name, "*")}
-	}
-	for i, faults := range found {
-		applications[releases[i].Application] = true
-		for _, f := range faults {
-			if said := of(i, f); !slices.Contains(in[said], releases[i].Application) {
-				in[said] = append(in[said], releases[i].Application)
-			}
-		}
-	}
-	var out []finding.Fault
-	for i, faults := range found {
-		for _, f := range faults {
-			said := of(i, f)
-			names := in[said]
-			delete(in, said)
-			switch {
-			case names == nil:
-				continue
-			case len(names) < len(applications) && len(names) > maxNames:
-				f.Message += fmt.Sprintf(" (Applications %s and %d more)", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
-			case len(names) < len(applications):
-				f.Message += " (Application " + strings.Join(names, ", ") + ")"
-			}
-			out = append(out, f)
-		}
-	}
-	return out
-}
-
-// maxNames is how many Applications a message names.
-const maxNames = 3

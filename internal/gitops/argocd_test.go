@@ -1,14 +1,11 @@
 package gitops
 
 import (
-	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 func appset(spec string) *unstructured.Unstructured {
@@ -52,38 +49,16 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			releases, faults := Releases(c.of, facts)
-			found := [][]finding.Fault{}
 			for _, r := range releases {
-				found = append(found, r.Values(nil).Faults)
+				faults = append(faults, r.Values(nil).Faults...)
 			}
 			var got []string
-			for _, f := range append(faults, Joined(releases, found)...) {
+			for _, f := range faults {
 				got = append(got, f.Severity.String()+" "+f.Field+": "+f.Message)
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)
 			}
 		})
-	}
-}
-
-func TestAFaultOfSeveralApplicationsIsSaidOnce(t *testing.T) {
-	var releases []Release
-	var found [][]finding.Fault
-	for _, name := range []string{"web-a", "web-b", "web-c"} {
-		r := Release{Application: name}
-		r.Key.Name = name
-		faults := []finding.Fault{{Field: "all", Message: "renders Deployment " + name}}
-		if name != "web-b" {
-			faults = append(faults, finding.Fault{Field: "some", Message: "wrong"})
-		}
-		releases, found = append(releases, r), append(found, faults)
-	}
-	var got []string
-	for _, f := range Joined(releases, found) {
-		got = append(got, f.Field+": "+f.Message)
-	}
-	if diff := cmp.Diff("all: renders Deployment web-a; some: wrong (Application web-a, web-c)", strings.Join(got, "; ")); diff != "" {
-		t.Errorf("-want +got:\n%s", diff)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	helmchart "helm.sh/helm/v3/pkg/chart"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
@@ -37,9 +38,15 @@ func (e *UnreadError) Error() string { return e.Reason }
 // Unchecked says why there is no chart to check the values against, and then what is wrong with them whatever the chart is. Only a chart that
 // cannot be used is an error.
 func (r Release) Unchecked(err error) []finding.Fault {
-	why := finding.Fault{Severity: finding.Warning, Code: finding.ChartPending, Field: r.Fields.Chart, Message: "the values are not checked: " + err.Error()}
+	why := finding.Fault{
+		Severity: finding.Warning, Code: finding.ChartPending, Field: r.Fields.Chart, Unchecked: finding.ChartUnavailable,
+		Message: "the values are not checked: " + finding.WithoutCredentials(err.Error()),
+	}
+	if missing, ok := errors.AsType[*UnreadError](err); ok && missing.Remote {
+		why.Remedy = "use --pull, or put it into the directory of --charts"
+	}
 	if problem, ok := errors.AsType[*chart.Problem](err); ok {
-		why = finding.Fault{Code: finding.ChartFault, Field: r.Fields.Chart, Message: "the chart cannot be used: " + problem.Sentence}
+		why = chartcheck.Fault(finding.Error, finding.ChartFault, r.Fields.Chart, "the chart cannot be used: "+problem.Sentence)
 	}
 	return append([]finding.Fault{why}, r.Values(nil).Faults...)
 }

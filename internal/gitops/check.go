@@ -23,6 +23,8 @@ type Request struct {
 	Capabilities render.Capabilities
 	// Assumed says that the cluster may serve more than the Capabilities.
 	Assumed bool
+	// KubeVersionAssumed says that the Kubernetes version is a default, not that of the cluster.
+	KubeVersionAssumed bool
 	// NoRender leaves the templates out.
 	NoRender bool
 }
@@ -32,6 +34,9 @@ type Checked struct {
 	Values
 	// Rendered is nil where the values are refused before.
 	Rendered *render.Result
+	// Input and Tools are what the release was rendered with, so that it can be rendered again with other values.
+	Input chartcheck.Release
+	Tools chartcheck.Tools
 }
 
 // Check checks the values of a release against its chart. What a value that is not known may cause is a warning. The error says that
@@ -41,12 +46,13 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
 		DropsUnknownFields: true, // It depends on how the controller applies them.
+		Applier:            r.Applier,
 	}
 	found, rendered, err := r.judge(ctx, req, release)
 	if err != nil {
 		return Checked{}, err
 	}
-	out.Rendered = rendered
+	out.Rendered, out.Input, out.Tools = rendered, release, req.Tools
 	if variable := variables(out.Effective, r.Application != ""); len(variable) > 0 && refuses(found) {
 		release.Effective = out.Effective.Without(variable...)
 		without, _, err := r.judge(ctx, req, release)
@@ -100,17 +106,8 @@ func (r Release) judge(ctx context.Context, req Request, release chartcheck.Rele
 
 // tolerated turns into warnings what does not stop the controller of the release.
 func (r Release) tolerated(faults []finding.Fault) []finding.Fault {
-	for i, f := range faults {
-		switch {
-		case f.Severity != finding.Error:
-		case r.SkipsSchema && f.Code == finding.SchemaViolation:
-			faults[i].Severity = finding.Warning
-			faults[i].Message += "; the release skips schema validation"
-		case r.KeepsLast && f.Code == finding.DuplicateObject:
-			faults[i].Severity = finding.Warning
-		}
-	}
-	return faults
+	finding.Soften(faults, "; the release skips schema validation", func(f finding.Fault) bool { return r.SkipsSchema && f.Code == finding.SchemaViolation })
+	return finding.Soften(faults, "", func(f finding.Fault) bool { return r.KeepsLast && f.Code == finding.DuplicateObject })
 }
 
 // apisAskedFor returns the APIs that the templates of a chart look for. Some charts fail where one is missing.
@@ -170,30 +167,14 @@ func softened(faults, without []finding.Fault, unknown []string) []finding.Fault
 	for _, f := range without {
 		said[sentence{f.Field, f.Message}] = true
 	}
-	var out []finding.Fault
-	for _, f := range faults {
-		if f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] {
-			if slices.Contains(unknown, f.Field) {
-				continue
-			}
-			f.Severity = finding.Warning
-			f.Message += "; this may change once the variables of the values are known"
-		}
-		out = append(out, f)
-	}
-	return out
+	uncertain := func(f finding.Fault) bool { return f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] }
+	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return uncertain(f) && slices.Contains(unknown, f.Field) })
+	return finding.Soften(faults, "; this may change once the variables of the values are known", uncertain)
 }
 
 // provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.
 func provisional(faults []finding.Fault, missing []string) []finding.Fault {
-	if len(missing) == 0 {
-		return faults
-	}
-	for i, f := range faults {
-		if f.Severity == finding.Error && (f.Value == finding.Absent || f.Lacking || f.Code == finding.RenderFailed || f.Code == finding.DuplicateObject) {
-			faults[i].Severity = finding.Warning
-			faults[i].Message += "; this may change once " + strings.Join(missing, ", ") + " is known"
-		}
-	}
-	return faults
+	return finding.Soften(faults, "; this may change once "+strings.Join(missing, ", ")+" is known", func(f finding.Fault) bool {
+		return len(missing) > 0 && (f.NeedsMoreValues() || f.Code == finding.RenderFailed || f.Code == finding.DuplicateObject)
+	})
 }

@@ -77,7 +77,7 @@ func (l *layers) addReference(field string, ref fields, namespace string, facts 
 	if _, encrypted := tree["sops"].(map[string]any); encrypted {
 		delete(tree, "sops") // Flux removes it when it decrypts the file.
 	}
-	l.add(values.ReferenceTree(field, source, ref.text("kind") == "Secret", tree))
+	l.add(values.ReferenceTree(field, source, ref.text("kind") == "Secret", tree).OfObject(ref.text("kind"), ref.text("name")))
 }
 
 // addTarget sets a single value, as helm --set does. Where spec.values has one there as well, older controllers take that.
@@ -104,7 +104,7 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 				"has no effect, since "+field+" sets the same value; helm-controller before 1.7 may take this one instead")
 		}
 	}
-	l.add(layer)
+	l.add(layer.OfObject(ref.text("kind"), ref.text("name")))
 }
 
 // assigned is the layer of one assignment of the form that helm --set takes. An index changes a list that is there already, so that

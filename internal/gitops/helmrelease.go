@@ -39,6 +39,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 		SkipsSchema: spec.sub("install").is("disableSchemaValidation") || spec.sub("upgrade").is("disableSchemaValidation"),
 		Fields:      chartcheck.Fields{Spec: "spec", Chart: "spec.chart"},
 		ValuesField: "spec.values",
+		Applier:     chartcheck.Flux,
 	}
 	if spec.sub("chartRef") != nil {
 		r.Fields.Chart = "spec.chartRef"

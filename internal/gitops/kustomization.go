@@ -45,6 +45,7 @@ func kustomizationReleases(u *unstructured.Unstructured, facts Facts) []Release 
 			APIVersions: entry.texts("apiVersions"),
 			Fields:      chartcheck.Fields{Spec: k.field, Chart: k.field + ".name"},
 			ValuesField: k.field + ".valuesInline",
+			Applier:     chartcheck.Kustomize,
 			layers:      k.layers,
 		}
 	}

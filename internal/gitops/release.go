@@ -21,6 +21,8 @@ type Release struct {
 	Key object.ReleaseKey
 	// Chart says where the chart comes from.
 	Chart Source
+	// Applier is the program that applies the objects.
+	Applier chartcheck.Applier
 	// SkipsSchema says that the controller does not check the values against the schema of the chart.
 	SkipsSchema bool
 	// KeepsLast says that the controller applies the last of several objects with the same name, and warns.

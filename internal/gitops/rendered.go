@@ -27,27 +27,25 @@ func Installing(rendered []*unstructured.Unstructured) []*unstructured.Unstructu
 // there, or in the template, where those can be told.
 func (r Release) Within(u *unstructured.Unstructured, f finding.Fault, effective values.Effective) finding.Fault {
 	name := object.RefOf(u).String()
-	if _, _, _, elsewhere := values.SplitField(f.Field); elsewhere {
+	if f.Source.Name != "" {
 		f.Message += " (" + name + ")"
 		return f
 	}
-	if field := r.sourceOf(f.Field, effective); field != "" {
-		f.Field = field
+	if origin := r.sourceOf(f.Field, effective); origin.Field != "" {
+		f = f.At(origin)
 		f.Message += " (" + name + ")"
 		return f
 	}
 	if template := r.templateOf(u); template != "" {
-		f.Field = r.Fields.Chart + " (" + template + ", " + f.Field + ")"
-		return f
+		return f.At(values.InFile(r.Fields.Chart, template, f.Field))
 	}
 	f.Message = "renders " + name + ": " + f.Field + ": " + f.Message
-	f.Field = r.Fields.Spec
-	return f
+	return f.At(values.Origin{Field: r.Fields.Spec})
 }
 
 // sourceOf returns the value that a field of a rendered resource was most likely copied from: the one whose last names are the same. It is
 // empty where several are.
-func (r Release) sourceOf(field string, effective values.Effective) string {
+func (r Release) sourceOf(field string, effective values.Effective) values.Origin {
 	if r.Chart.Files != nil {
 		file := path.Join(r.Chart.Path, "values.yaml")
 		if text, err := fs.ReadFile(r.Chart.Files, file); err == nil {
@@ -65,9 +63,9 @@ func (r Release) sourceOf(field string, effective values.Effective) string {
 		}
 	})
 	if several || longest < enough {
-		return ""
+		return values.Origin{}
 	}
-	return effective.Origin(found).Field
+	return effective.Origin(found)
 }
 
 // visit calls back with the path of every value, maps and lists included.

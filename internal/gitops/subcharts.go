@@ -83,7 +83,7 @@ func (s Source) strayValues(field string) []finding.Fault {
 		if near := schemas.Nearest(key, names); near != "" {
 			message += fmt.Sprintf("; did you mean %q?", near)
 		}
-		out = append(out, chartcheck.Fault(finding.Warning, finding.UnknownValue, field+" ("+file+", "+values.Path{key}.String()+")", message))
+		out = append(out, chartcheck.Fault(finding.Warning, finding.UnknownValue, "", message).At(values.InFile(field, file, values.Path{key}.String())))
 	}
 	return out
 }
@@ -159,7 +159,7 @@ func folderRelease(u *unstructured.Unstructured, facts Facts) Release {
 	return Release{
 		Key:    object.ReleaseKey{Name: path.Base(u.GetName()), Namespace: path.Base(u.GetName())},
 		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: facts.Repository("")},
-		Fields: chartcheck.Fields{Spec: "dependencies", Chart: "dependencies"}, KeepsLast: true,
+		Fields: chartcheck.Fields{Spec: "dependencies", Chart: "dependencies"}, KeepsLast: true, Applier: chartcheck.Helm,
 		layers: func(*chart.Chart) layers { return layers{missing: []string{"the values of the release"}} },
 	}
 }

@@ -84,7 +84,9 @@ func splitHooks(req Request, docs []document, shapes *builtin.Shapes) (Result, e
 			})
 		}
 		release.addInvalid(doc.template, u, shapes)
-		object.StampRelease(u, owner)
+		if owner.Kind != "" { // Only the operator's own releases have a kind, and carry its labels.
+			object.StampRelease(u, owner)
+		}
 		if isHook {
 			hooks, byObject[u] = append(hooks, u), hook
 		} else {

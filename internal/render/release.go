@@ -42,17 +42,17 @@ func (r Result) all() []*unstructured.Unstructured {
 
 // DuplicateObjects returns, in install order and each once, the objects that the chart renders more than once. Applied
 // one after the other they would overwrite each other on every pass. Hooks do not count: a chart may render one object
-// once per event.
-func (r Result) DuplicateObjects() []object.Ref {
+// once per event. The namespace is that of the release.
+func (r Result) DuplicateObjects(namespace string) []object.Ref {
 	type identity struct{ group, kind, namespace, name string }
 	count := map[identity]int{}
 	var out []object.Ref
 	for _, u := range r.Objects {
 		ref := object.RefOf(u)
 		id := identity{ref.GVK.Group, ref.GVK.Kind, ref.Namespace, ref.Name}
-		if owner, ok := object.ReleaseOf(u); ok && id.namespace == "" {
+		if id.namespace == "" {
 			// Where the object lands when it is namespaced; for one that is not it makes no difference.
-			id.namespace = owner.Namespace
+			id.namespace = namespace
 		}
 		if count[id]++; count[id] == 2 {
 			out = append(out, ref)

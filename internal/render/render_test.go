@@ -194,7 +194,7 @@ func TestObjectsRenderedTwiceAreNamedOnce(t *testing.T) {
 		t.Fatalf("Render: %v", err)
 	}
 	var got []string
-	for _, ref := range release.DuplicateObjects() {
+	for _, ref := range release.DuplicateObjects("alexandria") {
 		got = append(got, ref.String())
 	}
 	if diff := cmp.Diff([]string{"Deployment alexandria/same"}, got); diff != "" {

@@ -1,8 +1,7 @@
 package values
 
 import (
-	"slices"
-	"strings"
+	"cmp"
 )
 
 // Layer is one source of values. It is immutable and shares nothing with what it was made from.
@@ -13,6 +12,8 @@ type Layer struct {
 	sensitive bool
 	typing    Typing
 	root      *node
+	// objectKind and objectName are set where the source is an object, not a file.
+	objectKind, objectName string
 }
 
 // node is a value of one layer: a map of nodes, or a leaf. Lists are leaves, since they never merge.
@@ -31,6 +32,12 @@ func Tree(kind LayerKind, field string, tree map[string]any) Layer {
 // gitlab-values». Without a source, the field itself sets the values. Nothing of a sensitive layer is ever printed.
 func ReferenceTree(field, source string, sensitive bool, tree map[string]any) Layer {
 	return Layer{kind: Reference, field: field, source: source, sensitive: sensitive, root: nodeOf(tree, "")}
+}
+
+// OfObject returns a Reference layer whose source is a ConfigMap or Secret. Any other source is a file.
+func (l Layer) OfObject(kind, name string) Layer {
+	l.objectKind, l.objectName = kind, name
+	return l
 }
 
 // Typed returns the layer with what changes the type of its values.
@@ -120,11 +127,8 @@ func (l Layer) origin(at *node, p, tail Path) Origin {
 	case Override:
 		o.Source = SourceOperatorOverride
 	case Reference:
-		o.Source, o.Field = l.source, l.field
-		inside := slices.DeleteFunc([]string{l.source, full.String()}, func(part string) bool { return part == "" })
-		if len(inside) > 0 {
-			o.Field += " (" + strings.Join(inside, ", ") + ")"
-		}
+		o = referenced(l.source, Source{Reference: l.field, Kind: l.objectKind, Name: cmp.Or(l.objectName, l.source), Path: full.String()})
+		o.Sensitive, o.Typing = l.sensitive, l.typing
 	case FreeForm:
 		o.Field = full.Under(l.field)
 	case Derived:

@@ -55,6 +55,8 @@ type Origin struct {
 	// Source names what stands behind it where a field alone does not say: the referenced object, or one of the Source
 	// constants.
 	Source string
+	// In locates the value of a Reference layer. Field says the same for people.
+	In Source
 	// Sensitive marks a value that came from a Secret. It is never printed.
 	Sensitive bool
 	// Typing says how the type of the value is changed, where that is not done by quotes.
@@ -72,12 +74,29 @@ func (o Origin) String() string {
 	return o.Source
 }
 
-// SplitField takes apart the Field of a value that a referenced object sets: the reference, the object, and the value in it.
-func SplitField(field string) (reference, source, path string, ok bool) {
-	reference, inside, found := strings.Cut(field, " (")
-	inside, closed := strings.CutSuffix(inside, ")")
-	source, path, _ = strings.Cut(inside, ", ")
-	return reference, source, path, found && closed
+// Source locates a value in a file or an object that a resource refers to. It is zero for a value of the resource itself.
+type Source struct {
+	// Reference is the field of the resource that names the source, such as spec.valuesFrom[0].
+	Reference string
+	// Kind is ConfigMap or Secret, and empty for a file.
+	Kind string
+	// Name is that of the object, or the path of the file in its repository.
+	Name string
+	// Path is the field in the source, such as image.tag.
+	Path string
+}
+
+// InFile returns the origin of a field of a file, which the field reference of a resource leads to.
+func InFile(reference, file, path string) Origin {
+	return referenced(file, Source{Reference: reference, Name: file, Path: path})
+}
+
+func referenced(label string, in Source) Origin {
+	o := Origin{Kind: Reference, Field: in.Reference, Source: label, In: in}
+	if inside := slices.DeleteFunc([]string{label, in.Path}, func(part string) bool { return part == "" }); len(inside) > 0 {
+		o.Field += " (" + strings.Join(inside, ", ") + ")"
+	}
+	return o
 }
 
 // userWritten reports whether a person decided on the value: a structured field, a reference or the free-form values.

@@ -41,13 +41,16 @@ type Shadow struct {
 	Fields []string
 }
 
-// Field returns the field the warning belongs to: the value an override replaces, else the value that replaces another.
-func (s Shadow) Field() string {
+// Origin returns the value the warning belongs to: the one an override replaces, else the one that replaces another.
+func (s Shadow) Origin() Origin {
 	if s.Kind == OverrideReplaced {
-		return s.Lower.Field
+		return s.Lower
 	}
-	return s.Upper.Field
+	return s.Upper
 }
+
+// Field returns the field of Origin.
+func (s Shadow) Field() string { return s.Origin().Field }
 
 // Message returns one sentence in plain words, to be put behind Field. It quotes no value a person wrote.
 func (s Shadow) Message() string {

@@ -58,7 +58,7 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 	}
 	origin := r.effective.Origin(path)
 	value, written := r.effective.Lookup(path)
-	fault := finding.Fault{Code: finding.SchemaViolation, Field: origin.Field, Value: finding.Absent, Lacking: f.lacking}
+	fault := finding.Fault{Code: finding.SchemaViolation, Field: origin.Field, Source: origin.In, Value: finding.Absent, Lacking: f.lacking}
 	if written {
 		fault.Value = values.Digest(map[string]any{"": value})
 	}
@@ -81,7 +81,7 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 		fault.Field = r.effective.FieldFor(path)
 		before, after = "the chart refuses the Operator's default: ", after+"; set another value"
 	case !written:
-		fault.Code, fault.Field = finding.ChartFault, ""
+		fault.Code, fault.Field, fault.Source = finding.ChartFault, "", values.Source{}
 		before, after = "the chart refuses its own default of "+path.String()+": ", after+"; set "+r.effective.FieldFor(path)+" to override it"
 	}
 	fault.Message = before + f.words
@@ -139,7 +139,7 @@ func (r *reporter) misplaced(place []string) {
 		r.faults = append(r.faults, pendingFault{Fault: r.broken("its default values for the subchart " + dotted(place) + " are no map")})
 		return
 	}
-	fault := finding.Fault{Code: finding.ValuesTypeMismatch, Field: origin.Field, Value: values.Digest(map[string]any{"": value})}
+	fault := finding.Fault{Code: finding.ValuesTypeMismatch, Field: origin.Field, Source: origin.In, Value: values.Digest(map[string]any{"": value})}
 	if fault.Field == "" {
 		fault.Field = r.effective.FieldFor(path)
 	}

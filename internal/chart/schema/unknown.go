@@ -221,7 +221,7 @@ func (s *unknownFinder) nullWithoutEffect(path values.Path) {
 func (s *unknownFinder) warning(code finding.Code, path values.Path) finding.Fault {
 	value, _ := s.effective.Lookup(path)
 	return finding.Fault{
-		Severity: finding.Warning, Code: code, Field: s.effective.Origin(path).Field,
+		Severity: finding.Warning, Code: code,
 		Value: values.Digest(map[string]any{"": value}),
-	}
+	}.At(s.effective.Origin(path))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // disclosed returns faults as the audience may read them. It is the last step of every plan, so that no rule has to
@@ -129,8 +130,9 @@ func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool
 		texts[cause+suffix] = fmt.Sprintf("%s, caused by referenced values; for details, run: %s%s", cause, p.showing(hidden), suffix)
 	}
 	f.Message = texts[cause+suffix]
-	if strings.HasPrefix(f.Field, "spec.chart.valuesFrom[") {
-		f.Field, _, _ = strings.Cut(f.Field, " ") // The rest is the path of the value.
+	f.Remedy, f.Object = "", finding.Object{}
+	if f.Source.Reference != "" {
+		f = f.At(values.Origin{Field: f.Source.Reference}) // Without the path of the value.
 	} else if !repeated[said{f.Code, f.Field, ""}] {
 		f.Field = "spec" // Which of many written values is named can tell a hidden one.
 	}

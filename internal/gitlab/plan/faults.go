@@ -31,7 +31,7 @@ func shadowFaults(effective values.Effective) []finding.Fault {
 	shadows := effective.Shadows()
 	out := make([]finding.Fault, 0, len(shadows))
 	for _, s := range shadows {
-		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), s.Field(), s.Message()))
+		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", s.Message()).At(s.Origin()))
 	}
 	return out
 }

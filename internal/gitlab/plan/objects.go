@@ -32,8 +32,8 @@ func boundaryFaults(p *Plan) []finding.Fault {
 		if written == nil {
 			written = sourcesOf(p.Effective)
 		}
-		out = append(out, chartcheck.Fault(finding.Error, finding.ObjectRefused, written.field(object.RefOf(o), refusal),
-			fmt.Sprintf("%s: %s", object.RefOf(o), refusal.Text)))
+		out = append(out, chartcheck.Fault(finding.Error, finding.ObjectRefused, "",
+			fmt.Sprintf("%s: %s", object.RefOf(o), refusal.Text)).At(written.field(object.RefOf(o), refusal)))
 	}
 	return out
 }
@@ -88,7 +88,7 @@ func note(places map[string]values.Path, key string, at values.Path) {
 
 // field returns where the fault stands: in an object that the values hold as it is, else where the text at fault was
 // written, else spec.
-func (s *sources) field(ref object.Ref, refusal *boundary.Refusal) string {
+func (s *sources) field(ref object.Ref, refusal *boundary.Refusal) values.Origin {
 	at := s.objects[ref.GVK.Kind+"/"+ref.Name]
 	switch {
 	case at != nil:
@@ -102,9 +102,9 @@ func (s *sources) field(ref object.Ref, refusal *boundary.Refusal) string {
 		at = s.keys[refusal.Field[strings.LastIndex(refusal.Field, ".")+1:]]
 	}
 	if at != nil {
-		if field := s.effective.Origin(at).Field; field != "" {
-			return field
+		if origin := s.effective.Origin(at); origin.Field != "" {
+			return origin
 		}
 	}
-	return "spec"
+	return values.Origin{Field: "spec"}
 }

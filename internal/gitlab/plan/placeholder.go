@@ -26,13 +26,7 @@ func (p *Plan) asWarnings(faults []finding.Fault, mayResolve func(finding.Fault)
 	if !p.Incomplete() {
 		return faults
 	}
-	for i, f := range faults {
-		if f.Severity == finding.Error && mayResolve(f) {
-			faults[i].Severity = finding.Warning
-			faults[i].Message += p.provisional()
-		}
-	}
-	return faults
+	return finding.Soften(faults, p.provisional(), mayResolve)
 }
 
 // provisional is what follows the message of a fault that missing values may resolve.
@@ -50,7 +44,7 @@ func (p *Plan) mayResolveValue(f finding.Fault) bool {
 			return true
 		}
 	}
-	return lacking && (f.Value == finding.Absent || f.Lacking)
+	return lacking && f.NeedsMoreValues()
 }
 
 // mayResolveRender reports whether what is missing may mend a failed render. A chart refuses in its own words what it does not

@@ -86,6 +86,9 @@ func (p *Plan) policyFault(v policy.Violation) (finding.Fault, bool) {
 	f := chartcheck.Fault(severity, code, field, fmt.Sprintf("%s (%s)%s", v.Message, strings.Join(details, ", "), tail))
 	f.Reason = metav1.StatusReason(v.Reason)
 	if v.Cause != nil && v.Cause.Variable == "values" {
+		if origin := p.Effective.Origin(v.Cause.Path); origin.Field == field {
+			f = f.At(origin)
+		}
 		// The same value is no new fault, whichever layer sets it.
 		f.Value = values.Digest(map[string]any{v.Policy + "/" + v.Rule: v.Cause.Value})
 	}
@@ -114,8 +117,8 @@ func (p *Plan) policyCause(v policy.Violation) (field string, details []string) 
 		origin = p.Effective.Origin(c.Path)
 	}
 	if v.Hidden {
-		if entry, _, ok := strings.Cut(origin.Field, " "); ok && origin.Kind == values.Reference {
-			return entry, nil
+		if origin.Kind == values.Reference {
+			return origin.In.Reference, nil
 		}
 		return "spec", nil
 	}
@@ -187,7 +190,7 @@ func (p *Plan) setBy(some func(i int) bool, fields []string, more bool) func(val
 		case origin.Kind == values.FreeForm || origin.Kind == values.Override:
 			return false
 		case last >= 0:
-			above := func(r Referenced) bool { return strings.HasPrefix(origin.Field, r.Field+" ") }
+			above := func(r Referenced) bool { return origin.In.Reference == r.Field }
 			return !slices.ContainsFunc(p.References[last+1:], above)
 		}
 		return slices.ContainsFunc(fields, func(field string) bool { return origin.Field == field || strings.HasPrefix(origin.Field, field+".") })

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -115,10 +114,10 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 		if err != nil {
 			return finding.Verdict{}, err
 		}
-		warnOf(faults, func(f finding.Fault) bool { return slices.Contains(before, f) })
+		faults = finding.Ratchet(finding.Verdict{Faults: before}, finding.Verdict{Faults: faults}).Faults
 	}
 	if gate != GateEnforce {
-		warnOf(faults, func(finding.Fault) bool { return true })
+		finding.Soften(faults, "", func(finding.Fault) bool { return true })
 	}
 	if refuses(faults) {
 		faults = append(faults, enforced(next))
@@ -127,15 +126,6 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 }
 
 func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: faults}.Refused() }
-
-// warnOf turns some faults into warnings.
-func warnOf(faults []finding.Fault, some func(finding.Fault) bool) {
-	for i, f := range faults {
-		if some(f) {
-			faults[i].Severity = finding.Warning
-		}
-	}
-}
 
 // enforced says whose decision a refusal is, and who else waits for it.
 func enforced(u *unstructured.Unstructured) finding.Fault {
@@ -159,18 +149,10 @@ func (r *Reviewer) gate(ctx context.Context, namespace string) (string, error) {
 // check returns the faults of every chart that a resource installs.
 func (r *Reviewer) check(ctx context.Context, u *unstructured.Unstructured) ([]finding.Fault, error) {
 	charts := gitops.Charts{Catalogue: &chart.Catalogue{}, Pull: r.Charts.Chart, Limits: chart.DefaultLimits()}
-	releases, out := gitops.Releases(u, sources{ctx, r.Resources})
-	for _, release := range releases {
-		opened, err := charts.Open(ctx, release.Chart)
-		if err != nil {
-			out = append(out, release.Unchecked(err)...)
-			continue
-		}
-		checked, err := release.Check(ctx, gitops.Request{Tools: chartcheck.Tools{Schemas: r.Schemas}, Chart: opened, NoRender: true})
-		if err != nil {
-			return nil, fmt.Errorf("check the values: %w", err)
-		}
-		out = append(out, checked.Faults...)
+	req := gitops.Request{Tools: chartcheck.Tools{Schemas: r.Schemas}, NoRender: true}
+	outcomes, out, err := gitops.CheckAll(ctx, u, sources{ctx, r.Resources}, charts, req, nil)
+	for _, outcome := range outcomes {
+		out = append(out, outcome.Faults...)
 	}
-	return out, nil
+	return out, err
 }

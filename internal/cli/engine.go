@@ -1,0 +1,74 @@
+package cli
+
+import (
+	"context"
+	"io/fs"
+
+	harborv1alpha1 "github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/config/crd"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+)
+
+// load reads the paths from the work tree.
+func (c *command) load(ctx context.Context, paths []string) (*repo.Snapshot, error) {
+	options := c.repoOptions(ctx, paths)
+	options.Outside, options.Logf = c.DirFS, c.logf
+	snapshot, err := repo.Load(ctx, c.openRoot(options.Root), paths, options)
+	for _, p := range paths {
+		if name, ok := options.Inside(p); err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
+			c.logf("skipped %q: it is a chart, which is checked with the releases that install it", p)
+		}
+	}
+	return snapshot, err
+}
+
+// loadFrom reads the paths from other files of the same repository, such as those of a Git revision.
+func (c *command) loadFrom(ctx context.Context, files fs.FS, paths []string) (*repo.Snapshot, error) {
+	return repo.Load(ctx, files, paths, c.repoOptions(ctx, paths))
+}
+
+func (c *command) repoOptions(ctx context.Context, paths []string) repo.Options {
+	return repo.Options{Location: repo.Find(paths, c.WorkingDir, c.DirFS), Stdin: c.Stdin, Fetch: c.fetcher(ctx)}
+}
+
+// read returns the documents of paths as they are written.
+func (c *command) read(paths []string) ([]*repo.Document, error) {
+	return repo.Read(paths, repo.Options{Stdin: c.Stdin, Outside: c.DirFS, Logf: c.logf})
+}
+
+// openRoot opens a directory that no link leads out of.
+func (c *command) openRoot(dir string) fs.FS {
+	if c.Root != nil {
+		if files, err := c.Root(dir); err == nil {
+			return files
+		}
+	}
+	return c.DirFS(dir)
+}
+
+// checkers returns those of this build. They keep parsed charts, so all runs of a command share them.
+func (c *command) checkers(ctx context.Context) lint.Checkers {
+	if c.wired == nil {
+		harbor := lint.Admitted(harborv1alpha1.Kinds(), rules.NewReviewer, crd.Harbor, "ClusterHarborConnection")
+		c.wired = append(c.gitlabCheckers(), harbor, policyChecker(), c.gitopsChecker(ctx))
+	}
+	return c.wired
+}
+
+// lintOptions returns what validate checks a snapshot with.
+func (c *command) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
+	options := lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender}
+	err := c.addPolicies(snapshot, &options)
+	return options, err
+}
+
+// target returns what is known about the API server of a cluster.
+func (c *command) target(string) lint.Target {
+	target := lint.NewTarget(c.kubeVersion, c.apiVersions)
+	target.KubeVersionAssumed = !c.kubeVersionSet
+	return target
+}

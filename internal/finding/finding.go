@@ -1,0 +1,71 @@
+package finding
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Object names a rendered object, and optionally a field of it and the template that rendered it.
+type Object struct {
+	APIVersion string `json:"apiVersion,omitempty"`
+	Kind       string `json:"kind"`
+	Namespace  string `json:"namespace,omitempty"`
+	Name       string `json:"name"`
+	Field      string `json:"field,omitempty"`
+	Template   string `json:"template,omitempty"`
+}
+
+// Cause is a short phrase that says why something was not checked. Reports count by cause, so it names no resource.
+type Cause string
+
+// The causes that several checks share.
+const (
+	ChartUnavailable Cause = "chart not available"
+	PartNotBuilt     Cause = "part of the repository not built"
+	TimedOut         Cause = "timed out"
+	NotRendered      Cause = "render not completed"
+)
+
+// At returns the finding placed at the value that has the given origin.
+func (f Fault) At(origin values.Origin) Fault {
+	f.Field, f.Source = origin.Field, origin.In
+	return f
+}
+
+// Text returns the message followed by the remedy.
+func (f Fault) Text() string {
+	if f.Remedy == "" {
+		return f.Message
+	}
+	return f.Message + "; " + f.Remedy
+}
+
+// NeedsMoreValues reports whether values that are not known yet could resolve the finding by adding a key.
+func (f Fault) NeedsMoreValues() bool { return f.Value == Absent || f.Lacking }
+
+// Soften turns the errors that are uncertain into warnings, in place, and appends the suffix to their messages.
+func Soften(faults []Fault, suffix string, uncertain func(Fault) bool) []Fault {
+	for i, f := range faults {
+		if f.Severity == Error && uncertain(f) {
+			faults[i].Severity = Warning
+			faults[i].Message += suffix
+		}
+	}
+	return faults
+}
+
+// WithoutCredentials removes the user information from the URLs in a text. A user name alone may be a token.
+func WithoutCredentials(text string) string {
+	if !strings.Contains(text, "://") || !strings.Contains(text, "@") {
+		return text
+	}
+	// The first form is a password with an unescaped slash, which a port followed by a path is not.
+	return regexp.MustCompile(`://(?:[^/\s:@\[]+:\d*[^\d/\s@][^\s@]*/[^\s@]*|[^/\s]+)@`).ReplaceAllStringFunc(text, func(found string) string {
+		if found == "://[masked]@" {
+			return found
+		}
+		return "://"
+	})
+}

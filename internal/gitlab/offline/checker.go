@@ -1,0 +1,98 @@
+//go:build bridge
+
+package offline
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/config/crd"
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// Checker is the lint.Checker of the GitLab kinds. It reads CRDs and charts when the first resource needs them.
+type Checker struct {
+	// FieldsOnly checks a resource against its CRD alone.
+	FieldsOnly bool
+
+	definitions func() (*definition.Set, error)
+	charts      func() (*chart.Catalogue, error)
+	tools       chartcheck.Tools
+	settings    derive.Settings
+	// instances maps an instancesKey to its GitLabCores. Every one is compared with the others of its namespace.
+	instances sync.Map
+}
+
+// New returns a checker for a manager that runs as the given service account.
+func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checker {
+	return &Checker{
+		charts: sync.OnceValues(charts), settings: derive.Settings{ManagerServiceAccount: serviceAccount},
+		tools: chartcheck.Tools{Schemas: schemas.NewChecker(), Renderer: render.NewInProcess()},
+		definitions: sync.OnceValues(func() (*definition.Set, error) {
+			files, err := crd.Files()
+			if err != nil {
+				return nil, fmt.Errorf("read the CRDs: %w", err)
+			}
+			return definition.New(files...)
+		}),
+	}
+}
+
+// Kinds returns the GitLab kinds.
+func (*Checker) Kinds() []schema.GroupVersionKind {
+	of := v2alpha1.GroupVersion.WithKind
+	return []schema.GroupVersionKind{of(v2alpha1.KindGitLabCore), of(v2alpha1.KindGitLabSecrets), of(v2alpha1.KindOrbit), of(v2alpha1.KindSiphon)}
+}
+
+// Namespaced is true for all of them.
+func (*Checker) Namespaced(string) bool { return true }
+
+func (k *Checker) reviewer(req lint.Request) (*admit.Reviewer, error) {
+	definitions, err := k.definitions()
+	if err != nil || req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
+		return &admit.Reviewer{Definitions: definitions}, err
+	}
+	catalogue, err := k.charts()
+	return &admit.Reviewer{Definitions: definitions, Tools: k.tools, Facts: &fileFacts{catalogue, req, &k.instances}, Settings: k.settings}, err
+}
+
+// Check reviews a resource as the webhook does.
+func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {
+	reviewer, err := k.reviewer(req)
+	if err != nil {
+		return nil, err
+	}
+	if k.FieldsOnly {
+		return []lint.Outcome{{Faults: append(reviewer.Definitions.Check(ctx, req.Object, nil), reviewer.Definitions.Unknown(req.Object)...)}}, nil
+	}
+	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender})
+	if err != nil {
+		return nil, fmt.Errorf("internal error: %w", err)
+	}
+	if req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
+		return []lint.Outcome{{Faults: review.Verdict.Faults}}, nil
+	}
+	return []lint.Outcome{*outcome(review, k.tools)}, nil
+}
+
+func outcome(review admit.Review, tools chartcheck.Tools) *lint.Outcome {
+	p := review.Plan
+	return &lint.Outcome{Faults: review.Verdict.Faults, Release: &lint.Release{
+		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Rendered: p.Rendered, Tools: tools,
+		Check: chartcheck.Release{
+			Key: p.Release, Chart: p.Chart, Effective: p.Effective, Capabilities: p.Capabilities.Capabilities,
+			Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
+		},
+	}}
+}

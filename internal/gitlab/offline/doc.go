@@ -1,0 +1,3 @@
+// Package offline runs the admission logic of the GitLab kinds over files, and plans Secrets and upgrades from them.
+// It needs the build tag bridge.
+package offline

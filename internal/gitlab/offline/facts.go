@@ -1,0 +1,148 @@
+//go:build bridge
+
+package offline
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// fileFacts reads what a plan refers to from the files of the run. Anything else may be in the cluster, so it is unknown, not
+// missing.
+type fileFacts struct {
+	catalogue *chart.Catalogue
+	request   lint.Request
+	instances *sync.Map
+}
+
+type instancesKey struct {
+	cluster   *repo.Cluster
+	namespace string
+}
+
+var _ plan.Facts = (*fileFacts)(nil)
+
+// Audience says that the reader of the output has the files.
+func (f *fileFacts) Audience() plan.Audience { return plan.FileOwner }
+
+// Chart opens a chart.
+func (f *fileFacts) Chart(ref chart.Ref) (*chart.Chart, error) {
+	opened, err := f.catalogue.Open(ref)
+	if err != nil {
+		return nil, fmt.Errorf("open the chart: %w", err)
+	}
+	return opened, nil
+}
+
+// Versions returns the versions there are of a chart.
+func (f *fileFacts) Versions(chart string) ([]string, error) { return f.catalogue.Versions(chart) }
+
+// ConfigMap returns a ConfigMap of the run.
+func (f *fileFacts) ConfigMap(_ context.Context, namespace, name string) (plan.Content, error) {
+	return f.content("ConfigMap", namespace, name), nil
+}
+
+// Secret returns a Secret of the run.
+func (f *fileFacts) Secret(_ context.Context, namespace, name string) (plan.Content, error) {
+	return f.content("Secret", namespace, name), nil
+}
+
+func (f *fileFacts) content(kind, namespace, name string) plan.Content {
+	s, ok := f.request.Resources.Find(kind, namespace, name)
+	if !ok {
+		return plan.Content{Presence: plan.Unknown}
+	}
+	return plan.Content{Presence: plan.Present, Labels: s.StringMap("labels"), Annotations: s.StringMap("annotations"), Data: s.Data, Identity: s.FileLine()}
+}
+
+// Resource reads a resource of the run. An invalid one is unknown to others; its own review reports it.
+func (f *fileFacts) Resource(_ context.Context, namespace, name string, into plan.Object) (plan.Presence, error) {
+	presence := plan.Unknown
+	if entry, ok := f.request.Resources.Find(kinds.Of(into), namespace, name); ok && runtime.DefaultUnstructuredConverter.FromUnstructured(entry.Object, into) == nil {
+		presence = plan.Present
+	}
+	return presence, nil
+}
+
+// Exists looks for a Secret among the files. Without any Secret in them, apart from those that chart values come from, they are
+// kept elsewhere, and nothing is known of one. Of other kinds nothing is known either.
+func (f *fileFacts) Exists(_ context.Context, namespace string, o plan.NamedObject) plan.Presence {
+	if o.Kind != plan.KindSecret {
+		return plan.Unknown
+	}
+	s, found := f.request.Resources.Find(o.Kind, namespace, o.Name)
+	switch {
+	case found && (o.Key == "" || hasKey(s, o.Key)):
+		return plan.Present
+	case found:
+		return plan.WithoutKey
+	case f.holdsSecrets(namespace):
+		return plan.Missing
+	}
+	return plan.Unknown
+}
+
+// Instances returns the GitLabCores of the run. An invalid one is unknown to others; its own review reports it.
+func (f *fileFacts) Instances(_ context.Context, namespace string) ([]v2alpha1.GitLabCore, error) {
+	key := instancesKey{f.request.Resources, namespace}
+	known, _ := f.instances.Load(key)
+	out, ok := known.([]v2alpha1.GitLabCore)
+	if ok {
+		return out, nil
+	}
+	for _, s := range f.request.Resources.All(v2alpha1.KindGitLabCore, namespace) {
+		var core v2alpha1.GitLabCore
+		if runtime.DefaultUnstructuredConverter.FromUnstructured(s.Object, &core) == nil {
+			out = append(out, core)
+		}
+	}
+	slices.SortFunc(out, func(a, b v2alpha1.GitLabCore) int { return cmp.Compare(a.Name, b.Name) })
+	f.instances.Store(key, out)
+	return out, nil
+}
+
+// Capabilities returns the APIs that the cluster is assumed to serve.
+func (f *fileFacts) Capabilities(context.Context) (plan.Capabilities, error) {
+	return plan.Capabilities{Capabilities: f.request.Capabilities, Assumed: f.request.Assumed}, nil
+}
+
+// Policies returns those of the resource's namespace.
+func (f *fileFacts) Policies(context.Context, string) (policy.Set, error) {
+	return f.request.Policies, nil
+}
+
+// holdsSecrets reports whether the Secrets of a namespace are among the files. One that chart values come from does not count:
+// it is kept beside the resource that names it, wherever the others are.
+func (f *fileFacts) holdsSecrets(namespace string) bool {
+	for _, secret := range f.request.Resources.All("Secret", namespace) {
+		if secret.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
+			return true
+		}
+	}
+	return false
+}
+
+// hasKey reports whether a Secret has a key, whatever its value is.
+func hasKey(s *repo.Document, key string) bool {
+	for _, field := range []string{"data", "stringData"} {
+		table, _ := s.Object[field].(map[string]any)
+		if _, found := table[key]; found {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,57 @@
+package gitops
+
+import (
+	"context"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// Outcome is the result for one release of a resource.
+type Outcome struct {
+	Checked
+	Release Release
+	// Chart is nil where it could not be opened; a finding says why.
+	Chart *chart.Chart
+	// Skipped says that the caller left the release out. It has its chart and values, and no findings.
+	Skipped bool
+}
+
+// CheckAll resolves the releases of a resource, opens their charts and checks them. It also returns the findings of the resource
+// itself. If skip is not nil, it sees each release with its chart and merged values, and may leave it out.
+func CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, charts Charts, req Request, skip func(Outcome) bool) ([]Outcome, []finding.Fault, error) {
+	releases, own := Releases(u, facts)
+	out := make([]Outcome, len(releases))
+	for i, release := range releases {
+		var err error
+		if out[i], err = release.outcome(ctx, charts, req, skip); err != nil {
+			return nil, nil, fmt.Errorf("check the values: %w", err)
+		}
+	}
+	return out, own, nil
+}
+
+func (r Release) outcome(ctx context.Context, charts Charts, req Request, skip func(Outcome) bool) (Outcome, error) {
+	out := Outcome{Release: r}
+	opened, err := charts.Open(ctx, r.Chart)
+	if err != nil {
+		out.Values = r.Values(nil)
+		out.Faults = r.Unchecked(err)
+		return out, nil
+	}
+	out.Chart, req.Chart = opened, opened
+	if skip != nil {
+		if out.Values = r.Values(opened); skip(out) {
+			out.Skipped, out.Faults = true, nil
+			return out, nil
+		}
+	}
+	if out.Checked, err = r.Check(ctx, req); err == nil && r.Chart.Unresolved != "" {
+		out.Faults = append(out.Faults, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Fields.Chart, r.Chart.Unresolved))
+	}
+	return out, err
+}

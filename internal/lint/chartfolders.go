@@ -1,0 +1,70 @@
+package lint
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// asResource returns the Chart.yaml of a folder as a resource that is named after the folder.
+func asResource(chartFile *repo.Document) *repo.Document {
+	d := *chartFile
+	d.Object = maps.Clone(d.Object)
+	d.Object["metadata"] = map[string]any{"name": d.ChartFolder}
+	d.SetGroupVersionKind(gitops.ChartKind())
+	return &d
+}
+
+// chartFolders checks the documents from first on, which are charts. One that a release installs is checked with that release only.
+func (r *run) chartFolders(ctx context.Context, first int) error {
+	covered, charts, entries := installed{}, r.documents[first:], r.entries[first:]
+	covered.add(slices.Concat(r.entries[:first]...))
+	err := onAllCores(ctx, len(charts), func(ctx context.Context, i int) (err error) {
+		if !covered[charts[i].ChartFolder] {
+			entries[i], err = r.document(ctx, charts[i])
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for i, d := range charts {
+		if !covered[d.ChartFolder] {
+			covered.add(entries[i])
+		}
+	}
+	for i, d := range charts {
+		if covered[d.ChartFolder] {
+			entries[i] = nil
+		}
+		if err := r.done(ctx, first+i); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// installed are the folders whose charts a release installs.
+type installed map[string]bool
+
+func (i installed) add(entries []*Entry) {
+	for _, e := range entries {
+		if e.Release == nil || e.Release.GitOps == nil {
+			continue
+		}
+		if from := e.Release.GitOps.Chart; from.Files != nil && from.Path != e.Document.ChartFolder {
+			i[from.Path] = true
+		}
+	}
+}
+
+// checkedByItself reports whether a chart that nothing installs only passes on another chart of the run, without values.
+func (r *run) checkedByItself(e *Entry) bool {
+	if e.Parent == nil || e.Document.ChartFolder == "" || e.Release == nil {
+		return false
+	}
+	return e.Release.GitOps.AsItIs && r.charts[e.Release.GitOps.Chart.Path]
+}

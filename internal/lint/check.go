@@ -1,0 +1,158 @@
+package lint
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+const (
+	// checkLimit is how long the check of one release may take. A schema can be written to need more time than any machine has.
+	checkLimit = 3 * time.Minute
+	// maxDepth is how deep charts may install charts that install charts.
+	maxDepth = 4
+)
+
+var errTimedOut = errors.New("check timed out")
+
+// document returns the entries of a document. An error ends the run.
+func (r *run) document(ctx context.Context, d *repo.Document) ([]*Entry, error) {
+	e := NewEntry(r.snapshot, d, r.Checkers)
+	switch {
+	case d.Problem != nil:
+		e.AddAt(*d.Problem)
+		e.Skipped = d.Problem.Severity == finding.Warning && e.Findings[0].Unchecked == ""
+	case !belongsToOperator(d, r.kinds):
+		// A second kind means that a separator is missing, so that one resource hides another.
+		e.AddAt(slices.DeleteFunc(d.Duplicates(), func(f repo.Located) bool { return f.Field != "kind" })...)
+		if e.Skipped = len(e.Findings) == 0; e.Skipped {
+			e.Add(d.DataFaults...)
+		}
+	case r.Checkers.For(d.GroupVersionKind()) == nil:
+		e.AddAt(d.Duplicates()...)
+		e.Add(unsupportedFault(d.GroupVersionKind(), r.kinds))
+	default:
+		e.AddAt(d.Duplicates()...)
+		e.Object = r.Checkers.InNamespace(d.DeepCopy())
+		return r.resource(ctx, e, [][]*Entry{{e}})
+	}
+	return []*Entry{e}, nil
+}
+
+// resource returns a copy of an entry for each release of its resource, each followed by the entries of what it renders.
+// Levels are the resources at this depth and above.
+func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*Entry, error) {
+	outcomes, err := r.check(ctx, base)
+	if ctx.Err() != nil {
+		return nil, fmt.Errorf("interrupted: %w", ctx.Err())
+	}
+	if _, fatal := errors.AsType[*FatalError](err); fatal {
+		return nil, err
+	}
+	if errors.Is(err, errTimedOut) {
+		outcomes = []Outcome{{Faults: []finding.Fault{{Severity: finding.Warning, Code: finding.CheckFailed, Message: err.Error(), Unchecked: finding.TimedOut}}}}
+	} else if err != nil {
+		base.Failure, outcomes = err, []Outcome{{Faults: []finding.Fault{{Code: finding.CheckFailed, Message: err.Error()}}}}
+	}
+	var out []*Entry
+	for _, o := range outcomes {
+		e := base.with(o.Release)
+		if r.checkedByItself(e) && (o.Skipped && len(o.Faults) == 0 || o.Release.Chart == nil) {
+			continue
+		}
+		if r.checkedByItself(e) {
+			e.Release, o.Skipped = nil, false // What remains is about the resource itself.
+		}
+		e.Unchanged = o.Skipped
+		e.Add(o.Faults...)
+		below, err := r.rendered(ctx, e, levels)
+		if err != nil {
+			return nil, err
+		}
+		out = append(append(out, e), below...)
+	}
+	return out, nil
+}
+
+func (e *Entry) with(release *Release) *Entry {
+	out := *e
+	out.Release, out.Findings = release, slices.Clone(e.Findings)
+	return &out
+}
+
+func (r *run) check(ctx context.Context, e *Entry) ([]Outcome, error) {
+	r.slots <- struct{}{}
+	defer func() { <-r.slots }()
+	c := r.clusters[e.Cluster]
+	req := Request{Target: c.Target, Object: e.Object, Resources: c.Resources, NoRender: r.NoRender}
+	if r.Policies != nil {
+		req.Policies = r.Policies(e.Cluster, e.Object.GetNamespace())
+	}
+	timer := time.NewTimer(checkLimit)
+	defer timer.Stop()
+	req.Skip = func(release *Release) bool {
+		timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
+		one := e.with(release)
+		return r.checkedByItself(one) || r.Skip != nil && r.Skip(one)
+	}
+	return until(ctx, timer.C, r.Checkers.For(e.Object.GroupVersionKind()), req)
+}
+
+// rendered checks the rendered resources of a release that install charts themselves. An app of apps often renders itself too.
+func (r *run) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) ([]*Entry, error) {
+	if parent.Release == nil || parent.Release.GitOps == nil || parent.Release.Rendered == nil {
+		return nil, nil
+	}
+	var children []*Entry
+	for _, u := range gitops.Installing(Objects(parent.Release.Manifest().Objects)) {
+		name := r.Checkers.resource(u)
+		if !slices.ContainsFunc(slices.Concat(levels...), func(above *Entry) bool { return *above.Resource == *name }) {
+			children = append(children, &Entry{Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u, snapshot: r.snapshot})
+		}
+	}
+	if len(children) > 0 && len(levels) > maxDepth {
+		parent.Add(finding.Fault{
+			Severity: finding.Warning, Code: finding.RenderSkipped, Unchecked: "releases nested too deeply",
+			Message: fmt.Sprintf("the releases that it renders are not checked: they are nested more than %d levels deep", maxDepth),
+		})
+		return nil, nil
+	}
+	out := make([][]*Entry, len(children))
+	err := onAllCores(ctx, len(children), func(ctx context.Context, i int) (err error) {
+		out[i], err = r.resource(ctx, children[i], append(slices.Clip(levels), children))
+		return err
+	})
+	return slices.Concat(out...), err
+}
+
+// until abandons a check at the deadline; it may run on until the program ends. A panic fails only its own resource.
+func until(ctx context.Context, deadline <-chan time.Time, checker Checker, req Request) ([]Outcome, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var outcomes []Outcome
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		defer func() {
+			if r := recover(); r != nil {
+				err = fmt.Errorf("the check stopped unexpectedly: %v", r)
+			}
+			ended <- err
+		}()
+		outcomes, err = checker.Check(ctx, req)
+	}()
+	select {
+	case err := <-ended:
+		return outcomes, err
+	case <-ctx.Done():
+		return nil, fmt.Errorf("interrupted: %w", ctx.Err())
+	case <-deadline:
+		return nil, fmt.Errorf("%w after %dm", errTimedOut, checkLimit/time.Minute)
+	}
+}

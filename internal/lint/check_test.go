@@ -1,0 +1,82 @@
+package lint
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// byName checks a Thing as its name says.
+type byName struct{ Checker }
+
+func (byName) Kinds() []schema.GroupVersionKind {
+	return []schema.GroupVersionKind{{Group: "example.com", Version: "v1", Kind: "Thing"}}
+}
+
+func (byName) Namespaced(string) bool { return true }
+
+func (byName) Check(ctx context.Context, req Request) ([]Outcome, error) {
+	switch req.Object.GetName() {
+	case "fails":
+		return nil, errors.New("the disk is gone")
+	case "panics":
+		panic("oops")
+	case "hangs":
+		<-ctx.Done()
+	}
+	return []Outcome{{Faults: []finding.Fault{{Code: finding.FieldInvalid, Field: "metadata.name", Message: "wrong"}}}}, nil
+}
+
+func things(t *testing.T, file string, names ...string) []*Entry {
+	t.Helper()
+	var text []byte
+	for _, name := range names {
+		text = fmt.Appendf(text, "apiVersion: example.com/v1\nkind: Thing\nmetadata: {name: %s}\n---\n", name)
+	}
+	snapshot, err := repo.Load(t.Context(), fstest.MapFS{file: {Data: text}}, []string{"."}, repo.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := Run(t.Context(), snapshot, Options{Checkers: Checkers{byName{}}, Cluster: func(string) Target { return Target{} }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result.Entries
+}
+
+func TestAFailedCheckDoesNotStopTheOthers(t *testing.T) {
+	var got []string
+	for _, e := range things(t, "in.yaml", "fails", "panics", "a") {
+		got = append(got, fmt.Sprint(e.Findings[0].Position.Line, " ", e.Findings[0].Code, " ", e.Failure))
+	}
+	want := []string{"1 CheckFailed the disk is gone", "5 CheckFailed the check stopped unexpectedly: oops", "11 FieldInvalid <nil>"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestFingerprintsDependOnTheResourceNotOnItsPosition(t *testing.T) {
+	before, after := things(t, "in.yaml", "a"), things(t, "moved.yaml", "b", "a")
+	if a := before[0].Findings[0].Fingerprint; a != after[1].Findings[0].Fingerprint || a == after[0].Findings[0].Fingerprint {
+		t.Errorf("before %v, after %v and %v", before[0].Findings, after[0].Findings, after[1].Findings)
+	}
+}
+
+func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
+	deadline, u := make(chan time.Time), &unstructured.Unstructured{}
+	close(deadline)
+	u.SetName("hangs")
+	if _, err := until(t.Context(), deadline, byName{}, Request{Object: u}); !errors.Is(err, errTimedOut) {
+		t.Errorf("got %v", err)
+	}
+}

@@ -1,0 +1,100 @@
+package lint
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+)
+
+// GitOps is the Checker of Flux HelmReleases, Argo CD Applications, kustomization files and chart folders.
+type GitOps struct {
+	// Charts is called for each resource, so that a run without one opens no chart.
+	Charts func() (gitops.Charts, error)
+	Tools  chartcheck.Tools
+}
+
+// Kinds returns the kinds that install charts.
+func (GitOps) Kinds() []schema.GroupVersionKind { return append(gitops.Kinds(), gitops.FileKinds()...) }
+
+// Namespaced is false for the kinds that are files, not resources of a cluster.
+func (GitOps) Namespaced(kind string) bool {
+	return !slices.Contains([]string{gitops.ChartKind().Kind, "Kustomization", "Component"}, kind)
+}
+
+// Check checks every chart that a resource installs. A finding of the resource itself concerns each of its releases.
+func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
+	charts, err := k.Charts()
+	if err != nil {
+		return nil, err
+	}
+	found, own, err := gitops.CheckAll(ctx, req.Object, req.Resources, charts, gitops.Request{
+		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
+	}, func(o gitops.Outcome) bool { return req.Skip != nil && req.Skip(releaseOf(o)) })
+	if len(found) == 0 {
+		return []Outcome{{Faults: own}}, err
+	}
+	out := make([]Outcome, len(found))
+	for i, o := range found {
+		out[i] = Outcome{Release: releaseOf(o), Faults: slices.Concat(o.Faults, own), Skipped: o.Skipped}
+	}
+	return out, nil
+}
+
+func releaseOf(o gitops.Outcome) *Release {
+	return &Release{
+		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
+		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools,
+	}
+}
+
+// Schema returns the JSON schema of a resource with the values of its chart.
+func (k GitOps) Schema(ctx context.Context, req Request) (map[string]any, error) {
+	u := req.Object
+	if u.Object["spec"] == nil && u.Object["helmCharts"] == nil {
+		return nil, fmt.Errorf("the values of a %s depend on its chart; name a file with one: -f FILE", u.GetKind())
+	}
+	charts, err := k.Charts()
+	if err != nil {
+		return nil, err
+	}
+	releases, _ := gitops.Releases(u, req.Resources)
+	if len(releases) == 0 {
+		return nil, fmt.Errorf("%s %s installs no chart", u.GetKind(), u.GetName())
+	}
+	opened, err := charts.Open(ctx, releases[0].Chart)
+	if err != nil {
+		return nil, fmt.Errorf("open the chart of %s %s: %w", u.GetKind(), u.GetName(), err)
+	}
+	of, definitions, err := k.Tools.Schemas.Document(opened)
+	if err != nil {
+		return nil, fmt.Errorf("read the schema of chart %s: %w", opened.Ref, err)
+	}
+	return map[string]any{
+		"$schema": "http://json-schema.org/draft-07/schema#", "title": u.GetKind() + " with chart " + opened.Ref.String(),
+		"definitions": definitions, "type": "object", "properties": nested(strings.Split(releases[0].ValuesField, "."), of),
+	}, nil
+}
+
+// nested returns the properties that lead to a schema at a field.
+func nested(field []string, of map[string]any) map[string]any {
+	name, index, isItem := strings.Cut(strings.TrimSuffix(field[0], "]"), "[")
+	if len(field) > 1 {
+		of = map[string]any{"type": "object", "properties": nested(field[1:], of)}
+	}
+	if i, err := strconv.Atoi(index); isItem && err == nil {
+		items := make([]any, i+1)
+		for before := range items {
+			items[before] = map[string]any{}
+		}
+		items[i] = of
+		of = map[string]any{"type": "array", "items": items}
+	}
+	return map[string]any{name: of}
+}

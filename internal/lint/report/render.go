@@ -1,0 +1,75 @@
+package report
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Objects prints the objects that are applied, and returns a sentence for each other rendered one.
+func (c Listing) Objects(e *lint.Entry) (notApplied []string, err error) {
+	if e.Release.Rendered == nil {
+		printf(c.Out, "%s: nothing was rendered\n", title(e))
+		return nil, nil
+	}
+	m, heading := e.Release.Manifest(), title(e)
+	if c.RBAC {
+		m = lint.Manifest{Objects: m.Provisioned}
+	}
+	if version := e.Release.Rendered.AppVersion; version != "" {
+		heading += " (application " + oneLine(version) + ")"
+	}
+	printf(c.Out, "%s, %d objects\n", heading, len(m.Objects))
+	secrets := e.Release.Effective.Secrets()
+	for i, o := range m.Objects {
+		if i > 0 {
+			printf(c.Out, "---\n")
+		}
+		if err := c.writeObject(o, secrets); err != nil {
+			return nil, err
+		}
+	}
+	return m.NotApplied, nil
+}
+
+func (c Listing) writeObject(o lint.Staged, secrets values.Redactor) error {
+	if o.Stage != "" {
+		printf(c.Out, "# %s\n", o.Stage)
+	}
+	content := o.Object.Object
+	if !c.ShowSecrets {
+		content = redact(o.Object, secrets)
+	}
+	text, err := yaml.Marshal(content)
+	if err != nil {
+		return fmt.Errorf("write %s %s: %w", o.Object.GetKind(), o.Object.GetName(), err)
+	}
+	printf(c.Out, "%s", text)
+	return nil
+}
+
+// redact returns the object without the data of a Secret, and without any text that is known to come from one.
+func redact(u *unstructured.Unstructured, secrets values.Redactor) map[string]any {
+	content, _ := mapLeaves(nil, u.Object, func(_ values.Path, v any) any {
+		if text, ok := v.(string); ok {
+			return secrets.Clean(text)
+		}
+		return v
+	}).(map[string]any)
+	// A Secret that holds whole objects must not mask the kind of every object.
+	content["apiVersion"], content["kind"] = u.GetAPIVersion(), u.GetKind()
+	if u.GroupVersionKind().Group != "" || u.GetKind() != "Secret" {
+		return content
+	}
+	for _, field := range []string{"data", "stringData"} {
+		table, _ := content[field].(map[string]any)
+		for key := range table {
+			table[key] = maskText
+		}
+	}
+	return content
+}

@@ -1,0 +1,100 @@
+// Package report prints the result of a run. It counts first, and folds repeated findings only for printing.
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+)
+
+// Options say how a result is counted and printed.
+type Options struct {
+	// FailOnWarning counts an entry with a warning as failed.
+	FailOnWarning bool
+	// Colour says that the text is for a terminal.
+	Colour bool
+	// Version is that of the program.
+	Version string
+}
+
+// Formats returns the formats of Write.
+func Formats() []string {
+	return []string{"text", "json", "sarif", "junit", "codequality", "github", "status"}
+}
+
+// Write prints a result in one of the Formats, and returns its summary.
+func Write(w io.Writer, format string, found *lint.Result, options Options) (Summary, error) {
+	write, ok := map[string]func(*report, io.Writer) error{
+		"text": writeText, "json": writeResults, "sarif": writeSARIF, "junit": writeJUnit,
+		"codequality": writeCodeQuality, "github": writeGitHub, "status": writeStatus,
+	}[format]
+	if !ok {
+		return Summary{}, fmt.Errorf("unknown output format %q", format)
+	}
+	r := &report{options, found.Entries, Lines(found.Entries...), Summarize(found, options)}
+	return r.summary, write(r, w)
+}
+
+type report struct {
+	Options
+	entries []*lint.Entry
+	results []Line
+	summary Summary
+}
+
+// verdict is an entry for the formats that list every one.
+type verdict struct {
+	*lint.Entry
+	results []Line
+	failed  bool
+}
+
+func (r *report) verdicts() []verdict {
+	out := make([]verdict, len(r.entries))
+	for i, e := range r.entries {
+		out[i] = verdict{e, Lines(e), r.fails(e)}
+	}
+	return out
+}
+
+// causes are the results that a resource fails by: its errors, or the warnings if they count as failures.
+func (v verdict) causes() []Line {
+	var errors, warnings []Line
+	for _, f := range v.results {
+		if f.Severity == finding.Error.String() {
+			errors = append(errors, f)
+		} else if f.Code != finding.ObjectSkipped {
+			warnings = append(warnings, f)
+		}
+	}
+	if len(errors) > 0 {
+		return errors
+	}
+	return warnings
+}
+
+// writeResults lists an error once for each resource that it fails, so that a script finds them all.
+func writeResults(r *report, w io.Writer) error {
+	return WriteJSON(w, struct {
+		Results []Line  `json:"results"`
+		Summary Summary `json:"summary"`
+	}{fold(r.entries, true), r.summary})
+}
+
+// WriteJSON prints a value as indented JSON.
+func WriteJSON(w io.Writer, value any) error {
+	enc := json.NewEncoder(w)
+	enc.SetEscapeHTML(false)
+	enc.SetIndent("", "  ")
+	if err := enc.Encode(value); err != nil {
+		return fmt.Errorf("write the output: %w", err)
+	}
+	return nil
+}
+
+// printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has
+// nowhere to be reported.
+func printf(w io.Writer, format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) }

@@ -1,0 +1,39 @@
+package report
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestGitHubCommandsKeepTheirSyntaxWhateverTheTextIs(t *testing.T) {
+	r := report{results: []Line{{File: "a,b:c.yaml", Line: 2, Column: 3, Severity: "error", Message: "100% wrong:\n  see, above", Code: "RenderFailed"}}}
+	var out strings.Builder
+	if err := writeGitHub(&r, &out); err != nil {
+		t.Fatal(err)
+	}
+	if want := "::error file=a%2Cb%3Ac.yaml,line=2,col=3,title=RenderFailed::100%25 wrong:%0A  see, above\n"; out.String() != want {
+		t.Errorf("printed %q, want %q", out.String(), want)
+	}
+}
+
+func TestFingerprintsStayWhenLinesMoveAndDifferFromEachOther(t *testing.T) {
+	results := []Line{
+		{File: "in/a.yaml", Line: 4, Field: "spec.hostname", Code: "FieldDuplicate", Message: "duplicate key, first set on line 3"},
+		{File: "in/a.yaml", Line: 5, Field: "spec.hostname", Code: "FieldDuplicate", Message: "duplicate key, first set on line 3"},
+		{File: "in/a.yaml", Line: 5, Field: "spec.edition", Code: "FieldInvalid"},
+	}
+	before, seen := fingerprints(results), map[string]bool{}
+	for i := range results {
+		results[i].Line += 10
+		results[i].Message = strings.Replace(results[i].Message, "line 3", "line 13", 1)
+		seen[before[i]] = true
+	}
+	for i, after := range fingerprints(results) {
+		if after != before[i] {
+			t.Errorf("result %d has another fingerprint after its line moved", i)
+		}
+	}
+	if len(seen) != len(results) {
+		t.Errorf("%d results have %d fingerprints", len(results), len(seen))
+	}
+}

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+)
+
+// Summary counts entries, and distinct warnings. Fields may be added, never changed.
+type Summary struct {
+	Passed   int `json:"passed"`
+	Failed   int `json:"failed"`
+	Warnings int `json:"warnings"`
+	Skipped  int `json:"skipped"`
+	// Unchecked counts the entries that were not checked completely, and NotChecked names them by cause.
+	Unchecked  int      `json:"unchecked,omitempty"`
+	NotChecked []Gap    `json:"notChecked,omitempty"`
+	Unchanged  int      `json:"unchanged,omitempty"`
+	Existing   int      `json:"existing,omitempty"`
+	Ignored    int      `json:"ignored,omitempty"`
+	Notes      []string `json:"notes,omitempty"`
+	// Incomplete says that a check failed.
+	Incomplete bool `json:"-"`
+}
+
+// Gap is what was not checked for one cause.
+type Gap struct {
+	Cause  finding.Cause `json:"cause"`
+	Remedy string        `json:"remedy,omitempty"`
+	Names  []string      `json:"names"`
+}
+
+// Summarize counts a result.
+func Summarize(found *lint.Result, options Options) Summary {
+	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes}
+	for _, e := range found.Entries {
+		s.Incomplete = s.Incomplete || e.Failure != nil
+		switch unchecked := s.addGaps(e); {
+		case options.fails(e):
+			s.Failed++
+		case unchecked:
+		case e.Unchanged:
+			s.Unchanged++
+		case e.Skipped:
+			s.Skipped++
+		default:
+			s.Passed++
+		}
+	}
+	for _, line := range Lines(found.Entries...) {
+		if line.Severity == finding.Warning.String() {
+			s.Warnings++
+		}
+	}
+	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
+	return s
+}
+
+// addGaps reports whether a part of an entry was not checked, and counts it.
+func (s *Summary) addGaps(e *lint.Entry) bool {
+	var counted []int
+	for _, f := range e.Findings {
+		if f.Unchecked == "" {
+			continue
+		}
+		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == f.Remedy })
+		if i < 0 {
+			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: f.Remedy})
+		}
+		if !slices.Contains(counted, i) {
+			counted, s.NotChecked[i].Names = append(counted, i), append(s.NotChecked[i].Names, fullName(e))
+		}
+	}
+	s.Unchecked += min(len(counted), 1)
+	return len(counted) > 0
+}
+
+// fails never counts ObjectSkipped: most charts cause it whatever their values are.
+func (o Options) fails(e *lint.Entry) bool {
+	return e.Refused() || o.FailOnWarning && !e.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+		return f.Code != finding.ObjectSkipped && f.Unchecked == ""
+	})
+}
+
+// name names the release of an entry, or else its resource or file.
+func name(e *lint.Entry) string {
+	switch {
+	case e.Application() != "":
+		return "Application " + e.Application()
+	case e.Resource != nil:
+		return e.Resource.String()
+	}
+	return e.Document.FileLine()
+}
+
+func fullName(e *lint.Entry) string {
+	if e.Cluster == "" || e.Cluster == "." {
+		return name(e)
+	}
+	return name(e) + " of " + e.Cluster
+}

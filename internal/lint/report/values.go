@@ -1,0 +1,149 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+	"text/tabwriter"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Listing prints what the release of an entry consists of. The run must have kept its chart and objects.
+type Listing struct {
+	Out         io.Writer
+	ShowSecrets bool
+	// Origins prints the values as a table with what set them, and Defaults includes those of the chart.
+	Origins, Defaults bool
+	// RBAC prints the objects that an administrator creates instead of those that are applied.
+	RBAC bool
+}
+
+func title(e *lint.Entry) string {
+	text := "# " + e.Resource.String()
+	if e.Cluster != "" {
+		text += " of " + e.Cluster
+	}
+	if e.Application() != "" {
+		text += ", Application " + e.Application()
+	}
+	if e.Release.Chart == nil {
+		return oneLine(text + ", chart not found")
+	}
+	return oneLine(text + ", chart " + e.Release.Chart.Ref.String())
+}
+
+// Values prints the effective values.
+func (c Listing) Values(e *lint.Entry) (err error) {
+	var defaults map[string]any
+	if r := e.Release; c.Defaults && r.Chart != nil {
+		if defaults, err = r.Tools.Schemas.Defaults(r.Chart); err != nil {
+			return fmt.Errorf("read the defaults of chart %s: %w", r.Chart.Ref, err)
+		}
+	}
+	all := leaves(e.Release.Effective, defaults)
+	if c.Origins {
+		c.writeOrigins(e, all)
+		return nil
+	}
+	return c.writeValues(e, all)
+}
+
+func (c Listing) writeValues(e *lint.Entry, all []values.Leaf) error {
+	tree := map[string]any{}
+	for _, l := range all {
+		value := l.Value
+		if !c.ShowSecrets {
+			value = mapLeaves(l.Path, value, func(p values.Path, v any) any {
+				if values.Printable(p, v, l.Origin) == maskText {
+					return maskText
+				}
+				return v
+			})
+		}
+		set(tree, l.Path, value)
+	}
+	text, err := yaml.Marshal(tree)
+	if err != nil {
+		return fmt.Errorf("write the values of %s: %w", e.Resource, err)
+	}
+	printf(c.Out, "%s\n%s", title(e), text)
+	return nil
+}
+
+func set(tree map[string]any, p values.Path, value any) {
+	for _, key := range p[:len(p)-1] {
+		next, ok := tree[key].(map[string]any)
+		if !ok {
+			next = map[string]any{}
+			tree[key] = next
+		}
+		tree = next
+	}
+	tree[p[len(p)-1]] = value
+}
+
+// writeOrigins prints a table of the values and what set them, with its line. The value is the last column, since it may be long.
+func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
+	printf(c.Out, "%s\n", title(e))
+	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
+	printf(table, "VALUE OF\tSET BY\tFIELD\tLINE\tVALUE\n")
+	for _, l := range all {
+		text := l.Text()
+		if c.ShowSecrets {
+			text = values.Printable(nil, l.Value, values.Origin{Kind: values.Derived})
+		}
+		field, line, layer := "-", "-", l.Origin.Kind.String()
+		if l.Origin.Field != "" {
+			written := e.Locate(finding.Fault{}.At(l.Origin))
+			field, line = l.Origin.Field, fmt.Sprintf("%s:%d", written.File, written.Line)
+		}
+		if l.Origin.Source == values.SourceOperatorDefault {
+			layer = l.Origin.Source
+		}
+		printf(table, "%s\t%s\t%s\t%s\t%s\n", l.Path, layer, oneLine(field), oneLine(line), oneLine(text))
+	}
+	_ = table.Flush() // standard output is checked at the end
+}
+
+// leaves returns the effective values, with the chart's defaults where they were requested.
+func leaves(effective values.Effective, defaults map[string]any) []values.Leaf {
+	if defaults == nil {
+		return effective.Leaves()
+	}
+	above := values.Tree(values.FreeForm, "", effective.Values())
+	merged := values.Merge(values.Tree(values.ChartDefault, "", defaults), above).Leaves()
+	for i, l := range merged {
+		if l.Origin.Kind != values.ChartDefault {
+			merged[i].Origin = effective.Origin(l.Path)
+		}
+	}
+	return merged
+}
+
+// maskText replaces a secret value. A value with this text is printed in quotes.
+const maskText = "[masked]"
+
+// mapLeaves returns a copy of a value with each leaf replaced.
+func mapLeaves(p values.Path, value any, replace func(values.Path, any) any) any {
+	child := func(key string) values.Path { return append(append(values.Path{}, p...), key) }
+	switch v := value.(type) {
+	case map[string]any:
+		out := make(map[string]any, len(v))
+		for key, item := range v {
+			out[key] = mapLeaves(child(key), item, replace)
+		}
+		return out
+	case []any:
+		out := make([]any, len(v))
+		for i, item := range v {
+			out[i] = mapLeaves(child(strconv.Itoa(i)), item, replace)
+		}
+		return out
+	}
+	return replace(p, value)
+}

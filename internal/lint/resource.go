@@ -1,0 +1,127 @@
+package lint
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// groupKustomize is that of kustomization files.
+const groupKustomize = "kustomize.config.k8s.io"
+
+// Resource names the resource that a result is about.
+type Resource struct {
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
+	Namespace  string `json:"namespace"`
+	Name       string `json:"name"`
+}
+
+// String returns Kind namespace/name, as every message prints an object.
+func (r Resource) String() string {
+	if r.Namespace == "" {
+		return r.Kind + " " + r.Name
+	}
+	return r.Kind + " " + r.Namespace + "/" + r.Name
+}
+
+// resource returns the name of a document's resource; nil if it is not a map.
+func (c Checkers) resource(d *unstructured.Unstructured) *Resource {
+	if d.Object == nil {
+		return nil
+	}
+	r := Resource{APIVersion: d.GetAPIVersion(), Kind: d.GetKind(), Namespace: c.namespace(d), Name: d.GetName()}
+	if r.Kind == "" {
+		r.Kind = "(no kind)"
+	}
+	if base := d.GetGenerateName(); r.Name == "" && base != "" {
+		r.Name = base + "*"
+	} else if r.Name == "" {
+		r.Name = "(no name)"
+	}
+	return &r
+}
+
+// belongsToOperator reports whether a document is a resource that is checked. A GitLab kind without an apiVersion is taken for one;
+// the names of the Harbor kinds, such as User, are those of many other things. A kustomization file is one only with its charts and its folder.
+func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bool {
+	version := d.GetAPIVersion()
+	if repo.GroupOf(version) == groupKustomize && d.Built == nil {
+		return false
+	}
+	sameKind := func(k schema.GroupVersionKind) bool { return k.Group == repo.GroupApps && k.Kind == d.GetKind() }
+	return repo.IsOperatorGroup(repo.GroupOf(version)) || slices.Contains(supported, d.GroupVersionKind()) ||
+		version == "" && slices.ContainsFunc(supported, sameKind)
+}
+
+// InNamespace returns a resource in the namespace that kubectl would put it into. The result shares content with the argument.
+func (c Checkers) InNamespace(u *unstructured.Unstructured) *unstructured.Unstructured {
+	metadata, ok := u.Object["metadata"].(map[string]any)
+	if !ok || metadata["namespace"] != nil || c.namespace(u) == "" {
+		return u
+	}
+	out := &unstructured.Unstructured{Object: maps.Clone(u.Object)}
+	out.Object["metadata"] = maps.Clone(metadata)
+	out.SetNamespace(repo.DefaultNamespace)
+	return out
+}
+
+func (c Checkers) namespace(u *unstructured.Unstructured) string {
+	if checker := c.For(u.GroupVersionKind()); u.GetNamespace() != "" || checker != nil && !checker.Namespaced(u.GetKind()) {
+		return u.GetNamespace()
+	}
+	return repo.DefaultNamespace
+}
+
+// unsupportedFault is the fault of a resource whose kind this build does not support.
+func unsupportedFault(gvk schema.GroupVersionKind, supported []schema.GroupVersionKind) finding.Fault {
+	field := "kind"
+	if slices.ContainsFunc(supported, func(k schema.GroupVersionKind) bool { return k.Kind == gvk.Kind }) {
+		field = "apiVersion"
+	}
+	return finding.Fault{Code: finding.KindUnknown, Field: field, Message: Unsupported(gvk, supported)}
+}
+
+// Unsupported names what the person may have meant: the kinds of the group, or, where it is missing, those of the same name.
+func Unsupported(gvk schema.GroupVersionKind, supported []schema.GroupVersionKind) string {
+	sameGroup := func(k schema.GroupVersionKind) bool {
+		return k.Group == gvk.Group || gvk.Group == "" && k.Kind == gvk.Kind
+	}
+	if slices.ContainsFunc(supported, sameGroup) {
+		supported = slices.DeleteFunc(slices.Clone(supported), func(k schema.GroupVersionKind) bool { return !sameGroup(k) })
+	}
+	switch {
+	case gvk.Group == repo.GroupApps && !slices.ContainsFunc(supported, sameGroup):
+		return gvk.Kind + " is not supported by this build of portcullis; rebuild it with -tags bridge"
+	case gvk.Kind == "" || gvk.Version == "":
+		return "must be set; supported: " + JoinKinds(supported)
+	}
+	return fmt.Sprintf("no matches for kind %q in version %q; supported: %s", gvk.Kind, gvk.GroupVersion(), JoinKinds(supported))
+}
+
+// JoinKinds lists kinds by group: GitLabCore and GitLabSecrets of apps.gitlab.com/v2alpha1.
+func JoinKinds(kinds []schema.GroupVersionKind) string {
+	if len(kinds) == 0 {
+		return "none"
+	}
+	var groups []string
+	for i := 0; i < len(kinds); {
+		version, names := kinds[i].GroupVersion(), []string{}
+		for ; i < len(kinds) && kinds[i].GroupVersion() == version; i++ {
+			names = append(names, kinds[i].Kind)
+		}
+		text := names[len(names)-1]
+		if rest := names[:len(names)-1]; len(rest) > 0 {
+			text = strings.Join(rest, ", ") + " and " + text
+		}
+		groups = append(groups, text+" of "+version.String())
+	}
+	return strings.Join(groups, ", ")
+}

@@ -1,0 +1,166 @@
+package lint
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Result is what a run found.
+type Result struct {
+	// Entries are in the order of the documents. What a release renders follows that release.
+	Entries []*Entry
+	// Notes are lines for the summary that do not change the exit code.
+	Notes []string
+	// Existing counts the findings that were removed because the base revision has them too.
+	Existing int
+	// Ignored counts those that an ignore removed.
+	Ignored int
+}
+
+// Entry is the result for one release of one resource in one cluster, or for a document without a release.
+type Entry struct {
+	Cluster string
+	// Document is where the resource is written; with a Parent, that of the outermost one.
+	Document *repo.Document
+	// Parent is the release that rendered the resource, as in an app of apps.
+	Parent *Entry
+	// Resource names it, and is nil for a document that cannot be read.
+	Resource *Resource
+	// Object is the resource. It has the default namespace if its kind has a Checker.
+	Object *unstructured.Unstructured
+	// Release is nil for a resource that installs no chart.
+	Release  *Release
+	Findings []Finding
+	// Skipped says that nothing checks resources of this kind.
+	Skipped bool
+	// Unchanged says that Options.Skip left the release out.
+	Unchanged bool
+	// Failure says why the check did not finish.
+	Failure error
+
+	snapshot *repo.Snapshot
+}
+
+// Release is a chart with its values. Chart, Rendered and Check are dropped after the Steps, unless Options.Keep is set.
+type Release struct {
+	Key     object.ReleaseKey
+	Applier chartcheck.Applier
+	// GitOps is nil for the operator's kinds.
+	GitOps *gitops.Release
+	// Chart is nil if it is not available.
+	Chart *chart.Chart
+	// Effective are the values above the chart's defaults, and Missing names the sources of further ones that are not known.
+	Effective values.Effective
+	Missing   []string
+	// Rendered is nil if nothing was rendered.
+	Rendered *render.Result
+	// Check and Tools are what it was rendered with.
+	Check chartcheck.Release
+	Tools chartcheck.Tools
+}
+
+// Rerender renders the release with another chart or other values.
+func (r *Release) Rerender(ctx context.Context, c *chart.Chart, effective values.Effective) (*render.Result, error) {
+	check := r.Check
+	check.Chart, check.Effective = c, effective
+	rendered, err := r.Tools.Renderer.Render(ctx, check.Request())
+	if err != nil {
+		return nil, err
+	}
+	return &rendered, nil
+}
+
+// Finding is a fault with its position.
+type Finding struct {
+	repo.Position
+	finding.Fault
+	// Fingerprint identifies it by cluster, resource, release, code, field and object. It depends on no file, line or wording.
+	Fingerprint string
+	// Topic is equal for findings at one position that say the same about different releases.
+	Topic string
+}
+
+// Root returns the outermost entry: the one whose resource is written in the repository.
+func (e *Entry) Root() *Entry {
+	for e.Parent != nil {
+		e = e.Parent
+	}
+	return e
+}
+
+// Application returns the name of the Application that an ApplicationSet generates for the release, if any.
+func (e *Entry) Application() string {
+	if e.Release == nil || e.Release.GitOps == nil {
+		return ""
+	}
+	return e.Release.GitOps.Application
+}
+
+// Locate returns where the value of a fault of the entry's resource was written.
+func (e *Entry) Locate(f finding.Fault) repo.Position { return e.locate(f).Position }
+
+func (e *Entry) locate(f finding.Fault) repo.Located {
+	for at := e; at.Parent != nil; at = at.Parent {
+		f = at.Parent.Release.GitOps.Within(at.Object, f, at.Parent.Release.Effective)
+	}
+	return repo.Located{Position: e.snapshot.Locate(e.Document, f), Fault: f}
+}
+
+// Add locates faults of the entry's resource and appends them.
+func (e *Entry) Add(faults ...finding.Fault) {
+	for _, f := range faults {
+		e.add(f, e.locate(f))
+	}
+}
+
+// AddAt appends faults whose positions are known.
+func (e *Entry) AddAt(found ...repo.Located) {
+	for _, f := range found {
+		e.add(f.Fault, f)
+	}
+}
+
+// add takes the identity from the fault as the check reported it, before it was traced through parent releases.
+func (e *Entry) add(reported finding.Fault, f repo.Located) {
+	f.Message, f.Remedy = finding.WithoutCredentials(f.Message), finding.WithoutCredentials(f.Remedy)
+	f.Unchecked = cmp.Or(f.Unchecked, map[finding.Code]finding.Cause{
+		finding.ChartPending: finding.ChartUnavailable, finding.NotBuilt: finding.PartNotBuilt, finding.RenderSkipped: finding.NotRendered,
+	}[f.Code])
+	field, message, release := cmp.Or(reported.Source.Path, reported.Field), reported.Text(), ""
+	if e.Release != nil && e.Release.Key.Name != "" {
+		release = e.Release.Key.Name
+		// Rendered objects are named after the release; the chart may be too.
+		message = strings.ReplaceAll(message, release, "*")
+	}
+	o := reported.Object
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
+		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), field, o.Kind, o.Namespace, o.Name, o.Field,
+	}))
+	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message})
+}
+
+// Refused reports whether the entry has an error.
+func (e *Entry) Refused() bool {
+	return slices.ContainsFunc(e.Findings, func(f Finding) bool { return f.Severity == finding.Error })
+}
+
+// NewEntry returns an entry without findings for a document, which need not be one of the snapshot.
+func NewEntry(snapshot *repo.Snapshot, d *repo.Document, checkers Checkers) *Entry {
+	return &Entry{Cluster: d.Cluster, Document: d, Resource: checkers.resource(&d.Unstructured), Object: &d.Unstructured, snapshot: snapshot}
+}

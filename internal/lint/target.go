@@ -1,0 +1,40 @@
+package lint
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// Target is what is known about the API server of a cluster.
+type Target struct {
+	Capabilities render.Capabilities
+	// Assumed says that it may serve more APIs, and KubeVersionAssumed that its version is only the default.
+	Assumed, KubeVersionAssumed bool
+}
+
+// NewTarget returns a cluster that serves APIs besides the built-in ones. Only when apiVersions lists kinds, and no bare
+// group/version, is a kind that is not listed known to be missing.
+func NewTarget(kubeVersion string, apiVersions []string) Target {
+	capabilities, assumed := render.BuiltIn(kubeVersion), len(apiVersions) == 0
+	for _, api := range apiVersions {
+		parts := strings.Split(api, "/")
+		group := api
+		if len(parts) > 1 && isKind(parts[len(parts)-1]) {
+			group = strings.Join(parts[:len(parts)-1], "/")
+		} else if !slices.Contains(capabilities.APIVersions, api) {
+			assumed = true
+		}
+		for _, entry := range []string{group, api} {
+			if !slices.Contains(capabilities.APIVersions, entry) {
+				capabilities.APIVersions = append(capabilities.APIVersions, entry)
+			}
+		}
+	}
+	slices.Sort(capabilities.APIVersions)
+	return Target{Capabilities: capabilities, Assumed: assumed}
+}
+
+// isKind tells a kind from a version by its capital letter.
+func isKind(part string) bool { return part != "" && part[0] >= 'A' && part[0] <= 'Z' }

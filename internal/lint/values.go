@@ -1,0 +1,23 @@
+package lint
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// OnlyValues reduces the findings to those that matter to a listing of the values: errors, and warnings that values are left out.
+func (e *Entry) OnlyValues(withDefaults bool) {
+	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
+		matters := f.Code == finding.ManifestInvalid || f.Code == finding.ValuesReferenceInvalid || f.Code == finding.CheckFailed ||
+			f.Code == finding.ChartPending && withDefaults
+		return f.Severity == finding.Warning && !matters
+	})
+	if e.Release != nil && len(e.Release.Missing) > 0 {
+		e.Add(finding.Fault{
+			Severity: finding.Warning, Code: finding.ReferenceMissing, Field: "spec",
+			Message: "some values are left out, since their source is not known here: " + strings.Join(e.Release.Missing, ", "),
+		})
+	}
+}

@@ -1,0 +1,223 @@
+package repo
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	nodes "go.yaml.in/yaml/v3"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Document is one resource of a file or a build, or a piece of text that cannot be read as one.
+type Document struct {
+	// Unstructured is the resource as kubectl would read it, empty where it cannot be read.
+	unstructured.Unstructured
+	// File is empty for a resource that was built from several; its fields have positions of their own.
+	File string
+	// Cluster is what a built resource belongs to; empty for a file that stands for itself.
+	Cluster string
+	// Built is the resource of an overlay; nil for one that stands in a file as it is.
+	Built *build.Resource
+	// Problem says why there is no resource.
+	Problem *Located
+	// ChartFolder is the folder of the repository whose Chart.yaml the document is.
+	ChartFolder string
+	// Data is that of a ConfigMap or Secret, and DataFaults what is wrong with it if chart values are read from it.
+	Data       map[string]string
+	DataFaults []finding.Fault
+
+	// text is that of the whole file, and offset the number of its lines before the document.
+	text   []byte
+	offset int
+	// node is the document with the positions of its fields; nil where it cannot be read.
+	node     *nodes.Node
+	snapshot *Snapshot
+}
+
+// documents splits a file as kubectl does: a file that starts with a brace is a stream of JSON objects, any other is YAML
+// with separators. The items of a list are documents of their own.
+func documents(s source) []*Document {
+	chunks, ok := jsonChunks(s.text)
+	if !ok {
+		chunks = yamlChunks(s.text)
+	}
+	var out []*Document
+	for _, c := range chunks {
+		d := &Document{File: s.name, text: s.text, offset: c.offset}
+		if c.syntaxError != "" {
+			d.setUnreadable(c.offset+1, c.syntaxError)
+			out = append(out, d)
+		} else if d.decode(c.text) && (d.Problem == nil || !s.found || d.mayMatter(c.text)) {
+			out = append(out, d.items()...)
+		}
+	}
+	return out
+}
+
+type chunk struct {
+	offset      int
+	text        []byte
+	syntaxError string
+}
+
+// yamlChunks splits at every line that starts with three dashes.
+func yamlChunks(text []byte) []chunk {
+	var out []chunk
+	current, number := chunk{}, 0
+	for line := range bytes.Lines(text) {
+		number++
+		rest, separator := bytes.CutPrefix(line, []byte("---"))
+		if !separator {
+			current.text = append(current.text, line...)
+			continue
+		}
+		out = append(out, current)
+		if rest = bytes.TrimSpace(rest); len(rest) > 0 && rest[0] != '#' {
+			out = append(out, chunk{offset: number - 1, syntaxError: `text after the separator "---"; move it to a new line`})
+		}
+		current = chunk{offset: number}
+	}
+	return append(out, current)
+}
+
+// jsonChunks splits a stream of JSON objects; false for any other text.
+func jsonChunks(text []byte) ([]chunk, bool) {
+	if trimmed := bytes.TrimSpace(text); len(trimmed) == 0 || trimmed[0] != '{' {
+		return nil, false
+	}
+	var out []chunk
+	for dec := json.NewDecoder(bytes.NewReader(text)); ; {
+		var raw json.RawMessage
+		if err := dec.Decode(&raw); errors.Is(err, io.EOF) {
+			return out, true
+		} else if err != nil {
+			return nil, false
+		}
+		start := int(dec.InputOffset()) - len(raw)
+		out = append(out, chunk{offset: bytes.Count(text[:start], []byte("\n")), text: text[start:dec.InputOffset()]})
+	}
+}
+
+// decode reads the text of the document and reports whether it holds anything.
+func (d *Document) decode(text []byte) bool {
+	raw := text
+	if trimmed := bytes.TrimSpace(text); len(trimmed) == 0 || !json.Valid(trimmed) {
+		var err error
+		if raw, err = values.YAMLToJSON(text); err != nil {
+			d.setSyntaxError(text, err)
+			return true
+		}
+	}
+	var value any
+	if err := jsonnumbers.Unmarshal(raw, &value); err != nil {
+		d.setSyntaxError(text, err)
+		return true
+	}
+	var root nodes.Node
+	if positions, err := values.YAMLNodes(text); err == nil && positions.Decode(&root) == nil && len(root.Content) > 0 {
+		d.node = root.Content[0]
+	}
+	d.Object, _ = value.(map[string]any)
+	return value != nil
+}
+
+// setSyntaxError describes an error of the parser, whose own text may quote a Secret.
+func (d *Document) setSyntaxError(text []byte, cause error) {
+	line, message := d.offset+1, "invalid YAML"
+	defer func() { d.setUnreadable(line, message) }()
+	if large, ok := errors.AsType[*values.ExpansionError](cause); ok {
+		message = large.Error()
+		return
+	}
+	if bare := regexp.MustCompile(`(?m)^[^"'\n]*\{\{`).FindIndex(text); bare != nil && strings.Contains(cause.Error(), "invalid map key") {
+		message += `: "{{" starts a template; render it first`
+		if isApplicationSet(text) {
+			message = `invalid YAML: a value that starts with "{{" must be in quotes`
+		}
+		line += bytes.Count(text[:bare[1]], []byte("\n"))
+		return
+	}
+	_, err := values.Decode(text)
+	syntax, ok := errors.AsType[*values.SyntaxError](err)
+	if !ok {
+		return
+	}
+	if last := bytes.Count(text, []byte("\n")); syntax.Line > 0 {
+		line = d.offset + max(1, min(syntax.Line, last))
+	}
+	if syntax.Problem != "" {
+		message += ": " + syntax.Problem + syntaxHint(syntax.Problem)
+	}
+}
+
+// isApplicationSet reports whether the templates of a text are those that Argo CD renders, and not those of another tool.
+func isApplicationSet(text []byte) bool {
+	return regexp.MustCompile(`(?m)^kind: ApplicationSet\b`).Match(text) && !bytes.Contains(text, []byte(".Values")) && !bytes.Contains(text, []byte("{%"))
+}
+
+// mayMatter reports whether a text that was found among others and cannot be read may be a resource at all. It is an error only where that
+// is one which is checked, and no template of another tool.
+func (d *Document) mayMatter(text []byte) bool {
+	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
+	checked := slices.ContainsFunc([]string{GroupApps, groupHarbor, GroupPolicy, "toolkit.fluxcd.io", "argoproj.io"}, has)
+	template := (has("{{") || has("{%")) && !isApplicationSet(text)
+	if !checked || template {
+		d.Problem.Severity = finding.Warning
+	}
+	if checked && template {
+		d.Problem.Code = finding.NotBuilt
+	}
+	return checked || has("apiVersion") && has("kind")
+}
+
+func (d *Document) setUnreadable(line int, message string) {
+	d.Problem = &Located{Position{d.File, line, 1}, finding.Fault{Code: finding.ManifestInvalid, Message: message}}
+}
+
+// syntaxHint says what to do about the usual cause of a parser's message.
+func syntaxHint(problem string) string {
+	return map[string]string{
+		"mapping values are not allowed in this context":         `; check the indentation, and quote a value that contains ": "`,
+		"did not find expected key":                              "; check the indentation, and close every quote",
+		"did not find expected '-' indicator":                    "; align the items of the list",
+		"found character that cannot start any token":            "; indent with spaces, and quote a value that starts with @, ` or %",
+		"found a tab character that violates indentation":        "; indent with spaces",
+		"could not find expected ':'":                            "; add the missing colon, or render the template first",
+		"did not find expected node content":                     "; close every brace and bracket, or render the template first",
+		"block sequence entries are not allowed in this context": "; start the list on a new line",
+	}[problem]
+}
+
+// items returns the items of a list as documents of their own, and any other document as it is.
+func (d *Document) items() []*Document {
+	kind, version := d.GetKind(), d.GetAPIVersion()
+	items, ok := d.Object["items"].([]any)
+	list := kind == "List" && version == "v1" || strings.HasSuffix(kind, "List") && IsOperatorGroup(GroupOf(version))
+	if !ok || !list {
+		return []*Document{d}
+	}
+	var out []*Document
+	for i, item := range items {
+		content, ok := item.(map[string]any)
+		if !ok {
+			continue
+		}
+		if content["kind"] == nil && content["apiVersion"] == nil && kind != "List" {
+			content["kind"], content["apiVersion"] = strings.TrimSuffix(kind, "List"), version
+		}
+		nested := &Document{File: d.File, text: d.text, offset: d.offset, node: itemNode(d.node, i)}
+		nested.Object = content
+		out = append(out, nested.items()...)
+	}
+	return out
+}

@@ -1,0 +1,70 @@
+package repo
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+)
+
+// buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are directories. Of a path that is a
+// kustomization file, it returns what has its charts.
+func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Result, error) {
+	var dirs, single []string
+	for _, p := range paths {
+		name, ok := r.Inside(p)
+		switch {
+		case p == "-" || !ok:
+		case isDir(r.dir(p)):
+			dirs = append(dirs, name)
+		default:
+			single = append(single, name)
+		}
+	}
+	built, err := build.Build(ctx, r.Files, dirs, build.Options{Remote: r.Remote, Fetch: r.options.Fetch})
+	if err != nil {
+		return nil, fmt.Errorf("build the overlays: %w", err)
+	}
+	for _, name := range single {
+		if charted, ok := build.Charted(r.Files, name); ok && !built.Consumed[name] {
+			built.Resources, built.Consumed[name] = append(built.Resources, charted), true
+		}
+	}
+	return built, nil
+}
+
+// withoutBuilt leaves out the files that went into a build: what the cluster gets is its result.
+func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source {
+	return slices.DeleteFunc(sources, func(s source) bool {
+		name, ok := r.Inside(s.name)
+		return ok && s.name != stdin && built.Consumed[name]
+	})
+}
+
+// builtDocuments returns the resources that were built, and a document for each part that was not.
+func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
+	out := make([]*Document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
+	for _, s := range built.Skipped {
+		fault := finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: s.Name + " is not checked: " + s.Reason}
+		if s.Remote {
+			fault.Remedy = "use --pull"
+		}
+		out = append(out, &Document{File: r.Display(s.File), Problem: &Located{Position{r.Display(s.File), s.Line, 1}, fault}})
+	}
+	for _, p := range built.Problems {
+		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message}
+		if p.Passes {
+			fault.Severity = finding.Warning
+		}
+		out = append(out, &Document{File: r.Display(p.File), Problem: &Located{Position{r.Display(p.File), p.Line, 1}, fault}})
+	}
+	for i := range built.Resources {
+		one := &built.Resources[i]
+		out = append(out, &Document{Unstructured: unstructured.Unstructured{Object: one.Object}, Built: one, snapshot: r, Cluster: one.Cluster})
+	}
+	return out
+}

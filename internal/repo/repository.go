@@ -1,0 +1,205 @@
+package repo
+
+import (
+	"bytes"
+	"cmp"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Location says where a repository is.
+type Location struct {
+	// Root is its directory, and WorkingDir the one that relative paths start from.
+	Root, WorkingDir string
+	// FullPaths makes the output name files by their whole path instead of relative to WorkingDir.
+	FullPaths bool
+	// Remote is the address it was cloned from, empty where that is not known.
+	Remote string
+}
+
+// Find returns the repository that the first of the paths lies in. Outside of any, the working directory counts as one.
+func Find(paths []string, workingDir string, dirFS func(dir string) fs.FS) Location {
+	l := Location{Root: cmp.Or(workingDir, "."), WorkingDir: workingDir}
+	start := l.Root
+	if i := slices.IndexFunc(paths, func(p string) bool { return p != "-" }); i >= 0 {
+		start, l.FullPaths = l.absolute(paths[i]), filepath.IsAbs(paths[i])
+	}
+	for dir := start; ; dir = filepath.Dir(dir) {
+		if _, err := fs.Stat(dirFS(dir), gitFolder); err == nil {
+			l.Root, l.Remote = dir, remoteOf(dirFS(dir))
+			return l
+		}
+		if dir == filepath.Dir(dir) {
+			break
+		}
+	}
+	if _, below := l.Inside(start); !below {
+		l.Root = start
+	}
+	return l
+}
+
+// absolute returns a path from the root of the file system, where the working directory is known.
+func (l Location) absolute(p string) string {
+	if filepath.IsAbs(p) {
+		return filepath.Clean(p)
+	}
+	return filepath.Join(l.WorkingDir, p)
+}
+
+// Inside returns a path of the command line or the output as a name in the repository, and false for one outside of it.
+func (l Location) Inside(p string) (string, bool) {
+	relative, err := filepath.Rel(l.Root, l.absolute(p))
+	return filepath.ToSlash(relative), err == nil && filepath.IsLocal(relative)
+}
+
+// Display returns a file of the repository as the output names it.
+func (l Location) Display(file string) string {
+	if strings.Contains(file, "://") {
+		return finding.WithoutCredentials(file)
+	}
+	full := filepath.Join(l.Root, filepath.FromSlash(file))
+	if relative, err := filepath.Rel(l.WorkingDir, full); !l.FullPaths && l.WorkingDir != "" && err == nil {
+		full = relative
+	}
+	return filepath.ToSlash(full)
+}
+
+// withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could print what it is given as a value.
+type withoutGit struct{ fs.FS }
+
+// Open opens a file.
+func (f withoutGit) Open(name string) (fs.File, error) {
+	if f.leadsToGit(name) {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	return f.FS.Open(name) //nolint:wrapcheck // a file system hands on the error of the one below it
+}
+
+// ReadDir lists a folder.
+func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
+	if f.leadsToGit(name) {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	entries, err := fs.ReadDir(f.FS, name)
+	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name() == gitFolder }), err
+}
+
+const (
+	gitFolder = ".git"
+	// maxLinks is how many links may lead on to each other.
+	maxLinks = 20
+)
+
+// leadsToGit reports whether a path leads into the folder of Git, by its names or by links.
+func (f withoutGit) leadsToGit(name string) bool {
+	at, links := ".", 0
+	for parts := strings.Split(name, "/"); len(parts) > 0; {
+		next := path.Join(at, parts[0])
+		if strings.EqualFold(parts[0], gitFolder) {
+			return true
+		}
+		parts = parts[1:]
+		info, err := fs.Lstat(f.FS, next)
+		if err != nil || info.Mode()&fs.ModeSymlink == 0 {
+			at = next
+			continue
+		}
+		target, err := fs.ReadLink(f.FS, next)
+		if links++; err != nil || links > maxLinks {
+			return true
+		}
+		parts = append(strings.Split(filepath.ToSlash(target), "/"), parts...)
+	}
+	return false
+}
+
+// findSources reads the sources of charts from all files.
+func (r *Snapshot) findSources() []*Document {
+	var out []*Document
+	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return nil //nolint:nilerr // what cannot be read holds no source
+		case entry.IsDir() && name != "." && strings.HasPrefix(entry.Name(), "."):
+			return fs.SkipDir
+		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml"}, path.Ext(name)):
+			return nil
+		}
+		text, err := fs.ReadFile(r.Files, name)
+		if err != nil || !bytes.Contains(text, []byte(groupSource)) {
+			return nil //nolint:nilerr // as above
+		}
+		for _, d := range documents(source{name: r.Display(name), text: text}) {
+			if GroupOf(d.GetAPIVersion()) == groupSource {
+				out = append(out, d)
+			}
+		}
+		return nil
+	})
+	return out
+}
+
+// chartSource returns a source of charts, nil for none. A file may leave the namespace to an overlay.
+func (r *Snapshot) chartSource(kind, namespace, name string) map[string]any {
+	for _, in := range []string{namespace, ""} {
+		for _, d := range r.sources() {
+			if d.GetKind() == kind && d.GetName() == name && d.GetNamespace() == in {
+				return d.Object
+			}
+		}
+	}
+	return nil
+}
+
+// position returns where a field of a file of the repository was written.
+func (r *Snapshot) position(file, field string) (Position, bool) {
+	text, err := fs.ReadFile(r.Files, file)
+	if err != nil {
+		return Position{}, false
+	}
+	found := documents(source{name: r.Display(file), text: text})
+	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
+		found = documents(source{name: r.Display(file), text: values.Untemplated(text)})
+	}
+	if len(found) == 0 {
+		return Position{}, false
+	}
+	// A template may have several resources: the field is that of the one which has most of it.
+	deepest := slices.MaxFunc(found, func(a, b *Document) int { return len(pathOf(a.Object, field)) - len(pathOf(b.Object, field)) })
+	return deepest.Position(field), true
+}
+
+func isDir(dir fs.FS) bool {
+	if dir == nil {
+		return false
+	}
+	info, err := fs.Stat(dir, ".")
+	return err == nil && info.IsDir()
+}
+
+func remoteOf(dir fs.FS) string {
+	config, err := fs.ReadFile(dir, ".git/config")
+	if err != nil {
+		return ""
+	}
+	found := regexp.MustCompile(`(?s)\[remote "origin"\].*?\burl *= *(\S+)`).FindSubmatch(config)
+	if found == nil {
+		return ""
+	}
+	return string(found[1])
+}
+
+// is reports whether an address is that of the repository. A fork and a mirror have another host or owner, and the same name. The empty
+// address is that of the repository.
+func (r *Snapshot) is(url string) bool {
+	name := func(url string) string { return strings.TrimSuffix(path.Base(strings.TrimSuffix(url, "/")), ".git") }
+	return url == "" || r.Remote == "" || name(r.Remote) == name(url)
+}

@@ -1,0 +1,99 @@
+// Package repo reads a repository into documents: its files, and what its Kustomize overlays and Flux Kustomizations build.
+// It knows files and positions, not charts.
+package repo
+
+import (
+	"context"
+	"io"
+	"io/fs"
+	"path"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// Options are what Load cannot read from the files.
+type Options struct {
+	Location
+	// Fetch downloads a remote resource of a kustomization; nil leaves those out.
+	Fetch func(url string) ([]byte, error)
+	// Stdin is read for the path "-".
+	Stdin io.Reader
+	// Outside opens a directory of the machine, for named files and for folders outside the repository. If it is nil, only the
+	// repository is read.
+	Outside func(dir string) fs.FS
+	// Logf reports skipped files; nil discards that.
+	Logf func(format string, args ...any)
+}
+
+// Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
+type Snapshot struct {
+	Location
+	// Files are those of the whole repository, without .git.
+	Files fs.FS
+	// Documents are those of the files that no build consumed, followed by what was built.
+	Documents []*Document
+
+	options  Options
+	clusters map[string]*Cluster
+	// sources are the chart sources of all files.
+	sources func() []*Document
+}
+
+// Load reads and builds the paths, which are written as on a command line. The error for a missing path wraps fs.ErrNotExist.
+func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
+	r := &Snapshot{Location: options.Location, Files: withoutGit{files}, options: options}
+	r.sources = sync.OnceValue(r.findSources)
+	built, err := r.buildOverlays(ctx, paths)
+	if err != nil {
+		return nil, err
+	}
+	sources, err := r.read(paths)
+	if err != nil {
+		return nil, err
+	}
+	r.Documents = append(r.parse(r.withoutBuilt(sources, built)), r.builtDocuments(built)...)
+	r.index()
+	return r, nil
+}
+
+// Read returns the documents of paths as they are written, without building anything. It reads through Options.Outside.
+func Read(paths []string, options Options) ([]*Document, error) {
+	r := &Snapshot{options: options}
+	sources, err := r.read(paths)
+	return r.parse(sources), err
+}
+
+func (r *Snapshot) parse(sources []source) []*Document {
+	parsed := make([][]*Document, len(sources))
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for i, s := range sources {
+		group.Go(func() error {
+			if parsed[i] = documents(s); s.chart {
+				parsed[i] = r.chartFolder(s.name, parsed[i])
+			}
+			return nil
+		})
+	}
+	_ = group.Wait() // No function fails.
+	return slices.Concat(parsed...)
+}
+
+// chartFolder marks the document of a Chart.yaml. One that cannot be read is reported by the releases that install the chart.
+func (r *Snapshot) chartFolder(file string, found []*Document) []*Document {
+	folder, ok := r.Inside(path.Dir(file))
+	if len(found) != 1 || found[0].Object == nil || !ok {
+		return nil
+	}
+	found[0].ChartFolder = folder
+	return found
+}
+
+func (r *Snapshot) logf(format string, args ...any) {
+	if r.options.Logf != nil {
+		r.options.Logf(format, args...)
+	}
+}

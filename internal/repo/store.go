@@ -1,0 +1,166 @@
+package repo
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+)
+
+// Cluster holds by name what the resources of one cluster refer to: others of that cluster, files that stand for themselves, and
+// the chart sources of any cluster.
+type Cluster struct {
+	snapshot *Snapshot
+	// own wins over shared.
+	own, shared store
+}
+
+type store map[collection]map[string]*Document
+
+// collection is where a name stands for one resource.
+type collection struct{ kind, namespace string }
+
+func (s store) add(d *Document) {
+	in := collection{d.GetKind(), cmp.Or(d.GetNamespace(), DefaultNamespace)}
+	if s[in] == nil {
+		s[in] = map[string]*Document{}
+	}
+	s[in][d.GetName()] = d
+}
+
+// index sorts the documents into their clusters. Files that stand for themselves see the resources of every cluster.
+func (r *Snapshot) index() {
+	all, shared := store{}, store{}
+	r.clusters = map[string]*Cluster{"": {r, store{}, all}}
+	for _, d := range r.Documents {
+		if r.clusters[d.Cluster] == nil {
+			r.clusters[d.Cluster] = &Cluster{r, store{}, shared}
+		}
+		if !d.referable() {
+			continue
+		}
+		r.clusters[d.Cluster].own.add(d)
+		all.add(d)
+		if d.Cluster == "" || GroupOf(d.GetAPIVersion()) == groupSource {
+			shared.add(d)
+		}
+	}
+}
+
+// Cluster returns the resources of a cluster. A name that no document has stands for the files that belong to none.
+func (r *Snapshot) Cluster(name string) *Cluster { return cmp.Or(r.clusters[name], r.clusters[""]) }
+
+// referable reports whether other resources may refer to a document, and reads the data of a ConfigMap or Secret.
+func (d *Document) referable() bool {
+	kind, version := d.GetKind(), d.GetAPIVersion()
+	if version != "v1" || kind != "ConfigMap" && kind != "Secret" {
+		return GroupOf(version) == GroupApps || GroupOf(version) == groupSource || version == "v1" && kind == "Namespace"
+	}
+	d.Data, d.DataFaults = d.ReadData()
+	if d.StringMap("labels")[object.LabelConfigSource] != "true" && d.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
+		d.DataFaults = nil
+	}
+	return true
+}
+
+// Find returns a resource; an empty namespace is the default one.
+func (c *Cluster) Find(kind, namespace, name string) (*Document, bool) {
+	in := collection{kind, cmp.Or(namespace, DefaultNamespace)}
+	found := cmp.Or(c.own[in][name], c.shared[in][name])
+	return found, found != nil
+}
+
+// All returns the resources of a kind and a namespace by name.
+func (c *Cluster) All(kind, namespace string) map[string]*Document {
+	in, out := collection{kind, cmp.Or(namespace, DefaultNamespace)}, map[string]*Document{}
+	maps.Copy(out, c.shared[in])
+	maps.Copy(out, c.own[in])
+	return out
+}
+
+// Resource returns the content of a resource, nil for an unknown one. The source of a chart may stand anywhere in the repository.
+func (c *Cluster) Resource(group, kind, namespace, name string) map[string]any {
+	if found, ok := c.Find(kind, namespace, name); ok {
+		return found.Object
+	}
+	if group == groupSource {
+		return c.snapshot.chartSource(kind, namespace, name)
+	}
+	return nil
+}
+
+// Repository returns the files of the Git repository at a URL, nil for an unknown one.
+func (c *Cluster) Repository(url string) fs.FS {
+	if !c.snapshot.is(url) {
+		return nil
+	}
+	return c.snapshot.Files
+}
+
+// ReadData returns the data of a ConfigMap or a Secret as the API server would store it, and the faults it would refuse. They
+// never quote a value.
+func (d *Document) ReadData() (map[string]string, []finding.Fault) {
+	out, isSecret := map[string]string{}, d.GetKind() == "Secret"
+	fields := []string{"data"}
+	if isSecret {
+		fields = append(fields, "stringData")
+	}
+	var faults []finding.Fault
+	for _, field := range fields {
+		table, ok := d.Object[field].(map[string]any)
+		if !ok && d.Object[field] != nil {
+			faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field, Message: "must be a map"})
+		}
+		for _, key := range slices.Sorted(maps.Keys(table)) {
+			value, problem := dataValue(table[key], isSecret && field == "data")
+			if problem != "" {
+				faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field + "." + key, Message: problem})
+				continue
+			}
+			out[key] = value
+		}
+	}
+	return out, faults
+}
+
+func dataValue(value any, encoded bool) (text, problem string) {
+	text, ok := value.(string)
+	switch {
+	case value == nil:
+		return "", "" // the API server stores null as an empty value
+	case !ok:
+		return "", "must be a string; quote it, or write it as a block with |"
+	case !encoded:
+		return text, ""
+	}
+	decoded, err := base64.StdEncoding.DecodeString(text)
+	if err != nil {
+		return "", "invalid base64; use stringData for plain text"
+	}
+	return string(decoded), ""
+}
+
+// StringMap returns the texts of the labels or the annotations. A value of another type, which the API server refuses, does
+// not hide the others.
+func (d *Document) StringMap(field string) map[string]string {
+	metadata, _ := d.Object["metadata"].(map[string]any)
+	table, _ := metadata[field].(map[string]any)
+	out := make(map[string]string, len(table))
+	for key, v := range table {
+		if text, ok := v.(string); ok {
+			out[key] = text
+		}
+	}
+	return out
+}
+
+// FileLine returns where a document starts, as FILE:LINE.
+func (d *Document) FileLine() string {
+	at := d.Position("")
+	return fmt.Sprintf("%s:%d", at.File, at.Line)
+}
