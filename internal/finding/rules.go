@@ -118,13 +118,19 @@ func Ratchet(stored, next Verdict) Verdict {
 		code  Code
 		value string
 	}
+	keyOf := func(f Fault) key {
+		if f.Code == ObjectInvalid { // Its Value identifies it; the field that it is traced to can shift.
+			f.Field = ""
+		}
+		return key{f.Field, f.Code, f.Value}
+	}
 	known := make(map[key]bool, len(stored.Faults))
 	for _, f := range stored.Faults {
-		known[key{f.Field, f.Code, f.Value}] = true
+		known[keyOf(f)] = true
 	}
 	faults := slices.Clone(next.Faults)
 	for i, f := range faults {
-		if f.Severity == Error && !f.Transition && known[key{f.Field, f.Code, f.Value}] {
+		if f.Severity == Error && !f.Transition && known[keyOf(f)] {
 			faults[i].Severity = Warning
 		}
 	}

@@ -51,6 +51,8 @@ type Cluster struct {
 	Resources *repo.Cluster
 	// Notes go to Result.Notes.
 	Notes []string
+	// WithoutCRD has the kind of each custom resource that no CRD describes.
+	WithoutCRD []string
 }
 
 type run struct {
@@ -91,11 +93,7 @@ func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result
 		return nil, err
 	}
 	result := &Result{Entries: slices.Concat(r.entries...)}
-	for _, c := range r.clusters {
-		result.Notes = append(result.Notes, c.Notes...)
-	}
-	slices.Sort(result.Notes)
-	result.Notes = slices.Compact(result.Notes)
+	result.Notes = r.notes()
 	return result, nil
 }
 
