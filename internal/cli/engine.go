@@ -32,7 +32,8 @@ func (c *command) loadFrom(ctx context.Context, files fs.FS, paths []string) (*r
 }
 
 func (c *command) repoOptions(ctx context.Context, paths []string) repo.Options {
-	return repo.Options{Location: repo.Find(paths, c.WorkingDir, c.DirFS), Stdin: c.Stdin, Fetch: c.fetcher(ctx)}
+	location := repo.Find(paths, c.WorkingDir, c.DirFS)
+	return repo.Options{Location: location, Repositories: c.repositories(ctx, location), Stdin: c.Stdin, Fetch: c.fetcher(ctx)}
 }
 
 // read returns the documents of paths as they are written.

@@ -20,6 +20,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // The exit codes of the command.
@@ -51,6 +52,8 @@ type Env struct {
 	Root func(dir string) (fs.FS, error)
 	// Puller returns what downloads charts; it is nil in a program that has no network.
 	Puller func() Puller
+	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
+	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
 	// Lookup reads an environment variable, as os.LookupEnv does.
 	Lookup func(name string) (string, bool)
 	// Build is what version prints.
@@ -61,6 +64,7 @@ type Env struct {
 type command struct {
 	Env
 	options
+	gitSources
 	// started says that the command line was understood.
 	started bool
 	code    int

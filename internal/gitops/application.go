@@ -2,17 +2,23 @@ package gitops
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/Masterminds/semver/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 const (
@@ -22,67 +28,130 @@ const (
 
 // application is what the sources of an Application have in common.
 type application struct {
-	name, namespace string
-	spec            fields
-	facts           Facts
+	resource *unstructured.Unstructured
+	// field is where its spec was written.
+	field string
+	facts Facts
 	// sources are all of them: values may come from the files of another one.
-	sources []fields
-	// generated says that an ApplicationSet makes it, which leaves marks for what is not known.
-	generated bool
+	sources []argosource.Source
+	// generated says that an ApplicationSet makes it, which leaves marks for what is not known, and assumed that it may not do so.
+	generated, assumed bool
+	// inferred says that some of its parameters are taken from the names of value files.
+	inferred bool
+	// built says that its Kustomize and directory sources are built with the repository.
+	built bool
+}
+
+// isBuilt tells a resource of the repository from one that a chart renders.
+func isBuilt(u *unstructured.Unstructured, facts Facts) bool {
+	return facts.Resource(groupArgo, u.GetKind(), u.GetNamespace(), u.GetName()) != nil
 }
 
 func (a application) hasMark(text string) bool { return a.generated && applicationset.HasMark(text) }
 
-// applicationReleases returns a release for each source of an Application that is a chart. The spec is the field that a person wrote it in.
-func applicationReleases(u *unstructured.Unstructured, spec string, facts Facts) []Release {
-	app := application{
-		name: u.GetName(), namespace: u.GetNamespace(), spec: fields(u.Object).sub("spec"), facts: facts, generated: spec != "spec",
-	}
-	field := func(int) string { return spec + ".source" }
-	switch {
-	case app.spec.sub("sourceHydrator") != nil:
-		app.sources = []fields{app.spec.sub("sourceHydrator").sub("drySource")}
-		field = func(int) string { return spec + ".sourceHydrator.drySource" }
-	case len(app.spec.maps("sources")) > 0:
-		app.sources = app.spec.maps("sources")
-		field = func(i int) string { return item(spec+".sources", i) }
-	default:
-		app.sources = []fields{app.spec.sub("source")}
-	}
-	var out []Release
-	for i, source := range app.sources {
-		if chart, ok := app.chart(source); ok {
-			out = append(out, app.release(source, field(i), chart))
+// releases returns one for each source that is a chart, and findings for the other sources.
+func (a application) releases() (out []Release, faults []finding.Fault) {
+	a.sources = argosource.Of(a.resource.Object, a.facts.Repository)
+	for _, source := range a.sources {
+		field := source.Field.Under(a.field)
+		source.Tree.Assumed = source.Tree.Assumed || a.assumed
+		if refused := refusals(source, field); len(refused) > 0 {
+			faults = append(faults, refused...)
+		} else if from, ok := a.chart(source); ok {
+			out = append(out, a.release(source, field, from))
+		} else if workTree(a.facts) != nil {
+			faults = append(faults, a.unchecked(source, field)...)
 		}
 	}
-	return out
+	return out, faults
 }
 
-// chart returns the chart of a source. False is a source of plain manifests, or of files for the others.
-func (a application) chart(source fields) (Source, bool) {
-	url, revision := source.text("repoURL"), source.text("targetRevision")
-	for _, name := range []string{"repoURL", "chart", "path"} {
-		if text := source.text(name); a.hasMark(text) {
-			known := name == "path" && source.sub("helm") == nil && !mayInstall(a.facts.Repository(url), relative(text))
-			return Source{Unresolved: name + " is " + text + ", which only Argo CD knows"}, !known
+// refusals returns why Argo CD certainly generates nothing from a source.
+func refusals(source argosource.Source, field string) []finding.Fault {
+	var out layers
+	for _, override := range source.Overrides {
+		if override.Err != nil {
+			out.invalidFile(field+".path", source.Tree.Label(override.File), override.Err)
 		}
 	}
-	if name := source.text("chart"); name != "" {
+	switch {
+	case source.Conflict != "":
+		out.fault(finding.Error, finding.FieldInvalid, field+"."+string(source.Conflict), fmt.Sprintf("a source cannot have both %s and %s", source.Tool, source.Conflict))
+	case errors.Is(source.Err, remote.ErrNoRevision):
+		out.fault(finding.Error, finding.ReferenceMissing, field+".targetRevision", source.Err.Error())
+	case source.Tree.Files == nil || argosource.Undecided(source.Dir):
+	case source.Tree.Lacks(source.Dir):
+		out.fault(finding.Error, finding.ReferenceMissing, field+".path", fmt.Sprintf("folder %q not found", source.Tree.Label(source.Dir)))
+	case source.Tool == argosource.Kustomize && !source.IsOverlay() && source.Tree.Lacks(path.Join(source.Dir, "kustomization.yaml")):
+		out.fault(finding.Error, finding.ReferenceMissing, field+".path", fmt.Sprintf("folder %q has no kustomization.yaml", source.Tree.Label(source.Dir)))
+	}
+	return out.faults
+}
+
+// unchecked names a source that is no chart and is not built either.
+func (a application) unchecked(source argosource.Source, field string) []finding.Fault {
+	f, from := finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Field: field + ".path"}, Source{}
+	if source.Dir != "" {
+		from = gitChart(source.Tree, source.Err, source.Dir)
+	}
+	const pipe = "pipe its output to portcullis validate -"
+	switch {
+	case source.Tool == argosource.Plugin:
+		f.Field, f.Message, f.Unchecked, f.Remedy = field+".plugin", "a config management plugin generates its manifests", "plugin source", pipe
+	case source.IsOCI():
+		f.Field, f.Message, f.Unchecked = field+".repoURL", "only charts are read from OCI artifacts", "OCI artifact with manifests"
+	case source.Dir == "" || source.Err == nil && a.hasMark(source.Dir): // The folders that it may stand for are checked by themselves.
+		return nil
+	case from.Unresolved != "":
+		f.Message, f.Unchecked, f.Remedy = from.Unresolved, cmp.Or(from.Cause, remote.Cause), from.Remedy
+	case !a.built && (source.Tree.Key != "" || source.Tool == argosource.Kustomize && source.Options() != nil):
+		f.Message, f.Unchecked = "other revisions and Kustomize options are built only for Applications in files", "source of a rendered Application"
+	default:
+		return nil
+	}
+	f.Message = "the source is not checked: " + f.Message
+	return []finding.Fault{f}
+}
+
+// chart returns the chart of a source. False is a source of other manifests, or of files for the others.
+func (a application) chart(source argosource.Source) (Source, bool) {
+	if source.Tool != argosource.Helm && source.Tool != "" {
+		return Source{}, false
+	}
+	spec := fields(source.Spec)
+	url, name, revision := spec.text("repoURL"), spec.text("chart"), spec.text("targetRevision")
+	for _, field := range []string{"repoURL", "chart", "path", "targetRevision"} {
+		if text := spec.text(field); argosource.Undecided(text) && (field != "targetRevision" || source.Dir == "") {
+			isChart := source.Tool == argosource.Helm || source.Dir != "" && (field != "path" || mayInstall(source.Tree.Files, source.Dir))
+			return Source{Unresolved: field + " is " + text + ", which only Argo CD knows", Cause: "parameter of a generator"}, isChart
+		}
+	}
+	switch {
+	case source.IsOCI() && (name == "" || name == path.Base(url)):
+		return ociRevision(artifact(url), revision), name != "" || relative(spec.text("path")) == "."
+	case name != "":
 		if !strings.Contains(url, "://") {
 			url = "oci://" + url
 		}
 		return Source{Repository: strings.TrimSuffix(url, "/"), Name: name, Version: revision}, true
-	}
-	if source.text("path") == "" {
+	case source.Dir == "":
 		return Source{}, false
 	}
-	folder := relative(source.text("path"))
-	files := a.facts.Repository(url)
-	if files == nil {
-		// Whether a folder is a chart shows only in its files.
-		return Source{Name: path.Base(folder), Path: folder, Unresolved: "the files of " + url + " are not known here"}, source.sub("helm") != nil
+	return gitChart(source.Tree, source.Err, source.Dir), source.Tool == argosource.Helm
+}
+
+// ociRevision reads targetRevision of an oci:// source: a digest, a version range or a tag.
+func ociRevision(source Source, revision string) Source {
+	_, notVersion := semver.NewConstraint(revision)
+	switch {
+	case strings.Contains(revision, ":"):
+		source.Digest = revision
+	case notVersion == nil:
+		source.Version = revision
+	default:
+		source.Tag = revision
 	}
-	return Source{Name: path.Base(folder), Path: folder, Files: files}, !exists(files, folder) || exists(files, path.Join(folder, "Chart.yaml"))
+	return source
 }
 
 // mayInstall reports whether a folder whose name is partly known may hold a chart that is not checked by itself.
@@ -99,22 +168,24 @@ func mayInstall(files fs.FS, folder string) bool {
 // relative returns a path below the root of a repository, which it never leaves.
 func relative(name string) string { return cmp.Or(strings.TrimPrefix(path.Clean("/"+name), "/"), ".") }
 
-func (a application) release(source fields, field string, from Source) Release {
-	helm := source.sub("helm")
+func (a application) release(source argosource.Source, field string, from Source) Release {
+	helm, destination := fields(source.Spec).sub("helm"), fields(a.resource.Object).sub("spec").sub("destination")
 	return Release{
 		Key: object.ReleaseKey{
-			Name:      applicationset.Example(cmp.Or(helm.text("releaseName"), a.name)),
-			Namespace: applicationset.Example(cmp.Or(helm.text("namespace"), a.spec.sub("destination").text("namespace"), "default")),
+			Name:      applicationset.Example(cmp.Or(helm.text("releaseName"), a.resource.GetName())),
+			Namespace: applicationset.Example(cmp.Or(helm.text("namespace"), destination.text("namespace"), "default")),
 		},
 		Chart:       from,
-		AsItIs:      helm == nil && from.Files != nil && len(from.subcharts()) > 0,
+		AsItIs:      helm == nil && from.Files != nil && from.Label == nil && len(from.subcharts()) > 0,
 		Applier:     chartcheck.ArgoCD,
+		Resource:    a.resource,
 		KeepsLast:   true,
 		SkipsSchema: helm.is("skipSchemaValidation"),
 		KubeVersion: helm.text("kubeVersion"),
 		APIVersions: helm.texts("apiVersions"),
-		Fields:      chartcheck.Fields{Spec: field, Chart: field + "." + chartField(source)},
+		Fields:      chartcheck.Fields{Spec: field, Chart: field + "." + chartField(source.Spec)},
 		ValuesField: field + ".helm.valuesObject",
+		overrides:   source.Overrides,
 		layers: func(c *chart.Chart) layers {
 			return argoValues{application: a, source: source, helm: helm, field: field + ".helm", chart: c, from: from}.layers()
 		},
@@ -127,16 +198,4 @@ func chartField(source fields) string {
 		return "chart"
 	}
 	return "path"
-}
-
-// files returns the files that a source brings, and the folder that its paths start from. Those of a chart of a chart repository are
-// its own.
-func (v argoValues) files() (files, string) {
-	if v.from.Files != nil {
-		return folderFiles{v.from.Files}, v.from.Path
-	}
-	if v.chart != nil {
-		return chartFiles(v.chart.Files()), "."
-	}
-	return nil, ""
 }

@@ -2,12 +2,17 @@ package gitops
 
 import (
 	"fmt"
+	"path"
+	"reflect"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 const kindApplicationSet = "ApplicationSet"
@@ -17,23 +22,81 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 	expanded := applicationset.Expand(u.Object, facts.Repository)
 	var out []Release
 	faults, names := misspelled(u), map[string]int{}
-	for _, generated := range expanded.Applications {
-		application := &unstructured.Unstructured{Object: generated}
-		if names[application.GetName()]++; names[application.GetName()] == 2 && !applicationset.HasMark(application.GetName()) {
+	for _, app := range generatedApplications(expanded, application{field: "spec.template.spec", facts: facts, generated: true, built: isBuilt(u, facts)}) {
+		name := app.resource.GetName()
+		if names[name]++; names[name] == 2 && !app.assumed && !applicationset.HasMark(name) {
 			faults = append(faults, chartcheck.Fault(finding.Error, finding.ManifestInvalid, "spec.template.metadata.name",
-				fmt.Sprintf("gives several Applications the name %q, and Argo CD creates none of those", application.GetName())))
+				fmt.Sprintf("gives several Applications the name %q, and Argo CD creates none of those", name)))
 		}
-		for _, release := range applicationReleases(application, "spec.template.spec", facts) {
-			release.Application = application.GetName()
+		releases, found := app.releases()
+		for _, release := range releases {
+			release.Application = name
 			out = append(out, release)
 		}
+		faults = append(faults, slices.DeleteFunc(found, func(f finding.Fault) bool { return slices.Contains(faults, f) })...)
 	}
 	for _, p := range expanded.Problems {
-		severity := finding.Error
+		f := chartcheck.Fault(finding.Error, finding.ManifestInvalid, p.Field, p.Message)
 		if p.Passes {
-			severity = finding.Warning
+			f.Severity = finding.Warning
 		}
-		faults = append(faults, chartcheck.Fault(severity, finding.ManifestInvalid, p.Field, p.Message))
+		if p.Remedy != "" {
+			f.Code, f.Unchecked, f.Remedy = finding.NotBuilt, remote.Cause, p.Remedy
+		}
+		faults = append(faults, f)
 	}
 	return out, faults
+}
+
+// generatedApplications returns those to check. One list of overrides often serves several environments, so an Application that may
+// not exist and has no folder is left out, unless that leaves none.
+func generatedApplications(expanded applicationset.Expansion, common application) []application {
+	var out, unlikely []application
+	for i, object := range expanded.Applications {
+		app := common
+		app.resource, app.assumed = &unstructured.Unstructured{Object: object}, expanded.Assumed[i]
+		if !app.assumed {
+			out = append(out, app)
+			continue
+		}
+		app.sources = argosource.Of(object, app.facts.Repository)
+		if slices.ContainsFunc(app.sources, func(s argosource.Source) bool {
+			return s.Tree.Files != nil && !app.hasMark(s.Dir) && s.Tree.Lacks(s.Dir)
+		}) {
+			unlikely = append(unlikely, app)
+		} else {
+			out = append(out, app.perValueFile()...)
+		}
+	}
+	if len(out) == 0 {
+		return unlikely[max(0, len(unlikely)-1):]
+	}
+	return out
+}
+
+// perValueFile returns an Application for each file that a value file with placeholders matches, such as one per cluster.
+func (a application) perValueFile() []application {
+	var out []application
+	for _, source := range a.sources {
+		from, _ := a.chart(source)
+		for _, name := range fields(source.Spec).sub("helm").texts("valueFiles") {
+			pattern, err := argoValues{application: a, source: source, from: from}.resolve(name)
+			if err != nil || pattern.in == nil || !a.hasMark(pattern.name) {
+				continue
+			}
+			for _, file := range pattern.in.match(applicationset.Pattern(pattern.name)) {
+				object := applicationset.Bind(a.resource.Object, pattern.name, file)
+				known := func(other application) bool { return reflect.DeepEqual(other.resource.Object, object) }
+				if object != nil && path.Base(file) != "Chart.yaml" && path.Base(file) != "kustomization.yaml" && !slices.ContainsFunc(out, known) {
+					one := a
+					one.resource, one.inferred = &unstructured.Unstructured{Object: object}, true
+					out = append(out, one)
+				}
+			}
+		}
+	}
+	if len(out) == 0 {
+		return []application{a}
+	}
+	return out
 }

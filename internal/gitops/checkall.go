@@ -50,7 +50,7 @@ func (r Release) outcome(ctx context.Context, charts Charts, req Request, skip f
 			return out, nil
 		}
 	}
-	if out.Checked, err = r.Check(ctx, req); err == nil && r.Chart.Unresolved != "" {
+	if out.Checked, err = r.checkPostRendered(ctx, req); err == nil && r.Chart.Unresolved != "" {
 		out.Faults = append(out.Faults, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Fields.Chart, r.Chart.Unresolved))
 	}
 	return out, err

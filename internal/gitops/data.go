@@ -20,6 +20,9 @@ const (
 
 // dataOf returns a key of a ConfigMap or a Secret.
 func dataOf(resource fields, kind, key string) (string, state) {
+	if other := resource.text("kind"); other != "" && other != kind {
+		return "", concealed // A controller makes it from this resource.
+	}
 	if kind != "Secret" {
 		return textOf(resource.sub("data"), key)
 	}

@@ -1,12 +1,14 @@
 package gitops
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 	"slices"
 
+	"github.com/bmatcuk/doublestar/v4"
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -24,7 +26,10 @@ type files interface {
 type folderFiles struct{ fs.FS }
 
 func (f folderFiles) match(pattern string) []string {
-	names, err := fs.Glob(f.FS, pattern)
+	if !isGlob(pattern) && exists(f.FS, pattern) {
+		return []string{pattern}
+	}
+	names, err := doublestar.Glob(f.FS, pattern, doublestar.WithNoFollow())
 	if err != nil {
 		return nil
 	}
@@ -45,10 +50,12 @@ type chartFiles []chart.File
 func (c chartFiles) match(pattern string) []string {
 	var out []string
 	for _, f := range c {
-		if ok, err := path.Match(pattern, f.Name); ok && err == nil {
+		if ok, err := doublestar.Match(pattern, f.Name); ok && err == nil {
 			out = append(out, f.Name)
 		}
 	}
+	// A glob lists the files of a folder before those of its subfolders.
+	slices.SortFunc(out, func(a, b string) int { return cmp.Or(cmp.Compare(path.Dir(a), path.Dir(b)), cmp.Compare(a, b)) })
 	return out
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
+	"fmt"
 	"io/fs"
 	"path"
 	"strings"
@@ -12,7 +14,9 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 const (
@@ -39,14 +43,37 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 		SkipsSchema: spec.sub("install").is("disableSchemaValidation") || spec.sub("upgrade").is("disableSchemaValidation"),
 		Fields:      chartcheck.Fields{Spec: "spec", Chart: "spec.chart"},
 		ValuesField: "spec.values",
+		Resource:    u,
+		PostRender:  fluxPostRender(spec),
 		Applier:     chartcheck.Flux,
 	}
 	if spec.sub("chartRef") != nil {
 		r.Fields.Chart = "spec.chartRef"
 	}
-	r.Chart = fluxChart(spec, u.GetNamespace(), facts)
-	r.layers = func(*chart.Chart) layers { return fluxLayers(spec, u.GetNamespace(), facts) }
+	var refused error
+	r.Chart, refused = fluxChart(spec, u.GetNamespace(), facts)
+	r.Chart.Flux = true
+	if c := r.Chart; hasVariable(c.Repository + c.Name + c.Path + c.Version + c.Tag + c.Digest + strings.Join(c.ValuesFiles, "")) {
+		r.Chart = c.withVariables()
+	}
+	r.layers = func(*chart.Chart) layers {
+		out := fluxLayers(spec, u.GetNamespace(), facts)
+		if refused != nil {
+			out.fault(finding.Error, finding.ReferenceMissing, r.Fields.Chart, refused.Error())
+		}
+		return out
+	}
 	return r
+}
+
+// withVariables returns what is known of a source whose variables are not. Only its address may be unknown for --charts to have the chart.
+func (s Source) withVariables() Source {
+	if hasVariable(s.Name + s.Path + s.Version + s.Tag + s.Digest + strings.Join(s.ValuesFiles, "")) {
+		s = Source{Flux: true}
+	}
+	s.Unresolved, s.Cause = "the chart or its source has a variable whose value is not known", "variable in a chart source"
+	s.Remedy = "give the cluster its variables in .portcullis.yaml"
+	return s
 }
 
 // shortened returns the name of a release as helm-controller cuts it.
@@ -59,69 +86,87 @@ func shortened(name string) string {
 	return name[:kept] + "-" + hex.EncodeToString(sum[:])[:digits]
 }
 
-// fluxChart follows spec.chart or spec.chartRef to the chart.
-func fluxChart(spec fields, namespace string, facts Facts) Source {
+// fluxChart follows spec.chart or spec.chartRef to the chart. The error says why Flux certainly cannot get it.
+func fluxChart(spec fields, namespace string, facts Facts) (Source, error) {
 	if ref := spec.sub("chartRef"); ref != nil {
 		in := cmp.Or(ref.text("namespace"), namespace)
 		return chartOfSource(ref.text("kind"), in, ref.text("name"), facts)
 	}
 	template := spec.sub("chart")
 	if template == nil {
-		return Source{Unresolved: "neither spec.chart nor spec.chartRef is set"}
+		return Source{Unresolved: "neither spec.chart nor spec.chartRef is set"}, nil
 	}
 	if template.text("kind") == "OCIRepository" {
-		return ociChart(template.sub("spec"))
+		return ociChart(template.sub("spec")), nil
 	}
 	return chartOfTemplate(template.sub("spec"), namespace, facts)
 }
 
 // chartOfSource is the chart of a source that holds nothing else.
-func chartOfSource(kind, namespace, name string, facts Facts) Source {
+func chartOfSource(kind, namespace, name string, facts Facts) (Source, error) {
 	resource := fields(facts.Resource(groupSource, kind, namespace, name))
 	switch {
 	case resource == nil:
-		return Source{Unresolved: unknownResource(kind, namespace, name)}
+		return Source{Unresolved: unknownResource(kind, namespace, name)}, nil
 	case kind == "OCIRepository":
-		return ociChart(resource.sub("spec"))
+		return ociChart(resource.sub("spec")), nil
 	case kind == "HelmChart":
 		return chartOfTemplate(resource.sub("spec"), namespace, facts)
 	}
-	return Source{Unresolved: "what " + kind + " " + namespace + "/" + name + " holds is known only in the cluster"}
+	return Source{Unresolved: "what " + kind + " " + namespace + "/" + name + " holds is known only in the cluster"}, nil
 }
 
-// ociChart is a chart whose address is that of one image.
+// ociChart is the chart of an OCIRepository. A digest wins over a version range, and that over a tag.
 func ociChart(spec fields) Source {
-	url, ref := strings.TrimSuffix(spec.text("url"), "/"), spec.sub("ref")
-	return Source{
-		Repository: url[:max(0, strings.LastIndex(url, "/"))],
-		Name:       path.Base(url),
-		Version:    cmp.Or(ref.text("semver"), ref.text("tag")),
+	source, ref := artifact(spec.text("url")), spec.sub("ref")
+	source.LayerType = spec.sub("layerSelector").text("mediaType")
+	switch {
+	case ref.text("digest") != "":
+		source.Digest = ref.text("digest")
+	case ref.text("semver") != "":
+		source.Version, source.TagFilter = ref.text("semver"), ref.text("semverFilter")
+	default:
+		source.Tag = cmp.Or(ref.text("tag"), "latest")
+		if _, digest, pinned := strings.Cut(source.Tag, "@"); pinned {
+			source.Tag, source.Digest = "", digest
+		}
 	}
+	return source
+}
+
+// artifact is a chart whose address is that of one OCI repository.
+func artifact(url string) Source {
+	url = strings.TrimSuffix(url, "/")
+	return Source{Repository: url[:max(0, strings.LastIndex(url, "/"))], Name: path.Base(url)}
 }
 
 // chartOfTemplate is the chart of a HelmChart, or of the part of a HelmRelease that one is made from.
-func chartOfTemplate(spec fields, namespace string, facts Facts) Source {
-	ref := spec.sub("sourceRef")
+func chartOfTemplate(spec fields, namespace string, facts Facts) (source Source, refused error) {
+	ref, folder := spec.sub("sourceRef"), relative(spec.text("chart"))
 	kind, name, in := ref.text("kind"), ref.text("name"), cmp.Or(ref.text("namespace"), namespace)
-	source := Source{ValuesFiles: spec.texts("valuesFiles"), IgnoreMissingFiles: spec.is("ignoreMissingValuesFiles")}
 	resource := fields(facts.Resource(groupSource, kind, in, name))
-	if kind == "HelmRepository" {
-		source.Name, source.Version = spec.text("chart"), spec.text("version")
-		source.Repository = strings.TrimSuffix(resource.sub("spec").text("url"), "/")
+	switch {
+	case kind == "HelmRepository":
+		source = Source{Repository: strings.TrimSuffix(resource.sub("spec").text("url"), "/"), Name: spec.text("chart"), Version: spec.text("version")}
 		if resource == nil {
 			source.Unresolved = unknownResource(kind, in, name)
 		}
-		return source
+	case kind == "GitRepository" && (resource != nil || name == remote.Bootstrap): // Often another tool than Flux creates that one.
+		git := remote.ReadGitRepository(resource)
+		tree, err := git.Open(facts.Repository)
+		source = gitChart(tree, err, folder)
+		if errors.Is(err, remote.ErrNoRevision) {
+			refused = err
+		} else if file := path.Join(folder, "Chart.yaml"); err == nil && exists(tree.Files, file) && remote.NewIgnore(tree.Files, git.Ignore).Excludes(file) {
+			refused = fmt.Errorf(".sourceignore or spec.ignore leaves %s out of GitRepository %s/%s", file, in, name)
+		}
+	case resource == nil:
+		source = Source{Name: path.Base(folder), Path: folder, Unresolved: unknownResource(kind, in, name)}
+	default:
+		source = Source{Name: path.Base(folder), Path: folder, ByName: true, Unresolved: "the files of " + kind + " " + in + "/" + name + " are not known here"}
 	}
-	source.Path = path.Clean(strings.TrimPrefix(path.Clean("/"+spec.text("chart")), "/"))
-	source.Name = path.Base(source.Path)
-	if kind == "GitRepository" && resource != nil {
-		source.Files = facts.Repository(resource.sub("spec").text("url"))
-	}
-	if source.Files == nil {
-		source.Unresolved = "the files of " + kind + " " + in + "/" + name + " are not known here"
-	}
-	return source
+	source.ValuesFiles, source.IgnoreMissingFiles = spec.texts("valuesFiles"), spec.is("ignoreMissingValuesFiles")
+	return source, refused
 }
 
 func unknownResource(kind, namespace, name string) string {

@@ -2,7 +2,6 @@ package gitops
 
 import (
 	"cmp"
-	"io/fs"
 	"path"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 const (
@@ -18,38 +18,49 @@ const (
 	kindComponent     = "Component"
 )
 
-// kustomizedChart is an entry of helmCharts in a kustomization file.
+// kustomizedChart is an entry of helmCharts in a kustomization file, or a HelmChartInflationGenerator.
 type kustomizedChart struct {
 	entry fields
 	field string
 	// folder is that of the kustomization file, from which all paths start.
 	folder string
-	// files are those of its repository, nil where they are not known.
-	files fs.FS
+	// tree is its repository, empty where that is not known.
+	tree remote.Tree
 }
 
 // kustomizationReleases returns a release for each chart of a kustomization file.
 func kustomizationReleases(u *unstructured.Unstructured, facts Facts) []Release {
 	file := fields(u.Object)
-	entries := file.maps("helmCharts")
-	out := make([]Release, len(entries))
-	for i, entry := range entries {
-		k := kustomizedChart{entry: entry, field: item("helmCharts", i), folder: u.GetName(), files: facts.Repository("")}
-		out[i] = Release{
-			Key: object.ReleaseKey{
-				Name:      cmp.Or(entry.text("releaseName"), "release-name"), // as helm template calls one without a name
-				Namespace: cmp.Or(entry.text("namespace"), file.text("namespace"), "default"),
-			},
-			Chart:       k.source(file.sub("helmGlobals").text("chartHome")),
-			KubeVersion: entry.text("kubeVersion"),
-			APIVersions: entry.texts("apiVersions"),
-			Fields:      chartcheck.Fields{Spec: k.field, Chart: k.field + ".name"},
-			ValuesField: k.field + ".valuesInline",
-			Applier:     chartcheck.Kustomize,
-			layers:      k.layers,
-		}
+	tree, _ := facts.Repository(file.sub("repository").text("url"), file.sub("repository").text("ref")) // The build has opened it.
+	out := make([]Release, 0, len(file.maps("helmCharts")))
+	for i, entry := range file.maps("helmCharts") {
+		k := kustomizedChart{entry: entry, field: item("helmCharts", i), folder: u.GetName(), tree: tree}
+		out = append(out, k.release(u, file.text("namespace"), file.sub("helmGlobals").text("chartHome")))
+	}
+	for i, entry := range file.maps("generators") {
+		k := kustomizedChart{entry: entry, field: item("generators", i), folder: u.GetName(), tree: tree}
+		out = append(out, k.release(u, "", entry.text("chartHome")))
 	}
 	return out
+}
+
+func (k kustomizedChart) release(u *unstructured.Unstructured, namespace, home string) Release {
+	entry := k.entry
+	return Release{
+		Key: object.ReleaseKey{
+			Name:      cmp.Or(entry.text("releaseName"), "release-name"), // as helm template calls one without a name
+			Namespace: cmp.Or(entry.text("namespace"), namespace, "default"),
+		},
+		Chart:       k.source(home),
+		KubeVersion: entry.text("kubeVersion"),
+		APIVersions: entry.texts("apiVersions"),
+		Fields:      chartcheck.Fields{Spec: k.field, Chart: k.field + ".name"},
+		ValuesField: k.field + ".valuesInline",
+		Applier:     chartcheck.Kustomize,
+		Resource:    u,
+		PostRender:  kustomizePostRender(u.Object),
+		layers:      k.layers,
+	}
 }
 
 // source is the chart that lies in the folder of charts, whatever its version is, or else that of the chart repository.
@@ -63,8 +74,8 @@ func (k kustomizedChart) source(home string) Source {
 		folder = path.Join(folder, name+"-"+version)
 	}
 	folder = path.Join(folder, name)
-	if k.files != nil && exists(k.files, folder) {
-		return Source{Name: name, Path: folder, Files: k.files}
+	if k.tree.Files != nil && (exists(k.tree.Files, folder) || url == "") {
+		return gitChart(k.tree, nil, folder)
 	}
 	if url == "" {
 		return Source{Name: name, Path: folder, Unresolved: "folder " + folder + " not found, and repo is not set"}

@@ -55,28 +55,29 @@ func (l *layers) addFile(f valuesFile) {
 // read returns a file of the repository. What a file that cannot be read may set is not known.
 func (k kustomizedChart) read(out *layers, field, name string) valuesFile {
 	full := path.Join(k.folder, name)
-	if k.files == nil || strings.Contains(name, "://") {
-		out.lacks("file " + name)
+	if k.tree.Files == nil || strings.Contains(name, "://") {
+		out.unreadFile(field, name, "value files are not read from URLs", "")
 		return valuesFile{}
 	}
-	refuse := func(code finding.Code, message string) valuesFile {
-		out.fault(finding.Error, code, field, message)
+	refuse := func(message string) valuesFile {
+		out.fault(finding.Error, finding.ReferenceMissing, field, message)
 		out.lacks("file " + name)
 		return valuesFile{}
 	}
 	if path.IsAbs(name) || !fs.ValidPath(full) {
-		return refuse(finding.ReferenceMissing, fmt.Sprintf("file %q is not in this repository", name))
+		return refuse(fmt.Sprintf("file %q is not in this repository", name))
 	}
-	text, err := fs.ReadFile(k.files, full)
+	text, err := fs.ReadFile(k.tree.Files, full)
 	if err != nil {
-		return refuse(finding.ReferenceMissing, fmt.Sprintf("file %q not found", full))
+		return refuse(fmt.Sprintf("file %q not found", full))
 	}
-	tree, err := values.Decode(text)
+	tree, err := values.DecodeFile(text)
 	if err != nil {
-		return refuse(finding.ValuesReferenceInvalid, full+" "+problemOf(err))
+		out.invalidFile(field, k.tree.Label(full), err)
+		return valuesFile{}
 	}
 	delete(tree, "sops") // What decrypts the file before the build removes it.
-	return valuesFile{field, full, text, tree}
+	return valuesFile{field, k.tree.Label(full), text, tree}
 }
 
 // defaultsOf returns the default values of a chart.

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -12,6 +13,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -38,7 +41,13 @@ type Release struct {
 	AsItIs bool
 	// ValuesField is where the resource itself can hold values as a map.
 	ValuesField string
+	// Resource is the one that installs the release: for an ApplicationSet, the generated Application.
+	Resource *unstructured.Unstructured
+	// PostRender changes what the chart renders.
+	PostRender PostRender
 
+	// overrides are the files that change the source of an Application.
+	overrides []argosource.Override
 	// layers returns the values; some controllers take them from files of the chart.
 	layers func(c *chart.Chart) layers
 }
@@ -49,6 +58,9 @@ type Source struct {
 	Repository string
 	// Name is that of the chart, and Version a version or a range of them; empty is the newest.
 	Name, Version string
+	// Tag, Digest, TagFilter, LayerType and Flux are those of chart.Query.
+	Tag, Digest, TagFilter, LayerType string
+	Flux                              bool
 	// Files hold the chart at Path, a folder or an archive; nil for a chart of a chart repository.
 	Files fs.FS
 	Path  string
@@ -57,14 +69,24 @@ type Source struct {
 	IgnoreMissingFiles bool
 	// Unresolved says why nothing more is known, such as «HelmRepository flux-system/podinfo not found».
 	Unresolved string
+	// Cause and Remedy go with Unresolved, where they are more specific than those of a missing chart.
+	Cause  finding.Cause
+	Remedy string
+	// ByName says that the chart lies in a Git repository that is not available, so that one of the same name from --charts may stand in.
+	ByName bool
+	// Label names a file of Files in findings. It is nil if they are the work tree that is being checked.
+	Label func(file string) string
+
+	// standalone says that no resource installs the chart folder.
+	standalone bool
 }
 
 // Facts are what the resources refer to.
 type Facts interface {
 	// Resource returns a resource, nil where it is not known.
 	Resource(group, kind, namespace, name string) map[string]any
-	// Repository returns the files of a Git repository, nil where they are not known. Empty is the one that the resource is in.
-	Repository(url string) fs.FS
+	// Repository returns a revision of a Git repository. The empty URL is the work tree that the resource is in.
+	Repository(url, ref string) (remote.Tree, error)
 }
 
 // Values are what a release sets.
@@ -98,12 +120,28 @@ func (l *layers) fault(severity finding.Severity, code finding.Code, field, mess
 	l.faults = append(l.faults, chartcheck.Fault(severity, code, field, message))
 }
 
+// invalidFile reports a file that is no map of values, at the line where it goes wrong.
+func (l *layers) invalidFile(field, file string, err error) {
+	l.fault(finding.Error, finding.ValuesReferenceInvalid, field, file+" "+problemOf(err))
+	l.faults[len(l.faults)-1].Source = values.Source{Reference: field, Name: file}
+	l.lacks("file " + file)
+}
+
+// unreadFile reports a values file that is not available here.
+func (l *layers) unreadFile(field, file, reason, remedy string) {
+	l.lacks("file " + file)
+	l.faults = append(l.faults, finding.Fault{
+		Severity: finding.Warning, Code: finding.ReferenceMissing, Field: field, Unchecked: "values file not available", Remedy: remedy,
+		Message: fmt.Sprintf("file %q is not checked: %s", file, reason),
+	})
+}
+
 // Values merges the values of a release. The chart may be nil, where what it brings itself is not needed.
 func (r Release) Values(c *chart.Chart) Values {
 	l := r.layers(c)
-	file := path.Join(r.Chart.Path, "values.yaml")
-	if tree, err := r.Chart.ofSubcharts(); err != nil {
-		l.fault(finding.Error, finding.ValuesReferenceInvalid, r.Fields.Chart, file+" "+problemOf(err))
+	file := r.Chart.label(path.Join(r.Chart.Path, "values.yaml"))
+	if tree, err := r.Chart.ofSubcharts(l.list); err != nil {
+		l.invalidFile(r.Fields.Chart, file, err)
 	} else if len(tree) > 0 {
 		l.list = slices.Insert(l.list, 0, values.ReferenceTree(r.Fields.Chart, file, false, tree))
 	}
@@ -140,7 +178,8 @@ func Releases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.F
 	case kindApplicationSet:
 		return applicationSetReleases(u, facts)
 	case kindApplication:
-		return applicationReleases(u, "spec", facts), misspelled(u)
+		releases, faults := application{resource: u, field: "spec", facts: facts, built: isBuilt(u, facts)}.releases()
+		return releases, append(faults, misspelled(u)...)
 	case kindKustomization, kindComponent:
 		return kustomizationReleases(u, facts), misspelled(u)
 	}

@@ -1,7 +1,6 @@
 package gitops
 
 import (
-	"io/fs"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // cluster has facts: resources by kind and name, and the files of one repository.
@@ -31,11 +31,11 @@ func (k cluster) Resource(_, kind, _, name string) map[string]any {
 	return parsed(text).Object
 }
 
-func (k cluster) Repository(string) fs.FS {
+func (k cluster) Repository(string, string) (remote.Tree, error) {
 	if k.files == nil {
-		return nil
+		return remote.Tree{}, remote.ErrNoFiles
 	}
-	return k.files
+	return remote.Tree{Files: k.files}, nil
 }
 
 func parsed(text string) *unstructured.Unstructured {
@@ -87,7 +87,7 @@ func TestWhereTheChartOfAReleaseIs(t *testing.T) {
 		"a chart of Argo CD":              {argo("{source: {repoURL: registry.example.com/charts, chart: web, targetRevision: 1.x}}"), []string{"oci://registry.example.com/charts web 1.x  "}},
 		"a folder of Argo CD":             {argo("{source: {repoURL: https://git.example.com/fleet, path: charts/web}}"), []string{" web  charts/web "}},
 		"a folder without a chart":        {argo("{source: {repoURL: https://git.example.com/fleet, path: plain}}"), nil},
-		"a folder that does not exist":    {argo("{source: {repoURL: https://git.example.com/fleet, path: charts/wbe}}"), []string{" wbe  charts/wbe "}},
+		"a folder that does not exist":    {argo("{source: {repoURL: https://git.example.com/fleet, path: charts/wbe}}"), nil},
 		"a folder outside the repository": {argo("{source: {repoURL: https://git.example.com/fleet, path: ../../charts/web}}"), []string{" web  charts/web "}},
 		"several sources": {argo("{source: {chart: ignored}, sources: [{repoURL: https://a.example.com, chart: a}, {repoURL: https://git.example.com/fleet, ref: values}]}"),
 			[]string{"https://a.example.com a   "}},
@@ -95,13 +95,13 @@ func TestWhereTheChartOfAReleaseIs(t *testing.T) {
 		"one that may be a release to be": {kustomized("{name: far, repo: oci://a.example.com/charts, devel: true}"), []string{"oci://a.example.com/charts far >0.0.0-0  "}},
 		"one that was pulled before":      {kustomized("{name: pulled, repo: https://a.example.com, version: 1.0.0}"), []string{" pulled  infra/charts/pulled-1.0.0/pulled "}},
 		"one that lies beside the file":   {kustomized("{name: web}"), []string{" web  infra/charts/web "}},
-		"one that does not":               {kustomized("{name: far}"), []string{" far  infra/charts/far folder infra/charts/far not found, and repo is not set"}},
+		"one that does not":               {kustomized("{name: far}"), []string{" far  infra/charts/far "}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
 			releases, _ := Releases(c.of, facts)
 			for _, r := range releases {
-				got = append(got, strings.Join([]string{r.Chart.Repository, r.Chart.Name, r.Chart.Version, r.Chart.Path, r.Chart.Unresolved}, " "))
+				got = append(got, strings.Join([]string{r.Chart.Repository, r.Chart.Name, r.Chart.Version + r.Chart.Tag, r.Chart.Path, r.Chart.Unresolved}, " "))
 			}
 			if diff := cmp.Diff(c.want, got); diff != "" {
 				t.Errorf("-want +got:\n%s", diff)

@@ -26,7 +26,7 @@ import (
 
 // ofSubcharts returns what the values.yaml of a chart folder sets for its subcharts. Many releases are written that way. They are judged as
 // the values of a release, since those of a chart itself are right by definition.
-func (s Source) ofSubcharts() (map[string]any, error) {
+func (s Source) ofSubcharts(_ []values.Layer) (map[string]any, error) {
 	if s.Files == nil || len(s.ValuesFiles) > 0 {
 		return nil, nil
 	}
@@ -158,7 +158,7 @@ const kindChart = "Chart"
 func folderRelease(u *unstructured.Unstructured, facts Facts) Release {
 	return Release{
 		Key:    object.ReleaseKey{Name: path.Base(u.GetName()), Namespace: path.Base(u.GetName())},
-		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: facts.Repository("")},
+		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: workTree(facts)},
 		Fields: chartcheck.Fields{Spec: "dependencies", Chart: "dependencies"}, KeepsLast: true, Applier: chartcheck.Helm,
 		layers: func(*chart.Chart) layers { return layers{missing: []string{"the values of the release"}} },
 	}

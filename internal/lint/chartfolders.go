@@ -55,7 +55,7 @@ func (i installed) add(entries []*Entry) {
 		if e.Release == nil || e.Release.GitOps == nil {
 			continue
 		}
-		if from := e.Release.GitOps.Chart; from.Files != nil && from.Path != e.Document.ChartFolder {
+		if from := e.Release.GitOps.Chart; from.Files != nil && from.Label == nil && from.Path != e.Document.ChartFolder {
 			i[from.Path] = true
 		}
 	}

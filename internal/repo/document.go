@@ -40,13 +40,19 @@ type Document struct {
 	text   []byte
 	offset int
 	// node is the document with the positions of its fields; nil where it cannot be read.
-	node     *nodes.Node
-	snapshot *Snapshot
+	node      *nodes.Node
+	snapshot  *Snapshot
+	appliedBy *build.Resource
 }
 
 // documents splits a file as kubectl does: a file that starts with a brace is a stream of JSON objects, any other is YAML
 // with separators. The items of a list are documents of their own.
 func documents(s source) []*Document {
+	if s.text = build.UTF8(s.text); bytes.Contains(s.text, []byte("k\x00i\x00n\x00d\x00")) {
+		d := &Document{File: s.name}
+		d.setUnreadable(1, "the file is UTF-16 without a byte order mark; save it as UTF-8")
+		return []*Document{d}
+	}
 	chunks, ok := jsonChunks(s.text)
 	if !ok {
 		chunks = yamlChunks(s.text)
@@ -202,7 +208,7 @@ func syntaxHint(problem string) string {
 func (d *Document) items() []*Document {
 	kind, version := d.GetKind(), d.GetAPIVersion()
 	items, ok := d.Object["items"].([]any)
-	list := kind == "List" && version == "v1" || strings.HasSuffix(kind, "List") && IsOperatorGroup(GroupOf(version))
+	list := strings.HasSuffix(kind, "List") && version != ""
 	if !ok || !list {
 		return []*Document{d}
 	}

@@ -3,6 +3,7 @@ package repo
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -18,14 +19,16 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 	for _, p := range paths {
 		name, ok := r.Inside(p)
 		switch {
-		case p == "-" || !ok:
+		case p == "-" || !ok || r.excludes(name):
 		case isDir(r.dir(p)):
 			dirs = append(dirs, name)
 		default:
 			single = append(single, name)
 		}
 	}
-	built, err := build.Build(ctx, r.Files, dirs, build.Options{Remote: r.Remote, Fetch: r.options.Fetch})
+	built, err := build.Build(ctx, r.Files, dirs, build.Options{
+		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)
 	}
@@ -34,6 +37,9 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 			built.Resources, built.Consumed[name] = append(built.Resources, charted), true
 		}
 	}
+	if ignored := slices.Sorted(maps.Keys(built.Ignored)); len(ignored) > 0 {
+		r.logf("skipped what .sourceignore or spec.ignore keeps from Flux: %q (%d in all)", r.Display(ignored[0]), len(ignored))
+	}
 	return built, nil
 }
 
@@ -41,7 +47,7 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source {
 	return slices.DeleteFunc(sources, func(s source) bool {
 		name, ok := r.Inside(s.name)
-		return ok && s.name != stdin && built.Consumed[name]
+		return ok && s.name != stdin && (built.Consumed[name] || r.excludes(name))
 	})
 }
 
@@ -50,9 +56,7 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 	out := make([]*Document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
 	for _, s := range built.Skipped {
 		fault := finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: s.Name + " is not checked: " + s.Reason}
-		if s.Remote {
-			fault.Remedy = "use --pull"
-		}
+		fault.Unchecked, fault.Remedy = finding.Cause(s.Cause), s.Remedy
 		out = append(out, &Document{File: r.Display(s.File), Problem: &Located{Position{r.Display(s.File), s.Line, 1}, fault}})
 	}
 	for _, p := range built.Problems {

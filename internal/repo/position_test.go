@@ -91,7 +91,7 @@ func TestDocumentsOfAFile(t *testing.T) {
 		"a flow map that is no JSON":                {"{a: 1}\n---\nb: 1\n", []string{"1", "3"}},
 		"the items of a list":                       {"apiVersion: v1\nkind: List\nitems:\n- a: 1\n- b: 1\n", []string{"4", "5"}},
 		"an empty list":                             {"apiVersion: v1\nkind: List\nitems: []\n", nil},
-		"a list of another group stays one":         {"apiVersion: x.example.com/v1\nkind: ThingList\nitems:\n- a: 1\n", []string{"1"}},
+		"a typed list of any group":                 {"apiVersion: x.example.com/v1\nkind: ThingList\nitems:\n- a: 1\n", []string{"4"}},
 		"a scalar":                                  {"text\n", []string{"1"}},
 		"a template that was not rendered":          {"a: 1\nb: {{ .x }}\n", []string{"2 broken"}},
 		"a key that stands twice is read, not lost": {"a: 1\na: 2\n", []string{"1"}},

@@ -6,11 +6,11 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -20,8 +20,6 @@ type Location struct {
 	Root, WorkingDir string
 	// FullPaths makes the output name files by their whole path instead of relative to WorkingDir.
 	FullPaths bool
-	// Remote is the address it was cloned from, empty where that is not known.
-	Remote string
 }
 
 // Find returns the repository that the first of the paths lies in. Outside of any, the working directory counts as one.
@@ -33,7 +31,7 @@ func Find(paths []string, workingDir string, dirFS func(dir string) fs.FS) Locat
 	}
 	for dir := start; ; dir = filepath.Dir(dir) {
 		if _, err := fs.Stat(dirFS(dir), gitFolder); err == nil {
-			l.Root, l.Remote = dir, remoteOf(dirFS(dir))
+			l.Root = dir
 			return l
 		}
 		if dir == filepath.Dir(dir) {
@@ -128,13 +126,13 @@ func (r *Snapshot) findSources() []*Document {
 		switch {
 		case err != nil:
 			return nil //nolint:nilerr // what cannot be read holds no source
-		case entry.IsDir() && name != "." && strings.HasPrefix(entry.Name(), "."):
+		case entry.IsDir() && name != "." && (strings.HasPrefix(entry.Name(), ".") || r.excludes(name)):
 			return fs.SkipDir
 		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml"}, path.Ext(name)):
 			return nil
 		}
 		text, err := fs.ReadFile(r.Files, name)
-		if err != nil || !bytes.Contains(text, []byte(groupSource)) {
+		if err != nil || !bytes.Contains(build.UTF8(text), []byte(groupSource)) {
 			return nil //nolint:nilerr // as above
 		}
 		for _, d := range documents(source{name: r.Display(name), text: text}) {
@@ -172,6 +170,12 @@ func (r *Snapshot) position(file, field string) (Position, bool) {
 	if len(found) == 0 {
 		return Position{}, false
 	}
+	if i := slices.IndexFunc(found, func(d *Document) bool { return d.Problem != nil }); i >= 0 && field == "" {
+		return found[i].Problem.Position, true
+	}
+	if field != "" && !strings.Contains("/"+file, "/templates/") {
+		slices.Reverse(found) // In a values file the last document wins.
+	}
 	// A template may have several resources: the field is that of the one which has most of it.
 	deepest := slices.MaxFunc(found, func(a, b *Document) int { return len(pathOf(a.Object, field)) - len(pathOf(b.Object, field)) })
 	return deepest.Position(field), true
@@ -183,23 +187,4 @@ func isDir(dir fs.FS) bool {
 	}
 	info, err := fs.Stat(dir, ".")
 	return err == nil && info.IsDir()
-}
-
-func remoteOf(dir fs.FS) string {
-	config, err := fs.ReadFile(dir, ".git/config")
-	if err != nil {
-		return ""
-	}
-	found := regexp.MustCompile(`(?s)\[remote "origin"\].*?\burl *= *(\S+)`).FindSubmatch(config)
-	if found == nil {
-		return ""
-	}
-	return string(found[1])
-}
-
-// is reports whether an address is that of the repository. A fork and a mirror have another host or owner, and the same name. The empty
-// address is that of the repository.
-func (r *Snapshot) is(url string) bool {
-	name := func(url string) string { return strings.TrimSuffix(path.Base(strings.TrimSuffix(url, "/")), ".git") }
-	return url == "" || r.Remote == "" || name(r.Remote) == name(url)
 }

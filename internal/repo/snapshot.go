@@ -3,6 +3,7 @@
 package repo
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"io/fs"
@@ -12,6 +13,9 @@ import (
 	"sync"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // Options are what Load cannot read from the files.
@@ -19,6 +23,12 @@ type Options struct {
 	Location
 	// Fetch downloads a remote resource of a kustomization; nil leaves those out.
 	Fetch func(url string) ([]byte, error)
+	// Repositories finds other repositories and revisions. The files of its own checkout are replaced by those given to Load.
+	Repositories *remote.Resolver
+	// Clusters are those that the user declared.
+	Clusters []build.Cluster
+	// Exclude names the paths of the repository that are not checked by themselves; nil excludes none.
+	Exclude func(name string) bool
 	// Stdin is read for the path "-".
 	Stdin io.Reader
 	// Outside opens a directory of the machine, for named files and for folders outside the repository. If it is nil, only the
@@ -38,6 +48,8 @@ type Snapshot struct {
 
 	options  Options
 	clusters map[string]*Cluster
+	// generators are the resources that a controller makes a Secret or ConfigMap from, by the name of that.
+	generators map[string]*Document
 	// sources are the chart sources of all files.
 	sources func() []*Document
 }
@@ -46,6 +58,7 @@ type Snapshot struct {
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
 	r := &Snapshot{Location: options.Location, Files: withoutGit{files}, options: options}
 	r.sources = sync.OnceValue(r.findSources)
+	r.options.Repositories = r.resolver()
 	built, err := r.buildOverlays(ctx, paths)
 	if err != nil {
 		return nil, err
@@ -55,6 +68,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 		return nil, err
 	}
 	r.Documents = append(r.parse(r.withoutBuilt(sources, built)), r.builtDocuments(built)...)
+	r.inspect(built)
 	r.index()
 	return r, nil
 }
@@ -96,4 +110,19 @@ func (r *Snapshot) logf(format string, args ...any) {
 	if r.options.Logf != nil {
 		r.options.Logf(format, args...)
 	}
+}
+
+// resolver returns one that reads the files of the snapshot, and the .git folder of no checkout.
+func (r *Snapshot) resolver() *remote.Resolver {
+	given := cmp.Or(r.options.Repositories, &remote.Resolver{})
+	out := &remote.Resolver{Own: given.Own, Others: slices.Clone(given.Others), Git: given.Git}
+	out.Own.Files = r.Files
+	for i, other := range out.Others {
+		out.Others[i].Files = withoutGit{other.Files}
+	}
+	return out
+}
+
+func (r *Snapshot) excludes(name string) bool {
+	return r.options.Exclude != nil && r.options.Exclude(name)
 }

@@ -80,8 +80,8 @@ func (r *Snapshot) readPath(p string, add func(source)) error {
 			return readError(display, err)
 		}
 		s := source{name: display, found: true}
-		switch {
-		case entry.IsDir() && isPassedOver(dir, name):
+		switch full, inside := r.Inside(display); {
+		case entry.IsDir() && (isPassedOver(dir, name) || inside && r.excludes(full)):
 			return fs.SkipDir
 		case entry.IsDir() && build.IsChart(dir, name):
 			name, s.name, s.chart = path.Join(name, "Chart.yaml"), path.Join(display, "Chart.yaml"), true

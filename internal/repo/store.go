@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // Cluster holds by name what the resources of one cluster refer to: others of that cluster, files that stand for themselves, and
@@ -36,10 +39,14 @@ func (s store) add(d *Document) {
 // index sorts the documents into their clusters. Files that stand for themselves see the resources of every cluster.
 func (r *Snapshot) index() {
 	all, shared := store{}, store{}
+	r.generators = map[string]*Document{}
 	r.clusters = map[string]*Cluster{"": {r, store{}, all}}
 	for _, d := range r.Documents {
 		if r.clusters[d.Cluster] == nil {
 			r.clusters[d.Cluster] = &Cluster{r, store{}, shared}
+		}
+		if name := d.generatedName(); name != "" {
+			r.generators[name] = d
 		}
 		if !d.referable() {
 			continue
@@ -59,7 +66,8 @@ func (r *Snapshot) Cluster(name string) *Cluster { return cmp.Or(r.clusters[name
 func (d *Document) referable() bool {
 	kind, version := d.GetKind(), d.GetAPIVersion()
 	if version != "v1" || kind != "ConfigMap" && kind != "Secret" {
-		return GroupOf(version) == GroupApps || GroupOf(version) == groupSource || version == "v1" && kind == "Namespace"
+		return GroupOf(version) == GroupApps || GroupOf(version) == groupSource || version == "v1" && kind == "Namespace" ||
+			GroupOf(version) == groupArgo && d.File != stdin
 	}
 	d.Data, d.DataFaults = d.ReadData()
 	if d.StringMap("labels")[object.LabelConfigSource] != "true" && d.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
@@ -83,10 +91,14 @@ func (c *Cluster) All(kind, namespace string) map[string]*Document {
 	return out
 }
 
-// Resource returns the content of a resource, nil for an unknown one. The source of a chart may stand anywhere in the repository.
+// Resource returns the content of a resource, nil for an unknown one. The source of a chart may stand anywhere in the repository. For a
+// Secret that a controller creates, it returns the resource that asks for it, such as an ExternalSecret.
 func (c *Cluster) Resource(group, kind, namespace, name string) map[string]any {
 	if found, ok := c.Find(kind, namespace, name); ok {
 		return found.Object
+	}
+	if generator := c.snapshot.generators[name]; group == "" && generator != nil {
+		return generator.Object
 	}
 	if group == groupSource {
 		return c.snapshot.chartSource(kind, namespace, name)
@@ -94,12 +106,23 @@ func (c *Cluster) Resource(group, kind, namespace, name string) map[string]any {
 	return nil
 }
 
-// Repository returns the files of the Git repository at a URL, nil for an unknown one.
-func (c *Cluster) Repository(url string) fs.FS {
-	if !c.snapshot.is(url) {
-		return nil
+// Repository returns a revision of a Git repository.
+func (c *Cluster) Repository(url, ref string) (remote.Tree, error) {
+	return c.snapshot.options.Repositories.Open(url, ref)
+}
+
+// generatedName returns the name of the Secret or ConfigMap that a controller makes from a resource, empty for none.
+func (d *Document) generatedName() string {
+	kind := d.GetKind()
+	if kind == "Secret" || !strings.HasSuffix(kind, "Secret") && !slices.Contains([]string{"Certificate", "OnePasswordItem", "ObjectBucketClaim", "Bundle"}, kind) {
+		return ""
 	}
-	return c.snapshot.Files
+	for _, field := range [][]string{{"spec", "target", "name"}, {"spec", "destination", "name"}, {"spec", "secretName"}} {
+		if name, _, _ := unstructured.NestedString(d.Object, field...); name != "" {
+			return name
+		}
+	}
+	return d.GetName()
 }
 
 // ReadData returns the data of a ConfigMap or a Secret as the API server would store it, and the faults it would refuse. They

@@ -18,6 +18,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // TestAnApplicationHasTheValuesThatHelmMerges hands Helm the flags that Argo CD makes of an Application.
@@ -128,7 +129,7 @@ type folder struct{ fs.FS }
 func (folder) Resource(string, string, string, string) map[string]any { return nil }
 
 // Repository returns the files.
-func (f folder) Repository(string) fs.FS { return f.FS }
+func (f folder) Repository(string, string) (remote.Tree, error) { return remote.Tree{Files: f.FS}, nil }
 
 func store(t *testing.T, dir, name, text string) string {
 	t.Helper()

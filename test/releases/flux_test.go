@@ -4,7 +4,6 @@ package releases
 import (
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"math/rand/v2"
 	"testing"
 
@@ -20,6 +19,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // source is what the values of a HelmRelease come from.
@@ -93,7 +93,7 @@ func (h held) Resource(_, kind, namespace, name string) map[string]any {
 }
 
 // Repository returns no files.
-func (held) Repository(string) fs.FS { return nil }
+func (held) Repository(string, string) (remote.Tree, error) { return remote.Tree{}, remote.ErrNoFiles }
 
 func randomSource(r *rand.Rand) source {
 	from := source{values: randomMap(r, 3), data: map[string]string{}}

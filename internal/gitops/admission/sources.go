@@ -2,12 +2,13 @@ package admission
 
 import (
 	"context"
-	"io/fs"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // groupSource is the API group of the sources that Flux gets charts from.
@@ -34,7 +35,9 @@ func (s sources) Resource(group, kind, namespace, name string) map[string]any {
 }
 
 // Repository returns no files: those of a Git repository are checked in it.
-func (sources) Repository(string) fs.FS { return nil }
+func (sources) Repository(string, string) (remote.Tree, error) {
+	return remote.Tree{}, remote.ErrNoFiles
+}
 
 // Lean drops what a cache of releases and their sources does not need: values and statuses, which make up most of them.
 func Lean(o any) (any, error) {

@@ -82,16 +82,28 @@ func (e *expansion) merge(field string, of map[string]any, outer parameters) []p
 			out = found
 			continue
 		}
-		open := slices.ContainsFunc(found, func(p parameters) bool { return p.open })
-		for j, base := range out {
-			same := slices.IndexFunc(found, func(p parameters) bool { return identity(p, keys) == identity(base, keys) })
-			switch {
-			case open || base.open: // Any value may be changed.
-				out[j] = parameters{values: map[string]any{}, open: true}
-			case same >= 0:
-				out[j] = joined(found[same], base)
+		out = overriddenBy(out, found, keys)
+	}
+	return out
+}
+
+// overriddenBy applies one generator of a merge. A base whose keys only Argo CD knows may match each override, or none.
+func overriddenBy(bases, overrides []parameters, keys []string) []parameters {
+	open := slices.ContainsFunc(overrides, func(p parameters) bool { return p.open })
+	out := make([]parameters, 0, len(bases))
+	for _, base := range bases {
+		same := slices.IndexFunc(overrides, func(p parameters) bool { return identity(p, keys) == identity(base, keys) })
+		switch {
+		case open: // Any value may be changed.
+			base = parameters{values: map[string]any{}, open: true}
+		case base.open && slices.ContainsFunc(keys, func(key string) bool { return base.values[key] == nil }):
+			for _, override := range overrides[:max(0, min(len(overrides), maxApplications-len(out)))] {
+				out = append(out, joined(override, base))
 			}
+		case same >= 0:
+			base = joined(overrides[same], base)
 		}
+		out = append(out, base)
 	}
 	return out
 }

@@ -7,10 +7,11 @@ package applicationset
 import (
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // maxApplications is more than a controller manages; a matrix multiplies what its generators give.
@@ -19,13 +20,15 @@ const maxApplications = 5_000
 // maxTried is how many combinations are tried for them.
 const maxTried = 200_000
 
-// Files returns the files of a Git repository, nil where they are not known.
-type Files func(url string) fs.FS
+// Files returns a revision of a Git repository.
+type Files func(url, ref string) (remote.Tree, error)
 
 // Expansion is what an ApplicationSet generates.
 type Expansion struct {
 	// Applications are complete resources. A text may have marks: see HasMark.
 	Applications []map[string]any
+	// Assumed says for each Application that only Argo CD knows whether it is generated.
+	Assumed []bool
 	// Problems keep the controller from generating some or all of them.
 	Problems []Problem
 }
@@ -37,6 +40,8 @@ type Problem struct {
 	Passes bool
 	// Message is one sentence without a final stop.
 	Message string
+	// Remedy is set if a Git repository is not available, and says how to provide it.
+	Remedy string
 }
 
 // expansion expands one ApplicationSet.
@@ -50,7 +55,7 @@ type expansion struct {
 
 // Expand returns the Applications that an ApplicationSet generates.
 func Expand(set map[string]any, files Files) Expansion {
-	set = table(unmarked(set))
+	set = table(replaced(set, strings.NewReplacer(markStart, "[")))
 	spec := table(set["spec"])
 	e := &expansion{renderer: newRenderer(spec), files: files}
 	for i, generator := range list(asRead(spec["generators"])) {
@@ -101,7 +106,7 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 	}
 	metadata["namespace"] = table(set["metadata"])["namespace"]
 	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], "Application"
-	e.out.Applications = append(e.out.Applications, application)
+	e.out.Applications, e.out.Assumed = append(e.out.Applications, application), append(e.out.Assumed, p.open)
 }
 
 // findMissing names the texts whose parameters no generator gives.
@@ -152,21 +157,21 @@ func overridden(template, by map[string]any) map[string]any {
 	return out
 }
 
-// unmarked is Unmarked for every text of a value.
-func unmarked(value any) any {
+// replaced applies a replacer to every text of a value.
+func replaced(value any, by *strings.Replacer) any {
 	switch v := value.(type) {
 	case string:
-		return string(Unmarked([]byte(v)))
+		return by.Replace(v)
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		for key, below := range v {
-			out[string(Unmarked([]byte(key)))] = unmarked(below)
+			out[by.Replace(key)] = replaced(below, by)
 		}
 		return out
 	case []any:
 		out := make([]any, len(v))
 		for i, below := range v {
-			out[i] = unmarked(below)
+			out[i] = replaced(below, by)
 		}
 		return out
 	}

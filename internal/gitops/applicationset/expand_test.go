@@ -3,7 +3,6 @@ package applicationset_test
 import (
 	"bytes"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // TestAnApplicationSetGeneratesWhatArgoCDGenerates compares with what Argo CD's own code gave: see test/applicationsets.
@@ -25,8 +25,8 @@ func TestAnApplicationSetGeneratesWhatArgoCDGenerates(t *testing.T) {
 	}
 	for _, dir := range cases {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
-			got := applicationset.Expand(read(t, filepath.Join(dir, "applicationset.yaml"))[0], func(string) fs.FS {
-				return os.DirFS(filepath.Join(dir, "repository"))
+			got := applicationset.Expand(read(t, filepath.Join(dir, "applicationset.yaml"))[0], func(string, string) (remote.Tree, error) {
+				return remote.Tree{Files: os.DirFS(filepath.Join(dir, "repository"))}, nil
 			})
 			recorded := filepath.Join(dir, "applications.yaml")
 			// A mark stands for any text.
@@ -91,7 +91,7 @@ func TestWhatOnlyArgoCDKnowsIsMarked(t *testing.T) {
 			`{goTemplate: true, generators: [{clusters: {}}], template: {spec: {v: ['{{ range list 1 2 }}{{ $.name }}{{ end }}']}}}`, "[⟦name⟧⟦name⟧]"},
 		"a matrix with a list": {`{generators: [{matrix: {generators: [{list: {elements: [{app: web}]}}, {clusters: {}}]}}], template: {spec: {v: ['{{app}}-{{name}}']}}}`,
 			"[web-⟦name⟧]"},
-		"a merge that may change any value": {`{generators: [{merge: {mergeKeys: [name], generators: [{clusters: {values: {a: b}}}, {list: {elements: [{name: east, values.a: c}]}}]}}], template: {spec: {v: ['{{values.a}}']}}}`,
+		"a merge that may change any value": {`{generators: [{merge: {mergeKeys: [name], generators: [{clusters: {values: {a: b}}}, {plugin: {}}]}}], template: {spec: {v: ['{{values.a}}']}}}`,
 			"[⟦values.a⟧]"},
 		"another repository":     {`{generators: [{git: {repoURL: https://other.example.com/x, directories: [{path: '*'}]}}], template: {spec: {v: ['{{path}}']}}}`, "[⟦path⟧]"},
 		"elements that it makes": {`{goTemplate: true, generators: [{matrix: {generators: [{plugin: {}}, {list: {elementsYaml: '{{ .all | toJson }}'}}]}}], template: {spec: {v: ['{{.x}}']}}}`, "[⟦x⟧]"},
@@ -101,7 +101,7 @@ func TestWhatOnlyArgoCDKnowsIsMarked(t *testing.T) {
 			if err := yaml.Unmarshal([]byte(c.spec), &spec); err != nil {
 				t.Fatal(err)
 			}
-			got := applicationset.Expand(map[string]any{"spec": spec}, func(string) fs.FS { return nil })
+			got := applicationset.Expand(map[string]any{"spec": spec}, func(string, string) (remote.Tree, error) { return remote.Tree{}, nil })
 			if len(got.Applications) != 1 || len(got.Problems) > 0 {
 				t.Fatalf("%d Applications, %v", len(got.Applications), got.Problems)
 			}

@@ -11,12 +11,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // git returns parameters for folders or files of a repository.
 func (e *expansion) git(field string, of map[string]any, outer parameters) []parameters {
-	files := e.files(text(of["repoURL"]))
+	var files fs.FS
+	if url, ref := text(of["repoURL"]), text(of["revision"]); !HasMark(url) {
+		if HasMark(ref) {
+			ref = ""
+		}
+		tree, err := e.files(url, ref)
+		if files = tree.Files; err != nil {
+			e.note(Problem{Field: field + ".repoURL", Passes: true, Message: "its Applications are not checked: " + err.Error(), Remedy: remote.Remedy(err)})
+		}
+	}
 	if files == nil || HasMark(fmt.Sprint(of["directories"], of["files"])) {
 		return []parameters{e.withValues(parameters{values: map[string]any{}, open: true}, of, outer)}
 	}

@@ -245,3 +245,26 @@ func normalize(name string) string {
 	name = regexp.MustCompile(`[^-a-z0-9.]`).ReplaceAllString(strings.ToLower(name), "-")
 	return strings.Trim(name[:min(len(name), 253)], "-.")
 }
+
+// AsVariables returns a text with a variable in place of each mark.
+func AsVariables(text string) string {
+	if !HasMark(text) {
+		return text
+	}
+	return regexp.MustCompile(markStart+"[^"+markEnd+"]*"+markEnd).ReplaceAllLiteralString(text, "${parameter}")
+}
+
+// Bind returns an Application whose marks have the values that make a text equal to a name, nil if there are none.
+func Bind(application map[string]any, text, name string) map[string]any {
+	marks := regexp.MustCompile(markStart + "[^" + markEnd + "]*" + markEnd)
+	matcher, err := regexp.Compile("^" + marks.ReplaceAllLiteralString(regexp.QuoteMeta(text), "([^/]+)") + "$")
+	if err != nil || !matcher.MatchString(name) {
+		return nil
+	}
+	found := matcher.FindStringSubmatch(name)
+	pairs := make([]string, 0, 2*len(found))
+	for i, one := range marks.FindAllString(text, -1) {
+		pairs = append(pairs, gap+one, gap+one, one, found[i+1])
+	}
+	return table(replaced(application, strings.NewReplacer(pairs...)))
+}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -19,9 +20,13 @@ func repositoryOf(files map[string]string) fstest.MapFS {
 	return out
 }
 
+func optionsOf(files map[string]string) Options {
+	return Options{Repositories: &remote.Resolver{Own: remote.Checkout{Files: repositoryOf(files), URLs: []string{"https://github.com/acme/fleet"}}}}
+}
+
 func buildOf(t *testing.T, files map[string]string, dirs ...string) *Result {
 	t.Helper()
-	result, err := Build(t.Context(), repositoryOf(files), dirs, Options{Remote: "https://github.com/acme/fleet"})
+	result, err := Build(t.Context(), repositoryOf(files), dirs, optionsOf(files))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,11 +164,11 @@ func TestAFaultyFileIsReportedAndTheRestIsBuilt(t *testing.T) {
 	}, "apps")
 	named(t, result, "HelmRelease", "web")
 	want := []Problem{
+		{File: "apps/broken.yaml", Line: 2, Name: "apps", Message: "apps/broken.yaml is no valid YAML (line 2): mapping values are not allowed in this context"},
 		{File: "apps/kustomization.yaml", Line: 3, Name: "apps", Message: `resource "absent.yaml" not found`},
-		{File: "apps/kustomization.yaml", Line: 4, Name: "apps", Message: "apps/broken.yaml is no valid YAML (line 2): mapping values are not allowed in this context"},
 		{File: "apps/kustomization.yaml", Line: 6, Name: "apps", Message: `patch "gone.yaml" not found`},
 	}
-	if diff := cmp.Diff(want, result.Problems); diff != "" || result.Consumed["apps/broken.yaml"] {
+	if diff := cmp.Diff(want, result.Problems); diff != "" || !result.Consumed["apps/broken.yaml"] {
 		t.Errorf("-want +got:\n%s\nconsumed %v", diff, result.Consumed)
 	}
 }
@@ -192,7 +197,7 @@ func TestPatchesForARemoteBaseDoNotStopTheBuild(t *testing.T) {
 	if got := at(named(t, result, "HelmRelease", "web").Object, "spec", "values", "replicas"); got != int64(3) {
 		t.Errorf("replicas are %v", got)
 	}
-	want := []Skipped{{"apps/kustomization.yaml", 1, "https://example.com/install.yaml", "remote files are not fetched", true}}
+	want := []Skipped{{"apps/kustomization.yaml", 1, "https://example.com/install.yaml", "remote files are not fetched", causeRemoteFile, "use --pull"}}
 	if diff := cmp.Diff(want, result.Skipped); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

@@ -35,23 +35,29 @@ func (r *run) charted(name string) (Resource, bool) {
 			object["helmCharts"] = value
 		}
 	}
-	if object["helmCharts"] == nil {
+	f := r.folder(path.Dir(name))
+	if object["helmCharts"] == nil && len(f.inflators) == 0 {
 		return Resource{}, false
 	}
-	object["apiVersion"], object["metadata"] = types.KustomizationVersion, map[string]any{"name": path.Dir(name)}
+	tree, dir := r.repository.files.split(f.dir)
+	object["apiVersion"], object["metadata"] = types.KustomizationVersion, map[string]any{"name": dir}
+	object["repository"], object["patches"] = map[string]any{"url": tree.url, "ref": tree.ref}, f.chartPatches()
 	if object["kind"] == types.ComponentKind {
 		object["apiVersion"] = types.ComponentVersion
 	} else {
 		object["kind"] = types.KustomizationKind
 	}
-	written := &resourceOrigins{marks: r.marks, documents: []*origin{{place: source.place(), at: roots[0], value: roots[0]}}}
-	return Resource{Object: object, BuiltBy: path.Dir(name), origins: written}, true
+	written := f.withInflators(object, writtenIn(source.place(), roots[0]))
+	return Resource{Object: object, BuiltBy: tree.Label(dir), Inputs: f.reads, origins: written}, true
 }
 
 // addCharted adds every kustomization file with charts once, whatever became of its build. They belong to no cluster.
 func (r *run) addCharted() {
 	namespaces := r.namespaces()
 	for _, dir := range slices.Sorted(maps.Keys(r.folders)) {
+		if f := r.folders[dir]; len(f.charts) == 0 && f.err == nil || r.result.Ignored[f.file] {
+			continue
+		}
 		resource, ok := r.charted(r.folders[dir].file)
 		if !ok {
 			continue
@@ -81,6 +87,23 @@ func (r *run) namespaces() map[string]string {
 	}
 	for _, dir := range slices.Sorted(maps.Keys(r.folders)) {
 		hand(r.folders[dir], "")
+	}
+	return out
+}
+
+// chartPatches returns the patches of a folder with their text, each with a target: they may be meant for other resources than a chart's.
+func (f *folder) chartPatches() []any {
+	var out []any
+	if f.err != nil {
+		return nil
+	}
+	f = optionalPatches([]*folder{f})[0]
+	for _, patch := range f.kustomization.Patches {
+		patch.Patch, patch.Path = string(f.copied[patch.Path].text), ""
+		var entry map[string]any
+		if convert(patch, &entry) == nil {
+			out = append(out, entry)
+		}
 	}
 	return out
 }

@@ -1,12 +1,13 @@
 package build
 
 import (
-	"encoding/json"
-	"fmt"
+	"cmp"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -20,25 +21,32 @@ type fluxKustomization struct {
 	} `json:"metadata"`
 	Spec fluxSpec `json:"spec"`
 
-	// origins tells where its fields were written.
-	origins *resourceOrigins
+	resource *Resource
+	// unpatched says that it is read from the file of a build that failed, so the cluster may get other settings.
+	unpatched bool
+}
+
+// edits are what both Flux and Argo CD add to a kustomization file.
+type edits struct {
+	NamePrefix              string        `json:"namePrefix"`
+	NameSuffix              string        `json:"nameSuffix"`
+	Patches                 []types.Patch `json:"patches"`
+	Components              []string      `json:"components"`
+	IgnoreMissingComponents bool          `json:"ignoreMissingComponents"`
 }
 
 type fluxSpec struct {
+	edits
+
 	Path      string `json:"path"`
 	SourceRef struct {
 		Kind      string `json:"kind"`
 		Name      string `json:"name"`
 		Namespace string `json:"namespace"`
 	} `json:"sourceRef"`
-	TargetNamespace         string        `json:"targetNamespace"`
-	NamePrefix              string        `json:"namePrefix"`
-	NameSuffix              string        `json:"nameSuffix"`
-	Patches                 []types.Patch `json:"patches"`
-	Images                  []types.Image `json:"images"`
-	Components              []string      `json:"components"`
-	IgnoreMissingComponents bool          `json:"ignoreMissingComponents"`
-	CommonMetadata          struct {
+	TargetNamespace string        `json:"targetNamespace"`
+	Images          []types.Image `json:"images"`
+	CommonMetadata  struct {
 		Annotations map[string]string `json:"annotations"`
 		Labels      map[string]string `json:"labels"`
 	} `json:"commonMetadata"`
@@ -62,16 +70,9 @@ func isFluxKustomization(object map[string]any) bool {
 }
 
 // readFlux reads a Flux Kustomization. A field of the wrong type is an error, as it is for the API server.
-func readFlux(object map[string]any, origins *resourceOrigins) (*fluxKustomization, error) {
-	k := &fluxKustomization{origins: origins}
-	data, err := json.Marshal(object)
-	if err != nil {
-		return nil, fmt.Errorf("read a Flux Kustomization: %w", err)
-	}
-	if err := json.Unmarshal(data, k); err != nil {
-		return k, fmt.Errorf("%w: %s", errInvalid, strings.TrimPrefix(err.Error(), "json: "))
-	}
-	return k, nil
+func readFlux(resource *Resource) (*fluxKustomization, error) {
+	k := &fluxKustomization{resource: resource}
+	return k, convert(resource.Object, k)
 }
 
 // key is the namespace and the name.
@@ -83,47 +84,42 @@ func (k *fluxKustomization) key() string {
 func (k *fluxKustomization) name() string { return "Kustomization " + k.key() }
 
 func (k *fluxKustomization) position(path ...string) Position {
-	p, _ := k.origins.position(values.Path(path))
+	p, _ := k.resource.Position(values.Path(path))
 	return p
 }
 
 // unreadable names a Kustomization that readFlux refused.
 func (k *fluxKustomization) unreadable(err error) Skipped {
 	at := k.position("spec")
-	return Skipped{File: at.File, Line: at.Line, Name: k.name(), Reason: err.Error()}
+	return Skipped{File: at.File, Line: at.Line, Name: k.name(), Reason: err.Error(), Cause: causeBuildFailed}
 }
 
-// fluxFolder returns the folder as Flux builds it: with the settings of the Kustomization added to those of the file.
-func (p *planner) fluxFolder(dir string, k *fluxKustomization) *folder {
-	f := p.folder(dir).clone()
-	w := &rewriter{planner: p, folder: f}
-	into, spec := &f.kustomization, k.Spec
-	into.BuildMetadata = nil
-	for setting, value := range map[*string]string{
-		&into.Namespace: spec.TargetNamespace, &into.NamePrefix: spec.NamePrefix, &into.NameSuffix: spec.NameSuffix,
-	} {
-		if value != "" {
-			*setting = value
-		}
+// edited returns a folder with the settings of a controller added to those of its file. The origins are those of the settings.
+func (p *planner) edited(f *folder, by edits, namespace string, images []types.Image, origins *resourceOrigins) *folder {
+	f = f.clone()
+	w := &rewriter{planner: p, folder: f, edits: origins}
+	into := &f.kustomization
+	into.Namespace = cmp.Or(namespace, into.Namespace)
+	into.NamePrefix, into.NameSuffix = cmp.Or(by.NamePrefix, into.NamePrefix), cmp.Or(by.NameSuffix, into.NameSuffix)
+	for i, patch := range by.Patches {
+		w.patch(patch, "patches", index(i), "patch")
 	}
-	for i, patch := range spec.Patches {
-		o := k.origins.origin(values.Path{"spec", "patches", index(i), "patch"})
-		if o == nil {
-			o = &origin{}
-		}
-		w.inline(patch, o)
-	}
-	for _, image := range spec.Images {
+	for _, image := range images {
 		into.Images = mergeImage(into.Images, image)
 	}
-	for i, name := range spec.Components {
-		component, ok := resolve(dir, name)
+	for i, name := range by.Components {
+		component, ok := resolve(f.dir, name)
 		switch {
 		case ok && p.repository.kustomizationFile(component) != "":
-			w.component(component)
-		case !spec.IgnoreMissingComponents:
-			at := k.position("spec", "components", index(i))
-			f.problems = append(f.problems, Problem{File: at.File, Line: at.Line, Name: k.name(), Message: fmt.Sprintf("component %q not found", name)})
+			if !slices.Contains(f.bases, component) {
+				w.component(component)
+			}
+		case strings.Contains(name, "${") || applicationset.HasMark(name):
+			w.skip(Skipped{Name: "component " + name, Reason: "its path has a variable", Cause: causeVariable, Remedy: remedyVariable}, "components", index(i))
+		case isRemote(name):
+			w.remoteFolder(name, w.component, "components", index(i))
+		case !by.IgnoreMissingComponents:
+			w.missing("component", name, "components", index(i))
 		}
 	}
 	w.finish()

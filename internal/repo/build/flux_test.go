@@ -168,10 +168,10 @@ func TestOnlyFoldersOfThisRepositoryAreBuilt(t *testing.T) {
 		built        bool
 	}{
 		"this repository over HTTPS":              {"url: https://github.com/ACME/fleet.git", "./apps", true},
-		"a fork with the same folder":             {"url: https://github.com/me/fleet", "./apps", true},
+		"a fork with the same folder":             {"url: https://github.com/me/fleet", "./apps", false},
 		"another repository":                      {"url: https://github.com/acme/other", "./deploy", false},
 		"the root of another repository":          {"url: https://github.com/acme/other", "./", false},
-		"a folder that leaves the repository":     {"url: https://github.com/acme/fleet", "../../apps", false},
+		"a path that Flux keeps in the source":    {"url: https://github.com/acme/fleet", "../../apps", true},
 		"a folder that this repository has not":   {"url: https://github.com/acme/fleet", "./absent", false},
 		"a path that starts at the root by slash": {"url: https://github.com/acme/fleet", "/apps", true},
 	} {
@@ -181,7 +181,7 @@ func TestOnlyFoldersOfThisRepositoryAreBuilt(t *testing.T) {
 					"---\napiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: source, namespace: flux-system}\nspec:\n  " + c.source + "\n",
 				"apps/release.yaml": release + "    a: 1\n",
 			}, "clusters")
-			if built := len(result.Resources) > 0; built != c.built || built == (len(result.Skipped) > 0) {
+			if built := len(result.Resources) > 0; built != c.built || built == (len(result.Skipped)+len(result.Problems) > 0) {
 				t.Errorf("%d resources, skipped %v", len(result.Resources), result.Skipped)
 			}
 			for _, s := range result.Skipped {

@@ -3,7 +3,6 @@ package build
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"path"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -25,7 +25,12 @@ const (
 )
 
 // copied is a file of the copy, for the true and for the marked build.
-type copied struct{ text, marked []byte }
+type copied struct {
+	text   []byte
+	marked func() []byte
+}
+
+func fixed(text, marked []byte) copied { return copied{text, func() []byte { return marked }} }
 
 // folder is an overlay, with all that its kustomization file names rewritten to the copy.
 type folder struct {
@@ -37,8 +42,16 @@ type folder struct {
 	// bases are the folders it builds on, components too.
 	bases []string
 	// reads are the files of the repository that went into the copy.
-	reads   []string
-	skipped []Skipped
+	reads []string
+	// entries are its resources in order: files, and folders among bases.
+	entries []string
+	// patchFiles are the reads that hold patches, and ignored the files below a generated folder that Flux leaves out.
+	patchFiles, ignored []string
+	// reordered says that it has patches in the deprecated fields, which Kustomize applies at other steps than the copy does.
+	reordered bool
+	// inflators are its HelmChartInflationGenerators.
+	inflators []built
+	skipped   []Skipped
 	// charts are those that Kustomize would install from here.
 	charts []string
 	// problems are faults that stop Kustomize, but are left out of the copy.
@@ -52,22 +65,21 @@ type planner struct {
 	repository *repository
 	marks      *marks
 	folders    map[string]*folder
+	// generated are the folders without a kustomization file, by directory and spec.ignore; ignores are by mount and spec.ignore.
+	generated map[[2]string]*folder
+	ignores   map[[2]string]*remote.Ignore
 	// lock guards all of it once the builds are done and positions are asked for.
 	lock sync.Mutex
 }
 
-// folder prepares a folder with its kustomization file, or else with all manifests below it, as Flux does.
+// folder prepares a folder that has a kustomization file.
 func (p *planner) folder(dir string) *folder {
 	if known := p.folders[dir]; known != nil {
 		return known
 	}
 	f := &folder{dir: dir, file: p.repository.kustomizationFile(dir), copied: map[string]copied{}}
-	p.folders[dir] = f
-	if f.file == "" {
-		f.err = p.generate(f)
-	} else {
-		f.err = p.read(f)
-	}
+	p.folders[dir], f.err = f, fmt.Errorf("%w: %s is its own generator", errInvalid, dir) // Only a cycle sees this error.
+	f.err = p.read(f)
 	return f
 }
 
@@ -94,36 +106,6 @@ func (p *planner) read(f *folder) error {
 	f.reads = append(f.reads, f.file)
 	w := &rewriter{planner: p, folder: f, source: source, root: &origin{place: source.place(), at: roots[0], value: roots[0]}}
 	return w.rewrite()
-}
-
-// generate lists all manifests below a folder. Sub-folders with a kustomization file are bases.
-func (p *planner) generate(f *folder) error {
-	w := &rewriter{planner: p, folder: f}
-	err := fs.WalkDir(p.repository.files, f.dir, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case entry.IsDir() && name != f.dir && p.repository.kustomizationFile(name) != "":
-			w.base(name)
-			return fs.SkipDir
-		case entry.IsDir() && name != f.dir && (slices.Contains(leftOut(), entry.Name()) || IsChart(p.repository.files, name)):
-			return fs.SkipDir // Flux applies nothing of a folder with a chart in it.
-		case entry.IsDir() || !isYAML(name) || slices.Contains(leftOut(), entry.Name()):
-			return nil
-		}
-		w.manifest(name)
-		return nil
-	})
-	if err != nil {
-		return fmt.Errorf("read %s: %w", f.dir, err)
-	}
-	w.finish()
-	return nil
-}
-
-// leftOut are the folders and files that no source of Flux has. Others are applied, even where their name starts with a dot.
-func leftOut() []string {
-	return []string{".git", ".github", ".circleci", ".travis.yml", ".gitlab-ci.yml", ".drone.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml"}
 }
 
 // errInvalid is behind every error about what a kustomization file says.
@@ -182,9 +164,10 @@ func (f *folder) clone() *folder {
 	out := *f
 	out.copied = maps.Clone(f.copied)
 	out.bases, out.reads, out.skipped = slices.Clone(f.bases), slices.Clone(f.reads), slices.Clone(f.skipped)
-	out.problems = slices.Clone(f.problems)
+	out.problems, out.patchFiles = slices.Clone(f.problems), slices.Clone(f.patchFiles)
 	k := &out.kustomization
 	k.Patches, k.Images, k.Components = slices.Clone(k.Patches), slices.Clone(k.Images), slices.Clone(k.Components)
+	k.Replicas, k.Labels, k.CommonAnnotations = slices.Clone(k.Replicas), slices.Clone(k.Labels), maps.Clone(k.CommonAnnotations)
 	return &out
 }
 

@@ -29,7 +29,7 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 			key, name = path.Base(entry), entry
 		}
 		if source := w.input(name, append(field, "files", index(j))); source != nil {
-			mark := w.marks.add(&origin{place: source.place(), key: key, parent: data})
+			mark := w.marks.marker().add(&origin{place: source.place(), key: key, parent: data})
 			files = append(files, key+"="+w.store(source.text, []byte(mark)))
 		}
 	}
@@ -40,7 +40,7 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 			w.problem("a literal must be key=value", append(field, "literals", index(j))...)
 			continue
 		}
-		mark := w.marks.add(&origin{place: o.place, key: key, at: o.at, value: o.value, parent: data})
+		mark := w.marks.marker().add(&origin{place: o.place, key: key, at: o.at, value: o.value, parent: data})
 		files = append(files, key+"="+w.store([]byte(unquote(value)), []byte(mark)))
 	}
 	for j, entry := range pairs.EnvSources {
@@ -73,7 +73,7 @@ func (w *rewriter) input(name string, field []string) *file {
 // store adds the content of one value to the copy and returns its path.
 func (w *rewriter) store(text, marked []byte) string {
 	target := copyPath(inputRoot, path.Join(w.folder.dir, "value-"+index(len(w.folder.copied))))
-	w.folder.copied[target] = copied{text, marked}
+	w.folder.copied[target] = fixed(text, marked)
 	return target
 }
 
@@ -88,8 +88,8 @@ func (w *rewriter) environment(source *file, data *origin) []byte {
 			out.WriteString(line)
 			continue
 		}
-		at := place{file: source.name, line: number - 1}
-		out.WriteString(key + "=" + w.marks.add(&origin{place: at, key: strings.TrimSpace(key), value: scalar(""), parent: data}) + "\n")
+		at := place{file: source.label, line: number - 1}
+		out.WriteString(key + "=" + w.marks.marker().add(&origin{place: at, key: strings.TrimSpace(key), value: scalar(""), parent: data}) + "\n")
 	}
 	return out.Bytes()
 }

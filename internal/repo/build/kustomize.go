@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	nodes "go.yaml.in/yaml/v3"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
@@ -22,6 +23,9 @@ import (
 // errBuild is behind every error of Kustomize.
 var errBuild = errors.New("kustomize build failed")
 
+// kustomizeState guards the schemas that Kustomize keeps in package variables.
+var kustomizeState sync.Mutex //nolint:gochecknoglobals // what it guards is global
+
 // built is one resource of a build, before variables are replaced.
 type built struct {
 	object  map[string]any
@@ -33,6 +37,9 @@ func (p *planner) kustomize(root *folder) ([]built, error) {
 	folders, err := p.closure(root)
 	if err != nil {
 		return nil, err
+	}
+	if plain, ok := p.untransformed(folders); ok {
+		return plain, nil
 	}
 	resources, err := copiedBuild(root, folders, func(c copied) []byte { return c.text })
 	if err != nil && slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
@@ -68,6 +75,8 @@ func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) (
 	if err != nil {
 		return nil, err
 	}
+	kustomizeState.Lock()
+	defer kustomizeState.Unlock()
 	if custom {
 		defer openapi.ResetOpenAPI()
 	}
@@ -114,8 +123,10 @@ func strayPath(k types.Kustomization) string {
 	for _, replacement := range k.Replacements {
 		paths = append(paths, replacement.Path)
 	}
+	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./-"
 	for _, name := range paths {
-		if name != "" && !regexp.MustCompile(`^(\.\./|/repository/|/patches/|/inputs/)[\w./-]*$`).MatchString(name) {
+		below := func(root string) bool { return strings.HasPrefix(name, root+"/") }
+		if name != "" && (strings.Trim(name, allowed) != "" || !slices.ContainsFunc([]string{"..", repositoryRoot, patchRoot, inputRoot}, below)) {
 			return name
 		}
 	}
@@ -156,14 +167,17 @@ func optionalPatches(folders []*folder) []*folder {
 
 // optional returns a patch for each document of a patch, with what the document names as its target.
 func (f *folder) optional(patch types.Patch) []types.Patch {
+	if patch.Target != nil {
+		return []types.Patch{patch}
+	}
 	documents, _ := parse(f.copied[patch.Path].text)
-	marked, _ := parse(f.copied[patch.Path].marked)
-	if patch.Target != nil || len(documents) != len(marked) {
+	marked, _ := parse(f.copied[patch.Path].marked())
+	if len(documents) != len(marked) {
 		return []types.Patch{patch}
 	}
 	out := make([]types.Patch, 0, len(documents))
 	for i, document := range documents {
-		var one copied
+		var one struct{ text, marked []byte }
 		var err [2]error
 		one.text, err[0] = nodes.Marshal(document)
 		one.marked, err[1] = nodes.Marshal(marked[i])
@@ -172,7 +186,7 @@ func (f *folder) optional(patch types.Patch) []types.Patch {
 		}
 		next := patch
 		next.Path, next.Target = patch.Path+"-"+index(i), targetOf(document)
-		f.copied[next.Path], out = one, append(out, next)
+		f.copied[next.Path], out = fixed(one.text, one.marked), append(out, next)
 	}
 	return out
 }
@@ -193,9 +207,13 @@ func sentence(message string) string {
 	if found := regexp.MustCompile(`accumulating resources from '([^']*)': (.*)': new root '`).FindStringSubmatch(message); found != nil {
 		message = found[1] + ": " + found[2]
 	}
+	// Kustomize prints Go structs here, with the literals of a Secret among them.
+	if found := regexp.MustCompile(`id resid\.ResId\{.*?Kind:\W+(\w+).*?Name:\W+([\w.-]+).*?\} ([^"\n]*)`).FindStringSubmatch(message); found != nil {
+		return fmt.Sprintf("generated %s %q %s", found[1], found[2], found[3])
+	}
 	for _, noise := range []string{
 		`recursed (?:accumulation of|merging from) path '[^']*': `, `accumulateDirectory: "`, `accumulating (?:resources|components): `,
-		"trouble configuring builtin [^`]*`[^`]*`: ",
+		`merging from generator &\{(?s:.*)\}: `, "trouble configuring builtin [^`]*`[^`]*`: ",
 	} {
 		if found := regexp.MustCompile(noise).FindAllStringIndex(message, -1); found != nil {
 			message = message[found[len(found)-1][1]:]

@@ -1,4 +1,5 @@
-// Package build builds what a GitOps repository applies: Kustomize overlays and Flux Kustomizations.
+// Package build builds what a GitOps repository applies: Kustomize overlays, Flux Kustomizations and ResourceSets, and the
+// Kustomize and directory sources of Argo CD Applications.
 //
 // The one idea: every overlay is built twice, once as it is and once with a mark in place of every value.
 // The first result is what the cluster gets, the second tells at which line of which file each value was written.
@@ -14,15 +15,31 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Options are what a build cannot read from the repository itself.
 type Options struct {
-	// Remote is the URL of the repository, empty if unknown. It tells a Flux source that is this repository from others.
-	Remote string
+	// Repositories finds the files behind a Git URL. If it is nil, every URL is taken for this repository.
+	Repositories *remote.Resolver
 	// Fetch returns what a URL has, for resources that are not in the repository; nil to leave those out.
 	Fetch func(url string) ([]byte, error)
+	// Clusters are built first. What they do not reach is discovered as usual.
+	Clusters []Cluster
+	// Exclude names the paths at which no build starts. A build that uses one still reads it.
+	Exclude func(name string) bool
+	// Files are named by themselves. Their ResourceSets and Applications are followed.
+	Files []string
+}
+
+// Cluster is one that the user declared.
+type Cluster struct {
+	Name string
+	// Paths are the folders and files that are applied first.
+	Paths []string
+	// Variables stand in for the postBuild variables that only the cluster has.
+	Variables map[string]string
 }
 
 // Result is what the builds below some folders gave.
@@ -31,6 +48,10 @@ type Result struct {
 	Resources []Resource
 	// Consumed holds the files that went into a build that succeeded. By themselves they may be incomplete.
 	Consumed map[string]bool
+	// Ignored holds the files that Flux leaves out of its source. They are among Consumed.
+	Ignored map[string]bool
+	// AppliedBy holds the Application of each file that is applied as it is, and so is not among Resources.
+	AppliedBy map[string]*Resource
 	// Skipped is what was not built, in the order of files and lines.
 	Skipped []Skipped
 	// Problems are faults that stop Flux, although the build went on here. They are in the order of files and lines.
@@ -45,8 +66,8 @@ type Skipped struct {
 	Name string
 	// Reason is one sentence without a subject or a final stop.
 	Reason string
-	// Remote says that it can be built with Options.Fetch.
-	Remote bool
+	// Cause groups it with others in the summary, and Remedy says how to get it checked.
+	Cause, Remedy string
 }
 
 // Problem is a fault that makes Flux or Kustomize refuse a build.
@@ -71,7 +92,15 @@ type Resource struct {
 	Cluster string
 	// Unknown are the fields whose value only the cluster knows. Object holds the text that stands in the file.
 	Unknown []values.Path
+	// AppliedBy is the Flux Kustomization, ResourceSet or Application that applies it, nil if none is known.
+	AppliedBy *Resource
+	// Substituted says that Flux replaces the variables of its build.
+	Substituted bool
+	// Inputs are the files that its build read. The resources of a build share the slice.
+	Inputs []string
 
+	// assumed says that only Argo CD knows whether the resource is generated.
+	assumed bool
 	origins *resourceOrigins
 }
 
@@ -94,8 +123,7 @@ func Locate(file string, text []byte, lines int, document *nodes.Node, path valu
 func (r Resource) Position(path values.Path) (Position, bool) { return r.origins.position(path) }
 
 // Build builds every overlay and every Flux Kustomization that is found below some folders of a repository. What cannot be
-// built is named in the result; an error is that of the context or of a folder that cannot be read. Kustomize keeps state
-// of its own, so one build runs at a time.
+// built is named in the result; an error is that of the context or of a folder that cannot be read.
 func Build(ctx context.Context, repository fs.FS, dirs []string, options Options) (*Result, error) {
 	return newRun(repository, options).build(ctx, dirs)
 }

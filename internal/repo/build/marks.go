@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 
 	nodes "go.yaml.in/yaml/v3"
 )
@@ -18,19 +19,53 @@ const markPrefix = "portcullis-mark-"
 
 // marks knows the origin behind each mark. A mark is a text that takes the place of a value while Kustomize moves it.
 type marks struct {
-	origins []*origin
+	// markers has one for each text, in the order in which they were read, however late each is marked.
+	markers []*marker
 	pattern *regexp.Regexp
+}
+
+// marker marks the values of one text.
+type marker struct {
+	first   int64
+	origins []*origin
+}
+
+// marksPerText is more than a text of maxFileSize has values.
+const marksPerText = 100_000_000
+
+func (m *marks) marker() *marker {
+	next := &marker{first: int64(len(m.markers)) * marksPerText}
+	m.markers = append(m.markers, next)
+	return next
+}
+
+// copied returns a text whose marked form is made when a position is first needed.
+func (m *marks) copied(text []byte, roots []*nodes.Node, at place, as role) copied {
+	reserved := m.marker()
+	return copied{text, sync.OnceValue(func() []byte {
+		if marked, err := reserved.copyOf(roots, at, as); err == nil {
+			return marked
+		}
+		return text
+	})}
+}
+
+func (m *marks) origin(number int64) *origin {
+	if text := number / marksPerText; text < int64(len(m.markers)) && number%marksPerText < int64(len(m.markers[text].origins)) {
+		return m.markers[text].origins[number%marksPerText]
+	}
+	return nil
 }
 
 func newMarks() *marks { return &marks{pattern: regexp.MustCompile(markPrefix + `(\d+)-`)} }
 
-func (m *marks) add(o *origin) string {
+func (m *marker) add(o *origin) string {
 	m.origins = append(m.origins, o)
-	return markPrefix + strconv.Itoa(len(m.origins)-1) + "-"
+	return markPrefix + strconv.FormatInt(m.first+int64(len(m.origins)-1), 10) + "-"
 }
 
 // find returns the number of the mark in a text. A Secret holds it in base64.
-func (m *marks) find(text string) (int, bool) {
+func (m *marks) find(text string) (int64, bool) {
 	if !strings.Contains(text, markPrefix) {
 		decoded, err := base64.StdEncoding.DecodeString(text)
 		if err != nil || !bytes.Contains(decoded, []byte(markPrefix)) {
@@ -42,8 +77,8 @@ func (m *marks) find(text string) (int, bool) {
 	if found == nil {
 		return 0, false
 	}
-	number, err := strconv.Atoi(found[1])
-	return number, err == nil && number < len(m.origins)
+	number, err := strconv.ParseInt(found[1], 10, 64)
+	return number, err == nil && m.origin(number) != nil
 }
 
 // role is what Kustomize reads a text as.
@@ -55,7 +90,7 @@ const (
 )
 
 // copyOf returns a text with a mark in place of every value that Kustomize does not need itself.
-func (m *marks) copyOf(roots []*nodes.Node, at place, as role) ([]byte, error) {
+func (m *marker) copyOf(roots []*nodes.Node, at place, as role) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := nodes.NewEncoder(&out)
 	for _, root := range roots {
@@ -75,7 +110,7 @@ func (m *marks) copyOf(roots []*nodes.Node, at place, as role) ([]byte, error) {
 }
 
 // document marks a resource or a strategic merge patch. The items of a List are resources of their own.
-func (m *marks) document(o *origin, as role) *nodes.Node {
+func (m *marker) document(o *origin, as role) *nodes.Node {
 	root := o.value
 	if root.Kind != nodes.MappingNode {
 		return bare(root)
@@ -102,7 +137,7 @@ func (m *marks) document(o *origin, as role) *nodes.Node {
 	return out
 }
 
-func (m *marks) items(o *origin, as role) *nodes.Node {
+func (m *marker) items(o *origin, as role) *nodes.Node {
 	out := &nodes.Node{Kind: nodes.SequenceNode, Anchor: o.value.Anchor}
 	for _, item := range o.value.Content {
 		out.Content = append(out.Content, m.document(&origin{place: o.place, at: item, value: item}, as))
@@ -111,7 +146,7 @@ func (m *marks) items(o *origin, as role) *nodes.Node {
 }
 
 // value marks the scalars below a value. A null stays, since a patch deletes with it.
-func (m *marks) value(o *origin, keep map[string]bool) *nodes.Node {
+func (m *marker) value(o *origin, keep map[string]bool) *nodes.Node {
 	v := o.value
 	switch v.Kind {
 	case nodes.ScalarNode:
@@ -145,7 +180,7 @@ func (m *marks) value(o *origin, keep map[string]bool) *nodes.Node {
 }
 
 // operations marks the values of a JSON patch. Tests are left out: they would compare marks with values.
-func (m *marks) operations(o *origin) *nodes.Node {
+func (m *marker) operations(o *origin) *nodes.Node {
 	out := &nodes.Node{Kind: nodes.SequenceNode}
 	for _, operation := range o.value.Content {
 		path := text(operation, "path")

@@ -73,3 +73,16 @@ func text(at *nodes.Node, keys ...string) string {
 	}
 	return at.Value
 }
+
+// firstMap returns the first map of a document that matches, nil if none does.
+func firstMap(n *nodes.Node, matches func(*nodes.Node) bool) *nodes.Node {
+	if n.Kind == nodes.MappingNode && matches(n) {
+		return n
+	}
+	for _, below := range n.Content {
+		if found := firstMap(below, matches); found != nil {
+			return found
+		}
+	}
+	return nil
+}

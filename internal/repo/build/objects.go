@@ -24,18 +24,26 @@ type objects struct {
 	missing map[objectKey]bool
 	// injected says that a webhook adds variables to every Kustomization when it is applied.
 	injected bool
+	// declared are the variables that the user gave each cluster.
+	declared map[string]map[string]string
+	// ofKind indexes known.
+	ofKind map[string][]objectKey
 }
 
 // injector is a webhook that many home clusters run. What it adds is not in the Kustomizations of the repository.
 const injector = "kustomize-mutating-webhook"
 
 func referable(kind string) bool {
-	return slices.Contains([]string{"ConfigMap", "Secret", "GitRepository", "OCIRepository", "Bucket", "ArtifactGenerator"}, kind)
+	return slices.Contains([]string{"ConfigMap", "Secret", "GitRepository", "OCIRepository", "Bucket", "ArtifactGenerator", kindProvider}, kind)
 }
 
 func (o *objects) add(cluster string, object map[string]any) {
 	if kind := textAt(object, "kind"); referable(kind) {
-		o.known[objectKey{cluster, kind, textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")}] = object
+		key := objectKey{cluster, kind, textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")}
+		if o.known[key] == nil {
+			o.ofKind[kind] = append(o.ofKind[kind], key)
+		}
+		o.known[key] = object
 	}
 }
 
@@ -65,6 +73,9 @@ func (o *objects) resolved() bool {
 // variables collects what a Kustomization replaces. Later sources win, and inline values over all of them.
 func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 	v := variables{known: map[string]string{}, unknown: map[string]bool{}, open: o.injected}
+	if k.Spec.PostBuild != nil || o.injected {
+		defer v.fill(o.declared[cluster])
+	}
 	if k.Spec.PostBuild == nil {
 		return v
 	}
@@ -87,6 +98,15 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 		v.set(name, value, false)
 	}
 	return v
+}
+
+// fill sets the variables that the repository gives no value.
+func (v variables) fill(declared map[string]string) {
+	for name, value := range declared {
+		if _, known := v.known[name]; !known {
+			v.set(name, value, false)
+		}
+	}
 }
 
 func (v variables) set(name, value string, encoded bool) {
@@ -127,8 +147,8 @@ func plainObject(root *nodes.Node) (map[string]any, error) {
 // all returns the objects of a kind, in the order of their names.
 func (o *objects) all(cluster, kind, namespace string) []map[string]any {
 	var keys []objectKey
-	for key := range o.known {
-		if (key.cluster == cluster || key.cluster == "") && key.kind == kind && (key.namespace == namespace || key.namespace == "") {
+	for _, key := range o.ofKind[kind] {
+		if (key.cluster == cluster || key.cluster == "") && (key.namespace == namespace || key.namespace == "") {
 			keys = append(keys, key)
 		}
 	}

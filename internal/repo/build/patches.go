@@ -2,6 +2,7 @@ package build
 
 import (
 	"path"
+	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
 )
@@ -12,9 +13,10 @@ func (w *rewriter) patches() {
 	k := &w.folder.kustomization
 	old, patches, json := k.PatchesStrategicMerge, k.Patches, k.PatchesJson6902 //nolint:staticcheck // many repositories have them
 	k.Patches, k.PatchesStrategicMerge, k.PatchesJson6902 = nil, nil, nil       //nolint:staticcheck // as above
+	w.folder.reordered = len(old)+len(json) > 0
 	for i, entry := range old {
 		patch := types.Patch{Patch: string(entry)}
-		if full, ok := resolve(w.folder.dir, string(entry)); ok && w.repository.isFile(full) {
+		if full, ok := resolve(w.folder.dir, string(entry)); ok && w.repository.isFile(full) || isYAML(string(entry)) && !strings.Contains(string(entry), ": ") {
 			patch = types.Patch{Path: string(entry)}
 		}
 		w.patch(patch, "patchesStrategicMerge", index(i))
@@ -33,14 +35,22 @@ func (w *rewriter) patch(patch types.Patch, field ...string) {
 		w.inline(patch, w.written(field...))
 		return
 	}
+	if strings.Contains(patch.Path, "://") {
+		if source := w.fetched(patch.Path, field...); source != nil {
+			patch.Patch = string(source.text)
+			w.inline(patch, &origin{place: source.place()})
+		}
+		return
+	}
 	full, ok := resolve(w.folder.dir, patch.Path)
 	if !ok || !w.repository.isFile(full) {
 		w.missing("patch", patch.Path, field...)
 		return
 	}
+	w.folder.patchFiles = append(w.folder.patchFiles, full)
 	source, roots, err := w.parsed(full)
 	if err != nil {
-		w.problem(err.Error(), field...)
+		w.unparsed(full, err, field...)
 		return
 	}
 	patch.Path = copyPath(patchRoot, full)
@@ -56,15 +66,13 @@ func (w *rewriter) inline(patch types.Patch, o *origin) {
 		w.problemAt(o, "the patch cannot be read: "+reason(err))
 		return
 	}
-	marked := text
+	content := fixed(text, text)
 	if o.value != nil {
-		if m, err := w.marks.copyOf(roots, o.within(), asPatch); err == nil {
-			marked = m
-		}
+		content = w.marks.copied(text, roots, o.within(), asPatch)
 	}
 	patch.Path = copyPath(patchRoot, path.Join(w.folder.dir, "inline-patch-"+index(len(w.folder.copied))))
 	patch.Patch = ""
-	w.folder.copied[patch.Path] = copied{text, marked}
+	w.folder.copied[patch.Path] = content
 	k.Patches = append(k.Patches, patch)
 }
 

@@ -28,8 +28,11 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 			}
 		}
 		roots, err := parse(text)
+		if field == "generators" && w.inflates(i, entry, read, roots) {
+			continue
+		}
 		if err != nil || !areHarmless(roots) {
-			w.skip(name, "only built-in transformers without files of their own are run", field, index(i))
+			w.skip(Skipped{Name: name, Reason: "only built-in transformers without files of their own are run", Cause: "Kustomize plugin"}, field, index(i))
 			continue
 		}
 		// Kustomize takes a text that it cannot read as a plugin for the address of a base.

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	nodes "go.yaml.in/yaml/v3"
+
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -15,6 +17,9 @@ type resourceOrigins struct {
 	// number is the place of the resource among the count resources of the build; kind and name are those of its file.
 	number, count int
 	kind, name    string
+
+	// derived replaces all else for a resource that is made from the fields of others.
+	derived func(values.Path) *origin
 
 	loaded bool
 	// marked is the resource as the marked build gave it, nil if that build failed.
@@ -42,7 +47,7 @@ func (r *resourceOrigins) load() {
 	defer b.planner.lock.Unlock()
 	if !b.done {
 		b.done = true
-		if found, err := copiedBuild(b.root, b.folders, func(c copied) []byte { return c.marked }); err == nil {
+		if found, err := copiedBuild(b.root, b.folders, func(c copied) []byte { return c.marked() }); err == nil {
 			b.resources = found
 		}
 	}
@@ -88,6 +93,9 @@ func (r *resourceOrigins) origin(path values.Path) *origin {
 	if r == nil {
 		return nil
 	}
+	if r.derived != nil {
+		return r.derived(path)
+	}
 	r.load()
 	for length := len(path); length >= 0 && r.marked != nil; length-- {
 		if o, ok := r.find(path[:length]); ok {
@@ -104,7 +112,7 @@ func (r *resourceOrigins) origin(path values.Path) *origin {
 func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
 	if mark, ok := r.marked[originKey].(string); ok && len(path) == 0 {
 		if number, ok := r.marks.find(mark); ok {
-			return r.marks.origins[number], true
+			return r.marks.origin(number), true
 		}
 	}
 	var value any = r.marked
@@ -114,12 +122,12 @@ func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
 			return nil, false
 		}
 	}
-	first, found := -1, (*origin)(nil)
-	r.visit(value, nil, func(number int, below values.Path) {
+	first, found := int64(-1), (*origin)(nil)
+	r.visit(value, nil, func(number int64, below values.Path) {
 		if first >= 0 && number > first {
 			return
 		}
-		o, ok := r.marks.origins[number].ancestor(below)
+		o, ok := r.marks.origin(number).ancestor(below)
 		if ok && (o.key == "" || len(path) > 0 && o.key == path[len(path)-1]) {
 			first, found = number, o
 		}
@@ -128,7 +136,7 @@ func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
 }
 
 // visit calls back for every mark below a value, with the path that leads there.
-func (r *resourceOrigins) visit(value any, path values.Path, found func(int, values.Path)) {
+func (r *resourceOrigins) visit(value any, path values.Path, found func(int64, values.Path)) {
 	switch v := value.(type) {
 	case string:
 		if number, ok := r.marks.find(v); ok {
@@ -175,4 +183,14 @@ func step(value any, key string) (any, bool) {
 	default:
 		return nil, false
 	}
+}
+
+// writtenIn returns the origins of a resource that stands in a file as it is.
+func writtenIn(at place, root *nodes.Node) *resourceOrigins {
+	return &resourceOrigins{documents: []*origin{{place: at, at: root, value: root}}}
+}
+
+// below returns the origins of a resource whose template is a field of this one.
+func (r *resourceOrigins) below(field ...string) *resourceOrigins {
+	return &resourceOrigins{derived: func(path values.Path) *origin { return r.origin(slices.Concat(field, path)) }}
 }

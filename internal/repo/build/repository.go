@@ -21,6 +21,8 @@ const (
 	maxDepth = 200
 	// maxGrowth is how many values aliases may add to a file.
 	maxGrowth = 200_000
+	// maxKeys is how many keys one map may have. Kustomize takes time with the square of their number.
+	maxKeys = 10_000
 )
 
 // errTooLarge says that a file is larger than a manifest can be, as it is or with its aliases expanded.
@@ -28,7 +30,7 @@ var errTooLarge = errors.New("is too large")
 
 // repository reads each file once.
 type repository struct {
-	files fs.FS
+	files *mounts
 	// fetch returns what a URL has; nil to fetch nothing.
 	fetch func(url string) ([]byte, error)
 	known map[string]*file
@@ -36,21 +38,22 @@ type repository struct {
 
 // file is a file of the repository; its documents are parsed when they are first needed.
 type file struct {
-	name   string
-	text   []byte
-	parsed bool
-	roots  []*nodes.Node
-	err    error
+	// name is its path, and label its name in findings.
+	name, label string
+	text        []byte
+	parsed      bool
+	roots       []*nodes.Node
+	err         error
 }
 
 // place is where the first document of the file stands.
-func (f *file) place() place { return place{file: f.name, source: f.text} }
+func (f *file) place() place { return place{file: f.label, source: f.text} }
 
 func (r *repository) file(name string) (*file, error) {
 	if f, ok := r.known[name]; ok {
 		return f, f.err
 	}
-	f := &file{name: name}
+	f := &file{name: name, label: r.files.label(name)}
 	r.known[name] = f
 	info, err := fs.Stat(r.files, name)
 	switch {
@@ -72,7 +75,7 @@ func (r *repository) file(name string) (*file, error) {
 func (r *repository) fetched(url string) *file {
 	f, known := r.known[url]
 	if !known {
-		f = &file{name: url}
+		f = &file{name: url, label: url}
 		f.text, f.err = r.fetch(url)
 		r.known[url] = f
 	}
@@ -130,7 +133,7 @@ func parse(text []byte) ([]*nodes.Node, error) {
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
 			return roots, nil
 		} else if err != nil {
-			return nil, syntaxError(text)
+			return nil, syntaxError(text, err)
 		}
 		if len(document.Content) == 0 || document.Content[0].Tag == "!!null" {
 			continue
@@ -138,18 +141,23 @@ func parse(text []byte) ([]*nodes.Node, error) {
 		if !fits(document.Content[0], maxDepth, &budget) {
 			return nil, errTooLarge
 		}
+		if wide := firstMap(document.Content[0], func(n *nodes.Node) bool { return len(n.Content) > 2*maxKeys }); wide != nil {
+			return nil, fmt.Errorf("%w: the map at line %d exceeds the limit of %d keys", errTooLarge, wide.Line, maxKeys)
+		}
 		roots = append(roots, document.Content[0])
 	}
 }
 
 // syntaxError describes a text that the parser refused without quoting it.
-func syntaxError(text []byte) error {
+func syntaxError(text []byte, cause error) error {
 	if _, err := values.Decode(text); err != nil {
 		if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
 			return syntax
 		}
 	}
-	return &values.SyntaxError{Format: "YAML"}
+	syntax := &values.SyntaxError{Format: "YAML"}
+	_, _ = fmt.Sscanf(cause.Error(), "yaml: line %d:", &syntax.Line) // Not every message has a line.
+	return syntax
 }
 
 // fits reports whether a document stays within a budget of values and bytes once its aliases are expanded.
@@ -171,7 +179,7 @@ func fits(n *nodes.Node, depth int, budget *int) bool {
 // resolve returns the path of an entry of a file in a folder, and false if it leaves the repository.
 func resolve(dir, entry string) (string, bool) {
 	full := path.Join(dir, entry)
-	return full, !path.IsAbs(entry) && fs.ValidPath(full) && entry != ""
+	return full, !path.IsAbs(entry) && fs.ValidPath(full) && entry != "" && mountOf(full) == mountOf(dir)
 }
 
 func isYAML(name string) bool {

@@ -3,11 +3,11 @@ package build
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -19,13 +19,15 @@ type rewriter struct {
 	// source and root are the kustomization file, nil for a generated one.
 	source *file
 	root   *origin
+	// edits replace root while the settings of a controller are added.
+	edits *resourceOrigins
 }
 
 func (w *rewriter) rewrite() error {
 	k := &w.folder.kustomization
 	if len(k.HelmChartInflationGenerator) > 0 {
 		const field = "helmChartInflationGenerator"
-		w.skip(field, "it is deprecated; kustomize edit fix turns it into helmCharts", field)
+		w.skip(Skipped{Name: field, Reason: "it is deprecated", Cause: "deprecated Kustomize field", Remedy: "use helmCharts"}, field)
 	}
 	k.FixKustomization()
 	resources, components := k.Resources, k.Components
@@ -45,7 +47,7 @@ func (w *rewriter) rewrite() error {
 		case ok && w.repository.kustomizationFile(dir) != "":
 			w.component(dir)
 		case isRemote(name):
-			w.skip(name, "remote components are not fetched", "components", index(i))
+			w.remoteFolder(name, w.component, "components", index(i))
 		default:
 			w.missing("component", name, "components", index(i))
 		}
@@ -77,7 +79,7 @@ func (w *rewriter) resource(i int, name string) {
 		w.problem(fmt.Sprintf("%q is a component; list it under components", name), "resources", index(i))
 	case ok && w.repository.kustomizationFile(full) != "":
 		w.base(full)
-	case ok && w.repository.isDir(full):
+	case ok && w.repository.isDir(full) && w.complete(full):
 		w.problem(fmt.Sprintf("folder %q has no kustomization.yaml", full), "resources", index(i))
 	case isRemote(name):
 		w.remote(name, "resources", index(i))
@@ -86,50 +88,50 @@ func (w *rewriter) resource(i int, name string) {
 	}
 }
 
-// remote adds the resources behind a URL, if that is allowed. A Git repository is never cloned.
-func (w *rewriter) remote(url string, field ...string) {
-	if !strings.HasPrefix(url, "https://") || !isYAML(url) {
-		w.skip(url, "remote Git repositories are not cloned", field...)
-		return
-	}
-	source := w.fetched(url, field...)
-	if source == nil {
-		return
-	}
-	roots, err := source.documents()
-	if err == nil && !areResources(roots) {
-		err = errNoResources
-	}
-	if err != nil {
-		w.skip(url, err.Error(), field...)
-		return
-	}
-	target := copyPath(repositoryRoot, url)
-	w.add(target, source, roots, asResource)
-	w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, target)
-}
-
-// fetched returns what a URL has, nil if it is not fetched.
-func (w *rewriter) fetched(url string, field ...string) *file {
-	if w.repository.fetch == nil {
-		w.skip(url, "remote files are not fetched", field...)
-		w.folder.skipped[len(w.folder.skipped)-1].Remote = true
-		return nil
-	}
-	source := w.repository.fetched(url)
-	if source.err != nil {
-		w.skip(url, source.err.Error(), field...)
-		return nil
-	}
-	return source
-}
-
-// errNoResources is about a URL that has something else.
-var errNoResources = errors.New("not a Kubernetes resource")
-
 // missing reports a file that Kustomize would stop at. The build goes on without it, so that the rest is still checked.
 func (w *rewriter) missing(what, name string, field ...string) {
+	if full, ok := resolve(w.folder.dir, name); ok && !w.complete(full) {
+		w.skip(Skipped{Name: name, Reason: "it is not checked out", Cause: remote.CauseNotCheckedOut, Remedy: remote.RemedyCheckOut}, field...)
+		return
+	}
 	w.problem(fmt.Sprintf("%s %q not found", what, name), field...)
+}
+
+// complete reports whether the checkout has all that the repository has at a path.
+func (w *rewriter) complete(name string) bool {
+	tree, inner := w.repository.files.split(name)
+	return !tree.Assumed && remote.EmptySubmodule(tree.Files, inner) == ""
+}
+
+func (w *rewriter) skip(s Skipped, field ...string) {
+	at := w.written(field...).position()
+	s.File, s.Line = at.File, at.Line
+	w.folder.skipped = append(w.folder.skipped, s)
+}
+
+// unparsed reports a file that is not valid YAML at its own line, and one that is too large as not checked.
+func (w *rewriter) unparsed(name string, err error, field ...string) {
+	w.folder.reads = append(w.folder.reads, name)
+	if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
+		w.folder.problems = append(w.folder.problems, Problem{File: name, Line: max(syntax.Line, 1), Name: w.folder.dir, Message: err.Error()})
+	} else if errors.Is(err, errTooLarge) {
+		w.folder.skipped = append(w.folder.skipped, Skipped{File: name, Line: 1, Name: name, Reason: err.Error(), Cause: "file exceeds a limit"})
+	} else {
+		w.problem(err.Error(), field...)
+	}
+}
+
+// add puts a file of the repository into the copy.
+func (w *rewriter) add(target string, source *file, roots []*nodes.Node, as role) {
+	w.folder.reads = append(w.folder.reads, source.name)
+	w.folder.copied[target] = w.marks.copied(source.text, roots, source.place(), as)
+	if len(roots) > 1 && isUTF16(source.text) {
+		w.problemAt(&origin{place: source.place(), at: roots[1]}, "Kustomize drops all but the first document of a UTF-16 file; save it as UTF-8")
+	}
+	if as == asResource {
+		w.folder.entries = append(w.folder.entries, source.name)
+		w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, target)
+	}
 }
 
 func (w *rewriter) problem(message string, field ...string) {
@@ -145,18 +147,17 @@ func (w *rewriter) problemAt(o *origin, message string) {
 func (w *rewriter) manifest(name string, field ...string) {
 	source, roots, err := w.parsed(name)
 	if err != nil {
-		w.problem(err.Error(), field...)
+		w.unparsed(name, err, field...)
 		return
 	}
 	if w.root == nil && !areResources(roots) {
 		w.folder.skipped = append(w.folder.skipped, Skipped{
-			File: name, Line: 1, Name: name, Reason: "not a Kubernetes resource; exclude it from the source with a .sourceignore file",
+			File: name, Line: 1, Name: name, Reason: "not a Kubernetes resource", Cause: "other YAML in a Flux folder",
+			Remedy: "exclude it from the source with a .sourceignore file",
 		})
 		return
 	}
-	target := copyPath(repositoryRoot, name)
-	w.add(target, source, roots, asResource)
-	w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, target)
+	w.add(copyPath(repositoryRoot, name), source, roots, asResource)
 }
 
 func (w *rewriter) parsed(name string) (*file, []*nodes.Node, error) {
@@ -177,17 +178,8 @@ func areResources(roots []*nodes.Node) bool {
 	return true
 }
 
-// add puts a file of the repository into the copy.
-func (w *rewriter) add(target string, source *file, roots []*nodes.Node, as role) {
-	w.folder.reads = append(w.folder.reads, source.name)
-	marked, err := w.marks.copyOf(roots, source.place(), as)
-	if err != nil {
-		marked = source.text
-	}
-	w.folder.copied[target] = copied{source.text, marked}
-}
-
 func (w *rewriter) base(dir string) {
+	w.folder.entries = append(w.folder.entries, dir)
 	w.folder.bases = append(w.folder.bases, dir)
 	w.folder.kustomization.Resources = append(w.folder.kustomization.Resources, relative(w.folder.dir, dir))
 }
@@ -199,16 +191,13 @@ func (w *rewriter) component(dir string) {
 
 // written returns the origin of a field of the kustomization file.
 func (w *rewriter) written(field ...string) *origin {
+	if o := w.edits.origin(field); o != nil {
+		return o
+	}
 	if w.root == nil {
 		return &origin{place: place{file: w.folder.dir}}
 	}
 	return w.root.descend(values.Path(field))
-}
-
-func (w *rewriter) skip(name, reason string, field ...string) {
-	w.folder.skipped = append(w.folder.skipped, Skipped{
-		File: w.folder.file, Line: w.written(field...).position().Line, Name: name, Reason: reason,
-	})
 }
 
 // charts takes out the Helm charts, which Kustomize would render with a process.
@@ -264,13 +253,6 @@ func (w *rewriter) plain(name string) (string, error) {
 	}
 	target := copyPath(inputRoot, full)
 	w.folder.reads = append(w.folder.reads, full)
-	w.folder.copied[target] = copied{source.text, source.text}
+	w.folder.copied[target] = fixed(source.text, source.text)
 	return target, nil
-}
-
-// isRemote reports whether Kustomize would fetch an entry: a URL, or a repository in the short form of Git.
-func isRemote(name string) bool {
-	lower := strings.ToLower(name)
-	return strings.Contains(lower, "://") || strings.HasPrefix(lower, "github.com/") || strings.HasPrefix(lower, "github.com:") ||
-		strings.HasPrefix(lower, "git::") || strings.Contains(lower, "?ref=") || strings.Contains(lower, "@") && strings.Contains(lower, ":")
 }

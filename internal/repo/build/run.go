@@ -1,17 +1,16 @@
 package build
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime"
-
-	"github.com/portcullis-operator/portcullis/internal/values"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // run is one call of Build.
@@ -21,241 +20,213 @@ type run struct {
 	options Options
 	dirs    []string
 	starts  []*start
-	// inFile are the Flux Kustomizations of each file.
+	// inFile are the starts of each file.
 	inFile map[string][]*start
+	// fluxFiles are the files that mention an API of Flux, and ignored those that Flux leaves out of its source.
+	fluxFiles []string
+	ignored   map[string]bool
 	// unreadable are Flux Kustomizations with fields of a wrong type.
 	unreadable []Skipped
 	objects    *objects
 	// builds are those of Kustomize; several clusters and passes share them.
 	builds map[string]kustomized
 
+	progress
+}
+
+// progress is the state of one pass.
+type progress struct {
 	result *Result
-	// done are the Flux Kustomizations and folders that this pass has built.
-	done  map[string]bool
-	queue []queued
+	// done are the resources and folders that this pass has built, and failed the files of builds that failed.
+	done, failed map[string]bool
+	queue        []func()
+	// finished are the folders and files of the starts that are built. Premature are those that a later start led to.
+	finished, premature map[string]bool
+	skipped             map[Skipped]bool
+	problems            map[Problem]bool
 }
 
-type kustomized struct {
-	resources []built
-	folders   []*folder
-	err       error
-}
-
-type queued struct {
-	cluster string
-	flux    *fluxKustomization
-	dir     string
-}
-
-// maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before.
-const maxPasses = 3
+// maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before, and where its variables led.
+const maxPasses = 4
 
 func newRun(files fs.FS, options Options) *run {
+	if options.Repositories == nil {
+		options.Repositories = &remote.Resolver{Own: remote.Checkout{Files: files}}
+	}
+	if options.Exclude == nil {
+		options.Exclude = func(string) bool { return false }
+	}
+	declared := map[string]map[string]string{}
+	for _, cluster := range options.Clusters {
+		declared[cluster.Name] = cluster.Variables
+	}
 	return &run{
 		planner: planner{
-			repository: &repository{files: files, fetch: options.Fetch, known: map[string]*file{}}, marks: newMarks(), folders: map[string]*folder{},
+			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}},
+			marks:      newMarks(), folders: map[string]*folder{}, generated: map[[2]string]*folder{}, ignores: map[[2]string]*remote.Ignore{},
 		},
-		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{},
-		objects: &objects{known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}},
+		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
+		objects: &objects{known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, ofKind: map[string][]objectKey{}, declared: declared},
 	}
 }
 
 func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
+	if err := r.discover(ctx, dirs); err != nil {
+		return nil, err
+	}
+	roots := r.roots()
+	for range maxPasses {
+		clear(r.objects.missing)
+		ignored := len(r.ignored)
+		if err := r.pass(ctx, roots); err != nil {
+			return nil, err
+		}
+		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored {
+			break
+		}
+		isPremature := func(s *start) bool { return r.premature[cmp.Or(s.file, s.dir)] }
+		later := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !isPremature(s) })
+		slices.Reverse(later)
+		roots = append(slices.DeleteFunc(roots, isPremature), later...)
+	}
+	for name := range r.ignored {
+		if !r.result.Consumed[name] && r.result.AppliedBy[name] == nil {
+			r.result.Ignored[name], r.result.Consumed[name] = true, true
+		}
+	}
+	maps.Copy(r.result.Consumed, r.patchFiles())
+	r.addCharted()
+	r.result.sort()
+	return r.result, nil
+}
+
+// discover finds the starts below some folders, and how they lead to each other.
+func (r *run) discover(ctx context.Context, dirs []string) error {
 	for _, dir := range dirs {
 		r.dirs = append(r.dirs, path.Clean(dir))
 	}
+	for _, name := range r.options.Files {
+		r.findObjects(name)
+	}
+	r.fluxFiles, r.starts = nil, slices.DeleteFunc(r.starts, func(s *start) bool { return s.flux != nil })
 	for i, dir := range r.dirs {
 		if slices.ContainsFunc(r.dirs[:i], func(other string) bool { return isBelow(dir, other) }) ||
 			slices.ContainsFunc(r.dirs[i+1:], func(other string) bool { return dir != other && isBelow(dir, other) }) {
 			continue
 		}
 		if err := r.find(ctx, dir); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if err := r.outline(ctx); err != nil {
-		return nil, err
-	}
-	roots := r.roots()
-	for range maxPasses {
-		clear(r.objects.missing)
-		if err := r.pass(ctx, roots); err != nil {
-			return nil, err
-		}
-		if !r.objects.resolved() {
-			break
+	for _, name := range r.fluxFiles {
+		if r.leavesOut(name, "") {
+			r.ignored[name] = true
 		}
 	}
-	r.addCharted()
-	r.result.sort()
-	return r.result, nil
+	r.dropPatches()
+	return r.outline(ctx)
 }
 
 // isBelow reports whether a folder is another one or lies in it.
 func isBelow(dir, other string) bool { return other == "." || strings.HasPrefix(dir+"/", other+"/") }
 
-// pass builds the roots and all that they lead to. What a failed build would have led to is built for itself.
+// pass builds the declared clusters, the roots and all that they lead to, and then whatever none of them reached.
 func (r *run) pass(ctx context.Context, roots []*start) error {
-	r.result, r.done = &Result{Consumed: map[string]bool{}, Skipped: slices.Clone(r.unreadable)}, map[string]bool{}
-	for _, s := range slices.Concat(roots, r.starts) {
-		if s.flux == nil && (r.done[s.dir] || !slices.Contains(roots, s)) || s.flux != nil && r.result.Consumed[s.file] {
+	r.progress = progress{
+		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, AppliedBy: map[string]*Resource{}},
+		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
+		skipped: map[Skipped]bool{}, problems: map[Problem]bool{},
+	}
+	for _, s := range r.unreadable {
+		r.skip(s)
+	}
+	for _, cluster := range r.options.Clusters {
+		for _, name := range cluster.Paths {
+			r.enter(cluster.Name, path.Clean(name))
+		}
+	}
+	if err := r.drain(ctx); err != nil {
+		return err
+	}
+	// An overlay leads to more than its bases do, so it comes before them.
+	rest := slices.SortedStableFunc(slices.Values(r.starts), func(a, b *start) int { return len(b.leads) - len(a.leads) })
+	begun := map[*start]bool{}
+	for _, s := range slices.Concat(roots, rest) {
+		if begun[s] || r.done[s.dir] || r.result.Consumed[s.file] || r.failed[s.file] && s.flux != nil || r.isIgnored(s) {
 			continue
 		}
-		r.queue = append(r.queue, queued{cluster: s.cluster, flux: r.applied(s), dir: s.dir})
-		for len(r.queue) > 0 {
-			if err := ctx.Err(); err != nil {
-				return fmt.Errorf("build the manifests: %w", err)
-			}
-			next := r.queue[0]
-			r.queue = r.queue[1:]
-			if next.flux != nil {
-				r.buildFlux(next.cluster, next.flux)
-			} else {
-				r.buildOverlay(next.cluster, next.dir)
-			}
+		begun[s] = true
+		r.queue = append(r.queue, func() { r.begin(s) })
+		if err := r.drain(ctx); err != nil {
+			return err
 		}
+		r.finished[cmp.Or(s.file, s.dir)] = true
 	}
 	return nil
 }
 
-// applied returns a Flux Kustomization as its own build changes it: the one that flux bootstrap writes applies itself, often
-// with patches.
-func (r *run) applied(s *start) *fluxKustomization {
-	if s.flux == nil {
-		return nil
-	}
-	dir, reason := r.sourceFolder(s.cluster, s.flux)
-	if reason != "" {
-		return s.flux
-	}
-	for _, resource := range r.kustomizedFlux(dir, s.flux).resources {
-		if !isFluxKustomization(resource.object) {
-			continue
+func (r *run) drain(ctx context.Context) error {
+	for ; len(r.queue) > 0; r.queue = r.queue[1:] {
+		if err := ctx.Err(); err != nil {
+			return fmt.Errorf("build the manifests: %w", err)
 		}
-		if k, err := readFlux(resource.object, resource.origins); err == nil && k.key() == s.flux.key() {
-			return k
-		}
+		r.queue[0]()
 	}
-	return s.flux
+	return nil
 }
 
-func (r *run) buildOverlay(cluster, dir string) {
-	f := r.folder(dir)
-	if f.kustomization.Kind == "Component" {
-		return
-	}
-	b := r.kustomized(dir, f)
-	if b.err != nil {
-		r.fail(b, cluster, Skipped{File: f.file, Line: 1, Name: dir})
-		return
-	}
-	r.consume(b)
-	for _, resource := range b.resources {
-		object := runtime.DeepCopyJSON(resource.object)
-		// A Flux Kustomization of another repository may build the folder and set its variables.
-		unknown := append(decrypt(object), leaves(object, nil, func(s string) bool { return strings.Contains(s, "${") })...)
-		r.add(Resource{Object: object, BuiltBy: dir, Cluster: cluster, Unknown: unknown, origins: resource.origins})
+// enter builds an entry point of a declared cluster.
+func (r *run) enter(cluster, name string) {
+	switch {
+	case r.repository.kustomizationFile(path.Dir(name)) == name:
+		r.buildOverlay(cluster, path.Dir(name))
+	case r.repository.isDir(name):
+		r.buildOverlay(cluster, name)
+	default:
+		r.addFile(name, Resource{BuiltBy: name, Cluster: cluster})
 	}
 }
 
-func (r *run) buildFlux(cluster string, k *fluxKustomization) {
-	key := cluster + " " + k.key()
-	if r.done[key] {
-		return
+func (r *run) begin(s *start) {
+	switch {
+	case s.flux != nil:
+		r.buildFlux(s.cluster, r.applied(s.cluster, s.flux))
+	case s.resource != nil:
+		r.follow(s.resource)
+	default:
+		r.buildOverlay(s.cluster, s.dir)
 	}
+}
+
+// first reports whether this pass meets a build for the first time.
+func (r *run) first(key string) bool {
+	met := r.done[key]
 	r.done[key] = true
-	dir, reason := r.sourceFolder(cluster, k)
-	if reason != "" {
-		at := k.position("spec", "path")
-		r.skip(Skipped{File: at.File, Line: at.Line, Name: k.name(), Reason: reason})
-		return
-	}
-	b := r.kustomizedFlux(dir, k)
-	if b.err != nil {
-		at := k.position("spec", "path")
-		r.fail(b, cluster, Skipped{File: at.File, Line: at.Line, Name: k.name()})
-		return
-	}
-	r.consume(b)
-	variables := r.objects.variables(cluster, k)
-	for _, resource := range b.resources {
-		object := runtime.DeepCopyJSON(resource.object)
-		unknown := decrypt(object)
-		k.addMetadata(object)
-		replaced := variables.replace(object)
-		out := Resource{
-			Object: replaced.object, BuiltBy: k.name(), Cluster: cluster, Unknown: append(unknown, replaced.unknown...), origins: resource.origins,
-		}
-		r.report(out, object, replaced)
-		r.add(out)
+	return !met
+}
+
+// reach notes that a build includes a folder or file. Variables and patches can lead to one that looked like a root.
+func (r *run) reach(name string) {
+	if r.finished[name] {
+		r.premature[name] = true
 	}
 }
 
-// report notes what keeps Flux from replacing the variables of a resource.
-func (r *run) report(resource Resource, written map[string]any, replaced substituted) {
-	if replaced.err != nil {
-		at, _ := resource.Position(nil)
-		r.problem(Problem{File: at.File, Line: at.Line, Name: resource.BuiltBy, Message: replaced.err.Error()})
-	}
-	for _, name := range replaced.undefined {
-		var path values.Path
-		if found := leaves(written, nil, func(s string) bool { return uses(s, name) }); len(found) > 0 {
-			path = found[0]
-		}
-		at, _ := resource.Position(path)
-		r.problem(Problem{
-			File: at.File, Line: at.Line, Name: resource.BuiltBy, Passes: true,
-			Message: fmt.Sprintf("variable %q is not set and has no default, which kustomize-controller refuses since 1.9", name),
-		})
-	}
-}
-
-// add keeps a resource, and follows it if it is a Flux Kustomization.
-func (r *run) add(resource Resource) {
-	r.result.Resources = append(r.result.Resources, resource)
-	r.objects.add(resource.Cluster, resource.Object)
-	if !isFluxKustomization(resource.Object) {
-		return
-	}
-	k, err := readFlux(resource.Object, resource.origins)
-	if err != nil {
-		r.skip(k.unreadable(err))
-		return
-	}
-	r.queue = append(r.queue, queued{cluster: resource.Cluster, flux: k})
-}
-
-func (r *run) kustomizedFlux(dir string, k *fluxKustomization) kustomized {
-	s := k.Spec
-	settings, err := json.Marshal([]any{
-		dir, s.TargetNamespace, s.NamePrefix, s.NameSuffix, s.Patches, s.Images, s.Components, s.IgnoreMissingComponents,
-	})
-	if err != nil {
-		return kustomized{err: fmt.Errorf("read %s: %w", k.name(), err)}
-	}
-	if b, ok := r.builds[string(settings)]; ok {
-		return b
-	}
-	return r.kustomized(string(settings), r.fluxFolder(dir, k))
-}
-
-func (r *run) kustomized(key string, f *folder) kustomized {
-	if b, ok := r.builds[key]; ok {
-		return b
-	}
-	var b kustomized
-	b.folders, _ = r.closure(f)
-	b.resources, b.err = r.kustomize(f)
-	r.builds[key] = b
-	return b
-}
-
-// consume notes what a build has read and left out.
+// consume notes what a build has read and left out. The files of a build that failed are left to the caller.
 func (r *run) consume(b kustomized) {
+	read := r.result.Consumed
+	if b.err != nil {
+		read = r.failed
+	}
 	for _, f := range b.folders {
 		r.done[f.dir] = true
+		r.reach(f.dir)
 		for _, name := range f.reads {
-			r.result.Consumed[name] = true
+			read[name] = true
+			r.reach(name)
+		}
+		for _, name := range f.ignored {
+			r.ignored[name] = true
 		}
 		for _, s := range f.skipped {
 			r.skip(s)
@@ -263,36 +234,5 @@ func (r *run) consume(b kustomized) {
 		for _, problem := range f.problems {
 			r.problem(problem)
 		}
-	}
-}
-
-// fail names a build that failed. The Flux Kustomizations in its files are built as they stand there.
-func (r *run) fail(b kustomized, cluster string, s Skipped) {
-	s.Reason = b.err.Error()
-	for _, f := range b.folders {
-		if name := f.absent(); name != "" {
-			s.Reason += fmt.Sprintf("; perhaps for want of %s, which the build leaves out", name)
-			break
-		}
-	}
-	r.skip(s)
-	for _, f := range b.folders {
-		for _, name := range f.reads {
-			for _, inside := range r.inFile[name] {
-				r.queue = append(r.queue, queued{cluster: cluster, flux: inside.flux})
-			}
-		}
-	}
-}
-
-func (r *run) skip(s Skipped) {
-	if !slices.Contains(r.result.Skipped, s) {
-		r.result.Skipped = append(r.result.Skipped, s)
-	}
-}
-
-func (r *run) problem(p Problem) {
-	if !slices.Contains(r.result.Problems, p) {
-		r.result.Problems = append(r.result.Problems, p)
 	}
 }

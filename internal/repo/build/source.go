@@ -1,40 +1,77 @@
 package build
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"path"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// sourceFolder returns the folder of this repository that a Kustomization applies, or why it applies none.
-func (r *run) sourceFolder(cluster string, k *fluxKustomization) (dir, reason string) {
-	ref := k.Spec.SourceRef
-	if ref.Namespace == "" {
-		ref.Namespace = k.Metadata.Namespace
+// location is the folder that a Flux Kustomization applies, with spec.ignore of its source.
+type location struct{ dir, ignore string }
+
+// obstacle says why something is not built. It is certain if the controller fails as well.
+type obstacle struct {
+	reason, cause, remedy string
+	certain               bool
+}
+
+// sourceFolder returns the folder that a Kustomization applies, or why it applies none.
+func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obstacle) {
+	ref, wanted := k.Spec.SourceRef, k.Spec.Path
+	ref.Namespace = cmp.Or(ref.Namespace, k.Metadata.Namespace)
+	if strings.Contains(wanted, "${") {
+		return location{}, &obstacle{reason: fmt.Sprintf("its path %q has a variable", wanted), cause: causeVariable, remedy: remedyVariable}
 	}
-	source := fmt.Sprintf("%s %s/%s", ref.Kind, ref.Namespace, ref.Name)
-	wanted := k.Spec.Path
+	source := r.objects.find(objectKey{cluster, ref.Kind, ref.Namespace, ref.Name})
+	if ref.Kind == "GitRepository" && source != nil {
+		return r.gitFolder(cluster, source, strings.TrimPrefix(path.Clean("/"+wanted), "/"))
+	}
+	found := true
 	if ref.Kind == "ExternalArtifact" {
-		translated, found := r.artifactPath(cluster, ref.Namespace, ref.Name, wanted)
-		if !found {
-			return "", fmt.Sprintf("its source %s is not made from folders of this repository", source)
-		}
-		wanted = translated
+		wanted, found = r.artifactPath(cluster, ref.Namespace, ref.Name, wanted)
 	}
 	dir, ok := r.locate(ref.Kind, k, wanted)
-	url := ""
-	if object := r.objects.find(objectKey{cluster, ref.Kind, ref.Namespace, ref.Name}); object != nil {
-		url = textAt(object, "spec", "url")
+	if found && ok && (dir != "." || ref.Name == remote.Bootstrap) {
+		return location{dir, textAt(source, "spec", "ignore")}, nil
 	}
-	here := url != "" && repositoryName(url) == repositoryName(r.options.Remote)
-	switch {
-	case ok && (dir != "." || here || ref.Name == "flux-system"):
-		return dir, ""
-	case here || url == "" || ref.Name == "flux-system":
-		return "", fmt.Sprintf("its folder %q is not in this repository", path.Clean(wanted))
-	default:
-		return "", fmt.Sprintf("its source %s is another repository", source)
+	reason := fmt.Sprintf("folder %q of %s %s/%s is not in this repository", path.Clean(k.Spec.Path), ref.Kind, ref.Namespace, ref.Name)
+	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
+}
+
+// gitFolder returns a folder of a GitRepository, or of one that it includes.
+func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (location, *obstacle) {
+	includes, _ := at(source, "spec", "include").([]any)
+	for _, entry := range includes {
+		include, _ := entry.(map[string]any)
+		name := textAt(include, "repository", "name")
+		rest, below := strings.CutPrefix(wanted+"/", path.Join(".", cmp.Or(textAt(include, "toPath"), name))+"/")
+		if other := r.objects.find(objectKey{cluster, "GitRepository", textAt(source, "metadata", "namespace"), name}); below && other != nil {
+			source, wanted = other, path.Join(".", textAt(include, "fromPath"), rest)
+			break
+		}
 	}
+	files, wanted := r.repository.files, path.Clean(wanted)
+	git := remote.ReadGitRepository(source)
+	tree, err := git.Open(files.resolver.Open)
+	if git.Bootstrap && (err != nil || files.resolver.Is(git.URL) && tree.Key != "") {
+		// A cluster that follows tags gets the work tree with the next one.
+		tree, err = remote.Tree{Files: files.own, Assumed: true}, nil
+	}
+	if err == nil && tree.Key == "" && !git.Bootstrap && !files.resolver.Is(git.URL) && (wanted == "." || !r.repository.isDir(wanted)) {
+		tree, err = git.Open(files.resolver.OpenOther)
+	}
+	if err != nil {
+		return location{}, &obstacle{err.Error(), remote.Cause, remote.Remedy(err), errors.Is(err, remote.ErrNoRevision)}
+	}
+	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
+	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
+		return location{}, &obstacle{fmt.Sprintf("folder %q not found", tree.Label(wanted)), remote.CauseNotCheckedOut, remote.RemedyCheckOut, tree.Lacks(wanted)}
+	}
+	return location{dir, git.Ignore}, nil
 }
 
 // locate finds the folder of a path. An OCI artifact often holds one folder of the repository, so its paths start there: in
@@ -55,18 +92,6 @@ func (r *run) locate(kind string, k *fluxKustomization, wanted string) (string, 
 		}
 	}
 	return "", false
-}
-
-// repositoryName reduces the URLs of a repository to one form: the same one can be cloned over SSH and over HTTPS.
-func repositoryName(url string) string {
-	url = strings.ToLower(strings.TrimSpace(url))
-	if _, rest, found := strings.Cut(url, "://"); found {
-		url = rest
-	}
-	if _, rest, found := strings.Cut(url, "@"); found {
-		url = rest
-	}
-	return strings.TrimSuffix(strings.TrimSuffix(strings.Replace(url, ":", "/", 1), "/"), ".git")
 }
 
 // artifactPath translates a path inside an ExternalArtifact into one of this repository. An ArtifactGenerator makes it by

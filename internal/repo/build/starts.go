@@ -10,12 +10,13 @@ import (
 	"strings"
 )
 
-// start is where a build may begin: an overlay, or a Flux Kustomization in a file of its own.
+// start is where a build may begin: an overlay, or a resource in a file that applies others.
 type start struct {
 	dir string
-	// flux is nil for an overlay.
-	flux *fluxKustomization
-	// file holds the Flux Kustomization.
+	// resource is nil for an overlay, and flux for all but a Flux Kustomization.
+	resource *Resource
+	flux     *fluxKustomization
+	// file holds the resource.
 	file string
 	// cluster is the folder it belongs to.
 	cluster string
@@ -32,6 +33,9 @@ func (r *run) find(ctx context.Context, dir string) error {
 			return err
 		case ctx.Err() != nil:
 			return fmt.Errorf("stop at %s: %w", name, ctx.Err())
+		case r.options.Exclude(name) && entry.IsDir():
+			return fs.SkipDir
+		case r.options.Exclude(name):
 		case entry.IsDir():
 			if name != dir && (strings.HasPrefix(entry.Name(), ".") || IsChart(r.repository.files, name)) {
 				return fs.SkipDir
@@ -50,41 +54,64 @@ func (r *run) find(ctx context.Context, dir string) error {
 	return nil
 }
 
-// findObjects reads a file that may hold a Flux Kustomization or something that one refers to.
+// findObjects reads a file that may hold a resource that applies others, or something that one refers to.
 func (r *run) findObjects(name string) {
 	source, err := r.repository.file(name)
-	r.objects.injected = r.objects.injected || err == nil && bytes.Contains(source.text, []byte(injector))
-	if err != nil || !slices.ContainsFunc([]string{"toolkit.fluxcd.io/", "source.extensions.fluxcd.io/", "ConfigMap", "Secret"},
-		func(word string) bool { return bytes.Contains(source.text, []byte(word)) }) {
+	if err != nil {
 		return
 	}
-	roots, err := source.documents()
-	if err != nil {
-		return // the caller reads the file itself, and says what is wrong
+	content := UTF8(source.text)
+	has := func(word string) bool { return bytes.Contains(content, []byte(word)) }
+	r.objects.injected = r.objects.injected || has(injector)
+	if has(".fluxcd.io/") || has(operatorGroup) {
+		r.fluxFiles = append(r.fluxFiles, name)
+	} else if !has("ConfigMap") && !has("Secret") && !has(argoVersion) {
+		return
 	}
-	for _, root := range roots {
-		kind := text(root, "kind")
-		flux := kind == "Kustomization" && strings.HasPrefix(text(root, "apiVersion"), fluxGroup)
-		if !flux && !referable(kind) {
+	cluster := r.relative(path.Dir(name))
+	wanted := func(apiVersion, kind string) bool { return referable(kind) || appliesOthers(apiVersion, kind) }
+	for _, found := range source.objects(wanted) {
+		r.objects.add("", found.object)
+		r.objects.add(cluster, found.object)
+		if referable(textAt(found.object, "kind")) {
 			continue
 		}
-		object, err := plainObject(root)
-		if err != nil {
-			continue
+		s := &start{resource: &Resource{Object: found.object, Inputs: []string{name}, origins: found.origins}, file: name, cluster: cluster}
+		if isFluxKustomization(found.object) {
+			if s.flux, err = readFlux(s.resource); err != nil {
+				r.unreadable = append(r.unreadable, s.flux.unreadable(err))
+				continue
+			}
 		}
-		r.objects.add("", object)
-		r.objects.add(r.relative(path.Dir(name)), object)
-		if !flux {
-			continue
-		}
-		origins := &resourceOrigins{marks: r.marks, documents: []*origin{{place: source.place(), at: root, value: root}}}
-		k, err := readFlux(object, origins)
-		if err != nil {
-			r.unreadable = append(r.unreadable, k.unreadable(err))
-			continue
-		}
-		r.starts = append(r.starts, &start{flux: k, file: name, cluster: r.relative(path.Dir(name))})
+		r.starts = append(r.starts, s)
 	}
+}
+
+// dropPatches removes the starts that only look like resources.
+func (r *run) dropPatches() {
+	for _, s := range r.starts {
+		if s.resource == nil {
+			_, _ = r.closure(r.folder(s.dir)) // An error is reported when the folder is built.
+		}
+	}
+	patches := r.patchFiles()
+	r.starts = slices.DeleteFunc(r.starts, func(s *start) bool { return patches[s.file] || s.flux != nil && s.flux.Spec.SourceRef.Name == "" })
+}
+
+// patchFiles returns the files that overlays use as patches and never as resources.
+func (p *planner) patchFiles() map[string]bool {
+	out := map[string]bool{}
+	for _, f := range p.folders {
+		for _, name := range f.patchFiles {
+			out[name] = true
+		}
+	}
+	for _, f := range p.folders {
+		for _, name := range f.entries {
+			delete(out, name)
+		}
+	}
+	return out
 }
 
 // relative returns a folder as seen from the one that was asked for.
@@ -109,7 +136,7 @@ func (r *run) relative(dir string) string {
 func (r *run) outline(ctx context.Context) error {
 	overlays := map[string]*start{}
 	for _, s := range r.starts {
-		if s.flux == nil {
+		if s.resource == nil {
 			overlays[s.dir] = s
 		} else {
 			r.inFile[s.file] = append(r.inFile[s.file], s)
@@ -119,18 +146,7 @@ func (r *run) outline(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("read the manifests: %w", err)
 		}
-		dir := s.dir
-		if s.flux != nil {
-			var reason string
-			if dir, reason = r.sourceFolder(s.cluster, s.flux); reason != "" {
-				continue
-			}
-			if strings.HasPrefix(s.file, dir+"/") {
-				s.cluster = r.relative(dir)
-			}
-		}
-		folders, _ := r.closure(r.folder(dir)) // an error is reported when the folder is built
-		for _, f := range folders {
+		for _, f := range r.foldersOf(s) {
 			if overlay := overlays[f.dir]; overlay != nil {
 				s.leads = append(s.leads, overlay)
 			}
@@ -142,8 +158,26 @@ func (r *run) outline(ctx context.Context) error {
 	return nil
 }
 
+// foldersOf returns the folders that a start builds, as far as its file tells.
+func (r *run) foldersOf(s *start) []*folder {
+	from := location{dir: s.dir}
+	if s.flux != nil {
+		var stop *obstacle
+		if from, stop = r.sourceFolder(s.cluster, s.flux); stop != nil {
+			return nil
+		}
+		if strings.HasPrefix(s.file, from.dir+"/") {
+			s.cluster = r.relative(from.dir)
+		}
+	} else if s.resource != nil {
+		return nil
+	}
+	folders, _ := r.closure(r.sourced(from)) // An error is reported when the folder is built.
+	return folders
+}
+
 // roots returns the starts that no other one leads to. Of those that lead to each other, as Flux's own Kustomization and the
-// folder it is in, one remains. Flux Kustomizations come first, then overlays that hold some.
+// folder it is in, one remains. Resources come first, then overlays that hold some.
 func (r *run) roots() []*start {
 	slices.SortStableFunc(r.starts, func(a, b *start) int { return a.rank() - b.rank() })
 	visited := map[*start]bool{}
@@ -174,9 +208,9 @@ func (r *run) roots() []*start {
 
 func (s *start) rank() int {
 	switch {
-	case s.flux != nil:
+	case s.resource != nil:
 		return 0
-	case slices.ContainsFunc(s.leads, func(other *start) bool { return other.flux != nil }):
+	case slices.ContainsFunc(s.leads, func(other *start) bool { return other.resource != nil }):
 		return 1
 	default:
 		return 2

@@ -1,6 +1,8 @@
 package build
 
 import (
+	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -83,4 +85,16 @@ func mentions(value any, part string) bool {
 		}
 	}
 	return false
+}
+
+// convert copies a value into another type by way of JSON.
+func convert(from, into any) error {
+	data, err := json.Marshal(from)
+	if err == nil {
+		err = json.Unmarshal(data, into)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %s", errInvalid, strings.TrimPrefix(err.Error(), "json: "))
+	}
+	return nil
 }

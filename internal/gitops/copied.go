@@ -1,0 +1,109 @@
+package gitops
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// sourceOf returns the value that a field of a rendered resource was most likely copied from. It is empty if several are equally likely.
+func (r Release) sourceOf(u *unstructured.Unstructured, field string, effective values.Effective) values.Origin {
+	search := copySearch{resource: u.GetName(), names: fieldNames(field)}
+	search.value, _ = valueAt(u.Object, field)
+	search.visit(effective.Values(), nil, false)
+	if r.Chart.Files != nil {
+		file := path.Join(r.Chart.Path, "values.yaml")
+		text, _ := fs.ReadFile(r.Chart.Files, file) // What cannot be read has no values.
+		tree, _ := values.Decode(text)
+		defaults := search
+		if defaults.visit(tree, nil, false); defaults.best > search.best {
+			search, effective = defaults, values.Merge(values.ReferenceTree(r.Fields.Chart, r.Chart.label(file), false, tree))
+		}
+	}
+	if search.found == nil {
+		return values.Origin{}
+	}
+	return effective.Origin(search.found)
+}
+
+// copySearch looks for the value that is most like a field of a resource.
+type copySearch struct {
+	resource string
+	names    []string
+	value    any
+
+	best  int
+	found values.Path
+}
+
+// visit scores a value and all below it. Named says that it lies below a key or an item with the name of the resource.
+func (s *copySearch) visit(value any, at values.Path, named bool) {
+	if score := s.score(value, at, named); score > s.best {
+		s.best, s.found = score, slices.Clone(at)
+	} else if score == s.best {
+		s.found = nil
+	}
+	switch v := value.(type) {
+	case map[string]any:
+		for key, below := range v {
+			s.visit(below, append(at, key), named || key == s.resource || v["name"] == s.resource)
+		}
+	case []any:
+		for i, below := range v {
+			s.visit(below, append(at, strconv.Itoa(i)), named)
+		}
+	}
+}
+
+// score ranks by equal content, then by the name of the resource, then by how many of the last keys are the same.
+func (s *copySearch) score(value any, at values.Path, named bool) int {
+	const ofContent, ofName = 10_000, 1_000
+	score := 0
+	for score < len(at) && score < len(s.names) && at[len(at)-1-score] == s.names[len(s.names)-1-score] {
+		score++
+	}
+	text, _ := value.(string)
+	switch {
+	case score > 0 && fmt.Sprint(value) == fmt.Sprint(s.value), named && text != "" && s.value == text:
+		score += ofContent
+	case score < 2:
+		return 0
+	}
+	if named {
+		score += ofName
+	}
+	return score
+}
+
+func fieldNames(field string) []string {
+	return strings.FieldsFunc(field, func(c rune) bool { return strings.ContainsRune(`.[]"`, c) })
+}
+
+// valueAt returns the value of a field, which may lead into a string that holds YAML.
+func valueAt(value any, field string) (any, bool) {
+	key := ""
+	for _, name := range fieldNames(field) {
+		if text, ok := value.(string); ok {
+			value, _ = values.Decode([]byte(text)) // What cannot be read has no fields.
+		}
+		key = strings.TrimPrefix(key+"."+name, ".") // A key may have dots.
+		table, _ := value.(map[string]any)
+		list, _ := value.([]any)
+		if below, found := table[key]; found {
+			value, key = below, ""
+		} else if i, err := strconv.Atoi(key); err == nil && i >= 0 && i < len(list) {
+			value, key = list[i], ""
+		}
+	}
+	if key != "" {
+		return nil, false
+	}
+	return value, true
+}

@@ -1,0 +1,158 @@
+package gitops
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+)
+
+// PostRender is what changes the objects of a chart before they are applied.
+type PostRender struct {
+	Steps []PostRenderStep
+	// SkipsHooks says that hooks stay as they are.
+	SkipsHooks bool
+	// Partial says that the applier runs other steps before these, so a step that fails here may work there.
+	Partial bool
+}
+
+// PostRenderStep is one run of Kustomize.
+type PostRenderStep struct {
+	build.Transformation
+
+	// Field is where its patches are written.
+	Field string `json:"-"`
+}
+
+func fluxPostRender(spec fields) PostRender {
+	out := PostRender{SkipsHooks: spec.text("postRenderStrategy") == "nohooks"}
+	for i, renderer := range spec.maps("postRenderers") {
+		out.add(item("spec.postRenderers", i)+".kustomize.patches", renderer.sub("kustomize"))
+	}
+	return out
+}
+
+func kustomizePostRender(file fields) PostRender {
+	out := PostRender{Partial: file["components"] != nil || file["patchesStrategicMerge"] != nil || file["patchesJson6902"] != nil}
+	out.add("patches", fields{"patches": file["patches"], "images": file["images"]})
+	return out
+}
+
+// add leaves out settings of the wrong type, which the check of the resource itself reports.
+func (p *PostRender) add(field string, settings fields) {
+	step := PostRenderStep{Field: field}
+	if data, err := json.Marshal(settings); err == nil && json.Unmarshal(data, &step) == nil && len(step.Patches)+len(step.Images) > 0 {
+		p.Steps = append(p.Steps, step)
+	}
+}
+
+// indexKey follows an object through Kustomize. An annotation would create a map that a patch may depend on.
+const indexKey = "portcullisIndex"
+
+// apply returns a render after the steps. If one fails, it returns the render unchanged and the finding.
+func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault) {
+	out, all := rendered, slices.Clone(rendered.Objects)
+	if !p.SkipsHooks {
+		for _, hook := range rendered.Hooks {
+			all = append(all, hook.Object)
+		}
+		out.Hooks = nil
+	}
+	objects := make([]map[string]any, len(all))
+	for i, u := range all {
+		objects[i] = maps.Clone(u.Object)
+		objects[i][indexKey] = i
+	}
+	for _, step := range p.Steps {
+		var err error
+		if objects, err = step.Apply(objects); err != nil {
+			field := step.Field
+			if failed, ok := errors.AsType[*build.PatchError](err); ok && failed.Index >= 0 {
+				field = item(field, failed.Index)
+			}
+			return rendered, &finding.Fault{Code: finding.PostRenderFailed, Field: field, Message: "Kustomize cannot patch what the chart renders: " + err.Error()}
+		}
+	}
+	out.Objects = nil
+	for _, content := range objects {
+		index, _ := content[indexKey].(int64)
+		delete(content, indexKey)
+		if i := int(index) - len(rendered.Objects); i >= 0 && i < len(rendered.Hooks) {
+			hook := rendered.Hooks[i]
+			hook.Object = &unstructured.Unstructured{Object: content}
+			out.Hooks = append(out.Hooks, hook)
+		} else {
+			out.Objects = append(out.Objects, &unstructured.Unstructured{Object: content})
+		}
+	}
+	return out, nil
+}
+
+// postRenderer patches every render of a release, so that whatever checks and traces objects sees what the cluster gets.
+type postRenderer struct {
+	chartcheck.Renderer
+
+	steps PostRender
+	// failure is that of the first render. Later ones try other values.
+	first   sync.Once
+	failure *finding.Fault
+}
+
+func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.Result, error) {
+	rendered, err := p.Renderer.Render(ctx, req)
+	if err != nil {
+		return rendered, err
+	}
+	rendered, failure := p.steps.apply(rendered)
+	p.first.Do(func() { p.failure = failure })
+	return rendered, nil
+}
+
+// checkPostRendered is Check with the steps of PostRender.
+func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, error) {
+	renderer := &postRenderer{Renderer: req.Tools.Renderer, steps: r.PostRender}
+	if len(r.PostRender.Steps) > 0 && !req.NoRender {
+		req.Tools.Renderer = renderer
+	}
+	out, err := r.Check(ctx, req)
+	for i, f := range out.Faults {
+		out.Faults[i] = r.overridden(f)
+	}
+	if err != nil || out.Rendered == nil {
+		return out, err
+	}
+	ofObject := func(f finding.Fault) bool { return f.Object != finding.Object{} }
+	undecided := hasVariable(fmt.Sprint(r.PostRender.Steps))
+	if renderer.failure == nil {
+		out.Faults = finding.Soften(out.Faults, "; this may change once the variables of the patches are known", func(f finding.Fault) bool {
+			return undecided && ofObject(f) && strings.Contains(f.Message+f.Value, "${")
+		})
+		return out, nil
+	}
+	failure := *renderer.failure
+	if undecided || r.PostRender.Partial || len(out.Missing) > 0 || mayRenderMore(req, out, failure) {
+		failure.Severity, failure.Unchecked = finding.Warning, "patch depends on the cluster"
+	}
+	out.Rendered = nil
+	out.Faults = append(slices.DeleteFunc(out.Faults, ofObject), chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)
+	return out, nil
+}
+
+// mayRenderMore reports whether a patch misses an object that the chart may render in the real cluster.
+func mayRenderMore(req Request, checked Checked, failure finding.Fault) bool {
+	asks := func(f chart.File) bool { return bytes.Contains(f.Data, []byte("APIVersions.Has")) }
+	return strings.Contains(failure.Message, "no matches") && (len(checked.Rendered.Lookups) > 0 || req.Assumed && slices.ContainsFunc(req.Chart.Files(), asks))
+}

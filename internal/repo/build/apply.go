@@ -1,0 +1,232 @@
+package build
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// kustomized is one build of Kustomize, which several clusters and passes share.
+type kustomized struct {
+	resources []built
+	folders   []*folder
+	inputs    []string
+	err       error
+}
+
+// kustomized builds a folder once per key.
+func (r *run) kustomized(key string, prepare func() *folder) kustomized {
+	if b, ok := r.builds[key]; ok {
+		return b
+	}
+	var b kustomized
+	root := prepare()
+	b.folders, _ = r.closure(root)
+	b.resources, b.err = r.kustomize(root)
+	for _, f := range b.folders {
+		b.inputs = append(b.inputs, f.reads...)
+	}
+	r.builds[key] = b
+	return b
+}
+
+// keyOf tells builds of a folder with different settings apart.
+func keyOf(dir string, settings ...any) string {
+	data, _ := json.Marshal(settings) // They were read from JSON.
+	if strings.Trim(strings.ReplaceAll(string(data), "null", ""), `[],"`) == "" {
+		return dir
+	}
+	return dir + " " + string(data)
+}
+
+func (r *run) kustomizedFlux(from location, k *fluxKustomization) kustomized {
+	s := k.Spec
+	key := keyOf(from.dir, from.ignore, s.TargetNamespace, s.NamePrefix, s.NameSuffix, s.Patches, s.Images, s.Components)
+	if s.IgnoreMissingComponents {
+		key += " optional"
+	}
+	return r.kustomized(key, func() *folder {
+		return r.edited(r.sourced(from), s.edits, s.TargetNamespace, s.Images, k.resource.origins.below("spec"))
+	})
+}
+
+// buildOverlay builds a folder that nothing is known to apply, unless it holds the Flux Kustomization that does.
+func (r *run) buildOverlay(cluster, dir string) {
+	f := r.sourced(location{dir: dir})
+	if f.kustomization.Kind == types.ComponentKind {
+		return
+	}
+	b := r.kustomized(dir, func() *folder { return f })
+	if k := r.selfApplied(cluster, dir, b); k != nil {
+		r.buildFlux(cluster, k)
+		return
+	}
+	if r.first(cluster + " " + dir) {
+		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
+	}
+}
+
+// addOverlay adds the resources of a build that no Flux Kustomization of this repository applies.
+func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
+	if b.err != nil {
+		r.fail(b, common, named())
+		return
+	}
+	r.consume(b)
+	declared := variables{known: r.objects.declared[common.Cluster], open: true}
+	for _, resource := range b.resources {
+		out := common
+		out.Object, out.Inputs, out.origins = runtime.DeepCopyJSON(resource.object), b.inputs, resource.origins
+		// A Flux Kustomization of another repository may build the folder and set its variables.
+		if len(declared.known) > 0 && common.AppliedBy == nil {
+			out.Object = declared.replace(out.Object).object
+		}
+		out.Unknown = append(decrypt(out.Object), leaves(out.Object, nil, func(s string) bool { return strings.Contains(s, "${") })...)
+		r.add(out)
+	}
+}
+
+// selfApplied returns the Flux Kustomization of a build that applies that very folder, as the one of flux bootstrap does.
+func (r *run) selfApplied(cluster, dir string, b kustomized) *fluxKustomization {
+	for _, resource := range b.resources {
+		written := textAt(resource.object, "spec", "path")
+		if !isFluxKustomization(resource.object) || !strings.Contains(written, "${") && !strings.HasSuffix(dir, path.Join(".", written)) {
+			continue
+		}
+		k, err := readFlux(&Resource{Object: resource.object, Cluster: cluster, Inputs: b.inputs, origins: resource.origins})
+		if err != nil {
+			continue
+		}
+		k.Spec.Path = textAt(r.objects.variables(cluster, k).replace(map[string]any{"path": written}).object, "path")
+		if from, stop := r.sourceFolder(cluster, k); stop == nil && from.dir == dir {
+			return k
+		}
+	}
+	return nil
+}
+
+// applied returns a Flux Kustomization as its own build changes it, which often has patches for it.
+func (r *run) applied(cluster string, k *fluxKustomization) *fluxKustomization {
+	if from, stop := r.sourceFolder(cluster, k); stop == nil {
+		if self := r.selfApplied(cluster, from.dir, r.kustomizedFlux(from, k)); self != nil && self.key() == k.key() {
+			return self
+		}
+	}
+	return k
+}
+
+func (r *run) buildFlux(cluster string, k *fluxKustomization) {
+	if !r.first(cluster + " " + k.name()) {
+		return
+	}
+	from, stop := r.sourceFolder(cluster, k)
+	if stop != nil {
+		stop.certain = stop.certain && !k.unpatched
+		r.stopped(k.position("spec", "path"), k.name(), *stop)
+		return
+	}
+	if r.options.Exclude(from.dir) {
+		return
+	}
+	b, variables := r.kustomizedFlux(from, k), r.objects.variables(cluster, k)
+	variables.open = variables.open || k.unpatched
+	common := Resource{BuiltBy: k.name(), Cluster: cluster, Substituted: variables.apply(), Inputs: b.inputs}
+	if !k.unpatched {
+		common.AppliedBy = k.resource
+	}
+	if b.err != nil {
+		r.fail(b, common, k.position("spec", "path"))
+		return
+	}
+	r.consume(b)
+	r.refuseIgnored(b, from, k)
+	for _, resource := range b.resources {
+		object := runtime.DeepCopyJSON(resource.object)
+		unknown := decrypt(object)
+		k.addMetadata(object)
+		replaced, out := variables.replace(object), common
+		out.Object, out.Unknown, out.origins = replaced.object, append(unknown, replaced.unknown...), resource.origins
+		r.report(out, object, replaced)
+		r.add(out)
+	}
+}
+
+// report notes what keeps Flux from replacing the variables of a resource.
+func (r *run) report(resource Resource, written map[string]any, replaced substituted) {
+	if replaced.err != nil {
+		at, _ := resource.Position(nil)
+		r.problem(Problem{File: at.File, Line: at.Line, Name: resource.BuiltBy, Message: replaced.err.Error()})
+	}
+	for _, name := range replaced.undefined {
+		var path values.Path
+		if found := leaves(written, nil, func(s string) bool { return uses(s, name) }); len(found) > 0 {
+			path = found[0]
+		}
+		at, _ := resource.Position(path)
+		r.problem(Problem{
+			File: at.File, Line: at.Line, Name: resource.BuiltBy, Passes: true,
+			Message: fmt.Sprintf("variable %q is not set and has no default, which kustomize-controller refuses since 1.9", name),
+		})
+	}
+}
+
+// add keeps a resource, and queues what it applies.
+func (r *run) add(resource Resource) {
+	r.result.Resources = append(r.result.Resources, resource)
+	r.objects.add(resource.Cluster, resource.Object)
+	if appliesOthers(textAt(resource.Object, "apiVersion"), textAt(resource.Object, "kind")) {
+		r.queue = append(r.queue, func() { r.follow(&resource) })
+	}
+}
+
+func appliesOthers(apiVersion, kind string) bool {
+	return strings.HasPrefix(apiVersion, fluxGroup) && kind == "Kustomization" ||
+		strings.HasPrefix(apiVersion, operatorGroup) && (kind == kindResourceSet || kind == kindInstance) ||
+		apiVersion == argoVersion && (kind == kindApplication || kind == kindApplicationSet)
+}
+
+// maxNesting ends a chain of resources that keep applying each other under new names.
+const maxNesting = 20
+
+// follow builds what a resource applies.
+func (r *run) follow(resource *Resource) {
+	depth := 0
+	for above := resource.AppliedBy; above != nil; above = above.AppliedBy {
+		depth++
+	}
+	switch kind := textAt(resource.Object, "kind"); {
+	case depth > maxNesting:
+		r.stopped(resource.at(), resource.name(), obstacle{reason: fmt.Sprintf("it is nested more than %d levels deep", maxNesting), cause: causeBuildFailed})
+	case kind == kindResourceSet:
+		r.buildResourceSet(resource)
+	case kind == kindInstance:
+		r.buildInstance(resource)
+	case kind == kindApplicationSet:
+		r.buildApplicationSet(resource)
+	case kind == kindApplication:
+		r.buildApplication(resource)
+	default:
+		if k, err := readFlux(resource); err != nil {
+			r.skip(k.unreadable(err))
+		} else {
+			r.buildFlux(resource.Cluster, k)
+		}
+	}
+}
+
+// name returns Kind namespace/name.
+func (r Resource) name() string {
+	return textAt(r.Object, "kind") + " " + path.Join(textAt(r.Object, "metadata", "namespace"), textAt(r.Object, "metadata", "name"))
+}
+
+func (r Resource) at(field ...string) Position {
+	found, _ := r.Position(field)
+	return found
+}

@@ -1,0 +1,214 @@
+package build
+
+import (
+	"cmp"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const (
+	argoVersion        = "argoproj.io/v1alpha1"
+	kindApplication    = "Application"
+	kindApplicationSet = "ApplicationSet"
+)
+
+// buildApplicationSet follows the generated Applications. The checker of releases reports what is wrong with the set.
+func (r *run) buildApplicationSet(set *Resource) {
+	expanded := applicationset.Expand(set.Object, r.options.Repositories.Open)
+	for i, object := range expanded.Applications {
+		r.buildApplication(&Resource{
+			Object: object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,
+			assumed: expanded.Assumed[i], origins: set.origins.below("spec", "template"),
+		})
+	}
+}
+
+// buildApplication builds the Kustomize and directory sources of an Application. The checker of releases takes the others, and reports
+// those that are not available.
+func (r *run) buildApplication(application *Resource) {
+	for _, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
+		if source.Tool != argosource.Kustomize && source.Tool != argosource.Directory || source.Conflict != "" || !source.Has(".") {
+			continue
+		}
+		dir := path.Join(r.repository.files.mount(source.Tree, textAt(source.Spec, "repoURL"), textAt(source.Spec, "targetRevision")), source.Dir)
+		common := Resource{BuiltBy: application.name(), Cluster: r.destination(application), AppliedBy: application}
+		switch {
+		case r.options.Exclude(dir):
+		case source.Tool == argosource.Directory:
+			r.addDirectory(dir, source.Options(), common)
+		case r.repository.kustomizationFile(dir) != "":
+			r.addKustomized(dir, source, common)
+		}
+	}
+}
+
+// destination returns the declared cluster that an Application deploys to, empty if it is none of them.
+func (r *run) destination(application *Resource) string {
+	name := textAt(application.Object, "spec", "destination", "name")
+	if name == "in-cluster" || strings.HasPrefix(textAt(application.Object, "spec", "destination", "server"), "https://kubernetes.default.svc") {
+		name = application.Cluster
+	}
+	if _, declared := r.objects.declared[name]; !declared {
+		return ""
+	}
+	return name
+}
+
+// scope names the resources of a folder whose cluster is not known.
+func (r *run) scope(dir string) string {
+	if mountOf(dir) != "." || !r.wasAsked(dir) {
+		return r.repository.files.label(dir)
+	}
+	return r.relative(dir)
+}
+
+func (r *run) wasAsked(name string) bool {
+	return mountOf(name) == "." && slices.ContainsFunc(r.dirs, func(dir string) bool { return isBelow(name, dir) })
+}
+
+// kustomizeOptions are those of a source.
+type kustomizeOptions struct {
+	edits
+
+	Namespace string   `json:"namespace"`
+	Images    []string `json:"images"`
+	Replicas  []struct {
+		Name  string             `json:"name"`
+		Count intstr.IntOrString `json:"count"`
+	} `json:"replicas"`
+	CommonLabels              map[string]string `json:"commonLabels"`
+	LabelWithoutSelector      bool              `json:"labelWithoutSelector"`
+	LabelIncludeTemplates     bool              `json:"labelIncludeTemplates"`
+	CommonAnnotations         map[string]string `json:"commonAnnotations"`
+	CommonAnnotationsEnvsubst bool              `json:"commonAnnotationsEnvsubst"`
+}
+
+func (r *run) addKustomized(dir string, source argosource.Source, common Resource) {
+	application, field := common.AppliedBy, append(values.Path{"spec"}, source.Field...)
+	named := func() Position { return application.at(extend(field, "path")...) }
+	var options kustomizeOptions
+	if err := convert(source.Options(), &options); err != nil {
+		r.stopped(named(), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
+		return
+	}
+	options.expand(func(text string) string { return source.Expand(application.Object, text) })
+	key, scope := dir, r.scope(dir)
+	if source.Options() != nil {
+		key, scope = keyOf(dir, options), scope+" ("+textAt(application.Object, "metadata", "name")+")"
+	}
+	if common.Cluster == "" {
+		common.Cluster = r.uniqueScope(scope, key)
+	}
+	if r.reach(dir); !r.first(common.Cluster + " " + key) {
+		return
+	}
+	b := r.kustomized(key, func() *folder {
+		f := r.edited(r.folder(dir), options.edits, options.Namespace, options.images(), application.origins.below(extend(field, "kustomize")...))
+		options.addTo(&f.kustomization)
+		for _, override := range source.Overrides {
+			f.reads = append(f.reads, path.Join(mountOf(dir), override.File))
+		}
+		return f
+	})
+	r.addOverlay(b, common, named)
+}
+
+// uniqueScope keeps the builds of equally named Applications apart.
+func (r *run) uniqueScope(scope, key string) string {
+	name := scope
+	for i := 2; !r.done[name+" "+key] && !r.first("scope "+name); i++ {
+		name = scope + " " + index(i)
+	}
+	return name
+}
+
+// expand replaces build variables, and placeholders by variables: later checks leave a value with one alone.
+func (o *kustomizeOptions) expand(expand func(string) string) {
+	unknown := applicationset.AsVariables
+	o.Namespace, o.NamePrefix, o.NameSuffix = unknown(o.Namespace), unknown(o.NamePrefix), unknown(o.NameSuffix)
+	for i := range o.Patches {
+		o.Patches[i].Patch = unknown(o.Patches[i].Patch)
+	}
+	for i, image := range o.Images {
+		o.Images[i] = unknown(expand(image))
+	}
+	for key, value := range o.CommonLabels {
+		o.CommonLabels[key] = unknown(expand(value))
+	}
+	for key, value := range o.CommonAnnotations {
+		if o.CommonAnnotationsEnvsubst {
+			o.CommonAnnotations[key] = expand(value)
+		}
+	}
+}
+
+// images reads the arguments of kustomize edit set image: [name=]image[:tag][@digest].
+func (o *kustomizeOptions) images() []types.Image {
+	out := make([]types.Image, len(o.Images))
+	for i, argument := range o.Images {
+		name, image, renamed := strings.Cut(argument, "=")
+		image, out[i].Digest, _ = strings.Cut(cmp.Or(image, name), "@")
+		if colon := strings.LastIndex(image, ":"); colon > strings.LastIndex(image, "/") {
+			image, out[i].NewTag = image[:colon], strings.Trim(image[colon+1:], "*")
+		}
+		if out[i].Name = image; renamed {
+			out[i].Name, out[i].NewName = name, strings.Trim(image, "*")
+		}
+	}
+	return out
+}
+
+func (o *kustomizeOptions) addTo(k *types.Kustomization) {
+	for _, replica := range o.Replicas {
+		k.Replicas = append(k.Replicas, types.Replica{Name: replica.Name, Count: int64(replica.Count.IntValue())})
+	}
+	if len(o.CommonLabels) > 0 {
+		k.Labels = append(k.Labels, types.Label{Pairs: o.CommonLabels, IncludeSelectors: !o.LabelWithoutSelector, IncludeTemplates: o.LabelIncludeTemplates})
+	}
+	if k.CommonAnnotations == nil {
+		k.CommonAnnotations = o.CommonAnnotations
+	}
+	maps.Copy(k.CommonAnnotations, o.CommonAnnotations)
+}
+
+// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with it, unless their cluster is declared.
+func (r *run) addDirectory(dir string, options map[string]any, common Resource) {
+	loose := common.Cluster == "" && r.wasAsked(dir)
+	common.Cluster = cmp.Or(common.Cluster, r.scope(dir))
+	// In these patterns a star matches slashes too.
+	matches := func(option, name string) bool {
+		flat := strings.NewReplacer("/", "\x00")
+		return doublestar.MatchUnvalidated(flat.Replace(textAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
+	}
+	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == dir:
+			return err
+		case entry.IsDir() && options["recurse"] != true:
+			return fs.SkipDir
+		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || textAt(options, "include") != "" && !matches("include", name):
+		case strings.HasSuffix(name, ".jsonnet"):
+			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
+		case !isYAML(name) && !strings.HasSuffix(name, ".json"):
+		case loose || slices.Contains(r.options.Files, name):
+			r.result.AppliedBy[name] = common.AppliedBy
+		default:
+			r.addFile(name, common)
+		}
+		return nil
+	})
+	if err != nil {
+		r.stopped(common.AppliedBy.at("spec"), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
+	}
+}

@@ -1,0 +1,85 @@
+package build
+
+import (
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+)
+
+// sourced prepares a folder as Flux finds it: with its kustomization file, or else with all manifests below it.
+func (p *planner) sourced(from location) *folder {
+	if p.folders[from.dir] != nil || p.repository.kustomizationFile(from.dir) != "" {
+		return p.folder(from.dir)
+	}
+	key := [2]string{from.dir, from.ignore}
+	if p.generated[key] == nil {
+		f := &folder{dir: from.dir, copied: map[string]copied{}}
+		p.generated[key], f.err = f, p.generate(f, from.ignore)
+	}
+	return p.generated[key]
+}
+
+// generate lists all manifests below a folder. Sub-folders with a kustomization file are bases.
+func (p *planner) generate(f *folder, ignore string) error {
+	w := &rewriter{planner: p, folder: f}
+	err := fs.WalkDir(p.repository.files, f.dir, func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == f.dir:
+			return err
+		case entry.IsDir():
+			if file := p.repository.kustomizationFile(name); file != "" && !p.leavesOut(file, ignore) {
+				w.base(name)
+				return fs.SkipDir
+			}
+			if entry.Name() == ".git" || IsChart(p.repository.files, name) {
+				return fs.SkipDir // Flux applies nothing of a folder with a chart in it.
+			}
+		case !isYAML(name) || remote.ExcludedByDefault(name):
+		case p.leavesOut(name, ignore):
+			f.ignored = append(f.ignored, name)
+		default:
+			w.manifest(name)
+		}
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("read %s: %w", f.dir, err)
+	}
+	w.finish()
+	return nil
+}
+
+// leavesOut reports whether .sourceignore or spec.ignore keeps a file out of its source.
+func (p *planner) leavesOut(name, ignore string) bool {
+	tree, inner := p.repository.files.split(name)
+	key := [2]string{mountOf(name), ignore}
+	if p.ignores[key] == nil {
+		p.ignores[key] = remote.NewIgnore(tree.Files, ignore)
+	}
+	return p.ignores[key].Excludes(inner)
+}
+
+// isIgnored reports whether a start is meant for Flux, which never sees it.
+func (r *run) isIgnored(s *start) bool {
+	if s.resource != nil {
+		return r.ignored[s.file]
+	}
+	f := r.folder(s.dir)
+	return r.ignored[f.file] || slices.ContainsFunc(f.reads, func(name string) bool { return r.ignored[name] }) && r.leavesOut(f.file, "")
+}
+
+// refuseIgnored reports the first file that a build needs and its Git source leaves out.
+func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
+	if k.Spec.SourceRef.Kind != "GitRepository" || k.unpatched {
+		return
+	}
+	for _, name := range b.inputs {
+		if name != b.folders[0].file && mountOf(name) == mountOf(from.dir) && fs.ValidPath(name) && r.leavesOut(name, from.ignore) {
+			reason := fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
+			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true})
+			return
+		}
+	}
+}

@@ -1,0 +1,148 @@
+// Package clone reads pinned revisions of checkouts, and fetches those of other repositories into a cache.
+//
+// A URL and a ref come from the repository that is being checked. So only HTTPS and SSH are allowed, and nothing is checked out: no
+// hook, filter or submodule of the fetched repository runs.
+package clone
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"github.com/Masterminds/semver/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+)
+
+// Options say where clones are kept and what may be fetched.
+type Options struct {
+	// Folder is the cache. Without one nothing is fetched.
+	Folder string
+	// Pull allows downloads; PlainHTTP also those without TLS.
+	Pull, PlainHTTP bool
+}
+
+// Cache implements remote.Git with the git program and the user's credentials.
+type Cache struct {
+	ctx     context.Context //nolint:containedctx // the files are read lazily, until the run that the cache is made for ends
+	options Options
+	// listed holds the refs of each URL, so that an unreachable repository is tried once.
+	listed sync.Map
+}
+
+// New returns a cache whose files can be read until the context ends.
+func New(ctx context.Context, options Options) *Cache { return &Cache{ctx: ctx, options: options} }
+
+// Revision reads a ref of the checkout at dir.
+func (c *Cache) Revision(dir, ref string) (fs.FS, error) {
+	// The controller sees the remote's branch, not a local one of the same name.
+	for _, name := range []string{"refs/remotes/origin/" + strings.TrimPrefix(ref, remote.BranchPrefix), ref} {
+		if commit, err := gitfs.Resolve(c.ctx, dir, name); err == nil {
+			return c.open(dir, commit)
+		}
+	}
+	tags, err := gitfs.Tags(c.ctx, dir)
+	if err != nil {
+		return nil, err
+	}
+	if tag := newest(tags, ref); tag != "" {
+		return c.open(dir, "refs/tags/"+tag)
+	}
+	return nil, remote.ErrNotCloned
+}
+
+// Clone reads a ref of a repository. Every commit is a bare repository of its own that appears by one rename, so concurrent and killed
+// runs leave nothing half written.
+func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
+	if c.options.Folder == "" {
+		return nil, false, errors.New("cannot be fetched: there is no cache directory; set XDG_CACHE_HOME")
+	}
+	folder := filepath.Join(c.options.Folder, digest(remote.Key(url)))
+	pointer := filepath.Join(folder, "ref-"+digest(ref))
+	last, _ := os.ReadFile(pointer) // A missing pointer is a cache miss.
+	if id := string(last); remote.IsCommit(id) && (!c.options.Pull || id == ref) {
+		if files, err := c.open(filepath.Join(folder, id), id); err == nil {
+			return files, id != ref, nil
+		}
+	}
+	if !c.options.Pull {
+		return nil, false, remote.ErrNotCloned
+	}
+	id, err := c.resolve(url, ref)
+	if errors.Is(err, remote.ErrNoRevision) {
+		return nil, false, err
+	}
+	if err == nil {
+		files, err = c.fetched(url, id, folder)
+	}
+	if err == nil {
+		err = os.WriteFile(pointer, []byte(id), 0o600)
+	}
+	if err != nil {
+		return nil, false, fmt.Errorf("cannot be fetched: %w", err)
+	}
+	return files, false, nil
+}
+
+func (c *Cache) fetched(url, id, folder string) (fs.FS, error) {
+	dir := filepath.Join(folder, id)
+	if _, err := os.Stat(dir); err == nil {
+		if files, err := c.open(dir, id); err == nil {
+			return files, nil
+		}
+		_ = os.RemoveAll(dir) // If a corrupt entry stays, opening it below reports that.
+	}
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return nil, fmt.Errorf("create the cache: %w", err)
+	}
+	temporary, err := os.MkdirTemp(folder, "partial-")
+	if err != nil {
+		return nil, fmt.Errorf("create the cache: %w", err)
+	}
+	defer func() { _ = os.RemoveAll(temporary) }()
+	if err := c.fetch(url, id, temporary); err != nil {
+		return nil, err
+	}
+	_ = os.Rename(temporary, dir) // It fails if another run was faster.
+	return c.open(dir, id)
+}
+
+func (c *Cache) open(dir, revision string) (fs.FS, error) {
+	files, err := gitfs.Open(c.ctx, dir, revision)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(c.ctx, func() { _ = files.Close() })
+	return files, nil
+}
+
+// newest returns the highest tag within a version range, empty if there is none.
+func newest(tags []string, constraint string) string {
+	wanted, err := semver.NewConstraint(constraint)
+	if err != nil {
+		return ""
+	}
+	var best *semver.Version
+	for _, tag := range tags {
+		if v, err := semver.NewVersion(tag); err == nil && wanted.Check(v) && (best == nil || v.GreaterThan(best)) {
+			best = v
+		}
+	}
+	if best == nil {
+		return ""
+	}
+	return best.Original()
+}
+
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:16])
+}

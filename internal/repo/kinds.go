@@ -1,0 +1,94 @@
+package repo
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+)
+
+const groupArgo = "argoproj.io"
+
+// api is a group of kinds with the versions that some release of their controller serves.
+type api struct{ group, kinds, versions string }
+
+func gitOpsAPIs() []api {
+	return []api{
+		{"helm.toolkit.fluxcd.io", "HelmRelease", "v2 v2beta2 v2beta1"},
+		{"kustomize.toolkit.fluxcd.io", "Kustomization", "v1 v1beta2 v1beta1"},
+		{groupSource, "GitRepository HelmRepository HelmChart OCIRepository Bucket ExternalArtifact", "v1 v1beta2 v1beta1"},
+		{groupArgo, "Application ApplicationSet AppProject", "v1alpha1"},
+		{"fluxcd.controlplane.io", "ResourceSet ResourceSetInputProvider FluxInstance", "v1"},
+	}
+}
+
+// AppliedBy returns the Flux Kustomization, ResourceSet or Application that applies a document, nil if none is known.
+func (d *Document) AppliedBy() *build.Resource {
+	if d.Built != nil {
+		return d.Built.AppliedBy
+	}
+	return d.appliedBy
+}
+
+// inspect gives the documents their appliers, and a problem to those that would otherwise be skipped as foreign kinds.
+func (r *Snapshot) inspect(built *build.Result) {
+	for _, d := range r.Documents {
+		name, inside := r.Inside(d.File)
+		d.appliedBy = built.AppliedBy[name]
+		if d.Problem != nil || d.Object["metadata"] == nil || d.Object["spec"] == nil {
+			continue
+		}
+		f := mistakenType(d.GetAPIVersion(), d.GetKind())
+		if d.GetKind() == "ResourceSet" && d.Built == nil && (d.File == stdin || !inside) {
+			f = finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: "a ResourceSet is rendered only from a file of the repository"}
+		}
+		if f.Code != "" {
+			d.Problem = &Located{d.Position(f.Field), f}
+		}
+	}
+}
+
+// mistakenType returns a finding for an apiVersion and kind that are nearly those of Flux or Argo CD.
+func mistakenType(apiVersion, kind string) finding.Fault {
+	group := GroupOf(apiVersion)
+	for _, known := range gitOpsAPIs() {
+		kinds, versions := strings.Fields(known.kinds), strings.Fields(known.versions)
+		served := slices.ContainsFunc(versions, func(version string) bool { return apiVersion == known.group+"/"+version })
+		near := slices.IndexFunc(kinds, func(other string) bool { return oneTypoApart(kind, other) })
+		// Other projects have an Application, a Bucket and a HelmChart too.
+		meant := oneTypoApart(group, known.group) || strings.HasSuffix(group, ".toolkit.fluxcd.io") ||
+			group == "" && (apiVersion == "" || kind == "HelmRelease")
+		f := finding.Fault{Code: finding.KindUnknown, Field: "kind", Message: fmt.Sprintf("no matches for kind %q in version %q", kind, apiVersion)}
+		switch {
+		case served && kind == "":
+			f.Message = "must be set"
+		case near < 0 || !meant || served && kinds[near] == kind:
+			continue
+		case kinds[near] != kind:
+			f.Message += fmt.Sprintf("; did you mean %q?", kinds[near])
+		case apiVersion == "":
+			f.Field, f.Message = "apiVersion", fmt.Sprintf("must be set; did you mean %q?", known.group+"/"+versions[0])
+		default:
+			f.Field, f.Message = "apiVersion", f.Message+fmt.Sprintf("; did you mean %q?", known.group+"/"+versions[0])
+		}
+		return f
+	}
+	return finding.Fault{}
+}
+
+// oneTypoApart reports whether two names differ at most in case and in one added, dropped or changed letter, or two swapped ones.
+func oneTypoApart(a, b string) bool {
+	if len(a) > len(b)+1 || len(b) > len(a)+1 {
+		return false
+	}
+	a, b = strings.ToLower(a), strings.ToLower(b)
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
+		a, b = a[:len(a)-1], b[:len(b)-1]
+	}
+	return len(a) <= 1 && len(b) <= 1 || len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
+}

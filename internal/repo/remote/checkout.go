@@ -1,0 +1,89 @@
+package remote
+
+import (
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/Masterminds/semver/v3"
+)
+
+// Checkout is a work tree.
+type Checkout struct {
+	Files fs.FS
+	// Dir is its directory, empty if it has no Git history.
+	Dir string
+	// URLs are the repositories that it is a checkout of.
+	URLs []string
+	// Branches are those that its files stand for, besides main and master.
+	Branches []string
+	// Sparse says that Git leaves some files out.
+	Sparse bool
+}
+
+// Describe reads the remotes and branches of the checkout at dir, which may be a linked work tree or a submodule.
+func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
+	gitDir := filepath.Join(dir, ".git")
+	if target, linked := strings.CutPrefix(readText(open(dir), ".git"), "gitdir: "); linked {
+		gitDir = from(dir, target)
+	}
+	own := open(gitDir)
+	common := open(from(gitDir, readText(own, "commondir")))
+	config := readText(common, "config") + "\n" + readText(own, "config.worktree")
+	out := Checkout{
+		Files: files, URLs: settings(config, "remote", "url"), Sparse: slices.Contains(settings(config, "core", "sparseCheckout"), "true"),
+	}
+	head := readText(own, "HEAD")
+	if head != "" {
+		out.Dir = dir
+	}
+	if branch, found := strings.CutPrefix(head, "ref: "+BranchPrefix); found {
+		out.Branches = append(out.Branches, branch)
+	}
+	if branch, found := strings.CutPrefix(readText(common, "refs/remotes/origin/HEAD"), "ref: refs/remotes/origin/"); found {
+		out.Branches = append(out.Branches, branch)
+	}
+	return out
+}
+
+// follows reports whether the work tree stands for a ref. Without a history it stands for whatever may be a branch.
+func (c *Checkout) follows(ref string) bool {
+	branch := strings.TrimPrefix(ref, BranchPrefix)
+	if slices.Contains([]string{"", "HEAD", "main", "master"}, branch) || slices.Contains(c.Branches, branch) {
+		return true
+	}
+	_, notVersion := semver.NewConstraint(ref)
+	return c.Dir == "" && notVersion != nil && !IsCommit(ref) && !strings.HasPrefix(branch, "refs/")
+}
+
+// IsCommit reports whether a ref looks like a commit hash, whole or abbreviated.
+func IsCommit(ref string) bool { return len(ref) >= 7 && strings.Trim(ref, "0123456789abcdef") == "" }
+
+func from(dir, target string) string {
+	if filepath.IsAbs(target) {
+		return target
+	}
+	return filepath.Join(dir, target)
+}
+
+// readText returns an optional file, empty if it cannot be read.
+func readText(files fs.FS, name string) string {
+	text, _ := fs.ReadFile(files, name)
+	return strings.TrimSpace(string(text))
+}
+
+// settings returns the values of a key in all sections of one type of a Git configuration.
+func settings(config, section, key string) []string {
+	var out []string
+	inside := false
+	for line := range strings.Lines(config) {
+		if line = strings.TrimSpace(line); strings.HasPrefix(line, "[") {
+			inside = strings.HasPrefix(strings.ToLower(line), "["+section)
+		} else if name, value, _ := strings.Cut(line, "="); inside && strings.EqualFold(strings.TrimSpace(name), key) {
+			out = append(out, strings.Trim(regexp.MustCompile(`\s[#;].*`).ReplaceAllString(value, ""), "\t \""))
+		}
+	}
+	return out
+}

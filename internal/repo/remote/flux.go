@@ -1,0 +1,59 @@
+package remote
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Bootstrap is the name of the source and the Kustomization that Flux installs itself with.
+const Bootstrap = "flux-system"
+
+// GitRepository is what a Flux source selects.
+type GitRepository struct {
+	URL, Ref, Ignore string
+	// Bootstrap says that it is the source which Flux was installed from.
+	Bootstrap bool
+	includes  bool
+}
+
+// ReadGitRepository reads a GitRepository. A field of the wrong type counts as not set.
+func ReadGitRepository(object map[string]any) GitRepository {
+	metadata, _ := object["metadata"].(map[string]any)
+	spec, _ := object["spec"].(map[string]any)
+	ref, _ := spec["ref"].(map[string]any)
+	out := GitRepository{Bootstrap: metadata["name"] == Bootstrap, includes: spec["include"] != nil}
+	out.URL, _ = spec["url"].(string)
+	out.Ignore, _ = spec["ignore"].(string)
+	for _, choice := range []struct{ field, prefix string }{
+		{"commit", ""}, {"name", ""}, {"semver", ""}, {"tag", "refs/tags/"}, {"branch", BranchPrefix},
+	} {
+		if value, _ := ref[choice.field].(string); value != "" {
+			out.Ref = choice.prefix + value
+			break
+		}
+	}
+	return out
+}
+
+// Open returns its files. The branch of the bootstrap source is the work tree, even in a fork or a mirror: that is where the source
+// itself is written. A variable in the URL is taken for this repository, and one in a branch for the default branch.
+func (g GitRepository) Open(open func(url, ref string) (Tree, error)) (Tree, error) {
+	url, ref := g.URL, g.Ref
+	isBranch := ref == "" || strings.HasPrefix(ref, BranchPrefix)
+	if strings.Contains(ref, "${") && !isBranch {
+		return Tree{}, fmt.Errorf("revision %q has a variable and %w", shortRef(ref), ErrNotCloned)
+	}
+	if strings.Contains(ref, "${") {
+		ref = ""
+	}
+	if strings.Contains(url, "${") {
+		url = ""
+	}
+	tree, err := open(url, ref)
+	if g.Bootstrap && isBranch && (err != nil || tree.Key != "") {
+		url = ""
+		tree, err = open("", "")
+	}
+	tree.Assumed = tree.Assumed || url == "" || ref != g.Ref || g.includes
+	return tree, err
+}
