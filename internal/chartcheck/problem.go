@@ -7,10 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -29,8 +26,6 @@ type problem struct {
 	paths, named []values.Path
 	// said is what the chart itself says.
 	said string
-	// digest is that of the value that was rendered, and found its type, where they are known.
-	digest, found string
 	// shows reports whether another render of the chart has the problem as well, or is no witness.
 	shows func(render.Result, error) bool
 }
@@ -45,9 +40,9 @@ func (x problem) fault(r Release, at values.Origin) finding.Fault {
 }
 
 // problems returns what is wrong with a render.
-func (r Release) problems(tools Tools, result render.Result, err error) []problem {
+func (r Release) problems(tools Tools, err error) []problem {
 	if err == nil {
-		return r.invalid(result)
+		return nil
 	}
 	e, ok := errors.AsType[*render.Error](err)
 	if !ok {
@@ -162,33 +157,4 @@ func (r Release) namedIn(tools Tools, text, template string) []values.Path {
 		}
 	}
 	return out
-}
-
-// invalid are the fields of rendered objects that an API server refuses for their type. A field that is not known may be one
-// of a newer Kubernetes.
-func (r Release) invalid(result render.Result) []problem {
-	out := make([]problem, 0, len(result.Invalid))
-	for _, found := range result.Invalid {
-		one := problem{
-			severity: finding.Error, code: finding.ObjectInvalid, template: found.Template, field: r.Fields.Spec, traceable: true,
-			text:   fmt.Sprintf("renders %s, whose %s", found.Object, found.Text),
-			digest: found.Digest, found: found.Found,
-			shows: func(other render.Result, err error) bool {
-				// The name of an object can be a sum over values.
-				return err != nil || slices.ContainsFunc(other.Invalid, func(i render.Invalid) bool {
-					return i.Template == found.Template && i.Text == found.Text && i.Digest == found.Digest
-				})
-			},
-		}
-		if found.Unknown && (r.DropsUnknownFields || newer(r.Capabilities.KubeVersion)) {
-			one.severity = finding.Warning
-		}
-		out = append(out, one)
-	}
-	return out
-}
-
-func newer(kubernetes string) bool {
-	v, err := version.ParseGeneric(kubernetes)
-	return err == nil && v.Minor() > builtin.Release
 }

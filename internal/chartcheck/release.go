@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -34,6 +35,8 @@ type Release struct {
 	DropsUnknownFields bool
 	// Applier is the program that applies the objects.
 	Applier Applier
+	// Target says how it applies them.
+	Target objectcheck.Target
 }
 
 // Applier is the program that applies the objects of a release.
@@ -63,11 +66,13 @@ type Renderer interface {
 type Tools struct {
 	Schemas  *schema.Checker
 	Renderer Renderer
+	// CRDs looks up those of a live cluster. It is nil offline, where they are known only once all releases are rendered.
+	CRDs CRDSource
 }
 
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
 func (r Release) Request() render.Request {
-	return render.Request{Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities}
+	return render.Request{Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities, Helm4: r.Applier != Operator}
 }
 
 // CheckValues returns what the schemas of the chart and its defaults say of the values. Usable is false for a chart that does not
@@ -95,11 +100,10 @@ func (r Release) chartUnusable(err error) ([]finding.Fault, bool, error) {
 // Render renders the chart and returns what is wrong with that, or with the objects. The error is why there is no result.
 func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []finding.Fault, error) {
 	rendered, err := tools.Renderer.Render(ctx, r.Request())
-	faults := r.traced(ctx, tools, rendered, err)
 	if err != nil {
-		return nil, faults, err
+		return nil, r.traced(ctx, tools, err), err
 	}
-	return &rendered, append(faults, r.objectFaults(rendered)...), nil
+	return &rendered, append(r.invalidObjects(ctx, tools, rendered), r.objectFaults(rendered)...), nil
 }
 
 // objectFaults says what the rendered objects show, whichever program applies them.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,7 +16,7 @@ import (
 // maxTrials is how many times a chart is rendered again to find the values behind its problems.
 const maxTrials = 16
 
-// maxTracing is how long that may take.
+// maxTracing is how long that may take where a deadline applies.
 const maxTracing = 5 * time.Second
 
 // trace looks for the written values behind the problems of a render: a value is behind a problem that does not show
@@ -40,16 +39,12 @@ type trace struct {
 
 // traced returns the problems of a render as faults, each at the value that is behind it. One that hides others is taken away
 // to show them.
-func (r Release) traced(ctx context.Context, tools Tools, result render.Result, err error) []finding.Fault {
-	problems := r.problems(tools, result, err)
+func (r Release) traced(ctx context.Context, tools Tools, err error) []finding.Fault {
+	problems := r.problems(tools, err)
 	if len(problems) == 0 {
 		return nil
 	}
-	limit := maxTracing
-	if deadline, ok := ctx.Deadline(); ok { // The verdict must still be told in time.
-		limit = min(limit, time.Until(deadline)/2)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := tracingContext(ctx)
 	defer cancel()
 	t := &trace{release: r, tools: tools, left: maxTrials, mismatched: r.mismatches(tools), first: map[string]bool{}}
 	for _, one := range problems {
@@ -66,12 +61,23 @@ func (r Release) traced(ctx context.Context, tools Tools, result render.Result, 
 			}
 			break
 		}
-		if result, err = t.without(ctx); err != nil && !chartSpoke(err) {
+		result, err := t.without(ctx)
+		if err == nil {
+			return append(t.faults, t.hiddenObjects(ctx, result)...)
+		} else if !chartSpoke(err) {
 			break
 		}
-		problems = r.problems(tools, result, err)
+		problems = r.problems(tools, err)
 	}
 	return t.faults
+}
+
+// hiddenObjects returns the written values that make objects invalid once the chart renders, whatever takes the place of the
+// removed ones.
+func (t *trace) hiddenObjects(ctx context.Context, result render.Result) []finding.Fault {
+	r := t.release
+	r.Effective = r.Effective.Without(t.removed...)
+	return slices.DeleteFunc(r.invalidObjects(ctx, t.tools, result), finding.Fault.NeedsMoreValues)
 }
 
 // locate adds problems with the values behind them, and reports whether those can be taken away to show what they hide.
@@ -120,22 +126,12 @@ func (t *trace) culprit(ctx context.Context, one problem) values.Path {
 	if found := t.mapMissing(one); found != nil {
 		return found
 	}
-	same := t.equal(t.release.Effective.Written(), one.digest, nil)
-	if len(same) == 1 && !t.isRemoved(same[0]) {
-		return same[0]
-	}
 	var mismatched []values.Path
 	for _, key := range slices.Sorted(maps.Keys(t.mismatched)) {
 		mismatched = append(mismatched, t.mismatched[key].path)
 	}
-	suspected := [][]values.Path{same, mismatched}
-	if one.found != "" {
-		suspected = append(suspected, t.written(one.found))
-	}
-	for _, suspects := range suspected {
-		if found := t.search(ctx, one, suspects); found != nil {
-			return found
-		}
+	if found := t.search(ctx, one, mismatched); found != nil {
+		return found
 	}
 	if found := t.meant(ctx, one); found != nil || len(one.named) > 0 {
 		return found
@@ -143,7 +139,7 @@ func (t *trace) culprit(ctx context.Context, one problem) values.Path {
 	if found := t.valueRead(ctx, one); found != nil {
 		return found
 	}
-	if found := t.search(ctx, one, t.written("")); found != nil || one.said == "" {
+	if found := t.search(ctx, one, t.written()); found != nil || one.said == "" {
 		return found
 	}
 	return t.deepest(ctx, one)
@@ -201,28 +197,6 @@ func (t *trace) search(ctx context.Context, one problem, suspects []values.Path)
 	return suspects[0]
 }
 
-// equal returns the written values that have a digest.
-func (t *trace) equal(value any, digest string, at values.Path) []values.Path {
-	switch {
-	case digest == "":
-		return nil
-	case len(at) > 0 && values.Digest(map[string]any{"": value}) == digest:
-		return []values.Path{at}
-	}
-	var out []values.Path
-	switch v := value.(type) {
-	case map[string]any:
-		for key, below := range v {
-			out = append(out, t.equal(below, digest, append(slices.Clip(at), key))...)
-		}
-	case []any:
-		for i, below := range v {
-			out = append(out, t.equal(below, digest, append(slices.Clip(at), strconv.Itoa(i)))...)
-		}
-	}
-	return out
-}
-
 var errNoTrials = errors.New("the chart was rendered often enough")
 
 // without renders the chart without some values, and without those that were found before.
@@ -240,11 +214,11 @@ func (t *trace) isRemoved(path values.Path) bool {
 	return slices.ContainsFunc(t.removed, func(removed values.Path) bool { return slices.Equal(removed, path) })
 }
 
-// written returns the values that a person wrote, whatever the field; only those of a type, if one is given.
-func (t *trace) written(kind string) []values.Path {
+// written returns the values that a person wrote, whatever the field.
+func (t *trace) written() []values.Path {
 	var out []values.Path
 	for _, leaf := range t.release.Effective.Leaves() {
-		if leaf.Origin.Field != "" && (kind == "" || typeOf(leaf.Value) == kind) {
+		if leaf.Origin.Field != "" {
 			out = append(out, leaf.Path)
 		}
 	}

@@ -8,28 +8,19 @@ import (
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const notesFile = "NOTES.txt"
 
-// maxInvalid is about how many fields with a wrong type a release may tell of.
-const maxInvalid = 100
-
 // compose makes a release out of the text the templates left.
 func (p *Prepared) compose(req Request, out output) (Result, error) {
-	shapes, err := p.shapes()
-	if err != nil {
-		return Result{}, &Error{Kind: Internal, Text: err.Error(), Cause: err}
-	}
 	notes := takeNotes(out.Files, out.chart.Name())
 	docs, err := documents(out.Files, req.Limits.Documents, req.Helm4)
 	if err != nil {
 		return Result{}, err
 	}
-	release, err := splitHooks(req, docs, shapes)
+	release, err := splitHooks(req, docs)
 	if err != nil {
 		return Result{}, err
 	}
@@ -58,7 +49,7 @@ func takeNotes(files map[string]string, chartName string) string {
 }
 
 // splitHooks tells hooks from objects, stamps both, and puts both in order.
-func splitHooks(req Request, docs []document, shapes *builtin.Shapes) (Result, error) {
+func splitHooks(req Request, docs []document) (Result, error) {
 	owner, release := req.Release, Result{Templates: map[object.Ref]string{}}
 	var hooks []*unstructured.Unstructured
 	byObject := map[*unstructured.Unstructured]Hook{}
@@ -83,7 +74,6 @@ func splitHooks(req Request, docs []document, shapes *builtin.Shapes) (Result, e
 				Text: fmt.Sprintf("%s sets a key twice, and the last value is used: %s", object.RefOf(u), strings.Join(doc.duplicates, ", ")),
 			})
 		}
-		release.addInvalid(doc.template, u, shapes)
 		if owner.Kind != "" { // Only the operator's own releases have a kind, and carry its labels.
 			object.StampRelease(u, owner)
 		}
@@ -100,22 +90,6 @@ func splitHooks(req Request, docs []document, shapes *builtin.Shapes) (Result, e
 	}
 	sortHooks(release.Hooks)
 	return release, nil
-}
-
-// addInvalid adds what is wrong with the shape of an object that would be applied.
-func (r *Result) addInvalid(template string, u *unstructured.Unstructured, shapes *builtin.Shapes) {
-	if _, never := object.NeverApplied(u); never {
-		return
-	}
-	if len(r.Invalid) >= maxInvalid {
-		return
-	}
-	for _, mismatch := range shapes.Check(u.GroupVersionKind(), u.Object) {
-		r.Invalid = append(r.Invalid, Invalid{
-			Template: template, Object: object.RefOf(u), Field: mismatch.Field, Text: mismatch.String(),
-			Unknown: mismatch.Expected == "", Found: mismatch.Found, Digest: values.Digest(map[string]any{"": mismatch.Value}),
-		})
-	}
 }
 
 func unknownEvents(template string, u *unstructured.Unstructured, events []string) Warning {

@@ -10,7 +10,6 @@ import (
 	chart4 "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -20,7 +19,6 @@ import (
 type Prepared struct {
 	// pristine is never handed to Helm: a render spends the chart it is given.
 	pristine *helmchart.Chart
-	shapes   func() (*builtin.Shapes, error)
 	helm4    func() (*chart4.Chart, error)
 	engine   templates.Engine
 	// crds has the decoded documents of each file in a crds folder, by its path.
@@ -37,7 +35,7 @@ func Prepare(c *chart.Chart) (*Prepared, error) {
 		return nil, &Error{Kind: Chart, Text: err.Error(), Cause: err}
 	}
 	helm4 := sync.OnceValues(func() (*chart4.Chart, error) { return asHelm4(parsed) })
-	return &Prepared{pristine: parsed, helm4: helm4, shapes: sync.OnceValues(builtin.NewShapes)}, nil
+	return &Prepared{pristine: parsed, helm4: helm4}, nil
 }
 
 // Render renders the prepared chart; the chart of the request is not looked at. It behaves as the function Render does.

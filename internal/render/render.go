@@ -90,8 +90,6 @@ type Result struct {
 	Notes string
 	// AppVersion is the version of the application, without a leading v.
 	AppVersion string
-	// Invalid are the fields of objects and hooks that no API server would take, whatever its version.
-	Invalid []Invalid
 	// Warnings tell of documents that were dropped, and of those that say two things at once.
 	Warnings []Warning
 	// Lookups are what the templates asked the cluster for, sorted and each once.
@@ -113,24 +111,6 @@ type Hook struct {
 	Weight int
 	// DeletePolicies are never empty: without any in the chart it is before-hook-creation.
 	DeletePolicies []string
-}
-
-// Invalid is a field of a rendered object that its kind does not have, or whose type it does not allow.
-type Invalid struct {
-	// Template is the path of the template within the chart.
-	Template string
-	// Object is the one it is in.
-	Object object.Ref
-	// Field is its path in the object.
-	Field string
-	// Text says what is wrong with it, and begins with the field.
-	Text string
-	// Unknown says that the kind has no such field, as far as this build knows.
-	Unknown bool
-	// Found is the type of the value, such as «a list».
-	Found string
-	// Digest is that of the value, by which it can be found among the values it was rendered from.
-	Digest string
 }
 
 // WarningReason says what a warning is about.

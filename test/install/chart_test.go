@@ -19,6 +19,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -78,8 +79,10 @@ func TestTheOperatorsOwnChecksFindNothing(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		for _, invalid := range result.Invalid {
-			t.Errorf("%s: %s: %s", name, invalid.Object, invalid.Text)
+		for _, u := range result.Objects {
+			for _, p := range objectcheck.Check(t.Context(), u, objectcheck.Target{}) {
+				t.Errorf("%s: %s: %s %s", name, object.RefOf(u), p.Path, p.Message())
+			}
 		}
 		for _, warning := range result.Warnings {
 			t.Errorf("%s: %+v", name, warning)

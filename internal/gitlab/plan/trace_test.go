@@ -30,7 +30,7 @@ data: {secret: {{ .Values.tls.secret | quote }}}
 apiVersion: v1
 kind: Pod
 metadata: {name: p}
-spec: {volumes: {{ if or .Values.x .Values.y }}none{{ else }}[]{{ end }}, containers: [{name: a, env: [{name: B, value: {{ .Values.bucket }}}], volumeMounts: {{ .Values.mounts | default list | toJson }}}]}
+spec: {volumes: {{ if or .Values.x .Values.y }}none{{ else }}[]{{ end }}, containers: [{name: a, image: a, env: [{name: B, value: {{ .Values.bucket }}}], volumeMounts: {{ .Values.mounts | default list | toJson }}}]}
 {{ tpl (default "" .Values.motd) . }}`),
 		"gitlab/charts/part/Chart.yaml":  file("apiVersion: v2\nname: part\nversion: 1.0.0\n"),
 		"gitlab/charts/part/values.yaml": file("config: {url: u, token: t}\n"),
@@ -49,7 +49,7 @@ func TestAProblemOfTheTemplatesIsToldAtTheValueBehindIt(t *testing.T) {
 		"text for a map that a template reads":  {`{"tls":"on"}`, []string{written + "tls: must be a map, not text: line 4, at tls.secret"}},
 		"a map for text without a default":      {`{"motd":{"a":"b"}}`, []string{written + "motd: line 10, at motd: expected text, found a map"}},
 		"text for the map of a subchart's part": {`{"part":{"config":"x"}}`, []string{written + "part.config: must be a map, not text: line 1, at .url (chart"}},
-		"a list where the object has text":      {`{"bucket":["x","y z"]}`, []string{written + "bucket: must be text, not a list: renders Pod p, whose spec.containers[0].env[0].value"}},
+		"a list where the object has text":      {`{"bucket":["x","y z"]}`, []string{written + "bucket: renders Pod p, whose spec.containers[0].env[0].value"}},
 		"a map where the object has a list":     {`{"mounts":{"a":"b"}}`, []string{written + "mounts: renders Pod p, whose spec.containers[0].volumeMounts must be a list, not a map"}},
 		"a number where the object has text":    {`{"labels":{"a":"b","size":5}}`, []string{written + "labels.size: renders ConfigMap c-"}},
 		"what a chart names in its own words": {`{"store":{"kind":"tape"}}`, []string{
@@ -58,9 +58,9 @@ func TestAProblemOfTheTemplatesIsToldAtTheValueBehindIt(t *testing.T) {
 		"a value that is needed":          {`{"part":{"on":true}}`, []string{written + "part.name: a name is needed"}},
 		"one of two that exclude another": {`{"a":1,"b":2,"tls":{"secret":"t"}}`, []string{written + "a: these two do not go together"}},
 		"one of a value, and one that either of two brings": {`{"mounts":{"a":"b"},"x":true,"y":true}`, []string{
-			"spec: renders Pod p, whose spec.volumes must be a list, not text", written + "mounts: renders Pod p, whose",
+			written + "mounts: renders Pod p, whose", written + "y: renders Pod p, whose spec.volumes must be a list, not a string",
 		}},
-		"two problems, one behind another": {`{"tls":"on","bucket":{"a":"b"}}`, []string{written + "bucket: must be text, not a map", written + "tls: must be a map, not text"}},
+		"two problems, one behind another": {`{"tls":"on","bucket":{"a":"b"}}`, []string{written + "bucket: renders Pod p", written + "tls: must be a map, not text"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			facts := &build.Facts{Charts: build.Catalogue(t, touchy())}

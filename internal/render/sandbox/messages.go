@@ -54,7 +54,6 @@ type answer struct {
 	Hooks      []render.Hook // without their objects
 	Notes      string
 	AppVersion string
-	Invalid    []render.Invalid
 	Warnings   []render.Warning
 	Lookups    []render.LookupKey
 	Templates  map[object.Ref]string

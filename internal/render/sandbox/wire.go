@@ -71,7 +71,7 @@ func (r reply) send(w io.Writer) error {
 
 // outline keeps the identity of the objects and hooks of a release, and who they belong to.
 func outline(r render.Result, owner object.ReleaseKey) render.Result {
-	out := render.Result{AppVersion: r.AppVersion, Invalid: r.Invalid, Warnings: r.Warnings, Templates: r.Templates}
+	out := render.Result{AppVersion: r.AppVersion, Warnings: r.Warnings, Templates: r.Templates}
 	for _, u := range r.Objects {
 		out.Objects = append(out.Objects, identity(u, owner))
 	}
@@ -93,7 +93,7 @@ func identity(u *unstructured.Unstructured, owner object.ReleaseKey) *unstructur
 
 // pack refuses a release that is too large to be sent, which one within its limits can be only by its texts.
 func pack(r render.Result) (reply, error) {
-	out := reply{answer: answer{Objects: len(r.Objects), Notes: r.Notes, AppVersion: r.AppVersion, Invalid: r.Invalid, Warnings: r.Warnings, Lookups: r.Lookups}}
+	out := reply{answer: answer{Objects: len(r.Objects), Notes: r.Notes, AppVersion: r.AppVersion, Warnings: r.Warnings, Lookups: r.Lookups}}
 	out.Templates = r.Templates
 	objects := slices.Clone(r.Objects)
 	for _, hook := range r.Hooks {
@@ -137,7 +137,7 @@ func (a answer) receive(from io.Reader) (render.Result, error) {
 	if a.Failure != nil {
 		return render.Result{}, &render.Error{Kind: a.Failure.Kind, Template: a.Failure.Template, Text: a.Failure.Text, Paths: a.Failure.Paths}
 	}
-	out := render.Result{Hooks: a.Hooks, Notes: a.Notes, AppVersion: a.AppVersion, Invalid: a.Invalid, Warnings: a.Warnings, Lookups: a.Lookups}
+	out := render.Result{Hooks: a.Hooks, Notes: a.Notes, AppVersion: a.AppVersion, Warnings: a.Warnings, Lookups: a.Lookups}
 	out.Templates = a.Templates
 	for i := range a.Objects + len(a.Hooks) {
 		var data []byte

@@ -1,0 +1,202 @@
+package chartcheck
+
+import (
+	"context"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Symptom is a field of a rendered object whose cause is looked for among the written values.
+type Symptom struct {
+	Object *unstructured.Unstructured
+	// Field is the path in the object. It need not exist.
+	Field values.Path
+	// Hint is a text that may name other fields involved.
+	Hint string
+	// Persists reports whether another render has the symptom too. If nil: whether the field has the same value there.
+	Persists func(render.Result) bool
+	// Quick limits the search to values that resemble the field.
+	Quick bool
+}
+
+// Locate returns, for each symptom, the path of the written value that causes it, or nil if none was found.
+// Values are ranked by their likeness to the field, and confirmed by a bounded number of renders without them.
+func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []values.Path {
+	if len(symptoms) == 0 {
+		return nil
+	}
+	ctx, cancel := tracingContext(ctx)
+	defer cancel()
+	l := locator{release: r, tools: tools, symptoms: symptoms, written: writtenValues(r.Effective), trials: map[string][]outcome{}}
+	out := make([]values.Path, len(symptoms))
+	for i := range symptoms {
+		out[i] = l.locate(ctx, i)
+	}
+	return out
+}
+
+// tracingContext leaves the caller time to answer. Without a deadline it is generous, so that a slow
+// machine reports the same lines.
+func tracingContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	if deadline, ok := ctx.Deadline(); ok {
+		return context.WithTimeout(ctx, min(maxTracing, time.Until(deadline)/2))
+	}
+	return context.WithTimeout(ctx, time.Minute)
+}
+
+// outcome is what became of a symptom in a render without some values.
+type outcome int
+
+const (
+	untried outcome = iota
+	persists
+	cured
+	unrenderable
+)
+
+type locator struct {
+	release  Release
+	tools    Tools
+	symptoms []Symptom
+	written  []writtenValue
+	// trials holds the outcomes of all symptoms by the removed values: one value often causes many.
+	trials map[string][]outcome
+}
+
+// maxSingles is how many of the likeliest values are tried one by one.
+const maxSingles = 3
+
+func (l *locator) locate(ctx context.Context, symptom int) values.Path {
+	suspects := rank(l.written, l.symptoms[symptom])
+	if len(suspects) == 0 {
+		return nil
+	}
+	if suspects[0].distinctive && (len(suspects) == 1 || !suspects[1].copied) {
+		return suspects[0].path
+	}
+	for i, s := range suspects[:min(maxSingles, len(suspects))] {
+		if !s.copied && (i > 0 || l.symptoms[symptom].Quick) {
+			break
+		}
+		if got := l.without(ctx, symptom, suspects[i:i+1]); got == cured || (got != persists && s.copied) {
+			return s.path
+		}
+	}
+	if suspects[0].distinctive { // Written twice, or in two layers.
+		return suspects[0].path
+	}
+	if l.symptoms[symptom].Quick {
+		return nil
+	}
+	return l.bisect(ctx, symptom, suspects)
+}
+
+// bisect finds the shortest run of the likeliest suspects without which the symptom is gone. Its last one is the cause.
+// A value that the chart cannot render without stays, and the search goes on behind it.
+func (l *locator) bisect(ctx context.Context, symptom int, suspects []suspect) values.Path {
+	low := 0 // The symptom persists without the suspects before it.
+	for low < len(suspects) {
+		high := len(suspects)
+		last := l.without(ctx, symptom, suspects)
+		for high-low > 1 && (last == cured || last == unrenderable) {
+			middle := min((low+high)/2, 2*low+4) // The cause is usually near the front.
+			if got := l.without(ctx, symptom, suspects[:middle]); got == persists {
+				low = middle
+			} else {
+				high, last = middle, got
+			}
+		}
+		switch last {
+		case cured:
+			return suspects[low].path
+		case unrenderable:
+			suspects = slices.Delete(suspects, low, high)
+		case persists, untried:
+			return nil
+		}
+	}
+	return nil
+}
+
+func (l *locator) without(ctx context.Context, symptom int, suspects []suspect) outcome {
+	paths, names := make([]values.Path, len(suspects)), make([]string, len(suspects))
+	for i, s := range suspects {
+		paths[i], names[i] = s.unit, s.unit.String()
+	}
+	slices.Sort(names)
+	key := strings.Join(names, "\n")
+	if l.trials[key] == nil {
+		if len(l.trials) >= maxTrials || ctx.Err() != nil {
+			return untried
+		}
+		l.trials[key] = l.try(ctx, paths)
+	}
+	return l.trials[key][symptom]
+}
+
+func (l *locator) try(ctx context.Context, removed []values.Path) []outcome {
+	release := l.release
+	release.Effective = release.Effective.Without(removed...)
+	result, err := l.tools.Renderer.Render(ctx, release.Request())
+	out := make([]outcome, len(l.symptoms))
+	for i, s := range l.symptoms {
+		switch {
+		case chartSpoke(err):
+			out[i] = unrenderable
+		case err != nil:
+		case s.in(result):
+			out[i] = persists
+		default:
+			out[i] = cured
+		}
+	}
+	return out
+}
+
+func (s Symptom) in(other render.Result) bool {
+	if s.Persists != nil {
+		return s.Persists(other)
+	}
+	value, depth := objectcheck.Nearest(s.Object.Object, s.Field)
+	return slices.ContainsFunc(counterparts(s.Object, other), func(u *unstructured.Unstructured) bool {
+		got, reached := objectcheck.Nearest(u.Object, s.Field)
+		if depth < len(s.Field) {
+			return reached < len(s.Field)
+		}
+		return reached == depth && reflect.DeepEqual(got, value)
+	})
+}
+
+// counterparts returns the same object in another render, or all of its kind if none has its name: values can change names.
+func counterparts(u *unstructured.Unstructured, other render.Result) []*unstructured.Unstructured {
+	var kind, named []*unstructured.Unstructured
+	for _, candidate := range WithHooks(other) {
+		if candidate.GetKind() == u.GetKind() {
+			kind = append(kind, candidate)
+			if candidate.GetName() == u.GetName() {
+				named = append(named, candidate)
+			}
+		}
+	}
+	if len(named) > 0 {
+		return named
+	}
+	return kind
+}
+
+// WithHooks returns the objects of a render followed by its hooks.
+func WithHooks(result render.Result) []*unstructured.Unstructured {
+	out := slices.Clone(result.Objects)
+	for _, hook := range result.Hooks {
+		out = append(out, hook.Object)
+	}
+	return out
+}

@@ -1,0 +1,196 @@
+package chartcheck
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// maxProblems is how many problems of one release are traced and reported.
+const maxProblems = 200
+
+// ObjectCheck returns the problems of one rendered object.
+type ObjectCheck func(u *unstructured.Unstructured) []objectcheck.Problem
+
+// CRDSource returns a lookup of CRDs for one check.
+type CRDSource func(ctx context.Context) func(schema.GroupVersionKind) []*definition.CRD
+
+// objectProblem is a problem with the object that has it.
+type objectProblem struct {
+	objectcheck.Problem
+	object   *unstructured.Unstructured
+	template string
+}
+
+// ObjectTarget returns Target with the Kubernetes version of the release.
+func (r Release) ObjectTarget() objectcheck.Target {
+	target := r.Target
+	if r.DropsUnknownFields {
+		target.Method, target.VersionAssumed = objectcheck.Undetermined, true
+	}
+	target.KubeVersion = cmp.Or(target.KubeVersion, r.Capabilities.KubeVersion)
+	return target
+}
+
+// Applied returns the objects and hooks that the applier sends to the API server.
+func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
+	out := slices.Clone(rendered.Objects)
+	for _, hook := range rendered.Hooks {
+		if r.Applier != Operator || slices.Contains(hook.Events, "pre-install") {
+			out = append(out, hook.Object)
+		}
+	}
+	return slices.DeleteFunc(out, func(u *unstructured.Unstructured) bool {
+		_, never := object.NeverApplied(u)
+		return never && r.Applier == Operator
+	})
+}
+
+// invalidObjects returns what the API server would refuse.
+func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
+	target := r.ObjectTarget()
+	var crds func(schema.GroupVersionKind) []*definition.CRD
+	if tools.CRDs != nil {
+		crds = tools.CRDs(ctx)
+	}
+	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
+		found, gvk := objectcheck.Check(ctx, u, target), u.GroupVersionKind()
+		if tools.CRDs == nil { // A live cluster says itself what it serves.
+			found = append(found, objectcheck.Served(u, target)...)
+		}
+		if crds != nil && !objectcheck.BuiltIn(gvk) {
+			found = append(found, objectcheck.CheckCustom(ctx, u, objectcheck.Schema{CRDs: crds(gvk)}, target)...)
+		}
+		return found
+	})
+}
+
+// CheckObjects runs a check on each applied object, and places every problem at the written value that causes it.
+// One value gives one finding, however many objects it reaches.
+func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.Result, check ObjectCheck) []finding.Fault {
+	var problems []objectProblem
+	for _, u := range r.Applied(rendered) {
+		for _, p := range check(u) {
+			problems = append(problems, objectProblem{p, u, rendered.Templates[object.RefOf(u)]})
+		}
+	}
+	slices.SortStableFunc(problems, func(a, b objectProblem) int { return cmp.Compare(a.Severity, b.Severity) })
+	rest := len(problems) - maxProblems
+	problems = problems[:min(len(problems), maxProblems)]
+	var out []finding.Fault
+	var others []int
+	seen := map[[2]string]int{}
+	for i, cause := range r.Locate(ctx, tools, symptomsOf(problems, check)) {
+		p := problems[i]
+		key := [2]string{cmp.Or(cause.String(), p.template+p.Identity(p.object)), p.Severity.String()}
+		if first, repeated := seen[key]; repeated {
+			others[first]++
+			continue
+		}
+		seen[key] = len(out)
+		out, others = append(out, r.objectFault(p, cause, rendered)), append(others, 0)
+	}
+	for i, n := range others {
+		if n > 0 {
+			out[i].Message += fmt.Sprintf(" and %d more like it", n)
+		}
+	}
+	if rest > 0 {
+		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec, fmt.Sprintf("%d more findings in rendered objects are not listed", rest)))
+	}
+	return out
+}
+
+func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
+	identities := map[*unstructured.Unstructured][]string{}
+	has := func(u *unstructured.Unstructured, identity string) bool {
+		if _, checked := identities[u]; !checked {
+			identities[u] = nil
+			for _, p := range check(u) {
+				identities[u] = append(identities[u], p.Identity(u))
+			}
+		}
+		return slices.Contains(identities[u], identity)
+	}
+	out := make([]Symptom, len(problems))
+	for i, p := range problems {
+		identity := p.Identity(p.object)
+		out[i] = Symptom{
+			Object: p.object, Field: p.Path, Hint: p.Message(),
+			// Many charts have harmless flaws of their own, which are not worth a search in every release.
+			Quick: p.Severity == finding.Warning && p.Code != finding.APINotServed && p.Code != finding.PodSecurityViolated,
+			Persists: func(other render.Result) bool {
+				return slices.ContainsFunc(counterparts(p.object, other), func(u *unstructured.Unstructured) bool { return has(u, identity) })
+			},
+		}
+	}
+	return out
+}
+
+func (r Release) objectFault(p objectProblem, cause values.Path, rendered render.Result) finding.Fault {
+	value, _ := objectcheck.Nearest(p.object.Object, p.Path)
+	written, _ := r.Effective.Lookup(cause)
+	origin := values.Origin{Field: r.Fields.Spec}
+	if cause != nil {
+		origin = r.Effective.Origin(cause)
+	}
+	copied := cause != nil && alike(written, value)
+	// A template can change a secret so that no mask finds it.
+	if origin.Sensitive || (cause != nil && !copied && values.Printable(cause, "x", origin) != `"x"`) {
+		p.Found = ""
+	}
+	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
+	f := r.FaultOf(p.object, p.Problem, rendered).At(origin)
+	f.Lacking = !p.Local || cause == nil || value == "" || (!copied && p.Code != finding.FieldUnknown && typeOf(written) != aMap && typeOf(written) != aList)
+	return f
+}
+
+// withoutGuesses turns into a warning what the real render may not have.
+func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered render.Result) objectcheck.Problem {
+	value, _ := objectcheck.Nearest(p.object.Object, p.Path)
+	empty := p.Missing || value == ""
+	switch {
+	case copied && !p.Missing:
+	case r.Applier == Helm && (!traced || empty):
+		return p.Warn("the chart may be installed with further values")
+	case r.Applier == Kustomize:
+		return p.Warn("a patch of the kustomization may correct it")
+	case r.Applier != ArgoCD && (slices.Contains(rendered.LookedUp, p.template) || (!traced && empty && len(rendered.Lookups) > 0)):
+		return p.Warn("this may change with what lookup finds in the cluster")
+	case r.Applier != Operator && p.Missing && p.object.GetKind() == "Secret":
+		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
+	}
+	return p.Problem
+}
+
+// FaultOf returns a problem of a rendered object as a finding of the release as a whole.
+func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) finding.Fault {
+	f, ref := p.Fault(u), object.RefOf(u)
+	f.Object = finding.Object{
+		APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Namespace: ref.Namespace, Name: ref.Name, Field: f.Field, Template: rendered.Templates[ref],
+	}
+	subject, source := "which", "chart "+r.Chart.Ref.String()
+	if f.Field != "" {
+		subject = "whose " + f.Field
+	}
+	if f.Object.Template != "" {
+		source += ", " + f.Object.Template
+	}
+	if f.Code == finding.FieldInvalid || f.Code == finding.FieldUnknown || f.Code == finding.RuleViolated {
+		f.Code = finding.ObjectInvalid
+	}
+	f.Field, f.Message = r.Fields.Spec, fmt.Sprintf("renders %s, %s %s (%s)", ref, subject, f.Message, source)
+	f.Value = values.Digest(map[string]any{f.Object.Template: f.Value})
+	return f
+}

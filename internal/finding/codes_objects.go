@@ -1,0 +1,25 @@
+package finding
+
+// The codes about objects and the cluster they are applied to. docs/codes-objects.md explains them.
+const (
+	// APINotServed is an API version that the cluster's Kubernetes version, or the CRD, does not serve.
+	APINotServed Code = "APINotServed"
+	// APIDeprecated is an API version that is served and due for removal.
+	APIDeprecated Code = "APIDeprecated"
+	// ObjectTooLarge is an object that does not fit into the annotation of client-side apply.
+	ObjectTooLarge Code = "ObjectTooLarge"
+	// ReleaseTooLarge is a release that does not fit into Helm's release Secret.
+	ReleaseTooLarge Code = "ReleaseTooLarge"
+	// RenderUnstable is output under Argo CD that is random or relies on lookup.
+	RenderUnstable Code = "RenderUnstable"
+	// PodSecurityViolated is a workload whose pods the Pod Security level of their Namespace forbids.
+	PodSecurityViolated Code = "PodSecurityViolated"
+	// OwnerConflict is an object that two releases of one cluster render.
+	OwnerConflict Code = "OwnerConflict"
+	// DependencyCycle is a dependsOn entry that leads back to its own resource.
+	DependencyCycle Code = "DependencyCycle"
+	// DependencyMissing is a dependsOn entry that names no resource of the cluster.
+	DependencyMissing Code = "DependencyMissing"
+	// ProjectViolated is a source, destination or object that the AppProject of an Application does not permit.
+	ProjectViolated Code = "ProjectViolated"
+)

@@ -1,0 +1,203 @@
+// Package objectcheck says whether a cluster would refuse an object, and how certain that is.
+//
+// The rules are Kubernetes' own (package apiserver) and those of CRDs (package definition). This package finds the field that
+// each error means, and sets its severity by the cluster's version and the way the object is applied.
+package objectcheck
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/validation"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// maxSchema is the size up to which the schemas of a CRD are validated. Larger ones are generated, and compiling their rules
+// takes longer than the rest of a run.
+const maxSchema = 8 << 10
+
+// Check returns what can be said without a CRD: everything about a built-in object, and the metadata of any other.
+func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Problem {
+	t, u = t.of(u), withoutSOPS(u)
+	result := validate(ctx, u)
+	var out []Problem
+	for _, m := range result.Malformed {
+		out = append(out, t.malformed(u, m))
+	}
+	for _, v := range result.Violations {
+		if p := violated(u, v.Err); !echoes(p, v.Err, result) && !t.Unresolved(v.Err.BadValue) && !t.Unresolved(v.Err.Detail) {
+			out = append(out, t.byReach(p, v))
+		}
+	}
+	for _, path := range apiserver.DuplicateKeys(u) {
+		p := Problem{Code: finding.FieldInvalid, Path: path, Rule: "occurs twice in its list", Found: printable(u, path)}
+		if !slices.ContainsFunc(out, func(other Problem) bool { return len(other.Path) > 0 && within(path, other.Path) }) {
+			out = append(out, t.underServerSide(p, "a later patch can lose one or both entries"))
+		}
+	}
+	return append(t.certain(u, out), Size(u, t)...)
+}
+
+func validate(ctx context.Context, u *unstructured.Unstructured) apiserver.Result {
+	if apiserver.Knows(u.GroupVersionKind()) {
+		return apiserver.Validate(ctx, withoutLargeSchemas(u))
+	}
+	// The rules for names are left to the CRD: aggregated APIs have their own.
+	metadata, malformed := apiserver.Metadata(u)
+	result := apiserver.Result{Malformed: malformed}
+	for _, e := range slices.Concat(metavalidation.ValidateLabels(metadata.Labels, field.NewPath("metadata", "labels")),
+		validation.ValidateAnnotations(metadata.Annotations, field.NewPath("metadata", "annotations"))) {
+		result.Violations = append(result.Violations, apiserver.Violation{Err: e})
+	}
+	return result
+}
+
+// withoutSOPS drops the key that decryption removes.
+func withoutSOPS(u *unstructured.Unstructured) *unstructured.Unstructured {
+	if _, encrypted := u.Object["sops"]; !encrypted || u.GetKind() == "SopsSecret" {
+		return u
+	}
+	content := maps.Clone(u.Object)
+	delete(content, "sops")
+	return &unstructured.Unstructured{Object: content}
+}
+
+func withoutLargeSchemas(u *unstructured.Unstructured) *unstructured.Unstructured {
+	spec, _ := u.Object["spec"].(map[string]any)
+	versions, _ := spec["versions"].([]any)
+	if !definition.IsCRD(u) || size(versions, maxSchema) <= maxSchema {
+		return u
+	}
+	content, spec, versions := maps.Clone(u.Object), maps.Clone(spec), slices.Clone(versions)
+	content["spec"], spec["versions"] = spec, versions
+	for i, item := range versions {
+		if version, ok := item.(map[string]any); ok && version["schema"] != nil {
+			version = maps.Clone(version)
+			version["schema"] = map[string]any{"openAPIV3Schema": map[string]any{"type": "object"}}
+			delete(version, "selectableFields")
+			versions[i] = version
+		}
+	}
+	return &unstructured.Unstructured{Object: content}
+}
+
+func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) Problem {
+	p := Problem{Code: finding.FieldInvalid, Path: m.Path, Local: true, Rule: "must be " + m.Expected}
+	value, _ := Nearest(u.Object, m.Path)
+	switch {
+	case m.Expected == "":
+		p.Code, p.Rule = finding.FieldUnknown, "is an unknown field"
+		if near := definition.Suggest(m.Path[len(m.Path)-1], m.Known); near != "" {
+			p.Rule += " (did you mean " + near + "?)"
+		}
+		if t.minor() > builtin.Release {
+			return p.Warn(fmt.Sprintf("it may be newer than Kubernetes 1.%d", builtin.Release))
+		}
+		return t.underServerSide(p, "the API server drops it")
+	case typeName(value) == "a string" && containsAny(m.Expected, "quantity", "base64", "time"),
+		typeName(value) == "a number" && strings.Contains(m.Expected, "integer"):
+		p.Found = printable(u, m.Path)
+	default:
+		p.Rule += ", not " + typeName(value)
+	}
+	return p
+}
+
+// underServerSide sets the severity of what only server-side apply refuses.
+func (t Target) underServerSide(p Problem, otherwise string) Problem {
+	switch t.Method {
+	case ClientSide, Direct:
+		return p.Warn(otherwise)
+	case Undetermined:
+		return p.Warn("server-side apply refuses this")
+	case ServerSide:
+	}
+	return p
+}
+
+func (t Target) byReach(p Problem, v apiserver.Violation) Problem {
+	switch {
+	case v.Reach == apiserver.ByConfiguration:
+		return p.Warn("this depends on the version and configuration of the API server")
+	case v.Reach == apiserver.ByVersion && (t.VersionAssumed || t.minor() != builtin.Release),
+		v.Err.Type == field.ErrorTypeNotSupported && t.minor() > builtin.Release:
+		return p.Warn(fmt.Sprintf("Kubernetes 1.%d refuses this, other versions may not", builtin.Release))
+	}
+	return p
+}
+
+// echoes reports whether an error only follows from a field that was left out as malformed, or from an invalid volume.
+func echoes(p Problem, e *field.Error, result apiserver.Result) bool {
+	if e.Type == field.ErrorTypeNotFound && slices.ContainsFunc(result.Violations, func(v apiserver.Violation) bool {
+		return containsAny(v.Err.Field, ".volumes[", ".volumeClaimTemplates[")
+	}) {
+		return true
+	}
+	return slices.ContainsFunc(result.Malformed, func(m apiserver.Malformed) bool {
+		return m.Expected != "" && (!p.Local || p.Missing || within(m.Path, p.Path) || within(p.Path, m.Path))
+	})
+}
+
+// certain drops the problems that an unresolved value, or the rest of a fragment, may resolve.
+func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Problem {
+	unresolved := func(p Problem) bool {
+		value, depth := Nearest(u.Object, p.Path)
+		if p.Code == finding.FieldUnknown || depth < len(p.Path) {
+			value = nil
+		}
+		return t.Unresolved(value) || t.Unresolved(strings.Join(p.Path, "."))
+	}
+	// An unresolved enum, such as the type of a Service, decides which other fields are allowed.
+	open := slices.ContainsFunc(problems, func(p Problem) bool {
+		return (t.Fragment && p.Missing) || (unresolved(p) && strings.HasPrefix(p.Rule, "must be one of"))
+	})
+	return ordered(slices.DeleteFunc(problems, func(p Problem) bool {
+		return p.Unchecked == "" && (unresolved(p) || (open && (p.Missing || !p.Local)))
+	}))
+}
+
+// Size reports an object that is too large for client-side apply. Check includes it.
+func Size(u *unstructured.Unstructured, t Target) []Problem {
+	const limit = validation.TotalAnnotationSizeLimitB
+	if t.of(u).Method != ClientSide || size(u.Object, limit) < limit/2 {
+		return nil
+	}
+	data, err := json.Marshal(u.Object)
+	if err != nil || len(data) <= limit {
+		return nil
+	}
+	return []Problem{{
+		Code: finding.ObjectTooLarge, Rule: "does not fit into the 256 KiB annotation of client-side apply",
+		Found: fmt.Sprintf("%d KiB", (len(data)+1023)>>10), Note: "set the sync option ServerSideApply=true",
+	}}
+}
+
+// PodSecurity returns what the Pod Security labels of its Namespace forbid in the pods of an object. These are warnings:
+// the API server's configuration can exempt pods, and mutating admission completes them first.
+func PodSecurity(u *unstructured.Unstructured, namespaceLabels map[string]string, t Target) []Problem {
+	violations := apiserver.PodSecurity(u, namespaceLabels, t.minor())
+	if len(violations) == 0 {
+		return nil
+	}
+	reasons := make([]string, len(violations))
+	for i, v := range violations {
+		reasons[i] = v.Reason
+	}
+	return []Problem{{
+		Severity: finding.Warning, Code: finding.PodSecurityViolated, Path: values.Path(violations[0].Path),
+		Rule: fmt.Sprintf("violates Pod Security %q of its Namespace, so its pods are refused: %s", violations[0].Level, strings.Join(reasons, ", ")),
+		Note: violations[0].Detail,
+	}}
+}

@@ -1,0 +1,131 @@
+package objectcheck
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Schema is what a custom resource is checked against.
+type Schema struct {
+	// CRDs define the kind. Any of them may be the installed one, so the most lenient counts.
+	CRDs []*definition.CRD
+	// Bundled says that the CRD comes with this program. The cluster's may be newer.
+	Bundled bool
+	// Mutated says that a mutating webhook sees the kind, and may fill in required fields.
+	Mutated bool
+}
+
+// CheckCustom checks a custom resource against the schema and CEL rules of its CRD. It repeats nothing that Check reports.
+func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t Target) []Problem {
+	t, u = t.of(u), withoutSOPS(u)
+	var best []Problem
+	var served []string
+	for _, crd := range s.CRDs {
+		for _, v := range crd.Versions {
+			served = append(served, v.Name)
+		}
+		version, ok := crd.Version(u.GroupVersionKind().Version)
+		if !ok {
+			continue
+		}
+		found := s.check(ctx, asStored(u, crd), version, t)
+		if len(found) == 0 {
+			return nil
+		}
+		if best == nil || countErrors(found) < countErrors(best) {
+			best = found
+		}
+	}
+	if best != nil || s.Bundled || len(s.CRDs) == 0 {
+		return best
+	}
+	slices.Sort(served)
+	return []Problem{{
+		Code: finding.APINotServed, Path: values.Path{"apiVersion"},
+		Rule: u.GetAPIVersion() + " is not served by the CRD, which has " + strings.Join(slices.Compact(served), ", "),
+	}}
+}
+
+func countErrors(problems []Problem) int {
+	return len(slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool { return p.Severity != finding.Error }))
+}
+
+// asStored drops the namespace of a cluster-scoped object, as the API server does.
+func asStored(u *unstructured.Unstructured, crd *definition.CRD) *unstructured.Unstructured {
+	metadata, ok := u.Object["metadata"].(map[string]any)
+	if crd.Namespaced || !ok {
+		return u
+	}
+	content, metadata := maps.Clone(u.Object), maps.Clone(metadata)
+	delete(metadata, "namespace")
+	content["metadata"] = metadata
+	return &unstructured.Unstructured{Object: content}
+}
+
+func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, version definition.Version, t Target) []Problem {
+	set, err := version.Compiled()
+	if err != nil {
+		return []Problem{unchecked("CRD not usable", err.Error())}
+	}
+	var out []Problem
+	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {
+		p := Problem{Code: f.Code, Path: resolve(u.Object, f.Field), Rule: f.Message, Missing: f.Value == finding.Absent}
+		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
+		if !s.ignores(u, p, t) {
+			out = append(out, s.severity(p, t))
+		}
+	}
+	if ctx.Err() != nil { // Interrupted rules report errors.
+		return []Problem{unchecked(finding.TimedOut, ctx.Err().Error())}
+	}
+	if version.Deprecated {
+		out = append(out, Problem{
+			Severity: finding.Warning, Code: finding.APIDeprecated, Path: values.Path{"apiVersion"}, Rule: u.GetAPIVersion() + " is deprecated by its CRD",
+		})
+	}
+	return t.certain(u, out)
+}
+
+func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool {
+	value, _ := Nearest(u.Object, p.Path)
+	chartKind, _, _ := unstructured.NestedString(u.Object, "spec", "chart", "kind")
+	switch {
+	case within(p.Path, values.Path{"metadata"}):
+		_, isText := value.(string)
+		return !p.Missing && (!isText || !slices.Contains([]string{"name", "namespace"}, p.Path[min(1, len(p.Path)-1)]))
+	case p.Code == finding.RuleViolated: // A rule also reads the fields beside the one that it names.
+		parent, _ := Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
+		return strings.Contains(p.Rule, "rule compile") || (scalar(value) && t.Unresolved(parent))
+	}
+	// spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes the fields beside it.
+	return s.Bundled && chartKind != "" && within(p.Path, values.Path{"spec", "chart"})
+}
+
+// longEnum is the length from which an enum is a list of providers, which grows with most releases.
+const longEnum = 8
+
+func (s Schema) severity(p Problem, t Target) Problem {
+	switch {
+	case p.Code == finding.FieldUnknown && s.Bundled && strings.Contains(p.Rule, "did you mean"):
+		return p // Refused or dropped, the controller does not do what was written.
+	case p.Code == finding.FieldUnknown && s.Bundled:
+		return p.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")
+	case p.Code == finding.FieldUnknown:
+		return t.underServerSide(p, "the API server drops it")
+	case s.Bundled && strings.HasPrefix(p.Rule, "must be one of") && strings.Count(p.Rule, ",") >= longEnum:
+		return p.Warn("the cluster's CRD may be newer")
+	case s.Mutated && !p.Local:
+		return p.Warn("a mutating webhook may complete the resource first")
+	case t.Fragment && !p.Local:
+		return p.Warn("this holds if the resource is applied as it is")
+	}
+	return p
+}

@@ -1,0 +1,154 @@
+package objectcheck
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Problem is one reason for which an object is, or may be, refused.
+type Problem struct {
+	Severity finding.Severity
+	Code     finding.Code
+	// Path leads to the field, which may be missing. It is empty for the object as a whole.
+	Path values.Path
+	// Rule says what is wrong, as a predicate of the field: "must be a list, not a map".
+	Rule string
+	// Found is the printable value, and Note what else the reader needs. Both may be empty.
+	Found, Note string
+	// Local says that the value is wrong whatever the other fields are.
+	Local bool
+	// Missing says that the field is absent, or empty and required.
+	Missing bool
+	// Unchecked is set if the check itself failed.
+	Unchecked finding.Cause
+}
+
+// Message returns the problem without its subject.
+func (p Problem) Message() string {
+	text := p.Rule
+	if p.Found != "" {
+		text += " (found " + p.Found + ")"
+	}
+	if p.Note != "" {
+		text += "; " + p.Note
+	}
+	return text
+}
+
+// Warn returns the problem as a warning, with the reason for which it is not certain.
+func (p Problem) Warn(note string) Problem {
+	if p.Severity == finding.Error {
+		p.Severity, p.Note = finding.Warning, note
+	}
+	return p
+}
+
+// Identity is the same for one problem in two renders. List positions and the object's name, often a hash, are no part of it.
+func (p Problem) Identity(u *unstructured.Unstructured) string {
+	value, depth := Nearest(u.Object, p.Path)
+	if depth < len(p.Path) || !scalar(value) || value == u.GetName() {
+		value = nil
+	}
+	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool { return strings.Trim(key, "0123456789") == "" })
+	return values.Digest(map[string]any{"kind": u.GetKind(), "field": keys.String(), "rule": p.Rule, "value": value})
+}
+
+// Fault returns the finding at the field of the object itself.
+func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
+	return finding.Fault{Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Value: p.Identity(u), Unchecked: p.Unchecked}
+}
+
+func unchecked(cause finding.Cause, detail string) Problem {
+	return Problem{Severity: finding.Warning, Code: finding.CheckFailed, Rule: "was not validated: " + detail, Unchecked: cause}
+}
+
+// violated turns a validation error into a problem.
+func violated(u *unstructured.Unstructured, e *field.Error) Problem {
+	p := Problem{Code: finding.FieldInvalid, Path: narrow(u.Object, resolve(u.Object, e.Field), e.BadValue, e.Detail), Rule: definition.Explain(e.Detail)}
+	if e.BadValue == any(u.GetName()) && u.GetKind() == "Job" && strings.Contains(e.Field, "labels") {
+		p.Path = values.Path{"metadata", "name"} // The server copies it into a label.
+	}
+	_, depth := Nearest(u.Object, p.Path)
+	p.Missing, p.Found = depth < len(p.Path) || e.Type == field.ErrorTypeRequired, printable(u, p.Path)
+	verdict := "is invalid"
+	switch e.Type {
+	case field.ErrorTypeInternal:
+		return unchecked("validation failed", "Kubernetes' validation fails on it")
+	case field.ErrorTypeRequired:
+		verdict = "is required"
+	case field.ErrorTypeForbidden:
+		verdict = "is forbidden"
+	case field.ErrorTypeDuplicate:
+		verdict = "is a duplicate"
+	case field.ErrorTypeNotFound:
+		verdict = "names something that the object does not define"
+	case field.ErrorTypeNotSupported:
+		p.Rule, p.Local = strings.Replace(e.Detail, "supported values:", "must be one of", 1), true
+	case field.ErrorTypeTooLong, field.ErrorTypeTooMany, field.ErrorTypeTooFew, field.ErrorTypeTooShort, field.ErrorTypeTypeInvalid, field.ErrorTypeInvalid:
+		p.Local = containsAny(e.Detail, "regex used", "must be between", "more than", "equal to 0")
+	}
+	if first, _, _ := strings.Cut(p.Rule, " "); !slices.Contains([]string{"must", "may", "cannot"}, first) {
+		p.Rule = strings.TrimSuffix(verdict+": "+p.Rule, ": ")
+	}
+	if len(p.Path) > 0 && e.BadValue == any(p.Path[len(p.Path)-1]) {
+		p.Found = "" // The key is at fault, not its value.
+	}
+	return p
+}
+
+// printable returns a scalar as a message may show it. The content of Secrets and environment variables is never shown.
+func printable(u *unstructured.Unstructured, path values.Path) string {
+	value, depth := Nearest(u.Object, path)
+	if depth < len(path) || !scalar(value) || value == "" || value == nil ||
+		slices.Contains([]string{"data", "stringData", "binaryData"}, path[0]) || path[len(path)-1] == "value" {
+		return ""
+	}
+	if text, ok := value.(string); ok {
+		value = values.WithoutCredentials(text)
+	}
+	return strings.TrimPrefix(values.Masked(path, value), "[masked]")
+}
+
+func scalar(value any) bool {
+	switch value.(type) {
+	case map[string]any, []any:
+		return false
+	}
+	return true
+}
+
+func typeName(value any) string {
+	switch value.(type) {
+	case string:
+		return "a string"
+	case bool:
+		return "a boolean"
+	case []any:
+		return "a list"
+	case map[string]any:
+		return "a map"
+	}
+	return "a number"
+}
+
+func containsAny(text string, parts ...string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(text, part) })
+}
+
+// ordered returns one problem per field, errors first.
+func ordered(problems []Problem) []Problem {
+	slices.SortFunc(problems, func(a, b Problem) int {
+		return cmp.Or(slices.Compare(a.Path, b.Path), cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Rule, b.Rule))
+	})
+	problems = slices.CompactFunc(problems, func(a, b Problem) bool { return slices.Equal(a.Path, b.Path) && a.Code == b.Code })
+	slices.SortStableFunc(problems, func(a, b Problem) int { return cmp.Compare(a.Severity, b.Severity) })
+	return problems
+}

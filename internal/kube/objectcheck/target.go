@@ -1,0 +1,93 @@
+package objectcheck
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
+)
+
+// Method is how an object is sent to the API server.
+type Method int
+
+const (
+	// ServerSide apply refuses unknown fields and repeated list keys.
+	ServerSide Method = iota
+	// ClientSide apply lets both pass, and copies the object into an annotation.
+	ClientSide
+	// Direct is a create, replace or patch. It lets both pass.
+	Direct
+	// Undetermined is any of them.
+	Undetermined
+)
+
+// Target describes a cluster, and how objects reach it.
+type Target struct {
+	// KubeVersion is the version of the cluster; VersionAssumed says that it is only a default.
+	KubeVersion    string
+	VersionAssumed bool
+	Method         Method
+	// SyncOptions says that Argo CD applies the objects, whose annotations may then choose another method.
+	SyncOptions bool
+	// Literal says that nothing replaces ${variables} before the API server sees them.
+	Literal bool
+	// Fragment says that an object may be a patch, or a part of one that exists, so that nothing can be missing from it.
+	Fragment bool
+}
+
+// WithSyncOptions returns the target with Argo CD's sync options applied, such as ServerSideApply=true.
+func (t Target) WithSyncOptions(options []string) Target {
+	has := func(option string) bool {
+		return slices.ContainsFunc(options, func(o string) bool { return strings.TrimSpace(o) == option })
+	}
+	switch {
+	case t.Method == Direct, has("Replace=true"):
+		t.Method = Direct
+	case has("ServerSideApply=false"):
+		t.Method = ClientSide
+	case has("ServerSideApply=true"):
+		t.Method = ServerSide
+	}
+	t.SyncOptions = true
+	t.Fragment = t.Fragment || (t.Method == ServerSide && has("Validate=false")) // Argo CD's way to patch an object.
+	return t
+}
+
+// of returns the target as the annotations of an object change it.
+func (t Target) of(u *unstructured.Unstructured) Target {
+	annotations := u.GetAnnotations()
+	if t.SyncOptions {
+		t = t.WithSyncOptions(strings.Split(annotations["argocd.argoproj.io/sync-options"], ","))
+	}
+	t.Fragment = t.Fragment || strings.EqualFold(annotations["kustomize.toolkit.fluxcd.io/ssa"], "merge")
+	return t
+}
+
+func (t Target) minor() int {
+	v, err := version.ParseGeneric(t.KubeVersion)
+	if err != nil {
+		return builtin.Release
+	}
+	return int(min(v.Minor(), 1000))
+}
+
+// Unresolved reports whether a value holds something that is replaced before it is applied: a variable, an encrypted value,
+// a reference of argocd-vault-plugin, or a parameter that only an ApplicationSet's controller knows.
+func (t Target) Unresolved(value any) bool {
+	switch v := value.(type) {
+	case string:
+		return (!t.Literal && strings.Contains(v, "${")) || strings.Contains(v, "ENC[") || strings.Contains(v, "<path:") || strings.Contains(v, "⟦")
+	case []any:
+		return slices.ContainsFunc(v, t.Unresolved)
+	case map[string]any:
+		for key, child := range v {
+			if t.Unresolved(key) || t.Unresolved(child) {
+				return true
+			}
+		}
+	}
+	return false
+}
