@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+)
+
+const maxPassword = 4096
+
+// harborImportFlags are the flags of import harbor.
+type harborImportFlags struct {
+	importer.Options
+
+	passwordStdin                         bool
+	caFile, connection, clusterConnection string
+}
+
+func (c *command) importHarborCommand() *cobra.Command {
+	var f harborImportFlags
+	cmd := &cobra.Command{
+		Use: "harbor --url URL", Short: "Write resources that adopt the configuration of a running Harbor", Args: cobra.NoArgs,
+		Long: "Reads a Harbor and prints resources with creationPolicy Adopt, deletionPolicy Orphan and no secret values.\n" +
+			"Neither the command nor applying its output changes Harbor. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
+			"Exit codes: 0 everything was imported, 2 the command failed or left something out.",
+		Example: "  portcullis import harbor --url https://harbor.example.com --namespace registry > harbor.yaml",
+		RunE:    c.run(func(ctx context.Context, _ []string) (int, error) { return c.importHarbor(ctx, f) }),
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&f.URL, "url", "", "`URL` of Harbor (default $HARBOR_URL)")
+	flags.StringVarP(&f.Username, "username", "u", "", "`NAME` of the account (default $HARBOR_USERNAME, or admin)")
+	flags.BoolVar(&f.passwordStdin, "password-stdin", false, "read the password from standard input")
+	flags.StringVar(&f.caFile, "ca-file", "", "PEM `FILE` with the CA of Harbor's certificate")
+	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the resources")
+	flags.StringSliceVar(&f.Projects, "project", nil, "import only the projects in `LIST` and what they refer to")
+	flags.StringVar(&f.connection, "connection", "", "refer to the HarborConnection `NAME` instead of writing one")
+	flags.StringVar(&f.clusterConnection, "cluster-connection", "", "refer to the ClusterHarborConnection `NAME` instead")
+	cmd.MarkFlagsMutuallyExclusive("connection", "cluster-connection")
+	return cmd
+}
+
+func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, error) {
+	options, err := c.harborImportOptions(f)
+	if err != nil {
+		return ExitFailure, err
+	}
+	result, err := importer.Import(ctx, options)
+	if err != nil {
+		return ExitFailure, err
+	}
+	for _, line := range result.Warnings {
+		c.logf("warning: %s", report.Plain(line))
+	}
+	for _, line := range result.Omitted {
+		c.logf("not imported: %s", report.Plain(line))
+	}
+	c.logf("resources written: %d, not imported: %d", len(result.Resources), len(result.Omitted))
+	if options.Connection == nil {
+		c.logf("the connection reads its password from key %q of Secret %q; create it in the same namespace", importer.SecretKey, importer.SecretName)
+	}
+	if err := result.WriteYAML(c.Stdout); err != nil || len(result.Omitted) > 0 {
+		return ExitFailure, err
+	}
+	return ExitOK, nil
+}
+
+func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, error) {
+	o := f.Options
+	o.URL, o.Username = cmp.Or(o.URL, c.env("HARBOR_URL", "")), cmp.Or(o.Username, c.env("HARBOR_USERNAME", "admin"))
+	switch {
+	case o.URL == "":
+		return o, errors.New("no Harbor to read; set --url or HARBOR_URL")
+	case o.Namespace != "" && len(validation.IsDNS1123Label(o.Namespace)) > 0:
+		return o, fmt.Errorf("invalid --namespace %q; use lower-case letters, digits and dashes", o.Namespace)
+	case f.connection != "":
+		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.connection}
+	case f.clusterConnection != "":
+		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.clusterConnection, Kind: v1alpha1.KindClusterHarborConnection}
+	}
+	if f.caFile != "" {
+		bundle, err := fs.ReadFile(c.DirFS(filepath.Dir(f.caFile)), filepath.Base(f.caFile))
+		if err != nil {
+			return o, fmt.Errorf("read --ca-file: %w", err)
+		}
+		o.CABundle = strings.TrimPrefix(string(bundle), "\ufeff")
+	}
+	if o.Password = c.env("HARBOR_PASSWORD", ""); f.passwordStdin {
+		password, err := io.ReadAll(io.LimitReader(c.Stdin, maxPassword))
+		if err != nil {
+			return o, fmt.Errorf("read the password: %w", err)
+		}
+		o.Password = strings.TrimRight(strings.TrimPrefix(string(password), "\ufeff"), "\r\n")
+	}
+	if o.Password == "" {
+		return o, errors.New("no password; set HARBOR_PASSWORD or use --password-stdin")
+	}
+	return o, nil
+}

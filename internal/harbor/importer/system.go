@@ -1,0 +1,98 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+)
+
+// addSystem imports what belongs to no project.
+func (b *builder) addSystem(ctx context.Context, s *state) {
+	for _, r := range s.registries {
+		b.registries.reference(r.ID)
+	}
+	for _, r := range s.replications {
+		b.addReplication(ctx, r)
+	}
+	for _, g := range s.groups {
+		b.groups.reference(g.ID)
+	}
+	for _, u := range s.users {
+		b.addUser(ctx, u)
+	}
+	for _, r := range s.robots {
+		b.addRobot(ctx, nil, r, cmp.Or(s.settings.text("robot_name_prefix"), "robot$"))
+	}
+	for _, l := range s.labels {
+		b.addLabel(ctx, nil, l)
+	}
+	for _, scanner := range s.scanners {
+		b.addScanner(ctx, scanner)
+	}
+	b.addSchedules(ctx, s)
+	b.addConfiguration(ctx, s.settings)
+}
+
+type scanner struct {
+	object
+
+	URL             string `json:"url"`
+	SkipCertVerify  bool   `json:"skip_certVerify"`
+	UseInternalAddr bool   `json:"use_internal_addr"`
+	Disabled        bool   `json:"disabled"`
+	Default         bool   `json:"is_default"`
+}
+
+func (b *builder) addScanner(ctx context.Context, s scanner) {
+	id := b.identify("ScannerRegistration", nil, s.Name)
+	b.add(ctx, id, &v1alpha1.ScannerRegistrationSpec{
+		OwnedSpec: b.adopting(), Name: id.specName, URL: s.URL, Description: s.Description,
+		SkipCertVerify: s.SkipCertVerify, UseInternalAddr: s.UseInternalAddr, Disabled: s.Disabled, Default: s.Default,
+	})
+}
+
+type schedule struct {
+	Schedule v1alpha1.Schedule `json:"schedule"`
+	// Parameters are JSON in a string.
+	Parameters string `json:"job_parameters"`
+}
+
+// jobParameters are those of all scheduled jobs.
+type jobParameters struct {
+	v1alpha1.GCParameters
+
+	RetentionHours int64  `json:"audit_retention_hour"`
+	EventTypes     string `json:"include_event_types"`
+}
+
+func (b *builder) addSchedules(ctx context.Context, s *state) {
+	common, adopt := b.adopting().SettingsSpec, v1alpha1.CreationAdopt
+	gc, purge, scan := b.identify("GCSchedule", nil, "gc"), b.identify("PurgeAuditSchedule", nil, "purge"), b.identify("ScanAllSchedule", nil, "scan")
+	if p, ok := b.scheduled(gc, s.gc); ok {
+		b.add(ctx, gc, &v1alpha1.GCScheduleSpec{SettingsSpec: common, CreationPolicy: adopt, Schedule: s.gc.Schedule, Parameters: p.GCParameters})
+	}
+	if p, ok := b.scheduled(purge, s.purge); ok {
+		b.add(ctx, purge, &v1alpha1.PurgeAuditScheduleSpec{
+			SettingsSpec: common, CreationPolicy: adopt, Schedule: s.purge.Schedule,
+			Parameters: v1alpha1.PurgeAuditParameters{AuditRetentionHour: p.RetentionHours, IncludeEventTypes: p.EventTypes, DryRun: p.DryRun},
+		})
+	}
+	if _, ok := b.scheduled(scan, s.scanAll); ok {
+		b.add(ctx, scan, &v1alpha1.ScanAllScheduleSpec{SettingsSpec: common, CreationPolicy: adopt, Schedule: s.scanAll.Schedule})
+	}
+}
+
+// scheduled returns the parameters of a job, and whether there is a schedule to import.
+func (b *builder) scheduled(id identity, s schedule) (jobParameters, bool) {
+	var p jobParameters
+	if s.Schedule.Type == "" || s.Schedule.Type == "None" {
+		return p, false
+	}
+	if err := json.Unmarshal([]byte(cmp.Or(s.Parameters, "{}")), &p); err != nil {
+		b.omit(id, "its parameters cannot be read: "+err.Error())
+		return p, false
+	}
+	return p, true
+}

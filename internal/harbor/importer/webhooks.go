@@ -1,0 +1,44 @@
+package importer
+
+import (
+	"context"
+	"regexp"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+)
+
+// plainAddress has no credentials, no query, and only short lower-case words in its path. Chat and CI services put tokens in all three.
+var plainAddress = regexp.MustCompile(`^https?://[^/?#@]+(/([a-z_.-]{0,15}|v\d))*$`)
+
+type webhook struct {
+	object
+
+	Enabled    bool                    `json:"enabled"`
+	EventTypes []v1alpha1.WebhookEvent `json:"event_types"`
+	Targets    []struct {
+		Type           string `json:"type"`
+		Address        string `json:"address"`
+		PayloadFormat  string `json:"payload_format"`
+		SkipCertVerify bool   `json:"skip_cert_verify"`
+	} `json:"targets"`
+}
+
+func (b *builder) addWebhook(ctx context.Context, project *v1alpha1.ResourceReference, w webhook) {
+	id := b.identify("WebhookPolicy", project, w.Name)
+	spec := v1alpha1.WebhookPolicySpec{
+		OwnedSpec: b.adopting(), Name: id.specName, ProjectRef: *project, Description: w.Description, Enabled: &w.Enabled,
+		EventTypes: slices.Sorted(slices.Values(w.EventTypes)),
+	}
+	for _, t := range w.Targets {
+		if t.Type != "http" || !plainAddress.MatchString(t.Address) {
+			b.warn(id, "spec.targets is left out because an address may contain a token; Harbor keeps the targets")
+			spec.Targets = nil
+			break
+		}
+		spec.Targets = append(spec.Targets, v1alpha1.WebhookTarget{
+			Type: t.Type, Address: t.Address, PayloadFormat: t.PayloadFormat, SkipCertVerify: t.SkipCertVerify,
+		})
+	}
+	b.add(ctx, id, &spec)
+}
