@@ -60,7 +60,7 @@ func TestAProblemOfTheTemplatesIsToldAtTheValueBehindIt(t *testing.T) {
 		"one of a value, and one that either of two brings": {`{"mounts":{"a":"b"},"x":true,"y":true}`, []string{
 			written + "mounts: renders Pod p, whose", written + "y: renders Pod p, whose spec.volumes must be a list, not a string",
 		}},
-		"two problems, one behind another": {`{"tls":"on","bucket":{"a":"b"}}`, []string{written + "bucket: renders Pod p", written + "tls: must be a map, not text"}},
+		"two problems, one behind another": {`{"tls":"on","bucket":{"a":"b"}}`, []string{written + "bucket: must be text, not a map", written + "tls: must be a map, not text"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			facts := &build.Facts{Charts: build.Catalogue(t, touchy())}
