@@ -1,16 +1,13 @@
-// Package diff compares two sets of Kubernetes objects.
 package diff
 
 import (
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // What becomes of an object in an upgrade.
@@ -64,79 +61,25 @@ func indexOf(objects []*unstructured.Unstructured, like *unstructured.Unstructur
 	return slices.IndexFunc(objects, func(u *unstructured.Unstructured) bool { return object.RefOf(u).Same(ref) })
 }
 
-// changedFields returns the fields in which two states of an object differ.
+// changedFields returns the shapes of the fields that differ. Labels and annotations count as one field each. Of a Secret only the keys
+// count, since charts generate its values again with each render.
 func changedFields(before, after *unstructured.Unstructured) []string {
 	found := map[string]bool{}
-	compareValues("", withoutData(before), withoutData(after), found)
+	for _, f := range Fields(before.Object, after.Object) {
+		if f.Reordered || f.Before != nil && f.After != nil && after.GetKind() == "Secret" && holdsSecrets("Secret", f.Path[0]) {
+			continue
+		}
+		for _, metadata := range []string{"metadata.labels", "metadata.annotations"} {
+			if prefix, _, ok := strings.Cut(f.Shape, metadata); ok {
+				f.Shape = prefix + metadata
+			}
+		}
+		found[f.Shape] = true
+	}
 	return slices.Sorted(maps.Keys(found))
-}
-
-// withoutData keeps of the data of a Secret only its keys: charts generate values again with each render.
-func withoutData(u *unstructured.Unstructured) map[string]any {
-	if u.GetAPIVersion() != "v1" || u.GetKind() != "Secret" {
-		return u.Object
-	}
-	content := maps.Clone(u.Object)
-	for _, field := range []string{"data", "stringData"} {
-		data, _ := content[field].(map[string]any)
-		keys := make(map[string]any, len(data))
-		for key := range data {
-			keys[key] = ""
-		}
-		content[field] = keys
-	}
-	return content
-}
-
-// compareValues adds the deepest fields that differ. Items of a list are paired by their names; labels and annotations count as one
-// field each.
-func compareValues(at string, a, b any, found map[string]bool) {
-	if reflect.DeepEqual(a, b) {
-		return
-	}
-	if itemsA, itemsB := byName(a), byName(b); itemsA != nil && itemsB != nil {
-		for name := range union(itemsA, itemsB) {
-			compareValues(at+"[]", itemsA[name], itemsB[name], found)
-		}
-		return
-	}
-	mapA, okA := a.(map[string]any)
-	mapB, okB := b.(map[string]any)
-	if !okA || !okB || IsMetadata(at) {
-		found[at] = true
-		return
-	}
-	for key := range union(mapA, mapB) {
-		compareValues(values.Path{key}.Under(at), mapA[key], mapB[key], found)
-	}
 }
 
 // IsMetadata reports whether a field holds labels or annotations, which mostly name the version.
 func IsMetadata(field string) bool {
 	return strings.HasSuffix(field, "metadata.labels") || strings.HasSuffix(field, "metadata.annotations")
-}
-
-// byName returns the items of a list by their names, nil where one has none or two have the same.
-func byName(list any) map[string]any {
-	items, _ := list.([]any)
-	out := make(map[string]any, len(items))
-	for _, item := range items {
-		content, _ := item.(map[string]any)
-		name, _ := content["name"].(string)
-		if name == "" || out[name] != nil {
-			return nil
-		}
-		out[name] = item
-	}
-	if len(out) == 0 {
-		return nil
-	}
-	return out
-}
-
-func union(a, b map[string]any) map[string]any {
-	out := make(map[string]any, len(a)+len(b))
-	maps.Copy(out, a)
-	maps.Copy(out, b)
-	return out
 }

@@ -1,0 +1,101 @@
+package hazard
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+)
+
+const (
+	kindClaim       = "PersistentVolumeClaim"
+	kindStatefulSet = "StatefulSet.apps"
+)
+
+// Data says what is lost when an object is deleted. It is empty for an object that can simply be created again.
+func Data(u *unstructured.Unstructured) string {
+	switch {
+	case is(u, kindClaim):
+		return "the data on its volume"
+	case is(u, "Namespace"):
+		return "everything in it"
+	case is(u, "CustomResourceDefinition.apiextensions.k8s.io"):
+		return "every resource of its kind"
+	case deletesClaims(u, "whenDeleted"):
+		return "its volumes (whenDeleted: Delete)"
+	}
+	return ""
+}
+
+// ScalesVolumesAway reports whether a StatefulSet gets fewer replicas and deletes the claims of those that go.
+func ScalesVolumesAway(before, after *unstructured.Unstructured) bool {
+	from, _ := value(before, "spec", "replicas").(int64)
+	to, set := value(after, "spec", "replicas").(int64)
+	return set && to < from && deletesClaims(after, "whenScaled")
+}
+
+// EmptyVolumes describes the loss if a StatefulSet that is added continues one that is removed, under another name or in another
+// namespace. It is empty if the two look unrelated or have no volumes.
+func EmptyVolumes(removed, added *unstructured.Unstructured) string {
+	old, next := claimTemplates(removed), claimTemplates(added)
+	if len(old) == 0 || len(next) == 0 || !sameApplication(removed, added) {
+		return ""
+	}
+	claims := func(u *unstructured.Unstructured, template string) string {
+		return strings.TrimPrefix(u.GetNamespace()+"/"+template+"-"+u.GetName()+"-*", "/")
+	}
+	from, to := claims(removed, old[0]), claims(added, next[0])
+	if from == to {
+		return ""
+	}
+	return fmt.Sprintf("StatefulSet %s replaces %s and starts on empty volumes: it uses the claims %s, and the data is in %s",
+		added.GetName(), removed.GetName(), to, from)
+}
+
+// sameApplication compares the first containers, since unrelated workloads share sidecars.
+func sameApplication(a, b *unstructured.Unstructured) bool {
+	first := func(u *unstructured.Unstructured) (name, image string) {
+		if containers := names(value(u, "spec", "template", "spec", "containers"), "name"); len(containers) > 0 {
+			name = containers[0]
+		}
+		image = diff.Images(u)[name]
+		image, _, _ = strings.Cut(strings.ReplaceAll(image[strings.LastIndex(image, "/")+1:], "@", ":"), ":")
+		return name, image
+	}
+	nameA, imageA := first(a)
+	nameB, imageB := first(b)
+	return imageA == imageB || nameA == nameB && !slices.Contains([]string{"app", "main"}, nameA)
+}
+
+// HasVolumes reports whether an object is a StatefulSet with volume claim templates.
+func HasVolumes(u *unstructured.Unstructured) bool { return len(claimTemplates(u)) > 0 }
+
+// Uses reports whether an object is a claim that the first pod of a StatefulSet mounts.
+func Uses(set, claim *unstructured.Unstructured) bool {
+	template, ok := strings.CutSuffix(claim.GetName(), "-"+set.GetName()+"-0")
+	return ok && is(claim, kindClaim) && slices.Contains(claimTemplates(set), template)
+}
+
+func deletesClaims(u *unstructured.Unstructured, when string) bool {
+	return HasVolumes(u) && value(u, "spec", "persistentVolumeClaimRetentionPolicy", when) == "Delete"
+}
+
+func claimTemplates(u *unstructured.Unstructured) []string {
+	if !is(u, kindStatefulSet) {
+		return nil
+	}
+	return names(value(u, "spec", "volumeClaimTemplates"), "metadata", "name")
+}
+
+func names(list any, path ...string) []string {
+	items, _ := list.([]any)
+	out := make([]string, len(items))
+	for i, item := range items {
+		content, _ := item.(map[string]any)
+		out[i], _, _ = unstructured.NestedString(content, path...)
+	}
+	return out
+}

@@ -1,0 +1,145 @@
+// Package hazard judges the change of one object: whether the API server refuses the update, and what data a deletion takes with it.
+// The caller decides whether its applier makes that update or deletion at all.
+package hazard
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+)
+
+// Refusal is a reason why an object cannot be updated. It quotes no value.
+type Refusal struct {
+	// Field and Detail are the API server's.
+	Field, Detail string
+	// Changed are the differences behind it.
+	Changed []diff.Field
+	// Unless names a state of the cluster in which the update succeeds. It is empty if the refusal is certain.
+	Unless string
+	// Remedy is set where there is a better one than replacing the object.
+	Remedy string
+}
+
+// Message says that the named object cannot be updated, and why.
+func (r Refusal) Message(object string) string {
+	text := object + " cannot be updated: " + r.Field + ": " + r.Detail
+	if len(r.Changed) > 0 && diff.Within(r.Changed[0].Shape, r.Field) && r.Changed[0].Shape != r.Field {
+		text += " (" + r.Changed[0].Shape + " changes)"
+	}
+	return text
+}
+
+// Refusals returns why the API server refuses to update a built-in object. Before is the previous manifest or the live object.
+// ServerSide says that the update may be a server-side apply.
+func Refusals(ctx context.Context, before, after *unstructured.Unstructured, serverSide bool) []Refusal {
+	if before.GetAPIVersion() != after.GetAPIVersion() {
+		return nil
+	}
+	var out []Refusal
+	for _, e := range apiserver.ValidateUpdate(ctx, bound(before), after) {
+		detail, _, _ := strings.Cut(e.Detail, "\n") // The rest is a dump of both values.
+		if !slices.ContainsFunc(out, func(r Refusal) bool { return diff.Overlap(r.Field, e.Field) }) {
+			out = append(out, Refusal{Field: e.Field, Detail: detail, Unless: expires(before)})
+		}
+	}
+	if len(out) == 0 {
+		out = defaultedByCluster(before, after, serverSide)
+	}
+	for i, r := range out {
+		out[i].Changed = Changed(before, after, r.Field)
+	}
+	return out
+}
+
+// Changed returns the differences in a field that remain after the API server's defaulting.
+func Changed(before, after *unstructured.Unstructured, field string) []diff.Field {
+	a, known := apiserver.Default(before)
+	b, alsoKnown := apiserver.Default(after)
+	if known != alsoKnown {
+		a, b = before, after
+	}
+	return slices.DeleteFunc(diff.Fields(a.Object, b.Object), func(f diff.Field) bool {
+		// The error for a claim names all of its spec, although the size may change.
+		resized := is(after, kindClaim) && field == "spec" && diff.Within(f.Name, "spec.resources.requests")
+		// The server ignores the type of a claim template, and adds it to live objects.
+		typed := f.Shape == "spec.volumeClaimTemplates[].apiVersion" || f.Shape == "spec.volumeClaimTemplates[].kind"
+		return resized || typed || !diff.Overlap(f.Path.String(), field)
+	})
+}
+
+// bound gives the manifest of a claim the status of one in use, which may grow and may not shrink.
+func bound(u *unstructured.Unstructured) *unstructured.Unstructured {
+	if !is(u, kindClaim) || u.GetUID() != "" {
+		return u
+	}
+	u = u.DeepCopy()
+	u.Object["status"] = map[string]any{"phase": "Bound", "capacity": value(u, "spec", "resources", "requests")}
+	return u
+}
+
+func expires(u *unstructured.Unstructured) string {
+	if is(u, "Job.batch") && value(u, "spec", "ttlSecondsAfterFinished") != nil {
+		return "ttlSecondsAfterFinished has deleted it by then"
+	}
+	return ""
+}
+
+// defaultedByCluster finds conflicts with values that the cluster added to the previous manifest.
+func defaultedByCluster(before, after *unstructured.Unstructured, serverSide bool) []Refusal {
+	added := func(path ...string) bool { return value(before, path...) == nil && value(after, path...) != nil }
+	recreates := func(u *unstructured.Unstructured) bool { return value(u, "spec", "strategy", "type") == "Recreate" }
+	switch {
+	case before.GetUID() != "":
+	case is(after, kindClaim) && added("spec", "storageClassName"):
+		return []Refusal{{Field: "spec.storageClassName", Detail: "field is immutable", Unless: "the claim already got this class by default"}}
+	case is(after, kindClaim) && added("spec", "volumeName"):
+		return []Refusal{{Field: "spec.volumeName", Detail: "field is immutable", Unless: "the claim is already bound to this volume"}}
+	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && value(before, "spec", "strategy", "rollingUpdate") == nil:
+		return []Refusal{{
+			Field: "spec.strategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
+			Unless: "it is applied client-side",
+			Remedy: "first run: kubectl patch " + Target(after) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`,
+		}}
+	}
+	return nil
+}
+
+// Procedure says how to replace an object whose update is refused, without losing data.
+func Procedure(u *unstructured.Unstructured, r Refusal) string {
+	switch {
+	case Data(u) != "" && !is(u, kindStatefulSet) || is(u, "PersistentVolume"):
+		return "create one with another name and move the data"
+	case !is(u, kindStatefulSet):
+		return `run "kubectl delete ` + Target(u) + `" so that it is created again`
+	case r.Field == "spec.selector" && Data(u) == "":
+		return `run "kubectl delete ` + Target(u) + `", which stops its pods and keeps its volumes`
+	}
+	orphan := `run "kubectl delete ` + Target(u) + ` --cascade=orphan", which keeps its pods and volumes`
+	if slices.ContainsFunc(r.Changed, func(f diff.Field) bool { return f.Key() == "storage" }) {
+		return "expand each of its PersistentVolumeClaims (none can shrink) and " + orphan
+	}
+	return orphan
+}
+
+// Target names an object in the arguments of kubectl.
+func Target(u *unstructured.Unstructured) string {
+	target := strings.ToLower(u.GetKind()) + " " + u.GetName()
+	if u.GetNamespace() != "" {
+		target += " -n " + u.GetNamespace()
+	}
+	return target
+}
+
+func is(u *unstructured.Unstructured, groupKind string) bool {
+	return u.GroupVersionKind().GroupKind().String() == groupKind
+}
+
+func value(u *unstructured.Unstructured, path ...string) any {
+	found, _, _ := unstructured.NestedFieldNoCopy(u.Object, path...)
+	return found
+}
