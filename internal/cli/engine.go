@@ -33,6 +33,9 @@ func (c *command) loadFrom(ctx context.Context, files fs.FS, paths []string) (*r
 
 func (c *command) repoOptions(ctx context.Context, paths []string) repo.Options {
 	location := repo.Find(paths, c.WorkingDir, c.DirFS)
+	if c.rootDir != "" {
+		location.Root = c.rootDir
+	}
 	return repo.Options{Location: location, Repositories: c.repositories(ctx, location), Stdin: c.Stdin, Fetch: c.fetcher(ctx)}
 }
 

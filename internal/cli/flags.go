@@ -21,6 +21,7 @@ const (
 
 // options are what the flags say.
 type options struct {
+	baseOptions
 	charts         string
 	kubeVersion    string
 	kubeVersionSet bool

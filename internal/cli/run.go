@@ -54,6 +54,8 @@ type Env struct {
 	Puller func() Puller
 	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
 	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
+	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
+	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
 	// Lookup reads an environment variable, as os.LookupEnv does.
 	Lookup func(name string) (string, bool)
 	// Build is what version prints.
@@ -111,7 +113,7 @@ func (c *command) root() *cobra.Command {
 	}
 	root.SetOut(c.Stdout)
 	root.SetErr(c.Stderr)
-	root.AddCommand(c.validateCommand(), c.valuesCommand(), c.renderCommand(),
+	root.AddCommand(c.validateCommand(), c.diffCommand(), c.valuesCommand(), c.renderCommand(),
 		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
 		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),

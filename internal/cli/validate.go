@@ -22,6 +22,7 @@ func (c *command) validateCommand() *cobra.Command {
 		},
 		RunE: c.run(c.validate),
 	}
+	c.addBaseFlag(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addOutputFlag(cmd, report.Formats()...)
@@ -43,6 +44,9 @@ func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 }
 
 func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error) {
+	if c.base != "" {
+		return c.lintChange(ctx, paths)
+	}
 	snapshot, err := c.load(ctx, paths)
 	if err != nil {
 		return nil, err

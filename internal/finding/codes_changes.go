@@ -1,0 +1,19 @@
+package finding
+
+// Codes about a change from one revision to another. docs/codes-changes.md explains each.
+const (
+	// UpdateRefused is a change to an existing object that the API server refuses, such as one to an immutable field.
+	UpdateRefused Code = "UpdateRefused"
+	// DataLoss is a change that deletes a PersistentVolumeClaim, CRD or Namespace, or starts a StatefulSet on empty volumes.
+	DataLoss Code = "DataLoss"
+	// ValueDropped is a value that affected the output of the previous chart and does nothing in the new one.
+	ValueDropped Code = "ValueDropped"
+	// DefaultChanged is a default that a chart bump changes and that reaches the rendered objects.
+	DefaultChanged Code = "DefaultChanged"
+	// CRDNotUpgraded is a change in the crds folder of a chart that the upgrade skips.
+	CRDNotUpgraded Code = "CRDNotUpgraded"
+	// ChartDowngrade is a release that moves to an older chart version.
+	ChartDowngrade Code = "ChartDowngrade"
+	// NotCompared is a changed release whose objects are unknown in one of the two revisions.
+	NotCompared Code = "NotCompared"
+)

@@ -1,0 +1,171 @@
+package compare
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+)
+
+const (
+	argoHook        = "argocd.argoproj.io/hook"
+	argoSyncOptions = "argocd.argoproj.io/sync-options"
+	fluxPrefix      = "kustomize.toolkit.fluxcd.io/"
+	operatorPrefix  = "fluxcd.controlplane.io/"
+
+	unknownPruning = "the tool that applies it does not prune"
+)
+
+// treatment is what a resource does with one object that it applies.
+type treatment struct {
+	// prunes says that the object is deleted once the resource no longer has it, unless the condition in unless holds.
+	prunes bool
+	unless string
+	// cascades says that it is deleted with the resource.
+	cascades bool
+	// keep is the setting that prevents both.
+	keep string
+	// frozen says that it is never updated, and recreates that it is deleted and created when an update is refused.
+	frozen, recreates bool
+	// force is the setting that turns recreates on.
+	force      string
+	serverSide bool
+	// guessed says that the repository does not tell how the object is applied.
+	guessed bool
+}
+
+// treat returns what an owner, which may be nil or of the other revision, does with an object.
+func treat(owner, n *node) treatment {
+	if n.release != nil && n.release.Applier == chartcheck.Operator {
+		_, frozen := object.NeverApplied(n)
+		_, kept := object.NeverPruned(n)
+		return treatment{prunes: !frozen && !kept, cascades: !frozen && !kept, keep: helmKeep(n), frozen: frozen, serverSide: true}
+	}
+	if owner != nil {
+		switch owner.id.kind {
+		case kindHelmRelease:
+			return byHelmRelease(owner, n)
+		case kindKustomization:
+			return byKustomization(owner, n)
+		case kindResourceSet:
+			return byResourceSet(n)
+		case kindApplication:
+			return byApplication(owner, n)
+		case kindApplicationSet:
+			policy := owner.text("spec", "syncPolicy", "applicationsSync")
+			return treatment{prunes: policy != "create-only" && policy != "create-update", cascades: true}
+		}
+	}
+	kept := object.Kept(n) || n.marked(fluxPrefix+"prune", "disabled") || syncOption(nil, n, "Prune") == "false"
+	return treatment{
+		prunes: !kept, cascades: !kept, unless: unknownPruning, keep: "a setting that turns pruning off for " + n.String(), guessed: true,
+		recreates: n.marked(fluxPrefix+"force", "enabled") || syncOption(nil, n, "Force") == "true",
+	}
+}
+
+func annotated(n *node, key, value string) string {
+	return "the annotation " + key + ": " + value + " on " + n.String()
+}
+
+func helmKeep(n *node) string { return annotated(n, object.AnnotationResourcePolicy, "keep") }
+
+// byHelmRelease has no recreates: upgrade.force replaces an object with a PUT, which is validated like any update.
+func byHelmRelease(owner, n *node) treatment {
+	kept := object.Kept(n) || owner.text("spec", "commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep"
+	mode := owner.text("spec", "upgrade", "serverSideApply")
+	installed, set := owner.value("spec", "install", "serverSideApply").(bool)
+	return treatment{
+		prunes: !kept, cascades: !kept && !owner.enabled("spec", "suspend"), keep: helmKeep(n),
+		frozen:     n.role == crdsFolder && owner.text("spec", "upgrade", "crds") != "CreateReplace",
+		serverSide: mode == "enabled" || mode != "disabled" && (installed || !set),
+	}
+}
+
+// reinstalledFor returns the field of a HelmRelease whose change makes Flux uninstall the release before it installs it again.
+func reinstalledFor(before *release) string {
+	if before == nil || before.twin == nil || before.resource.id.kind != kindHelmRelease {
+		return ""
+	}
+	after := before.twin
+	storage := func(r *release) string {
+		return cmp.Or(r.resource.text("spec", "storageNamespace"), r.resource.id.namespace)
+	}
+	named := func(r *release) string { return r.resource.text("spec", "releaseName") }
+	switch {
+	case before.Key.Name != after.Key.Name && named(before) != named(after):
+		return "spec.releaseName"
+	case before.Key != after.Key:
+		return "spec.targetNamespace"
+	case storage(before) != storage(after):
+		return "spec.storageNamespace"
+	case before.chartName() != after.chartName() && after.resource.text("spec", "upgrade", "chartNameChangeStrategy") != "InPlaceUpdate":
+		if after.resource.value("spec", "chartRef") != nil {
+			return "spec.chartRef.name"
+		}
+		return "spec.chart.spec.chart"
+	}
+	return ""
+}
+
+func byKustomization(owner, n *node) treatment {
+	marked := func(key, value string) bool {
+		common := cmp.Or(owner.text("spec", "commonMetadata", "annotations", fluxPrefix+key), owner.text("spec", "commonMetadata", "labels", fluxPrefix+key))
+		return n.marked(fluxPrefix+key, value) || strings.EqualFold(common, value)
+	}
+	ignored := marked("reconcile", "disabled") || marked("ssa", "ignore")
+	kept, prune := ignored || marked("prune", "disabled"), owner.enabled("spec", "prune")
+	policy := cmp.Or(owner.text("spec", "deletionPolicy"), "MirrorPrune")
+	return treatment{
+		prunes:   prune && !kept,
+		cascades: !kept && !owner.enabled("spec", "suspend") && policy != "Orphan" && (prune || policy != "MirrorPrune"),
+		keep:     annotated(n, fluxPrefix+"prune", "disabled"), force: annotated(n, fluxPrefix+"force", "enabled"),
+		frozen: ignored || marked("ssa", "IfNotPresent"), recreates: owner.enabled("spec", "force") || marked("force", "enabled"), serverSide: true,
+	}
+}
+
+func byResourceSet(n *node) treatment {
+	kept := n.marked(operatorPrefix+"prune", "disabled")
+	return treatment{
+		prunes: !kept, cascades: !kept, keep: annotated(n, operatorPrefix+"prune", "disabled"),
+		recreates: n.marked(operatorPrefix+"force", "enabled"), serverSide: true,
+	}
+}
+
+// byApplication follows Argo CD, which never deletes a CRD, and for which Helm's keep annotation means Delete=false but not Prune=false.
+// Replace=true alone is a PUT, which is validated like any update.
+func byApplication(app, n *node) treatment {
+	finalized := slices.ContainsFunc(app.GetFinalizers(), func(name string) bool { return strings.HasPrefix(name, "resources-finalizer.argocd.argoproj.io") }) ||
+		app.ownedBy(kindApplicationSet) && !app.owner.enabled("spec", "syncPolicy", "preserveResourcesOnDeletion")
+	prune, deletion := syncOption(app, n, "Prune"), syncOption(app, n, "Delete")
+	t := treatment{
+		prunes:   n.id.kind != kindCRD && prune != "false",
+		cascades: n.id.kind != kindCRD && finalized && deletion != "false" && deletion != "confirm" && !object.Kept(n),
+		keep:     annotated(n, argoSyncOptions, "Prune=false,Delete=false"), force: annotated(n, argoSyncOptions, "Force=true,Replace=true"),
+		recreates:  syncOption(app, n, "Force") == "true" || n.twin != nil && syncOption(nil, n.twin, "Force") == "true",
+		serverSide: syncOption(app, n, "ServerSideApply") == "true" && syncOption(app, n, "Replace") != "true",
+	}
+	automated, set := app.value("spec", "syncPolicy", "automated", "enabled").(bool)
+	if prune == "confirm" || !app.enabled("spec", "syncPolicy", "automated", "prune") || set && !automated {
+		t.unless = "it is left out of every manual prune"
+	}
+	return t
+}
+
+// syncOption returns an option from the annotation of an object, or else from its Application.
+func syncOption(app, n *node, name string) string {
+	options := strings.Split(n.annotation(argoSyncOptions), ",")
+	if app != nil {
+		shared, _, _ := unstructured.NestedStringSlice(app.Object, "spec", "syncPolicy", "syncOptions")
+		options = append(options, shared...)
+	}
+	for _, option := range options {
+		if value, ok := strings.CutPrefix(strings.TrimSpace(option), name+"="); ok {
+			return value
+		}
+	}
+	return ""
+}

@@ -1,0 +1,134 @@
+// Package compare judges the change between two revisions of a repository: which findings are new, which updates the API server
+// refuses, what is deleted, and which written line causes each difference.
+package compare
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Revision is one state of a repository, with the options to check it.
+type Revision struct {
+	Snapshot *repo.Snapshot
+	Options  lint.Options
+	// CRDs are known to every cluster, in addition to those that it applies.
+	CRDs []*unstructured.Unstructured
+}
+
+// Comparison is the outcome of Run.
+type Comparison struct {
+	// Result has the entries of the new revision with their new findings, and one for each removed resource with a hazard.
+	Result *lint.Result
+
+	base, head *side
+	// changes are the objects that are added, changed or removed.
+	changes []*change
+	// upgrades holds the releases whose inputs changed and that are rendered on both sides, by their new side.
+	upgrades map[*release]*upgrade
+	masker   func() *diff.Masker
+}
+
+// change is one object in both revisions. Before or after is nil if it is added or removed.
+type change struct {
+	before, after *node
+	// fields are the differences that random output does not explain, and random counts the others.
+	fields []diff.Field
+	random int
+}
+
+// Run checks what differs between two revisions. It renders the releases whose inputs changed, and those needed to judge them.
+func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
+	selected, err := survey(ctx, base)
+	if err != nil {
+		return nil, err
+	}
+	c, err := check(ctx, base, head, selected)
+	if err == nil && selected.widen(c) {
+		c, err = check(ctx, base, head, selected)
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.masker = sync.OnceValue(c.newMasker)
+	c.dropExisting()
+	c.reportGaps()
+	c.eachUpgrade(func(u *upgrade) { c.reportBump(ctx, u) })
+	c.reportUpdates(ctx)
+	c.reportDeletions(ctx)
+	c.reportEmptyVolumes(ctx)
+	return c, interrupted(ctx)
+}
+
+func check(ctx context.Context, base, head Revision, selected *selection) (*Comparison, error) {
+	before, after, err := selected.run(ctx, base, head)
+	if err != nil {
+		return nil, err
+	}
+	c := &Comparison{Result: after, base: newSide(base, before), head: newSide(head, after), upgrades: map[*release]*upgrade{}}
+	c.base.isBase, c.base.other, c.head.other = true, c.head, c.base
+	alignClusters(c.base, c.head)
+	markSame(c.base, c.head)
+	parallel(slices.Concat(c.base.releases, c.head.releases), func(r *release) { r.findRandom(ctx) })
+	pair(c.base, c.head)
+	for _, r := range c.head.releases {
+		if !r.same && r.Rendered != nil && r.twin != nil && r.twin.Rendered != nil {
+			c.upgrades[r] = &upgrade{before: r.twin, after: r}
+		}
+	}
+	for _, n := range c.head.nodes {
+		if ch := changeOf(n); n.compared() && (n.twin == nil || len(ch.fields)+ch.random > 0) {
+			c.changes = append(c.changes, ch)
+		}
+	}
+	for _, n := range c.base.nodes {
+		if n.twin == nil && n.compared() {
+			c.changes = append(c.changes, &change{before: n})
+		}
+	}
+	return c, nil
+}
+
+func (c *Comparison) eachUpgrade(do func(*upgrade)) {
+	parallel(c.head.releases, func(r *release) {
+		if u := c.upgrades[r]; u != nil {
+			do(u)
+		}
+	})
+}
+
+// upgradeOf returns the upgrade of the release that renders an object of either side, if there is one.
+func (c *Comparison) upgradeOf(n *node) *upgrade {
+	if n.release != nil && n.side == c.base {
+		return c.upgrades[n.release.twin]
+	}
+	return c.upgrades[n.release]
+}
+
+func parallel[T any](items []T, do func(T)) {
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for _, item := range items {
+		group.Go(func() error {
+			do(item)
+			return nil
+		})
+	}
+	_ = group.Wait() // No function fails.
+}
+
+func interrupted(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("interrupted: %w", err)
+	}
+	return nil
+}
