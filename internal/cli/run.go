@@ -117,7 +117,7 @@ func (c *command) root() *cobra.Command {
 		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
 		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),
-		c.importCommand(), c.schemaCommand(), c.versionCommand())
+		c.importCommand(c.importGitLabCommand()), c.schemaCommand(), c.versionCommand())
 	return root
 }
 

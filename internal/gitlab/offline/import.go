@@ -1,0 +1,143 @@
+//go:build bridge
+
+package offline
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// HelmRelease is a release of the GitLab chart that Helm installed.
+type HelmRelease struct {
+	Name, Namespace, ChartVersion string
+	// Values is the output of helm get values in any of its formats, and File its name in messages.
+	Values []byte
+	File   string
+}
+
+// Import is the GitLabCore that adopts a Helm release, and what adopting it changes.
+type Import struct {
+	from HelmRelease
+	// values are those of the resource, credentials included.
+	values   map[string]any
+	computed bool
+	// pinned are chart defaults that the resource spells out, because the operator's defaults differ.
+	pinned    []values.Leaf
+	overrides []valueChange
+	findings  []finding.Fault
+	// before and after are the release as Helm and the operator render it.
+	before, after *lint.Release
+}
+
+type valueChange struct {
+	path     values.Path
+	from, to string
+}
+
+// Refused reports whether admission would refuse the resource.
+func (i *Import) Refused() bool { return finding.Verdict{Faults: i.findings}.Refused() }
+
+// Import converts a Helm release into a GitLabCore that renders the same objects, as far as the operator's overrides allow.
+func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Target) (*Import, error) {
+	i := &Import{from: from}
+	if err := i.decode(); err != nil {
+		return nil, err
+	}
+	helm := values.Merge(values.Tree(values.FreeForm, valuesField, values.DeepCopy(i.values)))
+	request := lint.Request{Target: target, Resources: &repo.Cluster{}, NoRender: true}
+	if err := i.check(ctx, k, request); err != nil {
+		return nil, err
+	}
+	if i.after.Chart == nil {
+		return nil, fmt.Errorf("chart gitlab %[1]s is not in the directory of --charts; download it with: "+
+			"helm pull gitlab --repo https://charts.gitlab.io --version %[1]s --destination DIR", from.ChartVersion)
+	}
+	defaults, err := k.tools.Schemas.Defaults(i.after.Chart)
+	if err != nil {
+		return nil, fmt.Errorf("read the chart's defaults: %w", err)
+	}
+	i.keepChartDefaults(values.Merge(values.Tree(values.FreeForm, "", defaults), values.Tree(values.FreeForm, "", helm.Values())))
+	request.NoRender = false
+	if err := i.check(ctx, k, request); err != nil || i.after.Rendered == nil {
+		return i, err
+	}
+	i.before = k.renderAsHelm(ctx, *i.after, helm)
+	return i, nil
+}
+
+// renderAsHelm renders a release with Helm's values alone. It returns nil if that fails: Helm may have seen other APIs.
+func (k *Checker) renderAsHelm(ctx context.Context, release lint.Release, helm values.Effective) *lint.Release {
+	release.Effective, release.Check.Effective = helm, helm
+	request := release.Check.Request()
+	// In the cluster, lookup finds the generated Secrets, so they are no difference.
+	request.Found = map[render.LookupKey]map[string]any{}
+	for _, u := range release.Rendered.Objects {
+		if u.GetKind() == "Secret" {
+			request.Found[render.LookupKey{APIVersion: "v1", Kind: "Secret", Namespace: release.Key.Namespace, Name: u.GetName()}] = u.Object
+		}
+	}
+	rendered, err := k.tools.Renderer.Render(ctx, request)
+	if err != nil {
+		return nil
+	}
+	release.Rendered = &rendered
+	return &release
+}
+
+func (i *Import) check(ctx context.Context, k *Checker, request lint.Request) error {
+	request.Object = i.resource(values.DeepCopy(i.values), false)
+	outcomes, err := k.Check(ctx, request)
+	if err != nil {
+		return err
+	}
+	i.after, i.findings = outcomes[0].Release, outcomes[0].Faults
+	return nil
+}
+
+// keepChartDefaults undoes the operator's defaults, which would turn off a running registry, and records what cannot be undone.
+// The settings of shared-secrets stay, because its Job cannot get RBAC from the operator.
+func (i *Import) keepChartDefaults(helm values.Effective) {
+	pins := values.NewBuilder(values.FreeForm)
+	for _, leaf := range i.after.Effective.Leaves() {
+		was, known := helm.Lookup(leaf.Path)
+		switch {
+		case !known || reflect.DeepEqual(was, leaf.Value):
+		case leaf.Origin.Kind == values.Derived && leaf.Path[0] != "shared-secrets":
+			pins.Set("", was, leaf.Path...)
+			i.pinned = append(i.pinned, values.Leaf{Path: leaf.Path, Value: was})
+		case leaf.Origin.Kind == values.Derived || leaf.Origin.Kind == values.Override:
+			i.overrides = append(i.overrides, valueChange{leaf.Path, values.Masked(leaf.Path, was), values.Masked(leaf.Path, leaf.Value)})
+		}
+	}
+	i.values = values.Merge(values.Tree(values.FreeForm, "", i.values), pins.Layer()).Values()
+}
+
+func (i *Import) secretName() string { return i.from.Name + "-imported-values" }
+
+// resource is unstructured so that it has only the fields that a person would write.
+func (i *Import) resource(inline map[string]any, withSecret bool) *unstructured.Unstructured {
+	chart := map[string]any{"values": inline}
+	if withSecret {
+		chart["valuesFrom"] = []any{map[string]any{"kind": "Secret", "name": i.secretName()}}
+	}
+	spec := map[string]any{
+		"adoptHelmRelease": true,
+		"version":          map[string]any{"type": "Static", "version": i.from.ChartVersion},
+		"chart":            chart,
+	}
+	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	u.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabCore))
+	u.SetName(i.from.Name)
+	u.SetNamespace(i.from.Namespace)
+	return u
+}

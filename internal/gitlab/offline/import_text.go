@@ -1,0 +1,168 @@
+//go:build bridge
+
+package offline
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Resource returns the GitLabCore as YAML. It refers to a Secret for the values that hold credentials.
+func (i *Import) Resource() ([]byte, error) {
+	inline, secret := i.split()
+	text, err := yaml.Marshal(i.resource(inline, len(secret.Values()) > 0))
+	if err != nil {
+		return nil, fmt.Errorf("encode the GitLabCore: %w", err)
+	}
+	return text, nil
+}
+
+// Secret returns that Secret as YAML.
+func (i *Import) Secret() ([]byte, error) {
+	_, secret := i.split()
+	content, err := yaml.Marshal(secret.Values())
+	if err != nil {
+		return nil, fmt.Errorf("encode the secret values: %w", err)
+	}
+	text, err := yaml.Marshal(corev1.Secret{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+		ObjectMeta: metav1.ObjectMeta{
+			Name: i.secretName(), Namespace: i.from.Namespace, Annotations: map[string]string{"operator.gitlab.com/config-source": "true"},
+		},
+		Data: map[string][]byte{"values.yaml": content},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("encode the Secret: %w", err)
+	}
+	return text, nil
+}
+
+// Report describes the findings, what adopting the release changes, and the remaining steps.
+func (i *Import) Report() string {
+	var out strings.Builder
+	section := func(title string, lines []string) {
+		if len(lines) > 0 {
+			out.WriteString(title + "\n")
+			for _, line := range lines {
+				out.WriteString("  " + report.Plain(line) + "\n")
+			}
+			out.WriteString("\n")
+		}
+	}
+	section("Findings:", i.findingLines())
+	section("Added to the values, because the operator's default differs from the chart's:", linesOf(i.pinned, func(l values.Leaf) string {
+		return l.Path.String() + ": " + values.Masked(l.Path, l.Value)
+	}))
+	section("Changed by the operator's overrides and defaults:", linesOf(i.overrides, func(c valueChange) string {
+		return c.path.String() + ": " + c.from + " -> " + c.to
+	}))
+	if _, secret := i.split(); len(secret.Values()) > 0 {
+		section("Moved to Secret "+i.secretName()+", because they look like credentials:", linesOf(secret.Leaves(), func(l values.Leaf) string {
+			return l.Path.String()
+		}))
+	}
+	section("Objects:", i.objectLines())
+	section("Steps:", i.steps())
+	return out.String()
+}
+
+func linesOf[T any](items []T, line func(T) string) []string {
+	out := make([]string, len(items))
+	for n, item := range items {
+		out[n] = line(item)
+	}
+	return out
+}
+
+func (i *Import) findingLines() []string {
+	// Helm has created the RBAC that ObjectSkipped asks for, and overrides have a section of their own.
+	shown := slices.DeleteFunc(slices.Clone(i.findings), func(f finding.Fault) bool {
+		return f.Severity == finding.Warning && (f.Code == finding.ObjectSkipped || f.Code == finding.OverriddenValue)
+	})
+	lines := linesOf(shown, func(f finding.Fault) string {
+		return fmt.Sprintf("%s: %s: %s: %s [%s]", i.locate(f.Field), f.Severity, f.Field, f.Text(), f.Code)
+	})
+	if i.computed {
+		lines = append(lines, i.from.File+": warning: computed values carry this chart's defaults into every upgrade; run helm get values without --all")
+	}
+	return lines
+}
+
+func (i *Import) objectLines() []string {
+	if i.before == nil {
+		return []string{"not compared: the chart does not render with these values; check --chart-version, --kube-version and --api-versions"}
+	}
+	var lines, restarts []string
+	for _, c := range compareReleases(i.before, i.after) {
+		name := c.Kind + " " + c.Name
+		switch c.Change {
+		case diff.Added:
+			lines = append(lines, "added      "+name)
+		case diff.Changed:
+			lines = append(lines, "changed    "+name+": "+strings.Join(c.Fields, ", "))
+		default:
+			lines = append(lines, "unmanaged  "+name)
+		}
+		if c.Kind != "Job" && slices.ContainsFunc(c.Fields, func(f string) bool { return strings.HasPrefix(f, "spec.template") }) {
+			restarts = append(restarts, name)
+		}
+	}
+	lines = append(lines, "Unmanaged objects, RBAC and CRDs stay in the cluster, but are no longer updated.")
+	if len(restarts) == 0 {
+		return append(lines, "No workload restarts.")
+	}
+	return append(lines, "These workloads restart: "+strings.Join(restarts, ", "))
+}
+
+func (i *Import) steps() []string {
+	kubectl := "kubectl -n " + i.from.Namespace
+	var lines []string
+	count := 0
+	step := func(text string, details ...string) {
+		count++
+		lines = append(lines, fmt.Sprintf("%d. %s", count, text))
+		lines = append(lines, linesOf(details, func(detail string) string { return "     " + detail })...)
+	}
+	if i.Refused() {
+		step("Fix the errors above and import again: the operator would refuse this resource.")
+	}
+	step("Back up the instance and its Secrets.")
+	step("Stop whatever runs Helm. Suspend a Flux HelmRelease before you delete it, or Flux uninstalls the release.")
+	if account := i.jobAccount(); account != "" {
+		step("Create the ServiceAccount of the chart's Secrets Job, unless it exists:",
+			kubectl+" create serviceaccount "+account,
+			kubectl+" create role "+account+" --verb=get,list,create,patch --resource=secrets",
+			fmt.Sprintf("%[1]s create rolebinding %[2]s --role=%[2]s --serviceaccount=%[3]s:%[2]s", kubectl, account, i.from.Namespace))
+	}
+	if _, secret := i.split(); len(secret.Values()) > 0 {
+		step("Create Secret "+i.secretName()+": repeat this command with", "--print-secret | kubectl create -f -")
+	}
+	step("Apply the GitLabCore, and wait:", kubectl+" wait --for=condition=Ready gitlabcore/"+i.from.Name+" --timeout=10m")
+	step("Delete Helm's record of the release:", kubectl+" delete secret -l owner=helm,name="+i.from.Name)
+	return append(lines, "Never run helm uninstall, upgrade or rollback on it: uninstalling deletes the running objects and the chart's volume claims.")
+}
+
+// jobAccount returns the ServiceAccount of the shared-secrets Job, or "" if the chart has no such Job.
+func (i *Import) jobAccount() string {
+	if i.after.Rendered == nil || !slices.ContainsFunc(i.after.Manifest().Objects, func(s lint.Staged) bool {
+		return s.Object.GetKind() == "Job" && strings.Contains(s.Object.GetName(), "shared-secrets")
+	}) {
+		return ""
+	}
+	value, _ := i.after.Effective.Lookup(values.Path{"shared-secrets", "serviceAccount", "name"})
+	if account, _ := value.(string); objectName.MatchString(account) {
+		return account
+	}
+	return ""
+}

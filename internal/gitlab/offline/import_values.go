@@ -1,0 +1,111 @@
+//go:build bridge
+
+package offline
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const valuesField = "spec.chart.values"
+
+var (
+	helmHeading = regexp.MustCompile(`(?m)^(USER-SUPPLIED|COMPUTED) VALUES:`)
+	// Under these keys the GitLab chart and Kubernetes expect a name, not a credential.
+	referenceKey = regexp.MustCompile(`^(secret|key|topologyKey|.*[sS]ecretName|existing\w*Secret\w*|.*[pP]ullSecrets)$`)
+	objectName   = regexp.MustCompile(`^[\w./-]{1,253}$`)
+)
+
+// decode reads the values. The heading of Helm's default format becomes a comment, which keeps the line numbers.
+func (i *Import) decode() error {
+	// Windows PowerShell redirects output as UTF-16.
+	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), i.from.Values)
+	if err != nil {
+		return fmt.Errorf("%s: %w", i.from.File, err)
+	}
+	if len(bytes.TrimSpace(text)) == 0 {
+		return fmt.Errorf("%s is empty; did helm get values fail?", i.from.File)
+	}
+	i.computed = bytes.HasPrefix(helmHeading.Find(text), []byte("COMPUTED"))
+	i.from.Values = helmHeading.ReplaceAll(text, []byte("#"))
+	if i.values, err = values.Decode(i.from.Values); err != nil {
+		return fmt.Errorf("%s %w", i.from.File, err)
+	}
+	return nil
+}
+
+// split separates the values that hold credentials from the rest. A list stays whole, because Helm does not merge lists.
+func (i *Import) split() (inline map[string]any, secret values.Effective) {
+	open, closed := values.NewBuilder(values.FreeForm), values.NewBuilder(values.FreeForm)
+	for _, leaf := range values.Merge(values.Tree(values.FreeForm, "", i.values)).Leaves() {
+		if len(leaf.Path) > 0 && holdsCredential(leaf.Path[len(leaf.Path)-1], leaf.Value) {
+			closed.Set("", leaf.Value, leaf.Path...)
+		} else {
+			open.Set("", leaf.Value, leaf.Path...)
+		}
+	}
+	return values.Merge(open.Layer()).Values(), values.Merge(closed.Layer())
+}
+
+func holdsCredential(key string, value any) bool {
+	switch v := value.(type) {
+	case []any:
+		return slices.ContainsFunc(v, func(item any) bool { return holdsCredential(key, item) })
+	case map[string]any:
+		for field, child := range v {
+			if name, ok := v["name"].(string); ok && field == "value" {
+				field = name
+			}
+			if holdsCredential(field, child) {
+				return true
+			}
+		}
+		return false
+	case string:
+		if referenceKey.MatchString(key) && objectName.MatchString(v) {
+			return false
+		}
+		if strings.Contains(v, "PRIVATE KEY-----") {
+			return true
+		}
+	}
+	return values.Concealed(values.Path{key}, value) != value
+}
+
+// locate returns a finding's place in the values file: the line of its field, or of the nearest key above it.
+func (i *Import) locate(field string) string {
+	var document yaml.Node
+	decoder, err := values.YAMLNodes(i.from.Values)
+	if err != nil || decoder.Decode(&document) != nil || len(document.Content) == 0 {
+		return i.from.File
+	}
+	if key := keyOf(document.Content[0], nil, field); key != nil {
+		return fmt.Sprintf("%s:%d:%d", i.from.File, key.Line, key.Column)
+	}
+	return i.from.File
+}
+
+func keyOf(node *yaml.Node, parent values.Path, field string) *yaml.Node {
+	if node.Kind != yaml.MappingNode {
+		return nil
+	}
+	for pair := range slices.Chunk(node.Content, 2) {
+		path := append(slices.Clone(parent), pair[0].Value)
+		if rest, ok := strings.CutPrefix(field, path.Under(valuesField)); ok && (rest == "" || rest[0] == '.' || rest[0] == '[') {
+			if below := keyOf(pair[1], path, field); below != nil {
+				return below
+			}
+			return pair[0]
+		}
+	}
+	return nil
+}
