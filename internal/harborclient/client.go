@@ -31,7 +31,7 @@ const (
 	readAttempts = 3
 	// firstPause is that before the second attempt; it doubles.
 	firstPause = 200 * time.Millisecond
-	// atOnce is how many requests one client has under way.
+	// atOnce is how many requests one connection has under way.
 	atOnce = 8
 )
 
@@ -43,6 +43,10 @@ type Options struct {
 	Username, Password string
 	// Transport sends the requests. Clients of one Harbor share it.
 	Transport http.RoundTripper
+	// Slots limits the requests in flight of all clients that share it. Nil gives the client a limit of its own.
+	Slots Slots
+	// Login is shared by the clients with these credentials. Nil sends every request, however often Harbor refused them.
+	Login *Login
 	// Timeout bounds each request.
 	Timeout time.Duration
 	// Observe is told of each request, with the path without ids, and what it returns of its end: the status, or "error" where no answer
@@ -58,8 +62,13 @@ type Client struct {
 	options Options
 	base    *url.URL
 	http    *http.Client
-	slots   chan struct{}
 }
+
+// Slots is a limit of requests in flight.
+type Slots chan struct{}
+
+// NewSlots returns the limit for one connection.
+func NewSlots() Slots { return make(Slots, atOnce) }
 
 // New returns a client. The error says that the address cannot be used.
 func New(options Options) (*Client, error) {
@@ -68,8 +77,11 @@ func New(options Options) (*Client, error) {
 		return nil, errors.New("the address must begin with http:// or https:// and a host")
 	}
 	base.User, base.RawQuery, base.Fragment = nil, "", ""
+	if options.Slots == nil {
+		options.Slots = NewSlots()
+	}
 	return &Client{
-		options: options, base: base.JoinPath(apiPath), slots: make(chan struct{}, atOnce),
+		options: options, base: base.JoinPath(apiPath),
 		http: &http.Client{Transport: options.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 	}, nil
 }
@@ -99,20 +111,6 @@ func (c *Client) get(ctx context.Context, r call, out any) error {
 		return err
 	}
 	return c.decode(ctx, r, a, out)
-}
-
-// GetNamed reads one object by its name: without a hint Harbor takes a name of digits for an id.
-func (c *Client) GetNamed(ctx context.Context, at string, out any) error {
-	return c.get(ctx, call{method: http.MethodGet, path: at, header: http.Header{"X-Is-Resource-Name": {"true"}}}, out)
-}
-
-// Exists asks whether there is an object of this name, in the way that Harbor answers to every account.
-func (c *Client) Exists(ctx context.Context, at, field, name string) (bool, error) {
-	_, err := c.read(ctx, call{method: http.MethodHead, path: at, query: url.Values{field: {name}}})
-	if Is(err, NotFound) {
-		return false, nil
-	}
-	return err == nil, err
 }
 
 // Post creates an object and returns its id, from the address that Harbor gives it. What Harbor answers goes into out, which may be nil.
@@ -163,12 +161,6 @@ func (c *Client) Delete(ctx context.Context, at string) error {
 	return err
 }
 
-// CheckLogin asks whether Harbor accepts the credentials. It works for people and for robot accounts.
-func (c *Client) CheckLogin(ctx context.Context) error {
-	var permissions []json.RawMessage
-	return c.Get(ctx, "/users/current/permissions", &permissions)
-}
-
 // Ping asks whether Harbor answers at all.
 func (c *Client) Ping(ctx context.Context) error {
 	var pong string
@@ -193,14 +185,14 @@ func (c *Client) read(ctx context.Context, r call) (answer, error) {
 }
 
 func (c *Client) send(ctx context.Context, r call) (answer, error) {
-	a, err := c.exchange(ctx, r)
+	a, err := c.guarded(ctx, r)
 	return a, c.concealed(ctx, err)
 }
 
 func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 	select {
-	case c.slots <- struct{}{}:
-		defer func() { <-c.slots }()
+	case c.options.Slots <- struct{}{}:
+		defer func() { <-c.options.Slots }()
 	case <-ctx.Done():
 		return answer{}, unanswered(r, ctx.Err())
 	}

@@ -23,7 +23,7 @@ const (
 	Unauthorized
 	// Forbidden is something that this account may not do. It says nothing of whether an object exists.
 	Forbidden
-	// NotFound is an object that does not exist.
+	// NotFound is an object that Harbor itself says does not exist.
 	NotFound
 	// Conflict is a name that is taken.
 	Conflict
@@ -69,6 +69,8 @@ func Is(err error, class Class) bool {
 	return ok && e.Class == class
 }
 
+const notFromHarbor = "the answer is not from Harbor; check baseURL and any ingress or proxy in front of Harbor"
+
 // maxMessage is how much of a message is repeated.
 const maxMessage = 500
 
@@ -82,15 +84,23 @@ func refused(r call, resp *http.Response, body []byte) error {
 	}
 	var said struct {
 		Errors []struct {
+			Code    string `json:"code"`
 			Message string `json:"message"`
 		} `json:"errors"`
 	}
 	e.spoken = r.method == http.MethodHead // It has no body, and is asked only where Harbor answered before.
 	if json.Unmarshal(body, &said) == nil {
-		e.spoken = e.spoken || len(said.Errors) > 0
+		e.spoken = e.spoken || len(said.Errors) > 0 && said.Errors[0].Code != ""
 		for _, one := range said.Errors {
 			e.Message = strings.TrimPrefix(e.Message+"; "+one.Message, "; ")
 		}
+	}
+	switch {
+	case e.Class != NotFound:
+	case !e.spoken:
+		e.Class, e.Status, e.Message = Unavailable, 0, "status 404, but "+notFromHarbor
+	case strings.HasPrefix(e.Message, "path ") && strings.HasSuffix(e.Message, " was not found"):
+		e.Class = Unavailable // Harbor's router does not know the path, which says nothing of the object.
 	}
 	if e.Message = strings.Join(strings.Fields(e.Message), " "); e.Message == "" {
 		e.Message = strings.ToLower(http.StatusText(resp.StatusCode))

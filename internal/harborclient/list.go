@@ -94,8 +94,15 @@ func Missing(at string) error {
 	return &Error{Method: http.MethodGet, Path: at, Class: NotFound, Status: http.StatusNotFound, Message: "not found"}
 }
 
-// Exactly is a query for entries whose field has this value. Harbor decodes a query twice.
+// Exactly is a query for entries whose field has this value. Harbor decodes a query twice. It has no escape for a comma, so a value
+// with one is not filtered by.
 func Exactly(field, value string) url.Values {
+	if strings.Contains(value, ",") {
+		return url.Values{}
+	}
+	if strings.IndexAny(value, `~[{(\`) == 0 {
+		value = `\` + value // These would begin a pattern.
+	}
 	return url.Values{"q": {field + "=" + strings.NewReplacer("%", "%25", "+", "%2B").Replace(value)}}
 }
 

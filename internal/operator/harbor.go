@@ -23,6 +23,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/kind"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -81,7 +82,7 @@ func (h *harbor) register(ctx context.Context, mgr manager.Manager) (webhooks.Re
 		return nil, err
 	}
 	if ready {
-		return h.reviewer, h.addReconcilers(mgr)
+		return h.reviewer, h.addReconcilers(ctx, mgr)
 	}
 	if err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error { return h.await(ctx, mgr) })); err != nil {
 		return nil, fmt.Errorf("wait for the Harbor kinds: %w", err)
@@ -149,24 +150,29 @@ func (h *harbor) await(ctx context.Context, mgr manager.Manager) error {
 		return nil // The manager ends.
 	}
 	log.Info("the Harbor kinds are reconciled from now on")
-	return h.addReconcilers(mgr)
+	return h.addReconcilers(ctx, mgr)
 }
 
-func (h *harbor) addReconcilers(mgr manager.Manager) error {
+func (h *harbor) addReconcilers(ctx context.Context, mgr manager.Manager) error {
 	live, err := client.New(mgr.GetConfig(), client.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {
 		return fmt.Errorf("build a client without a cache: %w", err)
 	}
-	observe, err := harborMetrics(h.options.Now)
+	tracker, err := h.followSecrets(ctx, mgr)
+	if err != nil {
+		return err
+	}
+	left := leftInHarbor()
+	observe, err := harborMetrics(h.options.Now, left)
 	if err != nil {
 		return err
 	}
 	connections := &connection.Resolver{
 		Cached: mgr.GetClient(), Secrets: live, Forced: h.options.Harbor.Connection, Timeout: h.options.Harbor.RequestTimeout, Observe: observe,
-		Guard: network(mgr.GetConfig(), h.options).Guard,
+		Guard: network(mgr.GetConfig(), h.options).Guard, Now: h.options.Now,
 	}
 	for _, shared := range []bool{false, true} {
-		r := &connection.Reconciler{Client: live, Resolver: connections, Shared: shared, Now: h.options.Now}
+		r := &connection.Reconciler{Client: live, Resolver: connections, Shared: shared, Wake: tracker, Now: h.options.Now}
 		if err := r.Setup(mgr, h.options.Concurrency); err != nil {
 			return fmt.Errorf("add the reconciler of connections: %w", err)
 		}
@@ -175,17 +181,39 @@ func (h *harbor) addReconcilers(mgr manager.Manager) error {
 		Client: live, Cached: mgr.GetClient(), Connections: connections, Events: mgr.GetEventRecorder("harbor"),
 		CreationPolicy: h.options.Harbor.CreationPolicy, Drift: h.options.Harbor.DriftInterval, CrossNamespace: h.options.Harbor.CrossNamespace,
 		Now: h.options.Now, Jitter: h.options.Harbor.Jitter,
+		Wake: tracker, Namespace: h.options.Namespace, CountLeft: func(kind string) { left.WithLabelValues(kind).Inc() },
 	}
 	for _, k := range kind.All() {
-		if err := k.Setup(mgr, settings, h.options.Concurrency); err != nil {
+		if err := k.Setup(ctx, mgr, settings, h.options.Concurrency); err != nil {
 			return fmt.Errorf("add the reconciler of a %s: %w", k.KindName(), err)
 		}
 	}
 	return nil
 }
 
+// followSecrets watches the Secrets of the watched namespaces, and of the operator's own, where that of a shared connection usually is.
+func (h *harbor) followSecrets(ctx context.Context, mgr manager.Manager) (*wake.Tracker, error) {
+	watched := h.options.Namespaces
+	if len(watched) > 0 && h.options.Namespace != "" {
+		watched = append(slices.Clone(watched), h.options.Namespace)
+	}
+	tracker := wake.NewTracker()
+	return tracker, tracker.WatchSecrets(ctx, mgr, namespaces(watched))
+}
+
+// leftInHarbor counts objects that could not be deleted. Each series starts at zero, so that an alert sees the first increase.
+func leftInHarbor() *prometheus.CounterVec {
+	left := prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "harbor_operator_objects_left_total", Help: "Objects left in Harbor although their deleted resource had deletionPolicy Delete, by kind.",
+	}, []string{"kind"})
+	for _, k := range kind.All() {
+		left.WithLabelValues(k.KindName())
+	}
+	return left
+}
+
 // harborMetrics counts the requests to Harbor. It returns what notes the begin of one, which returns what notes its end.
-func harborMetrics(now func() time.Time) (func(method, endpoint string) func(status string), error) {
+func harborMetrics(now func() time.Time, left prometheus.Collector) (func(method, endpoint string) func(status string), error) {
 	labels := []string{"method", "endpoint", "status"}
 	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "harbor_operator_harbor_api_requests_total", Help: "Requests to Harbor, by method, endpoint and status; error where no answer came.",
@@ -193,7 +221,7 @@ func harborMetrics(now func() time.Time) (func(method, endpoint string) func(sta
 	durations := prometheus.NewHistogramVec(prometheus.HistogramOpts{
 		Name: "harbor_operator_harbor_api_request_duration_seconds", Help: "How long requests to Harbor took.",
 	}, labels)
-	for _, c := range []prometheus.Collector{requests, durations} {
+	for _, c := range []prometheus.Collector{requests, durations, left} {
 		// The registry belongs to the process, which may have run another manager before.
 		metrics.Registry.Unregister(c)
 		if err := metrics.Registry.Register(c); err != nil {

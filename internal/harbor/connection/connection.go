@@ -1,7 +1,7 @@
 // Package connection finds the Harbor a resource belongs to: its address, its credentials and what its namespace may do there.
 //
-// Credentials are read live with every use and kept nowhere; what is kept is one transport for each connection, so that a thousand
-// resources share its sockets.
+// Credentials are read live with every use. Each connection has one transport and one limit of requests in flight, which its resources
+// share, and keeps its last client in memory.
 package connection
 
 import (
@@ -38,7 +38,11 @@ type Resolver struct {
 	// at the address of a HarborConnection is told to the log only: who may write one would else map the network of the operator.
 	Guard func(*http.Transport) http.RoundTripper
 
+	// Now times the pause after Harbor refused a password. Nil makes no pause.
+	Now func() time.Time
+
 	transports transports
+	sessions   sessions
 }
 
 // Connection is a Harbor as one resource may use it.
@@ -49,6 +53,8 @@ type Connection struct {
 	Identity v1alpha1.ResolvedConnection
 	// BaseURL is the address of Harbor.
 	BaseURL string
+	// Home is the namespace of the Secret with the password.
+	Home string
 	// Deleting says that the connection is being deleted: what began with it may finish, and nothing begins.
 	Deleting bool
 	// Administrative says that the namespace may adopt what is there, and manage what concerns all of Harbor.
@@ -78,7 +84,24 @@ func (r *Resolver) Resolve(ctx context.Context, namespace string, ref *v1alpha1.
 			"%s %s has no credentials; they are needed to change anything in Harbor", found.identity.Kind, found.identity.Name)}
 	}
 	c, o := r.dial(ctx, found)
-	return Connection{Client: c, Identity: found.identity, BaseURL: found.spec.BaseURL, Administrative: found.administrative, Deleting: found.deleting}, o
+	return found.with(c), o
+}
+
+func (d described) with(c *harborclient.Client) Connection {
+	home := d.secrets
+	if home == "" && d.spec.Credentials != nil {
+		home = d.spec.Credentials.PasswordSecretRef.Namespace
+	}
+	return Connection{Client: c, Identity: d.identity, BaseURL: d.spec.BaseURL, Home: home, Administrative: d.administrative, Deleting: d.deleting}
+}
+
+// Bound returns the connection that a status names, without a client, if it still exists. It asks the cache alone.
+func (r *Resolver) Bound(ctx context.Context, to *v1alpha1.ResolvedConnection) (Connection, bool) {
+	if to == nil {
+		return Connection{}, false
+	}
+	_, _, d, err := read(ctx, r.Cached, client.ObjectKey{Namespace: to.Namespace, Name: to.Name})
+	return d.with(nil), err == nil && d.identity == *to
 }
 
 // BaseURL returns the address behind the connection of a resource, empty where it cannot be told. It asks the cache alone.
@@ -169,7 +192,7 @@ func (r *Resolver) dial(ctx context.Context, d described) (*harborclient.Client,
 	if err == nil {
 		options.Transport = transport
 		var made *harborclient.Client
-		if made, err = harborclient.New(options); err == nil {
+		if made, err = r.sessions.open(d.identity.UID, options, r.Now); err == nil {
 			return made, outcome.Continue{}
 		}
 	}

@@ -29,6 +29,7 @@ func (r *Reconciler) finish(ctx context.Context, before, after client.Object) (c
 		if err := reconciler.RemoveFinalizer(ctx, r.Client, before, v1alpha1.Finalizer); err != nil {
 			return ctrl.Result{}, fmt.Errorf("finish the deletion: %w", err)
 		}
+		r.Resolver.sessions.forget(string(before.GetUID()))
 		r.Resolver.transports.forget(string(before.GetUID()))
 		return ctrl.Result{}, nil
 	}

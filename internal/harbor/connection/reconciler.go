@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -31,6 +32,8 @@ type Reconciler struct {
 	Resolver *Resolver
 	// Shared says that it looks after ClusterHarborConnections.
 	Shared bool
+	// Wake follows their Secrets. It may be nil.
+	Wake *wake.Tracker
 	// Now is the clock.
 	Now func() time.Time
 }
@@ -47,6 +50,7 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) error {
 	err := builder.ControllerManagedBy(mgr).
 		Named(name).
 		For(kind, builder.WithPredicates(refs.SpecChanged())).
+		WatchesRawSource(r.Wake.Source(r.kind())).
 		WithOptions(refs.Options(concurrency, reconciler.FirstRetry, reconciler.Interval, nil)).
 		Complete(r)
 	if err != nil {
@@ -57,7 +61,8 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) error {
 
 // Reconcile asks Harbor once and reports.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl.Result, error) {
-	before, after, d, err := r.read(ctx, req.NamespacedName)
+	ctx = r.Wake.Begin(ctx, wake.Key{Kind: r.kind(), Namespace: req.Namespace, Name: req.Name})
+	before, after, d, err := read(ctx, r.Client, req.NamespacedName)
 	if err != nil {
 		if apierrors.IsNotFound(err) {
 			return ctrl.Result{}, nil
@@ -87,16 +92,24 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (ctrl
 	return ctrl.Result{RequeueAfter: checkInterval}, nil
 }
 
-func (r *Reconciler) read(ctx context.Context, key client.ObjectKey) (before, after client.Object, d described, err error) {
+func (r *Reconciler) kind() string {
 	if r.Shared {
+		return string(v1alpha1.KindClusterHarborConnection)
+	}
+	return string(v1alpha1.KindHarborConnection)
+}
+
+// read gets a connection; a key without a namespace is that of a ClusterHarborConnection.
+func read(ctx context.Context, from client.Reader, key client.ObjectKey) (before, after client.Object, d described, err error) {
+	if key.Namespace == "" {
 		c := &v1alpha1.ClusterHarborConnection{}
-		if err := r.Client.Get(ctx, key, c); err != nil {
+		if err := from.Get(ctx, key, c); err != nil {
 			return nil, nil, d, err //nolint:wrapcheck // the caller wraps it
 		}
 		return c, c.DeepCopy(), described{identity: identity(v1alpha1.KindClusterHarborConnection, c), spec: c.Spec.HarborConnectionSpec}, nil
 	}
 	c := &v1alpha1.HarborConnection{}
-	if err := r.Client.Get(ctx, key, c); err != nil {
+	if err := from.Get(ctx, key, c); err != nil {
 		return nil, nil, d, err //nolint:wrapcheck // the caller wraps it
 	}
 	return c, c.DeepCopy(), described{identity: identity(v1alpha1.KindHarborConnection, c), spec: c.Spec, secrets: c.Namespace}, nil

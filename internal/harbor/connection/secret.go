@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -18,6 +19,7 @@ import (
 // and pipes add.
 func Secret(ctx context.Context, secrets client.Reader, namespace string, ref v1alpha1.SecretReference, key string) (string, outcome.Outcome) {
 	namespace, key = cmp.Or(ref.Namespace, namespace), cmp.Or(ref.Key, key)
+	wake.On(ctx, wake.Key{Kind: wake.Secret, Namespace: namespace, Name: ref.Name})
 	secret := &corev1.Secret{}
 	err := secrets.Get(ctx, client.ObjectKey{Namespace: namespace, Name: ref.Name}, secret)
 	if err != nil && !apierrors.IsNotFound(err) {

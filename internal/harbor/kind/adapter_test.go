@@ -27,7 +27,7 @@ func settle[P lifecycle.Managed, R any](t *testing.T, a lifecycle.Adapter[P, R],
 			_, live, err = a.Find(t.Context(), id, want)
 		}
 	}
-	if err == nil && !a.Same(live, want) {
+	if err == nil && !same(a, live, want) {
 		if err = a.Update(t.Context(), id, live, want); err == nil {
 			_, live, err = a.Find(t.Context(), id, want)
 		}
@@ -35,7 +35,7 @@ func settle[P lifecycle.Managed, R any](t *testing.T, a lifecycle.Adapter[P, R],
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !a.Same(live, want) {
+	if !same(a, live, want) {
 		t.Fatalf("a second pass would write again:\nHarbor has %+v\nwanted is  %+v", live, want)
 	}
 	return id, live
@@ -63,4 +63,8 @@ func rowOf[P lifecycle.Managed, R any](t *testing.T, row lifecycle.Registrable) 
 func adapterOf[P lifecycle.Managed, R any](t *testing.T, row lifecycle.Registrable, h *fakeharbor.Harbor) lifecycle.Adapter[P, R] {
 	t.Helper()
 	return rowOf[P, R](t, row).Adapter(dial(t, h))
+}
+
+func same[P lifecycle.Managed, R any](a lifecycle.Adapter[P, R], live, want R) bool {
+	return len(a.Diff(live, want)) == 0
 }

@@ -24,10 +24,7 @@ type collection[R any] struct {
 func (c collection[R]) Find(ctx context.Context, id string, want R) (string, R, error) {
 	var live R
 	if id != "" {
-		err := c.harbor.Get(ctx, c.path(want)+"/"+id, &live)
-		if err == nil && !c.is(live, want) {
-			return "", live, harborclient.Missing(c.path(want) + "/" + id)
-		}
+		live, err := getIf(ctx, c.harbor, c.path(want)+"/"+id, func(entry R) bool { return c.is(entry, want) })
 		return id, live, err
 	}
 	entries, err := harborclient.List[R](ctx, c.harbor, c.path(want), c.query(want))
@@ -51,18 +48,18 @@ func (c collection[R]) Update(ctx context.Context, id string, _, want R) error {
 	return c.harbor.Put(ctx, c.path(want)+"/"+id, want)
 }
 
-// remove deletes an object that the resource can no longer describe, if is still tells that it is the one.
-func (c collection[R]) remove(ctx context.Context, id string, is func(live R) bool) error {
+// Delete deletes the object.
+func (c collection[R]) Delete(ctx context.Context, id string) error {
+	var none R
+	return c.harbor.Delete(ctx, c.path(none)+"/"+id)
+}
+
+// getIf reads an object by its id. It is NotFound unless it is the one that is meant.
+func getIf[R any](ctx context.Context, harbor *harborclient.Client, at string, is func(R) bool) (R, error) {
 	var live R
-	path := c.path(live) + "/" + id
-	if err := c.harbor.Get(ctx, path, &live); err != nil {
-		if harborclient.Is(err, harborclient.NotFound) {
-			return nil
-		}
-		return err
+	err := harbor.GetObject(ctx, at, &live)
+	if err == nil && !is(live) {
+		err = harborclient.Missing(at)
 	}
-	if !is(live) {
-		return nil
-	}
-	return c.harbor.Delete(ctx, path)
+	return live, err
 }

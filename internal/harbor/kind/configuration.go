@@ -26,8 +26,22 @@ type setting struct {
 }
 
 // isHidden reports whether Harbor never shows a setting.
-func isHidden(name string) bool {
-	return name == "ldap_search_password" || name == "oidc_client_secret"
+func isHidden(name string) bool { return accountOf(name) != "" }
+
+// accountOf returns the setting with the account that a hidden password belongs to, empty for any other setting.
+func accountOf(name string) string {
+	return map[string]string{"ldap_search_password": "ldap_search_dn", "oidc_client_secret": "oidc_client_id"}[name]
+}
+
+// hasPasswords reports whether each wanted password is that of an account which Harbor already uses.
+func hasPasswords(live, want configurationBody) bool {
+	for name := range want {
+		is := live[accountOf(name)].Value
+		if next, named := want[accountOf(name)]; isHidden(name) && (isZero(is) || named && !sameSetting(is, next.Value)) {
+			return false
+		}
+	}
+	return true
 }
 
 type configurations struct{ harbor *harborclient.Client }
@@ -43,6 +57,14 @@ func configuration() lifecycle.Registrable {
 		Identity:       func(*v1alpha1.Configuration) string { return "" },
 		Administrative: func(*v1alpha1.Configuration) bool { return true },
 		Keeps:          true,
+		Shared:         true,
+		SecretField:    "a password in settings",
+		HasSecrets:     hasPasswords,
+		WithoutSecrets: func(want configurationBody) configurationBody {
+			want = maps.Clone(want)
+			maps.DeleteFunc(want, func(name string, _ setting) bool { return isHidden(name) })
+			return want
+		},
 		Secrets: func(want configurationBody) []string {
 			var out []string
 			for _, name := range slices.Sorted(maps.Keys(want)) {
@@ -76,8 +98,8 @@ func (configurations) Desired(ctx context.Context, refs *lifecycle.References, o
 
 // Find reads the settings that Harbor shows.
 func (c configurations) Find(ctx context.Context, id string, _ configurationBody) (string, configurationBody, error) {
-	live := configurationBody{}
-	err := c.harbor.Get(ctx, "/configurations", &live)
+	var live configurationBody
+	err := c.harbor.GetObject(ctx, "/configurations", &live)
 	return id, live, err
 }
 
@@ -116,16 +138,17 @@ func (c configurations) Update(ctx context.Context, _ string, live, want configu
 }
 
 // Delete leaves the settings as they are.
-func (configurations) Delete(context.Context, string, string) error { return nil }
+func (configurations) Delete(context.Context, string) error { return nil }
 
-// Same compares the settings that the resource names and Harbor shows.
-func (configurations) Same(live, want configurationBody) bool {
-	for name, wanted := range want {
-		if is, shown := live[name]; !isHidden(name) && (!shown || !sameSetting(is.Value, wanted.Value)) {
-			return false
+// Diff compares the settings that the resource names and Harbor shows.
+func (configurations) Diff(live, want configurationBody) []string {
+	var names []string
+	for _, name := range slices.Sorted(maps.Keys(want)) {
+		if is, shown := live[name]; !isHidden(name) && (!shown || !sameSetting(is.Value, want[name].Value)) {
+			names = append(names, "settings."+name)
 		}
 	}
-	return true
+	return names
 }
 
 // sameSetting compares two values. Harbor writes JSON that it takes as a text in its own way.

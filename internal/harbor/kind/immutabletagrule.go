@@ -2,8 +2,10 @@ package kind
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -27,7 +29,10 @@ type tagRuleBody struct {
 	project string
 }
 
-type tagRules struct{ part[tagRuleBody] }
+type tagRules struct {
+	part[tagRuleBody]
+	fields[tagRuleBody]
+}
 
 func immutableTagRule() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.ImmutableTagRule, tagRuleBody]{
@@ -35,7 +40,7 @@ func immutableTagRule() lifecycle.Registrable {
 		New:  func() *v1alpha1.ImmutableTagRule { return &v1alpha1.ImmutableTagRule{} },
 		List: func() client.ObjectList { return &v1alpha1.ImmutableTagRuleList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.ImmutableTagRule, tagRuleBody] {
-			return tagRules{part[tagRuleBody]{
+			return tagRules{fields: tagRuleFields(), part: part[tagRuleBody]{
 				harbor: c, at: "/immutabletagrules",
 				project: func(want tagRuleBody) string { return want.project },
 				query:   func(tagRuleBody) url.Values { return nil },
@@ -49,8 +54,10 @@ func immutableTagRule() lifecycle.Registrable {
 			}}
 		},
 		// A rule has no name. Harbor takes two that choose the same for one.
-		Identity: func(o *v1alpha1.ImmutableTagRule) string {
-			return fmt.Sprint(o.Spec.ProjectRef.Name, immutableSelectors(o))
+		Identity: func(o *v1alpha1.ImmutableTagRule) string { return fmt.Sprint(immutableSelectors(o)) },
+		// Nor has it a creation time, so a rule with its id and other selectors counts as another rule.
+		Fingerprint: func(b tagRuleBody) string {
+			return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, b.selectorsBody)))
 		},
 		Project: func(o *v1alpha1.ImmutableTagRule) string { return o.Spec.ProjectRef.Name },
 	}
@@ -69,16 +76,16 @@ func immutableSelectors(o *v1alpha1.ImmutableTagRule) selectorsBody {
 
 // Desired returns the rule that the resource asks for.
 func (tagRules) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.ImmutableTagRule) (tagRuleBody, outcome.Outcome) {
-	project, wait := refs.Remote(ctx, "spec.projectRef", o.Spec.ProjectRef, &v1alpha1.Project{}, lifecycle.OwnNamespace)
+	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.OwnNamespace)
 	return tagRuleBody{
-		selectorsBody: immutableSelectors(o), Disabled: o.Spec.Disabled, Action: "immutable", Template: "immutable_template", project: project,
+		selectorsBody: immutableSelectors(o), Disabled: o.Spec.Disabled, Action: "immutable", Template: "immutable_template", project: project.ID,
 	}, wait
 }
 
 // Find looks for the rule in the list: Harbor shows none by its id.
 func (t tagRules) Find(ctx context.Context, id string, want tagRuleBody) (string, tagRuleBody, error) {
 	project, own, _ := strings.Cut(id, "/")
-	if id != "" && project != want.project {
+	if project != "" && project != want.project {
 		return "", tagRuleBody{}, harborclient.Missing(t.path(id))
 	}
 	want.ID = number(own)
@@ -96,7 +103,10 @@ func (t tagRules) Update(ctx context.Context, id string, live, want tagRuleBody)
 	return t.put(ctx, id, want)
 }
 
-// Same compares what the resource says.
-func (tagRules) Same(live, want tagRuleBody) bool {
-	return live.Disabled == want.Disabled && live.same(want.selectorsBody)
+func tagRuleFields() fields[tagRuleBody] {
+	return fields[tagRuleBody]{
+		plain("disabled", func(b *tagRuleBody) *bool { return &b.Disabled }),
+		compared("tagSelectors", func(b *tagRuleBody) *[]selectorBody { return &b.Tags }, slices.Equal),
+		compared("scopeSelectors", func(b *tagRuleBody) *map[string][]selectorBody { return &b.Scope }, sameScope),
+	}
 }

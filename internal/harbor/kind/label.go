@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/url"
 	"strconv"
-	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -16,6 +15,8 @@ import (
 
 // labelBody is a label as Harbor has it.
 type labelBody struct {
+	stamped
+
 	ID          int64  `json:"id,omitempty"`
 	Name        string `json:"name"`
 	Description string `json:"description"`
@@ -24,7 +25,10 @@ type labelBody struct {
 	ProjectID   int64  `json:"project_id"`
 }
 
-type labels struct{ collection[labelBody] }
+type labels struct {
+	collection[labelBody]
+	fields[labelBody]
+}
 
 func label() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.Label, labelBody]{
@@ -32,7 +36,7 @@ func label() lifecycle.Registrable {
 		New:  func() *v1alpha1.Label { return &v1alpha1.Label{} },
 		List: func() client.ObjectList { return &v1alpha1.LabelList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.Label, labelBody] {
-			return labels{collection[labelBody]{
+			return labels{fields: labelFields(), collection: collection[labelBody]{
 				harbor: c,
 				path:   func(labelBody) string { return "/labels" },
 				query: func(want labelBody) url.Values {
@@ -44,17 +48,16 @@ func label() lifecycle.Registrable {
 					return query
 				},
 				// Harbor keeps the labels of a project that is gone; one of that name that is made again has labels of its own.
-				is: func(entry, want labelBody) bool { return entry.Name == want.Name && entry.ProjectID == want.ProjectID },
+				is: func(entry, want labelBody) bool {
+					return entry.Name == want.Name && entry.Scope == want.Scope && (entry.ProjectID == want.ProjectID || want.ProjectID == 0)
+				},
 				id: func(entry labelBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity: func(o *v1alpha1.Label) string {
-			if o.Spec.ProjectRef == nil {
-				return o.Name
-			}
-			return o.Spec.ProjectRef.Name + "/" + o.Name
-		},
-		Administrative: func(o *v1alpha1.Label) bool { return o.Spec.ProjectRef == nil },
+		Fingerprint:     labelBody.fingerprint,
+		Identity:        func(o *v1alpha1.Label) string { return o.HarborName() },
+		OutlivesProject: true,
+		Administrative:  func(o *v1alpha1.Label) bool { return o.Spec.ProjectRef == nil },
 		Project: func(o *v1alpha1.Label) string {
 			if o.Spec.ProjectRef == nil {
 				return ""
@@ -66,31 +69,20 @@ func label() lifecycle.Registrable {
 
 // Desired returns the label that the resource asks for.
 func (labels) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Label) (labelBody, outcome.Outcome) {
-	want := labelBody{Name: o.Name, Description: o.Spec.Description, Color: o.Spec.Color, Scope: o.Spec.Scope}
+	want := labelBody{Name: o.HarborName(), Description: o.Spec.Description, Color: o.Spec.Color, Scope: o.Spec.Scope}
 	if o.Spec.ProjectRef == nil {
 		return want, outcome.Continue{}
 	}
-	id, wait := refs.Remote(ctx, "spec.projectRef", *o.Spec.ProjectRef, &v1alpha1.Project{}, lifecycle.OwnNamespace)
-	want.ProjectID = number(id)
+	project, wait := refs.Project(ctx, "spec.projectRef", *o.Spec.ProjectRef, lifecycle.OwnNamespace)
+	want.ProjectID = number(project.ID)
 	return want, wait
 }
 
-// Delete deletes the label. A robot account may not see that of a project that is gone.
-func (l labels) Delete(ctx context.Context, id, name string) error {
-	project, own, isPart := strings.Cut(name, "/")
-	if !isPart {
-		own = name
+func labelFields() fields[labelBody] {
+	return fields[labelBody]{
+		plain("description", func(b *labelBody) *string { return &b.Description }),
+		plain("color", func(b *labelBody) *string { return &b.Color }),
 	}
-	err := l.remove(ctx, id, func(live labelBody) bool { return live.Name == own })
-	if isPart && harborclient.Is(err, harborclient.Forbidden) && (projects{harbor: l.harbor}).gone(ctx, project) {
-		return nil
-	}
-	return err
-}
-
-// Same compares what the resource says.
-func (labels) Same(live, want labelBody) bool {
-	return live.Name == want.Name && live.Description == want.Description && live.Color == want.Color
 }
 
 func number(id string) int64 {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,6 +22,7 @@ type memberBody struct {
 	// EntityType is u for a person and g for a group, and EntityID the id of either.
 	EntityType string `json:"entity_type"`
 	EntityID   int64  `json:"entity_id"`
+	EntityName string `json:"entity_name"`
 
 	project, username string
 }
@@ -44,7 +46,10 @@ type roleBody struct {
 	RoleID int64 `json:"role_id"`
 }
 
-type members struct{ part[memberBody] }
+type members struct {
+	part[memberBody]
+	fields[memberBody]
+}
 
 func member() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.Member, memberBody]{
@@ -52,7 +57,7 @@ func member() lifecycle.Registrable {
 		New:  func() *v1alpha1.Member { return &v1alpha1.Member{} },
 		List: func() client.ObjectList { return &v1alpha1.MemberList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.Member, memberBody] {
-			return members{part[memberBody]{
+			return members{fields: memberFields(), part: part[memberBody]{
 				harbor: c, at: "/members",
 				project: func(want memberBody) string { return want.project },
 				query:   func(memberBody) url.Values { return nil },
@@ -60,39 +65,71 @@ func member() lifecycle.Registrable {
 				id:      func(entry memberBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity: func(o *v1alpha1.Member) string {
-			if o.Spec.MemberUser != nil {
-				return o.Spec.ProjectRef.Name + "/u/" + o.Spec.MemberUser.UserRef.Name
-			}
-			claim := o.Spec.MemberGroup.GroupClaimRef
-			return o.Spec.ProjectRef.Name + "/g/" + cmp.Or(claim.Namespace, o.Namespace) + "/" + claim.Name
-		},
-		Project: func(o *v1alpha1.Member) string { return o.Spec.ProjectRef.Name },
+		Identity:    memberIdentity,
+		Fingerprint: memberBody.fingerprint,
+		Project:     func(o *v1alpha1.Member) string { return o.Spec.ProjectRef.Name },
 	}
 }
 
-// sameEntity reports whether two memberships are those of one person or group. A person who was deleted and made again is another one.
+func memberIdentity(o *v1alpha1.Member) string {
+	switch person := o.Spec.MemberUser; {
+	case person == nil:
+		claim := o.Spec.MemberGroup.GroupClaimRef
+		return "group/" + cmp.Or(claim.Namespace, o.Namespace) + "/" + claim.Name
+	case person.Username != "":
+		return "username/" + person.Username
+	default:
+		return "user/" + cmp.Or(person.UserRef.Namespace, o.Namespace) + "/" + person.UserRef.Name
+	}
+}
+
+// fingerprint is the person or group: a membership shows no creation time.
+func (m memberBody) fingerprint() string {
+	if m.EntityName == "" {
+		return ""
+	}
+	return m.EntityType + "/" + m.EntityName
+}
+
+// sameEntity reports whether two memberships are those of one person or group.
 func (m memberBody) sameEntity(want memberBody) bool {
-	return m.EntityType == want.EntityType && m.EntityID == want.EntityID
+	switch {
+	case m.EntityType != want.EntityType:
+		return false
+	case want.username != "":
+		// LDAP onboards a person in the spelling of the directory.
+		return m.EntityName == want.username || m.ID == want.ID && strings.EqualFold(m.EntityName, want.username)
+	case want.EntityID != 0:
+		return m.EntityID == want.EntityID
+	}
+	return m.ID == want.ID // The User or UserGroupClaim was deleted first; the fingerprint decides.
+}
+
+// Find reads the membership.
+func (m members) Find(ctx context.Context, id string, want memberBody) (string, memberBody, error) {
+	_, own, _ := strings.Cut(id, "/")
+	want.ID = number(own)
+	return m.part.Find(ctx, id, want)
 }
 
 // Desired returns the membership that the resource asks for. People and groups may be those of another namespace, where an administrator
 // looks after them: they are only named here.
-func (members) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Member) (memberBody, outcome.Outcome) {
-	want := memberBody{RoleID: roleID(o.Spec.Role)}
-	var wait outcome.Outcome
-	if want.project, wait = refs.Remote(ctx, "spec.projectRef", o.Spec.ProjectRef, &v1alpha1.Project{}, lifecycle.OwnNamespace); wait.Stops() {
-		return want, wait
+func (m members) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Member) (memberBody, outcome.Outcome) {
+	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.OwnNamespace)
+	want := memberBody{RoleID: roleID(o.Spec.Role), EntityType: "u", project: project.ID}
+	switch person := o.Spec.MemberUser; {
+	case wait.Stops():
+	case person == nil:
+		var id string
+		id, wait = refs.Remote(ctx, "spec.memberGroup.groupClaimRef", o.Spec.MemberGroup.GroupClaimRef, groupParent(m.harbor))
+		want.EntityType, want.EntityID = "g", number(id)
+	case person.Username != "":
+		want.username = person.Username
+	default:
+		account := &v1alpha1.User{}
+		_, wait = refs.Remote(ctx, "spec.memberUser.userRef", person.UserRef, userParent(m.harbor, account))
+		want.username = account.HarborName()
 	}
-	var id string
-	if person := o.Spec.MemberUser; person != nil {
-		want.EntityType, want.username = "u", person.UserRef.Name
-		id, wait = refs.Remote(ctx, "spec.memberUser.userRef", person.UserRef, &v1alpha1.User{}, lifecycle.AnyNamespace)
-	} else {
-		want.EntityType = "g"
-		id, wait = refs.Remote(ctx, "spec.memberGroup.groupClaimRef", o.Spec.MemberGroup.GroupClaimRef, &v1alpha1.UserGroupClaim{}, lifecycle.AnyNamespace)
-	}
-	want.EntityID = number(id)
 	return want, wait
 }
 
@@ -127,5 +164,8 @@ func (m members) Update(ctx context.Context, id string, _, want memberBody) erro
 	return m.put(ctx, id, roleBody{want.RoleID})
 }
 
-// Same compares the role.
-func (members) Same(live, want memberBody) bool { return live.RoleID == want.RoleID }
+func memberFields() fields[memberBody] {
+	return fields[memberBody]{
+		plain("role", func(b *memberBody) *int64 { return &b.RoleID }),
+	}
+}

@@ -18,18 +18,6 @@ func over(live, want any) map[string]any {
 	return out
 }
 
-// covers reports whether Harbor has what is wanted, in all that the resource does not leave open. Harbor leaves out of its answers what is
-// false, zero or empty.
-func covers(live, want any) bool {
-	is, _ := harborclient.Flat(live).(map[string]any)
-	for field, value := range over(nil, want) {
-		if !reflect.DeepEqual(is[field], value) && (!isZero(is[field]) || !isZero(value)) {
-			return false
-		}
-	}
-	return true
-}
-
 func isZero(value any) bool {
 	v := reflect.ValueOf(value)
 	return !v.IsValid() || v.IsZero() || (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0

@@ -29,11 +29,11 @@ func (p part[R]) of(project string) collection[R] {
 }
 
 // Find reads the object by its id, or looks for it in the list of its project. An object of another project is gone: a project that is made
-// again has another id, and nothing that was in the first one.
+// again has another id, and nothing that was in the first one. An id without a project is looked for in the wanted one.
 func (p part[R]) Find(ctx context.Context, id string, want R) (string, R, error) {
 	project := p.project(want)
 	of, own, _ := strings.Cut(id, "/")
-	if id != "" && of != project {
+	if of != "" && of != project {
 		var none R
 		return "", none, harborclient.Missing("/projects/" + of + p.at)
 	}
@@ -71,22 +71,7 @@ func (p part[R]) path(id string) string {
 	return "/projects/" + project + p.at + "/" + own
 }
 
-// Delete deletes the object. It went with its project, if that is gone.
-func (p part[R]) Delete(ctx context.Context, id, name string) error {
-	if gone, err := projectGone(ctx, p.harbor, id, name); gone || err != nil {
-		return err
-	}
+// Delete deletes the object.
+func (p part[R]) Delete(ctx context.Context, id string) error {
 	return p.harbor.Delete(ctx, p.path(id))
-}
-
-// projectGone reports whether a project does not exist any more, and with it what was part of it; its id may be that of another one by now. Id and
-// name are those of an object that was part of it.
-func projectGone(ctx context.Context, harbor *harborclient.Client, id, name string) (bool, error) {
-	was, _, _ := strings.Cut(id, "/")
-	project, _, _ := strings.Cut(name, "/")
-	is, _, err := projects{harbor: harbor}.Find(ctx, "", projectBody{ProjectName: project})
-	if harborclient.Is(err, harborclient.NotFound) {
-		return true, nil
-	}
-	return err == nil && is != was, err
 }

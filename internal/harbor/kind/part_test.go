@@ -1,7 +1,6 @@
 package kind
 
 import (
-	"context"
 	"testing"
 	"time"
 
@@ -18,11 +17,6 @@ type (
 	webhookP   = *v1alpha1.WebhookPolicy
 	retentionP = *v1alpha1.RetentionPolicy
 )
-
-// deletion is the part of an adapter that needs no type.
-type deletion interface {
-	Delete(ctx context.Context, id, name string) error
-}
 
 // asRobot speaks with a Harbor through a robot account.
 func asRobot(t *testing.T, h *fakeharbor.Harbor) *harborclient.Client {
@@ -41,41 +35,12 @@ func alpha(t *testing.T, h *fakeharbor.Harbor) string {
 	return id
 }
 
-func TestARobotDeletesWhatWentWithItsProject(t *testing.T) {
-	h := fakeharbor.Start(t)
-	for name, a := range map[string]deletion{
-		"Member":           rowOf[memberP, memberBody](t, member()).Adapter(asRobot(t, h)),
-		"ImmutableTagRule": rowOf[tagRuleP, tagRuleBody](t, immutableTagRule()).Adapter(asRobot(t, h)),
-		"WebhookPolicy":    rowOf[webhookP, webhookBody](t, webhookPolicy()).Adapter(asRobot(t, h)),
-		"RetentionPolicy":  rowOf[retentionP, retentionBody](t, retentionPolicy()).Adapter(asRobot(t, h)),
-	} {
-		t.Run(name, func(t *testing.T) {
-			if err := a.Delete(t.Context(), "100/7", "alpha/it"); err != nil {
-				t.Errorf("with the project gone: %v", err)
-			}
-			again := alpha(t, h)
-			defer h.Remove("projects")
-			if err := a.Delete(t.Context(), "100/7", "alpha/it"); err != nil {
-				t.Errorf("with another project of that name: %v", err)
-			}
-			h.Fail(fakeharbor.Fault{Method: "DELETE", Status: 403})
-			defer h.Heal()
-			if err := a.Delete(t.Context(), again+"/7", "alpha/it"); name != "RetentionPolicy" && !harborclient.Is(err, harborclient.Forbidden) {
-				t.Errorf("with the project there and no right to delete: got %v, want an error of class Forbidden", err)
-			}
-		})
-	}
-}
-
 func TestALabelIsThatOfOneProject(t *testing.T) {
 	h := fakeharbor.Start(t)
 	a := rowOf[labelP, labelBody](t, label()).Adapter(asRobot(t, h))
 	want := labelBody{Name: "stable", Scope: "p", ProjectID: number(alpha(t, h))}
 	id, _ := settle(t, a, "", want)
 	h.Remove("projects")
-	if err := a.Delete(t.Context(), id, "alpha/stable"); err != nil {
-		t.Errorf("delete it with the project gone: %v", err)
-	}
 	want.ProjectID = number(alpha(t, h))
 	_, _, err := a.Find(t.Context(), id, want)
 	fails(t, err, harborclient.NotFound)
@@ -90,9 +55,9 @@ func TestAMembershipIsThatOfOneProjectAndOnePerson(t *testing.T) {
 	id, _ := settle(t, a, "", want)
 
 	other := want
-	other.EntityID++
+	other.username = "bob"
 	if _, _, err := a.Find(t.Context(), id, other); !harborclient.Is(err, harborclient.NotFound) {
-		t.Errorf("for a person who was made again: got %v, want an error of class NotFound", err)
+		t.Errorf("for another person: got %v, want an error of class NotFound", err)
 	}
 	other = want
 	other.project = "100"
@@ -119,7 +84,7 @@ func TestOneChangeTurnsATagRuleOffAndChoosesOtherTags(t *testing.T) {
 	if err := a.Update(t.Context(), id, live, want); err != nil {
 		t.Fatal(err)
 	}
-	if _, live, err := a.Find(t.Context(), id, want); err != nil || !a.Same(live, want) || live.Scope[repository][0].Decoration != "repoMatches" {
+	if _, live, err := a.Find(t.Context(), id, want); err != nil || !same(a, live, want) || live.Scope[repository][0].Decoration != "repoMatches" {
 		t.Errorf("got %+v and error %v, want %+v", live, err, want)
 	}
 }
@@ -133,12 +98,12 @@ func TestAWebhookIsTurnedOffAndItsHeaderChanges(t *testing.T) {
 	}
 	_, live := settle(t, a, "", want)
 	want.EventTypes = []string{"DELETE_ARTIFACT", "PUSH_ARTIFACT"}
-	if !a.Same(live, want) {
+	if !same(a, live, want) {
 		t.Error("another order of events is taken for a change")
 	}
 	want.Enabled = false
 	want.Targets = []webhookTargetBody{{Type: "http", Address: "https://chat.example.com?room=1", AuthHeader: "two", PayloadFormat: "Default"}}
-	if a.Same(live, want) {
+	if same(a, live, want) {
 		t.Error("another header is taken for none")
 	}
 	if _, live = settle(t, a, "", want); live.Enabled || live.Targets[0].SkipCertVerify || live.Targets[0].AuthHeader != "two" {

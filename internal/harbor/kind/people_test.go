@@ -31,7 +31,7 @@ func TestAnAccountKeepsWhatIsNotAskedFor(t *testing.T) {
 		t.Errorf("got %v, want the comment gone, and the password and the rights as they were", now)
 	}
 	want.SysAdmin = new(false)
-	if a.Same(live, want) {
+	if same(a, live, want) {
 		t.Error("an administrator is taken for none")
 	}
 	settle(t, a, "", want)

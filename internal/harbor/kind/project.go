@@ -1,8 +1,12 @@
 package kind
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"strconv"
+	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -14,6 +18,8 @@ import (
 
 // projectBody is a project as Harbor takes it, and as it shows it.
 type projectBody struct {
+	stamped
+
 	// ID and Name are what Harbor shows, ProjectName is what it takes.
 	ID          int64  `json:"project_id,omitempty"`
 	Name        string `json:"name,omitempty"`
@@ -35,6 +41,9 @@ type cveBody struct {
 	CVEID string `json:"cve_id"`
 }
 
+// reuseAllowlist makes Harbor ignore the allowlist of a project, unless it is "false".
+const reuseAllowlist = "reuse_sys_cve_allowlist"
+
 type projects struct{ harbor *harborclient.Client }
 
 func project() lifecycle.Registrable {
@@ -45,15 +54,22 @@ func project() lifecycle.Registrable {
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.Project, projectBody] {
 			return projects{harbor: c}
 		},
-		Identity: func(o *v1alpha1.Project) string { return o.Name },
+		Fingerprint: projectBody.fingerprint,
+		Identity:    func(o *v1alpha1.Project) string { return o.HarborName() },
+		Incompatible: func(live, want projectBody) string {
+			if want.RegistryID == 0 || live.RegistryID == want.RegistryID {
+				return ""
+			}
+			return "spec.registryRef: the project in Harbor is not a proxy cache of this registry, and Harbor cannot change that; use a project of another name"
+		},
 		// Harbor lets only its administrators set a limit, and the connection may be one for many namespaces.
 		Administrative: func(o *v1alpha1.Project) bool { return o.Spec.StorageLimit != nil },
 	}
 }
 
 // Desired returns the project that the resource asks for, with the metadata it names.
-func (projects) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Project) (projectBody, outcome.Outcome) {
-	want := projectBody{ProjectName: o.Name, StorageLimit: o.Spec.StorageLimit, Metadata: map[string]string{}}
+func (p projects) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Project) (projectBody, outcome.Outcome) {
+	want := projectBody{ProjectName: o.HarborName(), StorageLimit: o.Spec.StorageLimit, Metadata: map[string]string{}}
 	if o.Spec.Metadata != nil {
 		written, _ := harborclient.Flat(o.Spec.Metadata).(map[string]any)
 		for key, value := range written {
@@ -66,33 +82,26 @@ func (projects) Desired(ctx context.Context, refs *lifecycle.References, o *v1al
 		for _, item := range list.Items {
 			want.CVEAllowlist.Items = append(want.CVEAllowlist.Items, cveBody{item.CVEID})
 		}
+		if len(list.Items) > 0 {
+			want.Metadata[reuseAllowlist] = cmp.Or(want.Metadata[reuseAllowlist], "false")
+		}
 	}
 	if o.Spec.RegistryRef == nil {
 		return want, outcome.Continue{}
 	}
-	id, wait := refs.Remote(ctx, "spec.registryRef", *o.Spec.RegistryRef, &v1alpha1.Registry{}, lifecycle.OwnNamespace)
+	id, wait := refs.Remote(ctx, "spec.registryRef", *o.Spec.RegistryRef, registryParent(p.harbor))
 	want.RegistryID = number(id)
 	return want, wait
 }
 
-// Find reads a project by its id or its name. An account that is no administrator, and every robot account, is told that it may not see a project
-// that does not exist; the answer to HEAD tells them too.
+// Find reads a project by its name, which never changes.
 func (p projects) Find(ctx context.Context, id string, want projectBody) (string, projectBody, error) {
 	var live projectBody
-	var err error
-	if id != "" {
-		err = p.harbor.Get(ctx, "/projects/"+id, &live)
-	} else {
-		err = p.harbor.GetNamed(ctx, "/projects/"+want.ProjectName, &live)
-	}
-	if harborclient.Is(err, harborclient.Forbidden) && p.gone(ctx, want.ProjectName) {
-		return "", live, harborclient.Missing("/projects")
-	}
-	if err == nil && live.Name != want.ProjectName {
-		err = harborclient.Missing("/projects/" + id) // Harbor was set up again, and this is the id of another one.
-	}
-	if err != nil {
+	if err := p.harbor.GetProject(ctx, want.ProjectName, &live); err != nil {
 		return "", live, err
+	}
+	if id != "" && number(id) != live.ID {
+		return "", live, harborclient.Missing("/projects/" + id)
 	}
 	return strconv.FormatInt(live.ID, 10), live, nil
 }
@@ -109,28 +118,53 @@ func (p projects) Update(ctx context.Context, id string, _, want projectBody) er
 }
 
 // Delete deletes the project. Harbor refuses that as long as it has repositories.
-func (p projects) Delete(ctx context.Context, id, name string) error {
-	err := p.harbor.Delete(ctx, "/projects/"+id)
-	if harborclient.Is(err, harborclient.Forbidden) && p.gone(ctx, name) {
-		return nil
-	}
-	return err
+func (p projects) Delete(ctx context.Context, id string) error {
+	return p.harbor.Delete(ctx, "/projects/"+id)
 }
 
-// gone reports whether a project that this account may not see does not exist.
-func (p projects) gone(ctx context.Context, name string) bool {
-	exists, err := p.harbor.Exists(ctx, "/projects", "project_name", name)
-	return err == nil && !exists
-}
-
-// Same compares what the resource names.
-func (projects) Same(live, want projectBody) bool {
-	for key, value := range want.Metadata {
-		if live.Metadata[key] != value {
-			return false
+// Diff compares what the resource names.
+func (projects) Diff(live, want projectBody) []string {
+	var names []string
+	for _, key := range slices.Sorted(maps.Keys(want.Metadata)) {
+		switch {
+		case sameMetadata(key, live.Metadata[key], want.Metadata[key]):
+		case key == "public":
+			names = append(names, key)
+		default:
+			names = append(names, "metadata."+key)
 		}
 	}
-	return want.CVEAllowlist == nil || sameAllowlist(live.CVEAllowlist, want.CVEAllowlist)
+	if want.CVEAllowlist != nil && !sameAllowlist(live.CVEAllowlist, want.CVEAllowlist) {
+		names = append(names, "cve_allowlist")
+	}
+	return names
+}
+
+// sameMetadata compares as Harbor reads: a switch is stored as it was sent, such as "True" or "1".
+func sameMetadata(key, live, want string) bool {
+	switch {
+	case live == "":
+		return key == reuseAllowlist && want == "true" || key == "public" && want == "false"
+	case want == "true" || want == "false":
+		return (strings.EqualFold(live, "true") || live == "1") == (want == "true")
+	}
+	return live == want
+}
+
+// Preserve keeps the half of the allowlist that is not named. Harbor merges metadata itself.
+func (projects) Preserve(live, want projectBody, named lifecycle.Fields) projectBody {
+	if want.CVEAllowlist == nil || live.CVEAllowlist == nil {
+		return want
+	}
+	list := *want.CVEAllowlist
+	if !named.Has("cve_allowlist.expires_at") {
+		list.ExpiresAt = live.CVEAllowlist.ExpiresAt
+	}
+	if !named.Has("cve_allowlist.items") {
+		list.Items = live.CVEAllowlist.Items
+	}
+	want.CVEAllowlist = &list
+	return want
 }
 
 func sameAllowlist(live, want *allowlistBody) bool {

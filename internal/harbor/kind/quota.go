@@ -16,10 +16,15 @@ import (
 
 // quotaBody is the quota of a project.
 type quotaBody struct {
+	stamped
+
 	ID   int64         `json:"id,omitempty"`
 	Hard quotaHardBody `json:"hard"`
 	// Ref is the project, which is shown only.
 	Ref quotaRefBody `json:"ref,omitzero"`
+
+	// initial is the storage_limit of the Project.
+	initial *int64
 }
 
 type quotaRefBody struct {
@@ -30,7 +35,10 @@ type quotaHardBody struct {
 	Storage int64 `json:"storage"`
 }
 
-type quotas struct{ collection[quotaBody] }
+type quotas struct {
+	collection[quotaBody]
+	fields[quotaBody]
+}
 
 func quota() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.Quota, quotaBody]{
@@ -38,7 +46,7 @@ func quota() lifecycle.Registrable {
 		New:  func() *v1alpha1.Quota { return &v1alpha1.Quota{} },
 		List: func() client.ObjectList { return &v1alpha1.QuotaList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.Quota, quotaBody] {
-			return quotas{collection[quotaBody]{
+			return quotas{fields: quotaFields(), collection: collection[quotaBody]{
 				harbor: c,
 				path:   func(quotaBody) string { return "/quotas" },
 				query: func(want quotaBody) url.Values {
@@ -48,7 +56,9 @@ func quota() lifecycle.Registrable {
 				id: func(entry quotaBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity:       func(o *v1alpha1.Quota) string { return o.Spec.ProjectRef.Name },
+		Fingerprint:    quotaBody.fingerprint,
+		Identity:       func(*v1alpha1.Quota) string { return "" },
+		Project:        func(o *v1alpha1.Quota) string { return o.Spec.ProjectRef.Name },
 		Administrative: func(*v1alpha1.Quota) bool { return true },
 		Keeps:          true,
 	}
@@ -57,8 +67,8 @@ func quota() lifecycle.Registrable {
 // Desired returns the quota that the resource asks for. The project may be that of another namespace: only administrators come this far, and
 // they bound the projects of others.
 func (quotas) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Quota) (quotaBody, outcome.Outcome) {
-	project, wait := refs.Remote(ctx, "spec.projectRef", o.Spec.ProjectRef, &v1alpha1.Project{}, lifecycle.AnyNamespace)
-	return quotaBody{Hard: quotaHardBody{o.Spec.Hard.Storage}, Ref: quotaRefBody{number(project)}}, wait
+	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.AnyNamespace)
+	return quotaBody{Hard: quotaHardBody{o.Spec.Hard.Storage}, Ref: quotaRefBody{number(project.ID)}, initial: project.Resource.Spec.StorageLimit}, wait
 }
 
 // Find reads the quota. Where a project has none, none can be made.
@@ -81,7 +91,10 @@ func errNoQuota() error {
 }
 
 // Delete deletes nothing: the quota goes with its project.
-func (quotas) Delete(context.Context, string, string) error { return nil }
+func (quotas) Delete(context.Context, string) error { return nil }
 
-// Same compares the bounds.
-func (quotas) Same(live, want quotaBody) bool { return live.Hard == want.Hard }
+func quotaFields() fields[quotaBody] {
+	return fields[quotaBody]{
+		plain("hard.storage", func(b *quotaBody) *int64 { return &b.Hard.Storage }),
+	}
+}

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -18,6 +19,8 @@ import (
 
 // registryBody is a registry as Harbor shows it, and takes it when it is created.
 type registryBody struct {
+	stamped
+
 	ID          int64               `json:"id,omitempty"`
 	Name        string              `json:"name"`
 	Description string              `json:"description"`
@@ -31,11 +34,14 @@ type registryBody struct {
 type registryCredential struct {
 	Type      string `json:"type"`
 	AccessKey string `json:"access_key"`
-	// AccessSecret is shown as stars.
+	// AccessSecret is shown as stars. Empty leaves it as it is.
 	AccessSecret string `json:"access_secret"`
 }
 
-type registries struct{ collection[registryBody] }
+type registries struct {
+	collection[registryBody]
+	fields[registryBody]
+}
 
 func registry() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.Registry, registryBody]{
@@ -43,7 +49,7 @@ func registry() lifecycle.Registrable {
 		New:  func() *v1alpha1.Registry { return &v1alpha1.Registry{} },
 		List: func() client.ObjectList { return &v1alpha1.RegistryList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.Registry, registryBody] {
-			return registries{collection[registryBody]{
+			return registries{fields: registryFields(), collection: collection[registryBody]{
 				harbor: c,
 				path:   func(registryBody) string { return "/registries" },
 				query:  func(want registryBody) url.Values { return harborclient.Exactly("name", want.Name) },
@@ -51,9 +57,22 @@ func registry() lifecycle.Registrable {
 				id:     func(entry registryBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity:       func(o *v1alpha1.Registry) string { return o.Name },
+		Fingerprint:    registryBody.fingerprint,
+		Identity:       func(o *v1alpha1.Registry) string { return o.HarborName() },
 		Administrative: func(*v1alpha1.Registry) bool { return true },
 		Secrets:        func(want registryBody) []string { return known(want.credential().AccessSecret, want.CA) },
+		SecretField:    "credential or caCertificate",
+		HasSecrets: func(live, want registryBody) bool {
+			return (want.CA == "" || live.CA != "") && (want.Credential == nil ||
+				live.credential().AccessSecret != "" && sameAccount(live.Credential, want.Credential) && sameURL(live.URL, want.URL))
+		},
+		WithoutSecrets: registryBody.withoutSecret,
+		Incompatible: func(live, want registryBody) string {
+			if live.Type == want.Type {
+				return ""
+			}
+			return "spec.type: Harbor has this registry with type " + live.Type + " and cannot change that; create a Registry of that type or of another name"
+		},
 	}
 }
 
@@ -67,7 +86,7 @@ func (b registryBody) credential() registryCredential {
 // Desired returns the registry that the resource asks for.
 func (registries) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Registry) (registryBody, outcome.Outcome) {
 	want := registryBody{
-		Name: o.Name, Description: o.Spec.Description, Type: string(o.Spec.Type), URL: strings.TrimRight(o.Spec.URL, "/"),
+		Name: o.HarborName(), Description: o.Spec.Description, Type: string(o.Spec.Type), URL: strings.TrimRight(o.Spec.URL, "/"),
 		Insecure: o.Spec.Insecure, CA: strings.TrimSpace(o.Spec.CACertificate),
 	}
 	var wait outcome.Outcome = outcome.Continue{}
@@ -90,36 +109,59 @@ func (r registries) Create(ctx context.Context, want registryBody) (string, erro
 	return id, unhealthy(err)
 }
 
-// Update changes the registry. The names of the fields are others than at its creation, and the secret has to be sent each time: a new address
-// clears it.
+// Update changes the registry. The names of the fields are others than at its creation, and a new address clears a secret that is not sent.
 func (r registries) Update(ctx context.Context, id string, live, want registryBody) error {
-	if live.Type != want.Type {
-		return &harborclient.Error{Method: http.MethodPut, Path: "/registries/" + id, Class: harborclient.Blocked, Message: "Harbor has this registry with type " +
-			live.Type + " and cannot change that; delete it there, or create a Registry of another name"}
+	body := map[string]any{"name": want.Name, "description": want.Description, "insecure": want.Insecure}
+	moves := !sameURL(live.URL, want.URL)
+	if moves {
+		body["url"] = want.URL
 	}
-	body := map[string]any{"name": want.Name, "description": want.Description, "url": want.URL, "insecure": want.Insecure}
 	if live.CA != "" || want.CA != "" {
 		body["ca_certificate"] = want.CA
 	}
-	if c := want.credential(); c != live.credential() {
-		body["access_key"], body["access_secret"] = c.AccessKey, c.AccessSecret
-		if c.Type != "" {
-			body["credential_type"] = c.Type
-		}
+	switch c := want.Credential; {
+	case c == nil:
+		body["access_key"], body["access_secret"] = "", ""
+	case c.AccessSecret != "":
+		body["credential_type"], body["access_key"], body["access_secret"] = c.Type, c.AccessKey, c.AccessSecret
+	case moves && live.credential().AccessSecret != "":
+		return &harborclient.Error{Method: http.MethodPut, Path: "/registries/" + id, Class: harborclient.Invalid,
+			Message: "a new spec.url would erase the credential of this adopted registry; set spec.credential, or keep " + live.URL}
 	}
 	return unhealthy(r.harbor.Put(ctx, "/registries/"+id, body))
 }
 
-// Delete deletes the registry. Harbor refuses that as long as something uses it.
-func (r registries) Delete(ctx context.Context, id, _ string) error {
-	return r.harbor.Delete(ctx, "/registries/"+id)
+func (b registryBody) withoutSecret() registryBody {
+	if c := b.Credential; c != nil {
+		b.Credential = &registryCredential{Type: c.Type, AccessKey: c.AccessKey}
+	}
+	return b
 }
 
-// Same compares what the resource says. Harbor before 2.15 knows no certificate authority, and shows none.
-func (registries) Same(live, want registryBody) bool {
-	is, c := live.credential(), want.credential()
-	return live.Type == want.Type && live.Description == want.Description && strings.TrimRight(live.URL, "/") == want.URL && live.Insecure == want.Insecure &&
-		is.AccessKey == c.AccessKey && (c.Type == "" || is.Type == c.Type) && (live.CA == "" || strings.TrimSpace(live.CA) == want.CA)
+// Preserve keeps what is not named, without taking the stars that Harbor shows for the secret.
+func (r registries) Preserve(live, want registryBody, named lifecycle.Fields) registryBody {
+	live.Credential = new(live.credential())
+	return r.fields.Preserve(live.withoutSecret(), want, named)
+}
+
+func registryFields() fields[registryBody] {
+	return fields[registryBody]{
+		plain("description", func(b *registryBody) *string { return &b.Description }),
+		compared("url", func(b *registryBody) *string { return &b.URL }, sameURL),
+		plain("insecure", func(b *registryBody) *bool { return &b.Insecure }),
+		compared("credential", func(b *registryBody) **registryCredential { return &b.Credential }, sameAccount),
+		compared("caCertificate", func(b *registryBody) *string { return &b.CA }, sameCA, "caCertificateRef"),
+	}
+}
+
+func sameAccount(live, want *registryCredential) bool {
+	live, want = cmp.Or(live, &registryCredential{}), cmp.Or(want, &registryCredential{})
+	return live.AccessKey == want.AccessKey && (want.Type == "" || live.Type == want.Type)
+}
+
+// sameCA accepts an absent certificate: Harbor before 2.15 shows none.
+func sameCA(live, want string) bool {
+	return live == "" || strings.TrimSpace(live) == strings.TrimSpace(want)
 }
 
 // unhealthy corrects the class of an answer: Harbor calls a request invalid while it cannot use the registry, which may pass.

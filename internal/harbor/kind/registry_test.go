@@ -39,12 +39,11 @@ func TestARegistryThatDoesNotAnswerIsTriedAgain(t *testing.T) {
 	}
 	_, err = a.Create(t.Context(), registryBody{Name: "hub", Type: "docker-hub", URL: "hub"})
 	fails(t, err, harborclient.Invalid)
-	fails(t, a.Update(t.Context(), "1", registryBody{Type: "harbor"}, registryBody{Type: "docker-hub"}), harborclient.Blocked)
 }
 
 func TestAHarborWithoutCertificateAuthoritiesIsNotAskedForOneWithEachPass(t *testing.T) {
 	want := registryBody{URL: "https://a", CA: "PEM"}
-	if !(registries{}).Same(registryBody{URL: "https://a/"}, want) || (registries{}).Same(registryBody{URL: "https://a", CA: "other"}, want) {
+	if f := registryFields(); f.Diff(registryBody{URL: "https://a/"}, want) != nil || f.Diff(registryBody{URL: "https://a", CA: "other"}, want) == nil {
 		t.Fatal("only a certificate authority that Harbor shows can be compared")
 	}
 }

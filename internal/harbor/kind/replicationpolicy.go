@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/url"
+	"reflect"
 	"strconv"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,6 +18,8 @@ import (
 
 // replicationBody is a replication policy as Harbor has it. What the resource leaves open is nil.
 type replicationBody struct {
+	stamped
+
 	ID          int64  `json:"id,omitempty"`
 	Name        string `json:"name"`
 	Description string `json:"description"`
@@ -55,7 +58,10 @@ type replicationFilter struct {
 	Decoration string `json:"decoration,omitempty"`
 }
 
-type replications struct{ collection[replicationBody] }
+type replications struct {
+	collection[replicationBody]
+	fields[replicationBody]
+}
 
 func replicationPolicy() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.ReplicationPolicy, replicationBody]{
@@ -63,7 +69,7 @@ func replicationPolicy() lifecycle.Registrable {
 		New:  func() *v1alpha1.ReplicationPolicy { return &v1alpha1.ReplicationPolicy{} },
 		List: func() client.ObjectList { return &v1alpha1.ReplicationPolicyList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.ReplicationPolicy, replicationBody] {
-			return replications{collection[replicationBody]{
+			return replications{fields: replicationFields(), collection: collection[replicationBody]{
 				harbor: c,
 				path:   func(replicationBody) string { return "/replication/policies" },
 				query:  func(want replicationBody) url.Values { return harborclient.Exactly("name", want.Name) },
@@ -71,19 +77,20 @@ func replicationPolicy() lifecycle.Registrable {
 				id:     func(entry replicationBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity:       func(o *v1alpha1.ReplicationPolicy) string { return o.Name },
+		Fingerprint:    replicationBody.fingerprint,
+		Identity:       func(o *v1alpha1.ReplicationPolicy) string { return o.HarborName() },
 		Administrative: func(*v1alpha1.ReplicationPolicy) bool { return true },
 	}
 }
 
 // Desired returns the policy that the resource asks for.
-func (replications) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.ReplicationPolicy) (replicationBody, outcome.Outcome) {
+func (r replications) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.ReplicationPolicy) (replicationBody, outcome.Outcome) {
 	want := replicationOf(o)
 	field, ref, side := "spec.sourceRegistryRef", o.Spec.SourceRegistryRef, &want.Source
 	if ref == nil {
 		field, ref, side = "spec.destinationRegistryRef", o.Spec.DestinationRegistryRef, &want.Destination
 	}
-	id, wait := refs.Remote(ctx, field, *ref, &v1alpha1.Registry{}, lifecycle.OwnNamespace)
+	id, wait := refs.Remote(ctx, field, *ref, registryParent(r.harbor))
 	side.ID = number(id)
 	return want, wait
 }
@@ -92,7 +99,7 @@ func (replications) Desired(ctx context.Context, refs *lifecycle.References, o *
 func replicationOf(o *v1alpha1.ReplicationPolicy) replicationBody {
 	enabled := o.Spec.Enabled == nil || *o.Spec.Enabled
 	want := replicationBody{
-		Name: o.Name, Description: o.Spec.Description, DestNamespace: o.Spec.DestNamespace, ReplaceCount: cmp.Or(o.Spec.DestNamespaceReplaceCount, new(int64(-1))),
+		Name: o.HarborName(), Description: o.Spec.Description, DestNamespace: o.Spec.DestNamespace, ReplaceCount: cmp.Or(o.Spec.DestNamespaceReplaceCount, new(int64(-1))),
 		Trigger: replicationTrigger{Type: "manual"}, Filters: []replicationFilter{},
 		Deletion: o.Spec.ReplicateDeletion, Override: o.Spec.Override, Enabled: &enabled, CopyByChunk: o.Spec.CopyByChunk, Single: o.Spec.SingleActiveReplication,
 	}
@@ -115,13 +122,35 @@ func replicationOf(o *v1alpha1.ReplicationPolicy) replicationBody {
 
 // Update changes the policy. What is left out of the request would be lost.
 func (r replications) Update(ctx context.Context, id string, live, want replicationBody) error {
+	want.Trigger.Type = cmp.Or(want.Trigger.Type, "manual")
 	return r.harbor.Put(ctx, "/replication/policies/"+id, over(live, want))
 }
 
-// Delete deletes the policy.
-func (r replications) Delete(ctx context.Context, id, _ string) error {
-	return r.harbor.Delete(ctx, "/replication/policies/"+id)
+func replicationFields() fields[replicationBody] {
+	return fields[replicationBody]{
+		plain("description", func(b *replicationBody) *string { return &b.Description }),
+		compared("sourceRegistryRef", func(b *replicationBody) *replicationSide { return &b.Source }, replicationSide.same, "destinationRegistryRef"),
+		compared("destinationRegistryRef", func(b *replicationBody) *replicationSide { return &b.Destination }, replicationSide.same, "sourceRegistryRef"),
+		plain("destNamespace", func(b *replicationBody) *string { return &b.DestNamespace }),
+		optional("destNamespaceReplaceCount", func(b *replicationBody) **int64 { return &b.ReplaceCount }),
+		compared("trigger", func(b *replicationBody) *replicationTrigger { return &b.Trigger }, replicationTrigger.same),
+		compared("filters", func(b *replicationBody) *[]replicationFilter { return &b.Filters }, sameFilters),
+		optional("replicateDeletion", func(b *replicationBody) **bool { return &b.Deletion }),
+		optional("override", func(b *replicationBody) **bool { return &b.Override }),
+		optional("enabled", func(b *replicationBody) **bool { return &b.Enabled }),
+		optional("copyByChunk", func(b *replicationBody) **bool { return &b.CopyByChunk }),
+		optional("singleActiveReplication", func(b *replicationBody) **bool { return &b.Single }),
+		optional("speed", func(b *replicationBody) **int64 { return &b.Speed }),
+	}
 }
 
-// Same compares what the resource says.
-func (replications) Same(live, want replicationBody) bool { return covers(live, want) }
+func (s replicationSide) same(other replicationSide) bool { return s == other }
+
+// same ignores a cron that is left over from an earlier schedule.
+func (t replicationTrigger) same(other replicationTrigger) bool {
+	return cmp.Or(t.Type, "manual") == cmp.Or(other.Type, "manual") && (t.Type != "scheduled" || t.Settings == other.Settings)
+}
+
+func sameFilters(live, want []replicationFilter) bool {
+	return len(live)+len(want) == 0 || reflect.DeepEqual(live, want)
+}

@@ -22,6 +22,7 @@ type retentionBody struct {
 	Scope     retentionScopeBody   `json:"scope"`
 
 	project string
+	dryRun  bool
 }
 
 type retentionScopeBody struct {
@@ -58,7 +59,7 @@ func scheduled(cron string) retentionTriggerBody {
 func (t retentionTriggerBody) broken() bool { return t.Kind == onSchedule && t.Settings.Cron == nil }
 
 func (t retentionTriggerBody) cron() string {
-	if t.Settings.Cron == nil {
+	if t.Kind != onSchedule || t.Settings.Cron == nil {
 		return ""
 	}
 	return *t.Settings.Cron

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,7 +15,11 @@ import (
 )
 
 // retentions speaks of the retention policy of a project. The project knows the id of its policy, and there is no list.
-type retentions struct{ harbor *harborclient.Client }
+type retentions struct {
+	fields[retentionBody]
+
+	harbor *harborclient.Client
+}
 
 func retentionPolicy() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.RetentionPolicy, retentionBody]{
@@ -22,9 +27,10 @@ func retentionPolicy() lifecycle.Registrable {
 		New:  func() *v1alpha1.RetentionPolicy { return &v1alpha1.RetentionPolicy{} },
 		List: func() client.ObjectList { return &v1alpha1.RetentionPolicyList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.RetentionPolicy, retentionBody] {
-			return retentions{harbor: c}
+			return retentions{fields: retentionFields(), harbor: c}
 		},
-		Identity: func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
+		Identity: func(*v1alpha1.RetentionPolicy) string { return "" },
+		Publish:  publishDryRun,
 		Project:  func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
 	}
 }
@@ -32,16 +38,17 @@ func retentionPolicy() lifecycle.Registrable {
 // Desired returns the policy that the resource asks for.
 func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.RetentionPolicy) (retentionBody, outcome.Outcome) {
 	cron := ""
-	if o.Spec.Trigger != nil {
+	if o.Spec.Trigger != nil && !o.Spec.DryRun {
 		cron = o.Spec.Trigger.Settings.Cron
 	}
 	rules, refused := retentionRules(o.Spec.Rules)
+	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.OwnNamespace)
 	if refused.Stops() {
-		return retentionBody{}, refused
+		wait = refused
 	}
-	project, wait := refs.Remote(ctx, "spec.projectRef", o.Spec.ProjectRef, &v1alpha1.Project{}, lifecycle.OwnNamespace)
 	return retentionBody{
-		Algorithm: "or", Rules: rules, Trigger: scheduled(cron), Scope: retentionScopeBody{Level: "project", Ref: number(project)}, project: project,
+		Algorithm: "or", Rules: rules, Trigger: scheduled(cron), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
+		project: project.ID, dryRun: o.Spec.DryRun,
 	}, wait
 }
 
@@ -50,12 +57,12 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 	var live retentionBody
 	var failed error
 	project, own, _ := strings.Cut(id, "/")
-	if project == want.project {
-		if failed = r.harbor.Get(ctx, "/retentions/"+own, &live); !harborclient.Is(failed, harborclient.Unavailable) {
+	if id != "" && cmp.Or(project, want.project) == want.project {
+		if failed = r.harbor.GetObject(ctx, "/retentions/"+own, &live); !harborclient.Is(failed, harborclient.Unavailable) {
 			if failed == nil && live.Scope.Ref != want.Scope.Ref {
 				return "", live, harborclient.Missing("/retentions/" + own)
 			}
-			return id, live, failed
+			return want.project + "/" + own, live, failed
 		}
 	}
 	current, err := r.current(ctx, want.project)
@@ -67,14 +74,14 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 	case current == "", id != "":
 		return "", live, harborclient.Missing("/retentions/" + own)
 	}
-	err = r.harbor.Get(ctx, "/retentions/"+current, &live)
+	err = r.harbor.GetObject(ctx, "/retentions/"+current, &live)
 	return want.project + "/" + current, live, err
 }
 
 // current returns the id of the policy that a project has, empty for none.
 func (r retentions) current(ctx context.Context, project string) (string, error) {
 	var live projectBody
-	err := r.harbor.Get(ctx, "/projects/"+project, &live)
+	err := r.harbor.GetObject(ctx, "/projects/"+project, &live)
 	return live.Metadata["retention_id"], err
 }
 
@@ -103,10 +110,7 @@ func (r retentions) Update(ctx context.Context, id string, live, want retentionB
 }
 
 // Delete deletes the policy. Harbor calls it a bad request if the policy does not exist.
-func (r retentions) Delete(ctx context.Context, id, name string) error {
-	if gone, err := projectGone(ctx, r.harbor, id, name); gone || err != nil {
-		return err
-	}
+func (r retentions) Delete(ctx context.Context, id string) error {
 	project, own, _ := strings.Cut(id, "/")
 	err := r.harbor.Delete(ctx, "/retentions/"+own)
 	if !harborclient.Is(err, harborclient.Invalid) {
@@ -118,7 +122,21 @@ func (r retentions) Delete(ctx context.Context, id, name string) error {
 	return err
 }
 
-// Same compares what the resource says.
-func (retentions) Same(live, want retentionBody) bool {
-	return !live.Trigger.broken() && live.Trigger.cron() == want.Trigger.cron() && slices.EqualFunc(live.Rules, want.Rules, retentionRuleBody.same)
+func retentionFields() fields[retentionBody] {
+	return fields[retentionBody]{
+		compared("rules", func(b *retentionBody) *[]retentionRuleBody { return &b.Rules }, func(live, want []retentionRuleBody) bool {
+			return slices.EqualFunc(live, want, retentionRuleBody.same)
+		}),
+		compared("trigger", func(b *retentionBody) *retentionTriggerBody { return &b.Trigger }, func(live, want retentionTriggerBody) bool {
+			return !live.broken() && live.cron() == want.cron()
+		}),
+	}
+}
+
+// Preserve keeps a schedule that is not named, except in a dry run, whose rules must not be run for real.
+func (retentions) Preserve(live, want retentionBody, named lifecycle.Fields) retentionBody {
+	if !named.Has("trigger") && !want.dryRun {
+		want.Trigger = scheduled(live.Trigger.cron())
+	}
+	return want
 }

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
-	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,10 +20,10 @@ import (
 // robots remembers what Harbor said in this pass: a token is shown once.
 type robots struct {
 	collection[robotBody]
+	fields[robotBody]
+
 	live  robotBody
 	token string
-	// made is when the token of this pass was made.
-	made time.Time
 }
 
 func robot() lifecycle.Registrable {
@@ -33,7 +32,7 @@ func robot() lifecycle.Registrable {
 		New:  func() *v1alpha1.Robot { return &v1alpha1.Robot{} },
 		List: func() client.ObjectList { return &v1alpha1.RobotList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.Robot, robotBody] {
-			return &robots{collection: collection[robotBody]{
+			return &robots{fields: robotFields(), collection: collection[robotBody]{
 				harbor: c,
 				path:   func(robotBody) string { return "/robots" },
 				query:  robotQuery,
@@ -43,12 +42,8 @@ func robot() lifecycle.Registrable {
 				id: func(entry robotBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity: func(o *v1alpha1.Robot) string {
-			if o.Spec.Level == "project" && o.Spec.Permissions[0].ProjectRef != nil {
-				return o.Spec.Permissions[0].ProjectRef.Name + "+" + o.Name
-			}
-			return o.Name
-		},
+		Fingerprint:    robotBody.fingerprint,
+		Identity:       func(o *v1alpha1.Robot) string { return o.HarborName() },
 		Administrative: func(o *v1alpha1.Robot) bool { return o.Spec.Level != "project" },
 		Project: func(o *v1alpha1.Robot) string {
 			if o.Spec.Level != "project" || o.Spec.Permissions[0].ProjectRef == nil {
@@ -56,7 +51,9 @@ func robot() lifecycle.Registrable {
 			}
 			return o.Spec.Permissions[0].ProjectRef.Name
 		},
-		Publish: publishToken,
+		Publish:         publishToken,
+		Interval:        tokenInterval,
+		OutlivesProject: true,
 	}
 }
 
@@ -71,7 +68,7 @@ func robotQuery(want robotBody) url.Values {
 
 // Desired returns the robot that the resource asks for.
 func (*robots) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Robot) (robotBody, outcome.Outcome) {
-	want := robotBody{Name: o.Name, Description: o.Spec.Description, Level: o.Spec.Level, Disable: o.Spec.Disable, Duration: cmp.Or(o.Spec.Duration, -1)}
+	want := robotBody{Name: o.HarborName(), Description: o.Spec.Description, Level: o.Spec.Level, Disable: o.Spec.Disable, Duration: cmp.Or(o.Spec.Duration, -1)}
 	if o.Status.LastRotatedAt != nil {
 		want.made = o.Status.LastRotatedAt.Time
 	}
@@ -80,12 +77,12 @@ func (*robots) Desired(ctx context.Context, refs *lifecycle.References, o *v1alp
 		if p.Kind == "system" {
 			permission.Namespace = "/"
 		} else if p.ProjectRef != nil {
-			id, wait := refs.Remote(ctx, fmt.Sprintf("spec.permissions[%d].projectRef", i), *p.ProjectRef, &v1alpha1.Project{}, lifecycle.OwnNamespace)
+			project, wait := refs.Project(ctx, fmt.Sprintf("spec.permissions[%d].projectRef", i), *p.ProjectRef, lifecycle.OwnNamespace)
 			if wait.Stops() {
 				return want, wait
 			}
-			if permission.Namespace = p.ProjectRef.Name; want.Level == "project" {
-				want.projectID, want.project = id, p.ProjectRef.Name
+			if permission.Namespace = project.Name; want.Level == "project" {
+				want.projectID, want.project = project.ID, project.Name
 			}
 		}
 		for _, a := range p.Access {
@@ -99,6 +96,12 @@ func (*robots) Desired(ctx context.Context, refs *lifecycle.References, o *v1alp
 // Find reads the robot.
 func (r *robots) Find(ctx context.Context, id string, want robotBody) (string, robotBody, error) {
 	found, live, err := r.collection.Find(ctx, id, want)
+	if err == nil && id != "" && !strings.HasSuffix(live.Name, "$"+want.fullName()) && (want.project == "" || want.projectID != "") {
+		// The prefix is a setting, so only Harbor's exact search tells "bot-" + "ci" from "robot$" + "my-ci".
+		if found, _, err = r.collection.Find(ctx, "", want); err == nil && found != id {
+			err = harborclient.Missing("/robots/" + id)
+		}
+	}
 	r.live = live
 	return found, live, err
 }
@@ -120,18 +123,21 @@ func (r *robots) Update(ctx context.Context, id string, live, want robotBody) er
 	if err := r.harbor.Put(ctx, "/robots/"+id, want); err != nil {
 		return err
 	}
-	r.live.Duration = want.Duration
+	r.live.Duration, r.live.Disable = want.Duration, want.Disable
 	return nil
 }
 
-// Delete deletes the robot.
-func (r *robots) Delete(ctx context.Context, id, name string) error {
-	return r.remove(ctx, id, func(live robotBody) bool { return strings.HasSuffix(live.Name, strings.Replace(name, "/", "+", 1)) })
-}
-
-// Same compares what the resource says.
-func (*robots) Same(live, want robotBody) bool {
-	isDisabled := live.Disable != nil && *live.Disable
-	return live.Description == want.Description && (want.Disable == nil || *want.Disable == isDisabled) &&
-		live.Duration == want.days(live) && maps.Equal(rights(live), rights(want))
+func robotFields() fields[robotBody] {
+	return fields[robotBody]{
+		plain("description", func(b *robotBody) *string { return &b.Description }),
+		optional("disable", func(b *robotBody) **bool { return &b.Disable }),
+		compared("permissions", func(b *robotBody) *[]robotPermission { return &b.Permissions }, func(live, want []robotPermission) bool {
+			return maps.Equal(rights(live), rights(want))
+		}),
+		{
+			name:  "duration",
+			equal: func(live, want robotBody) bool { return live.Duration == want.days(live) },
+			keep:  func(_ robotBody, want *robotBody) { want.keepsExpiry = true },
+		},
+	}
 }

@@ -7,6 +7,8 @@ import (
 
 // robotBody is a robot account as Harbor has it.
 type robotBody struct {
+	stamped
+
 	ID int64 `json:"id,omitempty"`
 	// Name is that of the resource where it is wanted; Harbor's has a prefix, which is a setting, and that of the project.
 	Name        string            `json:"name"`
@@ -15,13 +17,14 @@ type robotBody struct {
 	Disable     *bool             `json:"disable,omitempty"`
 	Permissions []robotPermission `json:"permissions"`
 	// Duration is how many days after Created a token expires, whenever it was made.
-	Duration int64     `json:"duration"`
-	Created  time.Time `json:"creation_time,omitzero"`
+	Duration int64 `json:"duration"`
 
 	// projectID and project are those of a robot of level project.
 	projectID, project string
 	// made is when the token was made that is in the Secret; zero for none.
 	made time.Time
+	// keepsExpiry says that the account is adopted and its spec has never named a duration.
+	keepsExpiry bool
 }
 
 type robotPermission struct {
@@ -46,22 +49,36 @@ func (b robotBody) fullName() string {
 // days is the duration to give the account in Harbor, which counts from its creation: that of the resource counts from its token.
 func (b robotBody) days(live robotBody) int64 {
 	switch {
-	case b.made.IsZero():
-		return live.Duration // The token that is still to come decides.
-	case b.Duration < 0:
+	case b.keepsExpiry:
+		return live.Duration
+	case b.Duration < 0, b.made.IsZero() && live.Duration < 0:
 		return -1
+	case b.made.IsZero():
+		return max(live.Duration, b.Duration) // A shorter one could expire a token of unknown age at once.
 	}
 	age := int64(math.Round(b.made.Sub(live.Created).Hours() / 24))
 	return min(b.Duration+max(age, 0), math.MaxInt32-1)
 }
 
 // rights are the permissions of a robot. Harbor returns them in an order of its own.
-func rights(b robotBody) map[string]bool {
+func rights(permissions []robotPermission) map[string]bool {
 	out := map[string]bool{}
-	for _, p := range b.Permissions {
+	for _, p := range permissions {
 		for _, a := range p.Access {
 			out[p.Kind+" "+p.Namespace+" "+a.Resource+" "+a.Action] = true
 		}
 	}
 	return out
+}
+
+// issued estimates when a working token was made whose status is lost, such that the account keeps its expiry where it can.
+func (b robotBody) issued(live robotBody, now time.Time) time.Time {
+	if b.keepsExpiry || b.Duration < 0 {
+		return live.Created
+	}
+	made := live.Created.AddDate(0, 0, int(live.Duration-b.Duration))
+	if live.Duration < 0 || made.After(now) {
+		return now
+	}
+	return made
 }

@@ -15,14 +15,16 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// ownSecret reads a Secret that the robot writes, or returns a new one. One that was not written for this robot is refused.
+// ownSecret reads a Secret that the robot writes, or returns a new one. One that was not written for this robot is returned with a refusal.
 func ownSecret(ctx context.Context, s *robotScope, name string, kind corev1.SecretType) (*corev1.Secret, outcome.Outcome) {
 	owner := map[string]string{
 		v1alpha1.AnnotationOwnerKind: "Robot", v1alpha1.AnnotationOwnerName: s.Object.Name, v1alpha1.AnnotationOwnerNamespace: s.Object.Namespace,
 	}
+	wake.On(ctx, wake.Key{Kind: wake.Secret, Namespace: s.Object.Namespace, Name: name})
 	secret := &corev1.Secret{}
 	err := s.Client.Get(ctx, client.ObjectKey{Namespace: s.Object.Namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
@@ -38,24 +40,27 @@ func ownSecret(ctx context.Context, s *robotScope, name string, kind corev1.Secr
 		own = own && secret.Annotations[key] == value
 	}
 	if !own {
-		return nil, outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: fmt.Sprintf(
+		return secret, outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: fmt.Sprintf(
 			"Secret %s exists and does not belong to this Robot: delete it, or choose another name", name)}
 	}
 	return secret, outcome.Continue{}
 }
 
 // writeSecret gives a Secret these data. It writes over what it has read, and nothing newer.
-func writeSecret(ctx context.Context, s *robotScope, secret *corev1.Secret, data map[string][]byte) outcome.Outcome {
-	if reflect.DeepEqual(secret.Data, data) {
+func writeSecret(ctx context.Context, c client.Client, before *corev1.Secret, data map[string][]byte, nonce string) outcome.Outcome {
+	if reflect.DeepEqual(before.Data, data) {
 		return outcome.Continue{}
 	}
-	before := secret.DeepCopy()
+	secret := before.DeepCopy()
+	if nonce != "" {
+		secret.Annotations[v1alpha1.AnnotationTokenNonce] = nonce
+	}
 	secret.Data = data
 	write := func() error {
-		return s.Client.Patch(ctx, secret, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return c.Patch(ctx, secret, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	}
 	if secret.ResourceVersion == "" {
-		write = func() error { return s.Client.Create(ctx, secret) }
+		write = func() error { return c.Create(ctx, secret) }
 	}
 	if err := write(); err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("write Secret %s: %w", secret.Name, err)}
@@ -108,5 +113,5 @@ func writePullSecret(ctx context.Context, s *robotScope, username, token string)
 	if err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("encode Secret %s: %w", secret.Name, err)}
 	}
-	return writeSecret(ctx, s, secret, map[string][]byte{corev1.DockerConfigJsonKey: text})
+	return writeSecret(ctx, s.Client, secret, map[string][]byte{corev1.DockerConfigJsonKey: text}, "")
 }

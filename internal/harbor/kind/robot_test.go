@@ -26,7 +26,7 @@ func TestADurationCountsFromTheTokenAndHarborsFromTheAccount(t *testing.T) {
 		{"no more than Harbor takes", math.MaxInt32 - 1, created.AddDate(0, 0, 20), math.MaxInt32 - 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if got := (robotBody{Duration: c.duration, made: c.made}).days(robotBody{Duration: 90, Created: created}); got != c.want {
+			if got := (robotBody{Duration: c.duration, made: c.made}).days(robotBody{Duration: 90, stamped: stamped{created}}); got != c.want {
 				t.Fatalf("got %d days, wanted %d", got, c.want)
 			}
 		})

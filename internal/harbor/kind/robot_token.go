@@ -5,17 +5,18 @@ import (
 	"context"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
 // forEver is how many days count as never: a date after the year 9999 cannot be written into a status.
 const forEver = 36500
+
+// tokenInterval is how often a token is tried where no drift detection interval is set.
+const tokenInterval = 10 * time.Minute
 
 // tokenBody is an answer that has a token.
 type tokenBody struct {
@@ -41,74 +42,38 @@ func checkSecretNames(o *v1alpha1.Robot) outcome.Outcome {
 	return outcome.Continue{}
 }
 
-// publishToken writes the token of a robot into its Secrets, and replaces it when a third of its time is left. A token that is not in the
-// Secret is lost, as Harbor shows it once; then another one takes its place.
+// publishToken keeps a working token in the Secrets of a robot, and replaces it when a third of its time is left.
 func publishToken(ctx context.Context, s *robotScope, id string, want robotBody) (lifecycle.Again, outcome.Outcome) {
 	r := s.Adapter.(*robots) //nolint:forcetypeassert // it is that of the kind
 	status := &s.Object.Status
 	status.Username = r.live.Name
-	name, key := tokenSecret(s.Object)
-	secret, o := ownSecret(ctx, s, name, corev1.SecretTypeOpaque)
-	if o.Stops() {
+	token, o := (&tokenKeeper{robotScope: s, account: r, id: id, want: want}).ensure(ctx)
+	if status.ExpiresAt = nil; r.live.Duration > 0 && r.live.Duration <= forEver {
+		status.ExpiresAt = &metav1.Time{Time: r.expiry().Truncate(time.Second)}
+	}
+	if o.Stops() || token == "" {
 		return 0, o
 	}
-	token := string(secret.Data[key])
-	if left, expires := r.left(want, s.Now()); token == "" || status.LastRotatedAt == nil || expires && left <= 0 {
-		if token, o = r.renew(ctx, s, id, want); o.Stops() {
-			return 0, o
-		}
+	if r.expired(s.Now()) {
+		return 0, outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: "the adopted account has expired; set spec.duration to extend it"}
 	}
-	if o = writeSecret(ctx, s, secret, map[string][]byte{key: []byte(token), "username": []byte(r.live.Name)}); o.Stops() {
-		return 0, o
-	}
-	if !r.made.IsZero() {
-		status.LastRotatedAt = &metav1.Time{Time: r.made}
-	}
-	left, expires := r.left(want, s.Now())
-	if status.ExpiresAt = nil; expires {
-		status.ExpiresAt = &metav1.Time{Time: r.expiry()}
-	}
+	s.Flag(v1alpha1.ConditionTokenUnavailable, "", "")
 	if s.Object.Spec.PullSecret != "" {
 		o = writePullSecret(ctx, s, r.live.Name, token)
 	}
+	left, _ := r.left(want, s.Now())
 	return max(left, 0), o
 }
+
+func (r *robots) expired(now time.Time) bool { return r.live.Duration > 0 && !now.Before(r.expiry()) }
 
 // expiry is when the tokens of the account expire.
 func (r *robots) expiry() time.Time { return r.live.Created.AddDate(0, 0, int(r.live.Duration)) }
 
 // left is the time until the token is to be replaced; expires is false for one that lasts.
 func (r *robots) left(want robotBody, now time.Time) (left time.Duration, expires bool) {
-	if want.Duration < 0 || want.Duration > forEver || r.live.Duration < 0 {
+	if want.keepsExpiry || want.Duration < 0 || want.Duration > forEver || r.live.Duration < 0 {
 		return 0, false
 	}
 	return r.expiry().Sub(now) - time.Duration(want.Duration)*24*time.Hour/3, true
-}
-
-// renew returns the token that came with the creation of the robot in this pass, or has Harbor make another one. Should that be lost, the
-// next pass finds the same reason to ask again.
-func (r *robots) renew(ctx context.Context, s *robotScope, id string, want robotBody) (string, outcome.Outcome) {
-	if r.token != "" {
-		r.made = r.live.Created
-		return r.token, outcome.Continue{}
-	}
-	replaced := s.Object.Status.LastRotatedAt != nil
-	s.Object.Status.LastRotatedAt = nil // From here on the Secret may not have the token that counts.
-	r.made = s.Now()
-	if want.made = r.made; r.live.Duration != want.days(r.live) {
-		if err := r.Update(ctx, id, r.live, want); err != nil {
-			return "", connection.Outcome(err)
-		}
-	}
-	var made tokenBody
-	if err := r.harbor.Patch(ctx, "/robots/"+id, tokenBody{}, &made); err != nil {
-		return "", connection.Outcome(err)
-	}
-	if made.Secret == "" {
-		return "", outcome.Wait{Reason: v1alpha1.ReasonHarborUnavailable, Message: "Harbor returned no token for the robot account", After: time.Minute}
-	}
-	if replaced {
-		s.Tell(v1alpha1.EventTokenRotated, "the robot account has another token")
-	}
-	return made.Secret, outcome.Continue{}
 }

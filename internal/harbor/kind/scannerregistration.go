@@ -1,9 +1,11 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,7 +31,10 @@ type scannerBody struct {
 	Default bool `json:"is_default,omitempty"`
 }
 
-type scanners struct{ collection[scannerBody] }
+type scanners struct {
+	collection[scannerBody]
+	fields[scannerBody]
+}
 
 func scannerRegistration() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.ScannerRegistration, scannerBody]{
@@ -37,7 +42,7 @@ func scannerRegistration() lifecycle.Registrable {
 		New:  func() *v1alpha1.ScannerRegistration { return &v1alpha1.ScannerRegistration{} },
 		List: func() client.ObjectList { return &v1alpha1.ScannerRegistrationList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.ScannerRegistration, scannerBody] {
-			return scanners{collection[scannerBody]{
+			return scanners{fields: scannerFields(), collection: collection[scannerBody]{
 				harbor: c,
 				path:   func(scannerBody) string { return "/scanners" },
 				query:  func(want scannerBody) url.Values { return harborclient.Exactly("name", want.Name) },
@@ -45,16 +50,24 @@ func scannerRegistration() lifecycle.Registrable {
 				id:     func(entry scannerBody) string { return entry.UUID },
 			}}
 		},
-		Identity:       func(o *v1alpha1.ScannerRegistration) string { return o.Name },
+		Identity:       func(o *v1alpha1.ScannerRegistration) string { return o.HarborName() },
 		Administrative: func(*v1alpha1.ScannerRegistration) bool { return true },
 		Secrets:        func(want scannerBody) []string { return known(want.Credential) },
+		SecretField:    "accessCredential",
+		HasSecrets: func(live, want scannerBody) bool {
+			return live.Auth != "" && live.Auth == cmp.Or(want.Auth, live.Auth) && sameURL(live.URL, want.URL)
+		},
+		WithoutSecrets: func(want scannerBody) scannerBody {
+			want.Credential = ""
+			return want
+		},
 	}
 }
 
 // Desired returns the scanner that the resource asks for.
 func (scanners) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.ScannerRegistration) (scannerBody, outcome.Outcome) {
 	want := scannerBody{
-		Name: o.Name, Description: o.Spec.Description, URL: strings.TrimRight(o.Spec.URL, "/"), Auth: o.Spec.Auth, Credential: o.Spec.AccessCredential,
+		Name: o.HarborName(), Description: o.Spec.Description, URL: strings.TrimRight(o.Spec.URL, "/"), Auth: o.Spec.Auth, Credential: o.Spec.AccessCredential,
 		SkipCertVerify: o.Spec.SkipCertVerify, UseInternalAddr: o.Spec.UseInternalAddr, Disabled: o.Spec.Disabled, Default: o.Spec.Default,
 	}
 	if o.Spec.AccessCredentialSecretRef == nil {
@@ -71,20 +84,26 @@ func (s scanners) Update(ctx context.Context, id string, live, want scannerBody)
 	if live.Default && want.Disabled {
 		return &harborclient.Error{Method: http.MethodPut, Path: at, Class: harborclient.Blocked, Message: "the default scanner cannot be disabled; make another one the default first"}
 	}
-	if err := s.harbor.Put(ctx, at, want); err != nil || live.Default || !want.Default {
-		return err
+	// The built-in scanner can be promoted, but not changed.
+	if want.Credential != "" || !slices.Equal(s.Diff(live, want), []string{"default"}) {
+		if want.Auth != "" {
+			want.Credential = cmp.Or(want.Credential, live.Credential) // A Harbor that shows it needs it back; the others keep it.
+		}
+		if err := s.harbor.Put(ctx, at, want); err != nil || live.Default || !want.Default {
+			return err
+		}
 	}
 	return s.harbor.Patch(ctx, at, map[string]bool{"is_default": true}, nil)
 }
 
-// Delete deletes the scanner.
-func (s scanners) Delete(ctx context.Context, id, _ string) error {
-	return s.harbor.Delete(ctx, "/scanners/"+id)
-}
-
-// Same compares what the resource says. That it is not to be the default one says nothing.
-func (scanners) Same(live, want scannerBody) bool {
-	want.UUID, want.Credential, want.Default = live.UUID, live.Credential, want.Default || live.Default
-	live.URL = strings.TrimRight(live.URL, "/")
-	return live == want
+func scannerFields() fields[scannerBody] {
+	return fields[scannerBody]{
+		plain("description", func(b *scannerBody) *string { return &b.Description }),
+		compared("url", func(b *scannerBody) *string { return &b.URL }, sameURL),
+		plain("auth", func(b *scannerBody) *string { return &b.Auth }),
+		plain("skipCertVerify", func(b *scannerBody) *bool { return &b.SkipCertVerify }),
+		plain("useInternalAddr", func(b *scannerBody) *bool { return &b.UseInternalAddr }),
+		plain("disabled", func(b *scannerBody) *bool { return &b.Disabled }),
+		compared("default", func(b *scannerBody) *bool { return &b.Default }, func(live, want bool) bool { return live || !want }),
+	}
 }

@@ -3,6 +3,8 @@ package kind
 import (
 	"context"
 	"encoding/json"
+	"maps"
+	"slices"
 	"strconv"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -16,7 +18,7 @@ import (
 // scheduleBody is when and how a job of all of Harbor runs.
 type scheduleBody struct {
 	Schedule   scheduleTime   `json:"schedule"`
-	Parameters map[string]any `json:"parameters,omitempty"`
+	Parameters map[string]any `json:"parameters,omitzero"`
 	// Shown are the parameters in Harbor's answers: JSON in a text, and not all of them.
 	Shown string `json:"job_parameters,omitempty"`
 }
@@ -31,9 +33,9 @@ const never = "None"
 
 // schedules speaks of one job.
 type schedules[P lifecycle.Managed] struct {
-	harbor *harborclient.Client
-	path   string
-	want   func(P) scheduleBody
+	harbor    *harborclient.Client
+	job, path string
+	want      func(P) scheduleBody
 }
 
 // schedule is the row of one job: Harbor has one schedule for each, which stays when its resource goes.
@@ -41,10 +43,12 @@ func schedule[P lifecycle.Managed](name, path string, empty func() P, list func(
 	return lifecycle.Kind[P, scheduleBody]{
 		Name: name, New: empty, List: list, Keeps: true,
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[P, scheduleBody] {
-			return schedules[P]{harbor: c, path: "/system/" + path + "/schedule", want: want}
+			return schedules[P]{harbor: c, job: path, path: "/system/" + path + "/schedule", want: want}
 		},
 		Identity:       func(P) string { return "" },
 		Administrative: func(P) bool { return true },
+		SecretField:    parameterField(path, "dry_run"),
+		HasSecrets:     func(live, _ scheduleBody) bool { return live.Parameters["dry_run"] == true },
 		Secrets: func(want scheduleBody) []string {
 			if dry, _ := want.Parameters["dry_run"].(bool); dry {
 				return []string{strconv.FormatBool(dry)}
@@ -102,6 +106,9 @@ func (s schedules[P]) Find(ctx context.Context, id string, _ scheduleBody) (stri
 	if err := s.harbor.Get(ctx, s.path, &live); err != nil {
 		return "", live, err
 	}
+	if !live.isSet() {
+		return id, live, s.harbor.CheckLogin(ctx) // An empty answer may be that of a proxy.
+	}
 	_ = json.Unmarshal([]byte(live.Shown), &live.Parameters)
 	return id, live, nil
 }
@@ -123,18 +130,35 @@ func (s schedules[P]) Update(ctx context.Context, _ string, live, want scheduleB
 }
 
 // Delete leaves the schedule as it is.
-func (schedules[P]) Delete(context.Context, string, string) error { return nil }
+func (schedules[P]) Delete(context.Context, string) error { return nil }
 
-// Same compares the time, and the parameters that Harbor shows.
-func (schedules[P]) Same(live, want scheduleBody) bool {
-	if want.Schedule.Type == never {
-		return live.Schedule.Type == "" || live.Schedule.Type == never
+func (b scheduleBody) isSet() bool { return b.Schedule.Type != "" && b.Schedule.Type != never }
+
+// Diff compares the time, and the parameters that Harbor shows.
+func (s schedules[P]) Diff(live, want scheduleBody) []string {
+	var names []string
+	if live.Schedule != want.Schedule && (live.isSet() || want.isSet()) {
+		names = append(names, "schedule")
 	}
-	shown := map[string]any{}
-	for name, value := range want.Parameters {
-		if _, ok := live.Parameters[name]; ok {
-			shown[name] = value
+	for _, name := range slices.Sorted(maps.Keys(want.Parameters)) {
+		if is, shown := live.Parameters[name]; shown && want.isSet() && textOf(is) != textOf(want.Parameters[name]) {
+			names = append(names, parameterField(s.job, name))
 		}
 	}
-	return live.Schedule == want.Schedule && covers(live.Parameters, shown)
+	return names
+}
+
+// Preserve drops the parameters that are not named, which Update takes from Harbor.
+func (s schedules[P]) Preserve(_, want scheduleBody, named lifecycle.Fields) scheduleBody {
+	want.Parameters = maps.Clone(want.Parameters)
+	maps.DeleteFunc(want.Parameters, func(name string, _ any) bool { return !named.Has(parameterField(s.job, name)) })
+	return want
+}
+
+// parameterField is the field of the spec for a parameter of a job.
+func parameterField(job, name string) string {
+	if job == "purgeaudit" {
+		name = map[string]string{"audit_retention_hour": "auditRetentionHour", "include_event_types": "includeEventTypes", "dry_run": "dryRun"}[name]
+	}
+	return "parameters." + name
 }

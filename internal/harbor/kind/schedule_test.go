@@ -36,7 +36,7 @@ func TestADryRunIsSentAgainAsHarborDoesNotShowIt(t *testing.T) {
 	o.Spec.Parameters.DryRun = true
 	dry, _ := a.Desired(t.Context(), nil, o)
 	secrets := rowOf[*v1alpha1.GCSchedule, scheduleBody](t, gcSchedule()).Secrets
-	if _, live := settle(t, a, "0", wet); !a.Same(live, dry) || slices.Equal(secrets(wet), secrets(dry)) {
+	if _, live := settle(t, a, "0", wet); !same(a, live, dry) || slices.Equal(secrets(wet), secrets(dry)) {
 		t.Fatal("only what was sent tells the two apart")
 	}
 }
@@ -49,7 +49,7 @@ func TestAScheduleOfTypeNoneIsNoSchedule(t *testing.T) {
 	}}
 	none, _ := a.Desired(t.Context(), nil, o)
 	settle(t, a, "0", none)
-	if requests := h.Requests(); len(requests) != 1 {
+	if requests := h.Requests(); slices.Contains(requests, "PUT /system/purgeaudit/schedule") {
 		t.Fatalf("Harbor has no schedule, and none is wanted: %v", requests)
 	}
 	o.Spec.Schedule.Type = "Daily"

@@ -53,5 +53,9 @@ func complete(given []v1alpha1.Selector, matches, excludes string) []selectorBod
 }
 
 func (s selectorsBody) same(other selectorsBody) bool {
-	return slices.Equal(s.Tags, other.Tags) && maps.EqualFunc(s.Scope, other.Scope, slices.Equal[[]selectorBody])
+	return slices.Equal(s.Tags, other.Tags) && sameScope(s.Scope, other.Scope)
+}
+
+func sameScope(a, b map[string][]selectorBody) bool {
+	return maps.EqualFunc(a, b, slices.Equal[[]selectorBody])
 }

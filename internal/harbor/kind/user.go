@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,6 +19,7 @@ import (
 
 // userBody is a local account.
 type userBody struct {
+	stamped
 	profileBody
 
 	ID       int64  `json:"user_id,omitempty"`
@@ -43,7 +45,10 @@ type sysAdminBody struct {
 	SysAdmin bool `json:"sysadmin_flag"`
 }
 
-type users struct{ collection[userBody] }
+type users struct {
+	collection[userBody]
+	fields[userBody]
+}
 
 func user() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.User, userBody]{
@@ -51,7 +56,7 @@ func user() lifecycle.Registrable {
 		New:  func() *v1alpha1.User { return &v1alpha1.User{} },
 		List: func() client.ObjectList { return &v1alpha1.UserList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.User, userBody] {
-			return users{collection[userBody]{
+			return users{fields: userFields(), collection: collection[userBody]{
 				harbor: c,
 				path:   func(userBody) string { return "/users" },
 				query:  func(want userBody) url.Values { return harborclient.Exactly("username", want.Username) },
@@ -59,9 +64,12 @@ func user() lifecycle.Registrable {
 				id:     func(entry userBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity:       func(o *v1alpha1.User) string { return o.Name },
+		Fingerprint:    userBody.fingerprint,
+		Identity:       func(o *v1alpha1.User) string { return o.HarborName() },
 		Administrative: func(*v1alpha1.User) bool { return true },
-		Secrets:        func(want userBody) []string { return []string{want.Password} },
+		Secrets:        func(want userBody) []string { return known(want.Password) },
+		SecretField:    "passwordSecretRef",
+		HasSecrets:     func(_, _ userBody) bool { return true },
 		// People may change their passwords. That of the Secret comes back only when the Secret changes.
 		WithoutSecrets: func(want userBody) userBody {
 			want.Password = ""
@@ -72,11 +80,14 @@ func user() lifecycle.Registrable {
 
 // Desired returns the account that the resource asks for.
 func (users) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.User) (userBody, outcome.Outcome) {
-	password, wait := refs.Secret(ctx, "spec.passwordSecretRef",
-		v1alpha1.SecretReference{Name: o.Spec.PasswordSecretRef.Name, Key: o.Spec.PasswordSecretRef.Key}, "password")
+	var password string
+	var wait outcome.Outcome = outcome.Continue{}
+	if ref := o.Spec.PasswordSecretRef; ref.Name != "" {
+		password, wait = refs.Secret(ctx, "spec.passwordSecretRef", v1alpha1.SecretReference{Name: ref.Name, Key: ref.Key}, "password")
+	}
 	return userBody{
-		profileBody: profileBody{Email: o.Spec.Email, Realname: cmp.Or(o.Spec.Realname, o.Name), Comment: o.Spec.Comment},
-		Username:    o.Name, Password: password, SysAdmin: o.Spec.SysAdmin,
+		profileBody: profileBody{Email: o.Spec.Email, Realname: cmp.Or(o.Spec.Realname, o.HarborName()), Comment: o.Spec.Comment},
+		Username:    o.HarborName(), Password: password, SysAdmin: o.Spec.SysAdmin,
 	}, wait
 }
 
@@ -88,7 +99,7 @@ func (u users) Update(ctx context.Context, id string, live, want userBody) error
 			return err
 		}
 	}
-	if !sameSysAdmin(live, want) {
+	if slices.Contains(u.Diff(live, want), "sysadmin") {
 		if err := u.harbor.Put(ctx, at+"/sysadmin", sysAdminBody{*want.SysAdmin}); err != nil {
 			return err
 		}
@@ -103,16 +114,11 @@ func (u users) Update(ctx context.Context, id string, live, want userBody) error
 	return err
 }
 
-// Delete deletes the account.
-func (u users) Delete(ctx context.Context, id, _ string) error {
-	return u.harbor.Delete(ctx, "/users/"+id)
-}
-
-// Same compares what Harbor shows.
-func (users) Same(live, want userBody) bool {
-	return live.profileBody == want.profileBody && sameSysAdmin(live, want)
-}
-
-func sameSysAdmin(live, want userBody) bool {
-	return want.SysAdmin == nil || *want.SysAdmin == (live.SysAdmin != nil && *live.SysAdmin)
+func userFields() fields[userBody] {
+	return fields[userBody]{
+		plain("email", func(b *userBody) *string { return &b.Email }),
+		plain("realname", func(b *userBody) *string { return &b.Realname }),
+		plain("comment", func(b *userBody) *string { return &b.Comment }),
+		optional("sysadmin", func(b *userBody) **bool { return &b.SysAdmin }),
+	}
 }

@@ -62,14 +62,18 @@ func (g groupBody) is(want groupBody) bool {
 
 // Desired returns the group that the resource names.
 func (groups) Desired(_ context.Context, _ *lifecycle.References, o *v1alpha1.UserGroupClaim) (groupBody, outcome.Outcome) {
-	return groupBody{Name: o.Spec.GroupName, Type: o.Spec.GroupType, DN: o.Spec.LDAPGroupDN}, outcome.Continue{}
+	return groupOf(o), outcome.Continue{}
+}
+
+func groupOf(o *v1alpha1.UserGroupClaim) groupBody {
+	return groupBody{Name: o.Spec.GroupName, Type: o.Spec.GroupType, DN: o.Spec.LDAPGroupDN}
 }
 
 // Update changes nothing: a group that is found is the one that is meant.
 func (groups) Update(context.Context, string, groupBody, groupBody) error { return nil }
 
 // Delete deletes nothing: others may rely on the group.
-func (groups) Delete(context.Context, string, string) error { return nil }
+func (groups) Delete(context.Context, string) error { return nil }
 
-// Same is true: a group is its name.
-func (groups) Same(groupBody, groupBody) bool { return true }
+// Diff is empty: a group is its name.
+func (groups) Diff(groupBody, groupBody) []string { return nil }

@@ -18,6 +18,8 @@ import (
 
 // webhookBody is a webhook policy. Harbor takes what is absent for false.
 type webhookBody struct {
+	stamped
+
 	ID          int64               `json:"id,omitempty"`
 	Name        string              `json:"name"`
 	Description string              `json:"description"`
@@ -37,7 +39,10 @@ type webhookTargetBody struct {
 	SkipCertVerify bool   `json:"skip_cert_verify"`
 }
 
-type webhooks struct{ part[webhookBody] }
+type webhooks struct {
+	part[webhookBody]
+	fields[webhookBody]
+}
 
 func webhookPolicy() lifecycle.Registrable {
 	return lifecycle.Kind[*v1alpha1.WebhookPolicy, webhookBody]{
@@ -45,7 +50,7 @@ func webhookPolicy() lifecycle.Registrable {
 		New:  func() *v1alpha1.WebhookPolicy { return &v1alpha1.WebhookPolicy{} },
 		List: func() client.ObjectList { return &v1alpha1.WebhookPolicyList{} },
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.WebhookPolicy, webhookBody] {
-			return webhooks{part[webhookBody]{
+			return webhooks{fields: webhookFields(), part: part[webhookBody]{
 				harbor: c, at: "/webhook/policies",
 				project: func(want webhookBody) string { return want.project },
 				query:   func(want webhookBody) url.Values { return harborclient.Exactly("name", want.Name) },
@@ -53,14 +58,15 @@ func webhookPolicy() lifecycle.Registrable {
 				id:      func(entry webhookBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
-		Identity: func(o *v1alpha1.WebhookPolicy) string { return o.Spec.ProjectRef.Name + "/" + o.Name },
-		Project:  func(o *v1alpha1.WebhookPolicy) string { return o.Spec.ProjectRef.Name },
+		Fingerprint: webhookBody.fingerprint,
+		Identity:    func(o *v1alpha1.WebhookPolicy) string { return o.HarborName() },
+		Project:     func(o *v1alpha1.WebhookPolicy) string { return o.Spec.ProjectRef.Name },
 	}
 }
 
 // Desired returns the policy that the resource asks for.
 func (webhooks) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.WebhookPolicy) (webhookBody, outcome.Outcome) {
-	want := webhookBody{Name: o.Name, Description: o.Spec.Description, Enabled: o.Spec.Enabled == nil || *o.Spec.Enabled}
+	want := webhookBody{Name: o.HarborName(), Description: o.Spec.Description, Enabled: o.Spec.Enabled == nil || *o.Spec.Enabled}
 	for _, event := range o.Spec.EventTypes {
 		want.EventTypes = append(want.EventTypes, string(event))
 	}
@@ -79,13 +85,59 @@ func (webhooks) Desired(ctx context.Context, refs *lifecycle.References, o *v1al
 		}
 		want.Targets = append(want.Targets, body)
 	}
-	var wait outcome.Outcome
-	want.project, wait = refs.Remote(ctx, "spec.projectRef", o.Spec.ProjectRef, &v1alpha1.Project{}, lifecycle.OwnNamespace)
+	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.OwnNamespace)
+	want.project = project.ID
 	return want, wait
 }
 
-// Same compares what the resource says. The order of events has no meaning.
-func (webhooks) Same(live, want webhookBody) bool {
-	return live.Description == want.Description && live.Enabled == want.Enabled && slices.Equal(live.Targets, want.Targets) &&
-		slices.Equal(slices.Sorted(slices.Values(live.EventTypes)), slices.Sorted(slices.Values(want.EventTypes)))
+func webhookFields() fields[webhookBody] {
+	return fields[webhookBody]{
+		plain("description", func(b *webhookBody) *string { return &b.Description }),
+		plain("enabled", func(b *webhookBody) *bool { return &b.Enabled }),
+		compared("targets", func(b *webhookBody) *[]webhookTargetBody { return &b.Targets }, sameTargets),
+		compared("eventTypes", func(b *webhookBody) *[]string { return &b.EventTypes }, func(live, want []string) bool {
+			return slices.Equal(slices.Compact(slices.Sorted(slices.Values(live))), slices.Sorted(slices.Values(want)))
+		}),
+	}
+}
+
+// sameTargets takes an absent format for the default: policies from before Harbor 2.8 have none.
+func sameTargets(live, want []webhookTargetBody) bool {
+	return len(want) == 0 || slices.EqualFunc(live, want, func(a, b webhookTargetBody) bool {
+		a.PayloadFormat, b.PayloadFormat = cmp.Or(a.PayloadFormat, "Default"), cmp.Or(b.PayloadFormat, "Default")
+		return a == b
+	})
+}
+
+// Update changes the policy. A spec without targets keeps those in Harbor.
+func (w webhooks) Update(ctx context.Context, id string, live, want webhookBody) error {
+	if len(want.Targets) == 0 {
+		want.Targets = live.Targets
+	}
+	return w.put(ctx, id, want)
+}
+
+// Preserve also keeps what is not named within each target. Targets are matched by address, so a header never goes to another one.
+func (w webhooks) Preserve(live, want webhookBody, named lifecycle.Fields) webhookBody {
+	want.Targets = slices.Clone(want.Targets)
+	unmatched := slices.Clone(live.Targets)
+	for i := range want.Targets {
+		target := &want.Targets[i]
+		at := slices.IndexFunc(unmatched, func(t webhookTargetBody) bool { return t.Address == target.Address && t.Type == target.Type })
+		if at < 0 {
+			continue
+		}
+		is, item := unmatched[at], lifecycle.ItemPath("targets", target.Address)
+		unmatched = slices.Delete(unmatched, at, at+1)
+		if !named.Has(item+".authHeader") && !named.Has(item+".authHeaderSecretRef") {
+			target.AuthHeader = is.AuthHeader
+		}
+		if !named.Has(item + ".payloadFormat") {
+			target.PayloadFormat = is.PayloadFormat
+		}
+		if !named.Has(item + ".skipCertVerify") {
+			target.SkipCertVerify = is.SkipCertVerify
+		}
+	}
+	return w.fields.Preserve(live, want, named)
 }

@@ -1,14 +1,17 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -16,36 +19,62 @@ import (
 // arbitrate lets one resource manage an object: the one that has it, of two the older. Two would undo each other's changes for ever. One that
 // never had it in Harbor keeps it from nobody.
 func (r *Reconciler[P, R]) arbitrate(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	if r.Kind.Identity == nil {
-		return outcome.Continue{}
+	rival, err := r.rival(ctx, p)
+	if err != nil {
+		return outcome.Fail{Reason: v1alpha1.ReasonOwnedByAnother, Err: err}
 	}
-	list := r.Kind.List()
-	if err := r.Cached.List(ctx, list); err != nil {
-		return outcome.Fail{Reason: v1alpha1.ReasonOwnedByAnother, Err: fmt.Errorf("list every %s: %w", r.Kind.Name, err)}
-	}
-	identity, at := r.Kind.Identity(p.object), connection.Normal(p.harbor.BaseURL)
-	var owner P
-	found := false
-	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
-		other, ok := item.(P)
-		if !ok || other.GetUID() == p.object.GetUID() || other.GetDeletionTimestamp() != nil || other.GetRemoteID() == "" || r.Kind.Identity(other) != identity || !before(other, p.object) {
-			return nil
-		}
-		if r.Connections.BaseURL(ctx, other.GetNamespace(), other.GetPolicy().Harbor.HarborConnectionRef) == at {
-			owner, found = other, true
-		}
-		return nil
-	})
-	if !found {
+	if rival == "" {
 		return outcome.Continue{}
 	}
 	return outcome.Wait{Reason: v1alpha1.ReasonOwnedByAnother, After: reconciler.Interval, Message: fmt.Sprintf(
-		"%s %s/%s already manages this object in Harbor; delete this resource, the object stays", r.Kind.Name, owner.GetNamespace(), owner.GetName())}
+		"%s %s already manages this object in Harbor; delete this resource, the object stays", r.Kind.Name, rival)}
+}
+
+// rival names the resource with a better right to the object, empty for none.
+func (r *Reconciler[P, R]) rival(ctx context.Context, p *pass[P, R]) (string, error) {
+	if r.Kind.Identity == nil {
+		return "", nil
+	}
+	list := r.Kind.List()
+	if err := r.Cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return "", fmt.Errorf("list every %s: %w", r.Kind.Name, err)
+	}
+	rival := ""
+	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
+		other, ok := item.(P)
+		if !ok || other.GetUID() == p.object.GetUID() || !r.active(other) || !before(other, p.object) || !r.sameObject(p, other) {
+			return nil
+		}
+		bound, ok := r.Connections.Bound(ctx, other.GetHarborStatus().ResolvedHarborConnection)
+		if ok && connection.Normal(bound.BaseURL) == connection.Normal(p.harbor.BaseURL) {
+			rival = client.ObjectKeyFromObject(other).String()
+		}
+		return nil
+	})
+	return rival, nil
+}
+
+// active reports whether a resource holds its object. Settings of Harbor are not held by one that has lost the right to change them.
+func (r *Reconciler[P, R]) active(o P) bool {
+	if ready := apimeta.FindStatusCondition(o.GetHarborStatus().Conditions, condition.Ready); ready != nil && r.Kind.Keeps {
+		switch ready.Reason {
+		case v1alpha1.ReasonConnectionRefused, v1alpha1.ReasonUnauthorized, v1alpha1.ReasonForbidden:
+			return false
+		}
+	}
+	return owns(o) && o.GetDeletionTimestamp() == nil
+}
+
+// sameObject compares by name, and by id for specs that spell one object differently.
+func (r *Reconciler[P, R]) sameObject(p *pass[P, R], other P) bool {
+	theirs := ownershipOf(other)
+	return cmp.Or(theirs.Project, r.project(other)) == p.refs.project.Name && (r.Kind.Identity(other) == r.Kind.Identity(p.object) ||
+		other.GetRemoteID() == p.id && theirs.Fingerprint != "" && theirs.Fingerprint == r.fingerprint(p.live))
 }
 
 // before reports whether a resource comes before another one.
 func before[P Managed](a, b P) bool {
-	if has := a.GetRemoteID() != ""; has != (b.GetRemoteID() != "") {
+	if has := owns(a); has != owns(b) {
 		return has
 	}
 	if x, y := a.GetCreationTimestamp(), b.GetCreationTimestamp(); !x.Equal(&y) {

@@ -1,10 +1,15 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -12,87 +17,134 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+)
+
+// How long a namespace that is being deleted waits for Harbor: briefly for an object in use, whose users go with the same namespace, and longer
+// for a Harbor that may come back.
+const (
+	inUseGrace  = 2 * time.Minute
+	outageGrace = 5 * time.Minute
 )
 
 // finalize deletes the object and lets the resource go. Orphan, and a kind whose objects stay, need neither connection nor Harbor. What keeps
 // an object from being deleted is said in the conditions of its resource.
 func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Result, error) {
-	if o := r.delete(ctx, p); o.Stops() {
-		if !r.abandoned(ctx, p, o) {
-			return r.report(ctx, p, blocked(o))
+	if !slices.Contains(p.object.GetFinalizers(), v1alpha1.Finalizer) {
+		return ctrl.Result{}, nil
+	}
+	o := r.delete(ctx, p)
+	cause := condition.Rule{}.From(o)
+	if o.Stops() && !r.givesUp(p, o) {
+		wait := outcome.Wait{
+			Reason: v1alpha1.ReasonDeletionBlocked, After: reconciler.Interval,
+			Message: "not deleted in Harbor yet: " + cause.Message + "; to leave it there, set deletionPolicy to Orphan",
 		}
-		logf.FromContext(ctx).Info("left in Harbor: its namespace is deleted, and the connection or its Secret went first", "id", p.object.GetRemoteID())
+		if p.namespaceDeleted != nil {
+			wait.After = dependencyInterval
+		}
+		return r.report(ctx, p, wait)
+	}
+	if bound, ok := r.Connections.Bound(ctx, p.object.GetHarborStatus().ResolvedHarborConnection); ok && bound.Home != "" {
+		if err := r.store(p.object, bound).Remove(ctx, p.object.GetName()); err != nil && !apierrors.IsForbidden(err) {
+			return ctrl.Result{}, err
+		}
 	}
 	if err := reconciler.RemoveFinalizer(ctx, r.Client, p.object, v1alpha1.Finalizer); err != nil {
 		return ctrl.Result{}, fmt.Errorf("finish the deletion: %w", err)
 	}
+	if o.Stops() {
+		r.reportLeft(ctx, p, cause.Message)
+	}
 	return ctrl.Result{}, nil
 }
 
-// abandoned reports whether a deletion waits for what cannot come any more: nothing is created in a namespace that is being deleted.
-func (r *Reconciler[P, R]) abandoned(ctx context.Context, p *pass[P, R], o outcome.Outcome) bool {
-	wait, waits := o.(outcome.Wait)
-	if !waits || wait.Reason != v1alpha1.ReasonConnectionNotFound && wait.Reason != v1alpha1.ReasonDependencyNotReady {
-		return false
+// givesUp reports whether the resource goes although its object could not be deleted.
+func (r *Reconciler[P, R]) givesUp(p *pass[P, R], o outcome.Outcome) bool {
+	if p.namespaceDeleted == nil {
+		return p.object.GetPolicy().Harbor.Suspend
 	}
-	var namespace corev1.Namespace
-	err := r.Client.Get(ctx, client.ObjectKey{Name: p.object.GetNamespace()}, &namespace)
-	return err == nil && namespace.DeletionTimestamp != nil
+	grace := outageGrace
+	switch wait, _ := o.(outcome.Wait); wait.Reason {
+	case v1alpha1.ReasonConnectionNotFound, v1alpha1.ReasonDependencyNotReady:
+		return true // Nothing can be created in a namespace that is being deleted.
+	case v1alpha1.ReasonConflict:
+		grace = inUseGrace
+	}
+	// The time also counts from the first attempt, since the operator may have been down.
+	ready := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, condition.Ready)
+	return ready != nil && ready.Reason == v1alpha1.ReasonDeletionBlocked &&
+		r.Now().Sub(ready.LastTransitionTime.Time) >= grace && r.Now().Sub(p.namespaceDeleted.Time) >= grace
+}
+
+// reportLeft tells an administrator of an object that stays. The event is in the operator's namespace, which outlives that of the resource.
+func (r *Reconciler[P, R]) reportLeft(ctx context.Context, p *pass[P, R], cause string) {
+	bound, _ := r.Connections.Bound(ctx, p.object.GetHarborStatus().ResolvedHarborConnection)
+	message := fmt.Sprintf("%s %s is deleted, but its object with id %s is left in %s: %s", r.Kind.Name, client.ObjectKeyFromObject(p.object),
+		cmp.Or(p.object.GetRemoteID(), "unknown"), cmp.Or(bound.BaseURL, "Harbor"), cause)
+	logf.FromContext(ctx).Error(nil, message)
+	r.emit(&corev1.ObjectReference{
+		APIVersion: v1alpha1.GroupVersion.String(), Kind: r.Kind.Name, Namespace: r.Namespace, Name: p.object.GetName(), UID: p.object.GetUID(),
+	}, corev1.EventTypeWarning, v1alpha1.EventLeftInHarbor, message)
+	if r.CountLeft != nil {
+		r.CountLeft(r.Kind.Name)
+	}
 }
 
 func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	status, policy := p.object.GetHarborStatus(), p.object.GetPolicy()
-	if r.Kind.Keeps || policy.Deletion != v1alpha1.DeletionDelete || status.ResolvedHarborConnection == nil {
+	if r.Kind.Keeps || policy.Deletion != v1alpha1.DeletionDelete || status.ResolvedHarborConnection == nil || !owns(p.object) && !status.CreationStarted {
 		return outcome.Continue{}
 	}
-	if o := r.connect(ctx, p); o.Stops() {
+	if policy.Harbor.Suspend {
+		return outcome.Refuse{Reason: v1alpha1.ReasonSuspended, Message: "spec.suspend is set"}
+	}
+	var namespace corev1.Namespace
+	if r.Client.Get(ctx, client.ObjectKey{Name: p.object.GetNamespace()}, &namespace) == nil {
+		p.namespaceDeleted = namespace.DeletionTimestamp
+	}
+	if o := r.connect(ctx, p); o.Stops() || !owns(p.object) && !status.CreationStarted {
 		return o
 	}
-	if r.arbitrate(ctx, p).Stops() {
-		return outcome.Continue{} // Another resource manages the object.
+	if err := r.findForDeletion(ctx, p); harborclient.Is(err, harborclient.NotFound) {
+		return outcome.Continue{}
+	} else if err != nil {
+		return connection.Outcome(err)
 	}
-	id := p.object.GetRemoteID()
-	if id == "" && !status.CreationStarted {
+	if rival, err := r.rival(ctx, p); rival != "" || err != nil {
+		return connection.Outcome(err)
+	}
+	err := p.adapter.Delete(ctx, p.id)
+	if harborclient.Is(err, harborclient.Forbidden) && p.refs.projectGone() {
 		return outcome.Continue{}
 	}
-	name := p.object.GetName()
-	if project := r.project(p.object); project != "" {
-		name = project + "/" + name
+	if err == nil && p.namespaceDeleted == nil {
+		r.emit(p.object, corev1.EventTypeNormal, v1alpha1.EventDeleted, "deleted the object with id "+p.id)
 	}
-	want, o := p.adapter.Desired(ctx, &References{settings: &r.Settings, namespace: p.object.GetNamespace(), harbor: p.harbor}, p.object)
-	if !o.Stops() || name == p.object.GetName() {
-		// The id may be that of another object by now, and the answer to the creation may have been lost.
-		found, _, err := p.adapter.Find(ctx, id, want)
-		if harborclient.Is(err, harborclient.NotFound) {
-			return outcome.Continue{}
-		}
-		if err != nil {
-			return connection.Outcome(err)
-		}
-		id = found
-	}
-	if id == "" {
-		return outcome.Continue{} // What was part of a project that is gone cannot be looked for.
-	}
-	return connection.Outcome(p.adapter.Delete(ctx, id, name))
+	return connection.Outcome(err)
 }
 
-// blocked says that a deletion waits, and for what.
-func blocked(o outcome.Outcome) outcome.Outcome {
-	message := ""
-	switch o := o.(type) {
-	case outcome.Wait:
-		message = o.Message
-	case outcome.Refuse:
-		message = o.Message
-	case outcome.Fail:
-		return o
-	case outcome.Continue:
+// findForDeletion identifies the object from the status and Harbor alone: referenced resources and Secrets may be gone.
+func (r *Reconciler[P, R]) findForDeletion(ctx context.Context, p *pass[P, R]) error {
+	p.refs.deleting = true
+	if name := cmp.Or(p.own().Project, r.project(p.object)); name != "" {
+		project, err := readProject(ctx, p.harbor.Client, name)
+		if err != nil && !harborclient.Is(err, harborclient.NotFound) {
+			return err
+		}
+		if p.refs.project = project; err != nil || differ(project.fingerprint, p.own().ProjectFingerprint) {
+			p.refs.project = Project{Name: name}
+		}
 	}
-	return outcome.Wait{
-		Reason: v1alpha1.ReasonDeletionBlocked, After: reconciler.Interval,
-		Message: "not deleted in Harbor yet: " + message + "; to leave it there, set deletionPolicy to Orphan",
+	if p.refs.projectGone() && (!r.Kind.OutlivesProject || p.own().Fingerprint == "") {
+		return harborclient.Missing("/projects")
 	}
+	p.want, _ = p.adapter.Desired(ctx, p.refs, p.object)
+	err := r.lookUp(ctx, p, p.object.GetRemoteID())
+	if harborclient.Is(err, harborclient.Forbidden) && p.refs.projectGone() {
+		return harborclient.Missing("/projects")
+	}
+	return err
 }

@@ -2,7 +2,7 @@
 //
 // It knows no kind. A kind is an Adapter, which speaks with Harbor about one sort of object and sees no status, and a row of traits.
 //
-//	connection ► bound? ► the only owner? ► what is wanted ► what is there ─┬─ nothing: create ─┬► same? ► change ► publish ► report
+//	connection ► bound? ► what is wanted ► what is there ► the only owner? ─┬─ nothing: create ─┬► same? ► change ► publish ► report
 //	                                                                        └─ not ours: adopt ─┘
 package lifecycle
 
@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -41,11 +42,22 @@ type Adapter[P Managed, R any] interface {
 	Create(ctx context.Context, want R) (id string, err error)
 	// Update makes an object what is wanted.
 	Update(ctx context.Context, id string, live, want R) error
-	// Delete deletes an object; one that is gone is no error. Name is that of the resource; where the object is part of a project, it is that
-	// of the project and its own, with a slash between them.
-	Delete(ctx context.Context, id, name string) error
-	// Same reports whether an object is what is wanted, in all that the resource says and Harbor shows.
-	Same(live, want R) bool
+	// Delete deletes an object that was just identified; one that is gone is no error.
+	Delete(ctx context.Context, id string) error
+	// Diff names the fields of the spec in which an object, as far as Harbor shows it, is not what is wanted.
+	Diff(live, want R) []string
+}
+
+// Preserver is an Adapter whose Desired fills in fields that the spec leaves out.
+type Preserver[R any] interface {
+	// Preserve returns what is wanted of an adopted object: Harbor's value in every field that is not named.
+	Preserve(live, want R, named Fields) R
+}
+
+// Defaulted is an Adapter for objects that Harbor makes itself. Replacing a default needs no adoption.
+type Defaulted[R any] interface {
+	// Foreign describes what the resource would replace that is neither a default nor in a field it manages, empty for nothing.
+	Foreign(ctx context.Context, live, want R, managed Fields) (string, error)
 }
 
 // Kind is one kind of resource: a row of the table of kinds.
@@ -57,9 +69,19 @@ type Kind[P Managed, R any] struct {
 	List func() client.ObjectList
 	// Adapter speaks with one Harbor.
 	Adapter func(*harborclient.Client) Adapter[P, R]
-	// Identity is what the object is called in Harbor. Two resources with one identity on one Harbor cannot both manage it: the older one
+	// Identity is what the object is called in Harbor, within its project. Two resources with one identity on one Harbor cannot both manage it: the older one
 	// does. Nil means that no two can be meant.
 	Identity func(P) string
+	// Fingerprint tells an object from another with the same id and name. Nil means that Harbor shows nothing that does.
+	Fingerprint func(R) string
+	// Incompatible says why an existing object can never become what is wanted, empty if it can.
+	Incompatible func(live, want R) string
+	// Shared says that each field of the object is adopted on its own.
+	Shared bool
+	// OutlivesProject says that Harbor keeps the object when its project is deleted.
+	OutlivesProject bool
+	// Interval is the drift detection interval where neither the resource nor the operator has one.
+	Interval Again
 	// Administrative says that a resource concerns all of Harbor, and not a project of its namespace.
 	Administrative func(P) bool
 	// Project names the project that an object is part of, empty for none. What is in the project of a resource may be adopted by everyone who
@@ -69,6 +91,10 @@ type Kind[P Managed, R any] struct {
 	Keeps bool
 	// Secrets are the parts of what is wanted that Harbor never shows. They are sent again when they change.
 	Secrets func(R) []string
+	// SecretField names them in events.
+	SecretField string
+	// HasSecrets reports whether the object has secrets that still fit what is wanted. Adoption keeps those. Nil means no.
+	HasSecrets func(live, want R) bool
 	// WithoutSecrets returns what is wanted without them. Update gets that where Harbor has them already; nil means that it always gets them.
 	WithoutSecrets func(R) R
 	// Publish writes what Harbor gave into the cluster; nil for nothing. It returns when it wants to be called again, zero for never.
@@ -85,6 +111,10 @@ type Scope[P Managed, R any] struct {
 	Client client.Client
 	// Adapter is that of the pass.
 	Adapter Adapter[P, R]
+	// References must be verified before a write to Harbor.
+	References *References
+	// Flag sets a condition to True, or removes it for an empty message.
+	Flag func(conditionType, reason, message string)
 	// Now is the clock.
 	Now Clock
 	// Tell makes an event of something that was done.
@@ -100,6 +130,11 @@ type Settings struct {
 	Connections *connection.Resolver
 	// Events tells people what happened.
 	Events events.EventRecorder
+	// Wake follows Secrets and referenced resources. It may be nil.
+	Wake *wake.Tracker
+	// Namespace is the operator's, where objects that are left in Harbor are reported. CountLeft counts them, and may be nil.
+	Namespace string
+	CountLeft func(kind string)
 	// CreationPolicy is that of resources that name none.
 	CreationPolicy v1alpha1.CreationPolicy
 	// Drift is how often Harbor is compared with resources that do not say it; 0 is never.

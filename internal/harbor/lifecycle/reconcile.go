@@ -5,11 +5,15 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
-	"github.com/portcullis-operator/portcullis/internal/harborclient"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -26,6 +30,16 @@ type pass[P Managed, R any] struct {
 	before, object P
 	harbor         connection.Connection
 	adapter        Adapter[P, R]
+	refs           *References
+	// named are the fields that the stored spec has.
+	named Fields
+	// want is what the spec asks for; id and live are the object in Harbor, if there is one.
+	want, live R
+	id         string
+	// created and acquired say that this pass made the object, or began to manage an existing one.
+	created, acquired bool
+	// namespaceDeleted is set while the resource is deleted with its namespace.
+	namespaceDeleted *metav1.Time
 	// events are sent once the status is written.
 	events []event
 	// again is when the resource wants to be looked at, beside its drift interval.
@@ -41,23 +55,44 @@ func (p *pass[P, R]) tell(reason, format string, args ...any) {
 
 // Reconcile looks at one resource.
 func (r *Reconciler[P, R]) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	o := r.Kind.New()
-	if err := r.Cached.Get(ctx, req.NamespacedName, o); err != nil {
-		if apierrors.IsNotFound(err) {
-			return ctrl.Result{}, nil
-		}
-		return ctrl.Result{}, fmt.Errorf("read %s %s: %w", r.Kind.Name, req.NamespacedName, err)
+	ctx = r.Wake.Begin(ctx, wake.Key{Kind: r.Kind.Name, Namespace: req.Namespace, Name: req.Name})
+	o, named, err := r.read(ctx, req.NamespacedName)
+	if apierrors.IsNotFound(err) {
+		return ctrl.Result{}, nil
+	}
+	if err != nil {
+		return ctrl.Result{}, err
 	}
 	if o.GetDeletionTimestamp() == nil {
 		if again, err := reconciler.EnsureFinalizer(ctx, r.Client, o, v1alpha1.Finalizer); again || err != nil {
 			return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 		}
 	}
-	p := &pass[P, R]{before: o, object: copyOf(o)}
+	p := &pass[P, R]{before: o, object: copyOf(o), named: named}
+	r.migrate(p)
 	if o.GetDeletionTimestamp() != nil {
 		return r.finalize(ctx, p)
 	}
+	r.warnMisread(p)
+	if o.GetPolicy().Harbor.Suspend {
+		return ctrl.Result{}, r.suspend(ctx, p)
+	}
+	r.flag(p, v1alpha1.ConditionSuspended, "", "")
 	return r.report(ctx, p, r.perform(ctx, p))
+}
+
+// read gets a resource from the API server. A cached one may lack the last status, and does not show which fields are named.
+func (r *Reconciler[P, R]) read(ctx context.Context, key client.ObjectKey) (P, Fields, error) {
+	o, stored := r.Kind.New(), &unstructured.Unstructured{}
+	stored.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(r.Kind.Name))
+	err := r.Client.Get(ctx, key, stored)
+	if err == nil {
+		err = runtime.DefaultUnstructuredConverter.FromUnstructured(stored.Object, o)
+	}
+	if err != nil {
+		return o, nil, fmt.Errorf("read %s %s: %w", r.Kind.Name, key, err)
+	}
+	return o, namedFields(stored), nil
 }
 
 func copyOf[P Managed](o P) P {
@@ -66,40 +101,39 @@ func copyOf[P Managed](o P) P {
 
 // perform takes a resource through the steps of the drawing above.
 func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	if o := r.connect(ctx, p); o.Stops() {
-		return o
-	}
-	if o := r.arbitrate(ctx, p); o.Stops() {
-		return o
-	}
-	want, o := p.adapter.Desired(ctx, &References{settings: &r.Settings, namespace: p.object.GetNamespace(), harbor: p.harbor}, p.object)
-	if o.Stops() {
-		return o
-	}
-	id, live, o := r.find(ctx, p, want)
-	if o.Stops() {
-		return o
-	}
-	if id == "" {
-		if id, live, o = r.create(ctx, p, want); o.Stops() {
+	for _, step := range []func(context.Context, *pass[P, R]) outcome.Outcome{r.markReconciling, r.connect, r.desired, r.find, r.arbitrate, r.acquire} {
+		if o := step(ctx, p); o.Stops() {
 			return o
 		}
 	}
-	if o = r.update(ctx, p, id, live, want); o.Stops() || r.Kind.Publish == nil {
+	defer r.saveOwnership(ctx, p)
+	o := r.update(ctx, p)
+	if o.Stops() || r.Kind.Publish == nil {
 		return o
 	}
 	p.again, o = r.Kind.Publish(ctx, &Scope[P, R]{
-		Object: p.object, Harbor: p.harbor, Client: r.Client, Adapter: p.adapter, Now: r.Now, Tell: p.tell,
-	}, id, want)
+		Object: p.object, Harbor: p.harbor, Client: r.Client, Adapter: p.adapter, References: p.refs, Now: r.Now, Tell: p.tell,
+		Flag: func(conditionType, reason, message string) { r.flag(p, conditionType, reason, message) },
+	}, p.id, p.want)
 	return o
+}
+
+func (r *Reconciler[P, R]) desired(ctx context.Context, p *pass[P, R]) (o outcome.Outcome) {
+	p.want, o = p.adapter.Desired(ctx, p.refs, p.object)
+	return o
+}
+
+func (r *Reconciler[P, R]) acquire(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if p.id == "" {
+		return r.create(ctx, p)
+	}
+	return r.claim(ctx, p)
 }
 
 // connect finds the Harbor of the resource. It is on record before the first request, and another one is refused: what was made belongs to
 // the first.
 func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	var o outcome.Outcome
-	p.harbor, o = r.Connections.Resolve(ctx, p.object.GetNamespace(), p.object.GetPolicy().Harbor.HarborConnectionRef)
-	if o.Stops() {
+	if o := r.resolve(ctx, p); o.Stops() {
 		return o
 	}
 	status, found := p.object.GetHarborStatus(), p.harbor.Identity
@@ -111,6 +145,7 @@ func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.O
 			p.object.GetNamespace(), r.Kind.Name, p.object.GetName(), v1alpha1.AnnotationRebind, found.UID)}
 	}
 	p.adapter = r.Kind.Adapter(p.harbor.Client)
+	p.refs = &References{settings: &r.Settings, namespace: p.object.GetNamespace(), harbor: p.harbor, contained: r.project(p.object) != ""}
 	if r.Kind.Administrative != nil && r.Kind.Administrative(p.object) && !p.harbor.Administrative {
 		return outcome.Refuse{Reason: v1alpha1.ReasonConnectionRefused, Message: fmt.Sprintf(
 			"this concerns all of Harbor, and %s %s does not allow that to namespace %s; an administrator adds it to spec.administrativeNamespaces",
@@ -124,45 +159,10 @@ func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.O
 	}
 	if bound != nil && !p.harbor.Administrative && (bound.Kind != found.Kind || bound.Name != found.Name) {
 		// An id that another Harbor gave could be that of anything here.
-		p.object.SetRemoteID("")
-		status.CreationStarted, status.AppliedSecretsHash = false, ""
+		p.forget()
 	}
 	status.ResolvedHarborConnection = &found
 	return r.record(ctx, p)
-}
-
-// find returns the object in Harbor, and an empty id where one is to be created.
-func (r *Reconciler[P, R]) find(ctx context.Context, p *pass[P, R], want R) (string, R, outcome.Outcome) {
-	recorded := p.object.GetRemoteID()
-	id, live, err := p.adapter.Find(ctx, recorded, want)
-	if harborclient.Is(err, harborclient.NotFound) && recorded != "" {
-		p.tell(v1alpha1.EventDriftCorrected, "the object with id %s is gone from Harbor", recorded)
-		p.object.SetRemoteID("")
-		p.object.GetHarborStatus().AppliedSecretsHash = ""
-		id, live, err = p.adapter.Find(ctx, "", want)
-	}
-	creation := r.creation(p.object)
-	switch status := p.object.GetHarborStatus(); {
-	case harborclient.Is(err, harborclient.NotFound) && creation == v1alpha1.CreationAdopt && recorded == "":
-		return "", live, outcome.Wait{Reason: v1alpha1.ReasonNotFound, Message: "Harbor has no such object to adopt (creationPolicy Adopt)", After: reconciler.Interval}
-	case harborclient.Is(err, harborclient.NotFound):
-		return "", live, outcome.Continue{}
-	case err != nil:
-		return "", live, connection.Outcome(err)
-	case id == recorded && recorded != "":
-		return id, live, outcome.Continue{}
-	case status.CreationStarted || p.object.GetPolicy().Deletion == "" || r.Kind.Keeps:
-		// It is what an earlier pass created, or what is not made for a resource at all.
-	case creation == v1alpha1.CreationCreate:
-		return "", live, outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: "Harbor already has this object; to manage it, set creationPolicy to Adopt or CreateOrAdopt"}
-	case !p.harbor.Administrative && r.project(p.object) == "":
-		return "", live, outcome.Refuse{Reason: v1alpha1.ReasonConnectionRefused, Message: fmt.Sprintf(
-			"Harbor already has this object, and %s %s does not allow namespace %s to adopt; an administrator adds it to spec.administrativeNamespaces",
-			p.harbor.Identity.Kind, p.harbor.Identity.Name, p.object.GetNamespace())}
-	default:
-		p.tell(v1alpha1.EventAdopted, "adopted the object with id %s", id)
-	}
-	return id, live, r.recordID(ctx, p, id)
 }
 
 // project is the one that the object of a resource is part of.
@@ -173,54 +173,14 @@ func (r *Reconciler[P, R]) project(o P) string {
 	return r.Kind.Project(o)
 }
 
-func (r *Reconciler[P, R]) creation(o P) v1alpha1.CreationPolicy {
-	if own := o.GetPolicy().Creation; own != "" {
-		return own
+// resolve reads the connection. A namespace that is being deleted may have lost the Secrets first, and then uses the last credentials seen.
+func (r *Reconciler[P, R]) resolve(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	var o outcome.Outcome
+	p.harbor, o = r.Connections.Resolve(ctx, p.object.GetNamespace(), p.object.GetPolicy().Harbor.HarborConnectionRef)
+	if o.Stops() && p.namespaceDeleted != nil && p.harbor.Home == p.object.GetNamespace() {
+		if p.harbor.Client = r.Connections.LastClient(p.harbor); p.harbor.Client != nil {
+			return outcome.Continue{}
+		}
 	}
-	return r.CreationPolicy
-}
-
-// create makes the object. That it is being made is on record before: should the answer be lost, the next pass knows what it finds for its own.
-func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R], want R) (string, R, outcome.Outcome) {
-	var none R
-	status := p.object.GetHarborStatus()
-	status.CreationStarted = true
-	if o := r.record(ctx, p); o.Stops() {
-		return "", none, o
-	}
-	id, err := p.adapter.Create(ctx, want)
-	if e, answered := asError(err); answered && !e.Arrived {
-		status.CreationStarted = false
-	}
-	if err != nil {
-		return "", none, connection.Outcome(err)
-	}
-	if o := r.recordID(ctx, p, id); o.Stops() {
-		return "", none, o
-	}
-	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
-	status.AppliedSecretsHash = r.hash(p, want)
-	_, live, err := p.adapter.Find(ctx, id, want)
-	return id, live, connection.Outcome(err)
-}
-
-// update changes the object where it is not what is wanted.
-func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R], id string, live, want R) outcome.Outcome {
-	status, hash := p.object.GetHarborStatus(), r.hash(p, want)
-	same := p.adapter.Same(live, want)
-	if same && status.AppliedSecretsHash == hash {
-		return outcome.Continue{}
-	}
-	if status.AppliedSecretsHash == hash && r.Kind.WithoutSecrets != nil {
-		want = r.Kind.WithoutSecrets(want)
-	}
-	if err := p.adapter.Update(ctx, id, live, want); err != nil {
-		return connection.Outcome(err)
-	}
-	if status.AppliedSecretsHash = hash; !same && status.ObservedGeneration == p.object.GetGeneration() {
-		p.tell(v1alpha1.EventDriftCorrected, "the object with id %s was changed in Harbor, and is as the spec asks again", id)
-	} else if len(p.events) == 0 {
-		p.tell(v1alpha1.EventUpdated, "updated the object with id %s", id)
-	}
-	return outcome.Continue{}
+	return o
 }

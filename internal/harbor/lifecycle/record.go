@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -39,13 +40,7 @@ func (r *Reconciler[P, R]) record(ctx context.Context, p *pass[P, R]) outcome.Ou
 	return outcome.Continue{}
 }
 
-func (r *Reconciler[P, R]) recordID(ctx context.Context, p *pass[P, R], id string) outcome.Outcome {
-	p.object.SetRemoteID(id)
-	p.object.GetHarborStatus().CreationStarted = false
-	return r.record(ctx, p)
-}
-
-// hash tells the secrets that Harbor has from others. Its salt is the UID of the resource, so that equal ones do not look equal.
+// hash tells the secrets that Harbor has from others. Its salt is the first UID of the resource, so that equal ones do not look equal.
 func (r *Reconciler[P, R]) hash(p *pass[P, R], want R) string {
 	if r.Kind.Secrets == nil {
 		return ""
@@ -55,7 +50,7 @@ func (r *Reconciler[P, R]) hash(p *pass[P, R], want R) string {
 		return ""
 	}
 	sum := sha256.New()
-	_, _ = fmt.Fprintf(sum, "%s", p.object.GetUID())
+	_, _ = fmt.Fprintf(sum, "%s", cmp.Or(p.own().Salt, string(p.object.GetUID())))
 	for _, s := range secrets {
 		_, _ = fmt.Fprintf(sum, "/%d/%s", len(s), s)
 	}
@@ -67,21 +62,22 @@ func asError(err error) (*harborclient.Error, bool) { return errors.AsType[*harb
 // report writes the status, tells people what was done, and says when to look again.
 func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.Outcome) (ctrl.Result, error) {
 	status := p.object.GetHarborStatus()
-	at := condition.Pass{Generation: p.object.GetGeneration(), Now: r.Now()}
+	at := r.at(p)
 	status.Conditions = condition.Summarise(status.Conditions, at, condition.Summary{
 		Outcome: o, Done: v1alpha1.ReasonReconciled, DoneMessage: "Harbor has what the spec asks for",
 	})
 	status.ObservedGeneration = condition.ObservedGeneration(status.ObservedGeneration, at, o)
 	reported, result, err := reconciler.Report(ctx, r.Client, p.before, p.object, o, 10*time.Minute)
+	for _, e := range p.events {
+		r.emit(p.object, corev1.EventTypeNormal, e.reason, e.message)
+	}
 	if !reported {
 		return result, err
 	}
-	for _, e := range p.events {
-		r.Events.Eventf(p.object, nil, corev1.EventTypeNormal, e.reason, "Reconcile", "%s", e.message)
-	}
 	was := apimeta.FindStatusCondition(p.before.GetHarborStatus().Conditions, condition.Ready)
-	if is := apimeta.FindStatusCondition(status.Conditions, condition.Ready); o.Stops() && (was == nil || was.Reason != is.Reason || was.Message != is.Message) {
-		r.Events.Eventf(p.object, nil, corev1.EventTypeWarning, is.Reason, "Reconcile", "%s", is.Message)
+	is := apimeta.FindStatusCondition(status.Conditions, condition.Ready)
+	if o.Stops() && is.Reason != v1alpha1.ReasonDryRunRunning && (was == nil || was.Reason != is.Reason || was.Message != is.Message) {
+		r.emit(p.object, corev1.EventTypeWarning, is.Reason, is.Message)
 	}
 	if o.Stops() || err != nil {
 		return result, err
@@ -91,7 +87,7 @@ func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.
 
 // next is when to compare with Harbor again although nothing changed. Resources that were created together drift apart.
 func (r *Reconciler[P, R]) next(p *pass[P, R]) time.Duration {
-	interval := r.Drift
+	interval := cmp.Or(r.Drift, r.Kind.Interval)
 	if own := p.object.GetPolicy().Harbor.DriftDetectionInterval; own != nil {
 		interval = own.Duration
 	}

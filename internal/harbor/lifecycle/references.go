@@ -11,6 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -28,6 +29,23 @@ type References struct {
 	settings  *Settings
 	namespace string
 	harbor    connection.Connection
+	// contained says that the object is part of a project, and project is that one.
+	contained bool
+	project   Project
+	// deleting makes every reference resolve, to nothing if need be.
+	deleting   bool
+	unverified []reference
+}
+
+// Parent describes the target of a reference.
+type Parent struct {
+	// Kind is its kind, and Into an empty resource that it is read into.
+	Kind string
+	Into Managed
+	// Reach says which namespaces it may be in.
+	Reach Reach
+	// Identify returns the fingerprint of the object with an id, or NotFound if that is not the object which Into names.
+	Identify func(ctx context.Context, id string) (fingerprint string, err error)
 }
 
 // Reach says whose realm a reference enters.
@@ -42,7 +60,18 @@ const (
 
 // Remote returns the id that a referred-to resource has in Harbor, and reads it into an empty one. It waits until there is one, and refuses
 // a resource of another Harbor: its id would mean another object here.
-func (r *References) Remote(ctx context.Context, field string, ref v1alpha1.ResourceReference, into Managed, reach Reach) (string, outcome.Outcome) {
+func (r *References) Remote(ctx context.Context, field string, ref v1alpha1.ResourceReference, parent Parent) (string, outcome.Outcome) {
+	key := wake.Key{Kind: parent.Kind, Namespace: cmp.Or(ref.Namespace, r.namespace), Name: ref.Name}
+	wake.On(ctx, key)
+	id, o := r.recordedID(ctx, field, ref, parent.Into, parent.Reach)
+	if r.deleting {
+		return id, outcome.Continue{}
+	}
+	r.unverified = append(r.unverified, reference{Parent: parent, field: field, key: key})
+	return id, o
+}
+
+func (r *References) recordedID(ctx context.Context, field string, ref v1alpha1.ResourceReference, into Managed, reach Reach) (string, outcome.Outcome) {
 	namespace := cmp.Or(ref.Namespace, r.namespace)
 	if namespace != r.namespace && reach == OwnNamespace && !r.settings.CrossNamespace {
 		return "", outcome.Refuse{Reason: v1alpha1.ReasonReferenceRefused, Message: fmt.Sprintf(
@@ -73,6 +102,9 @@ func (r *References) Remote(ctx context.Context, field string, ref v1alpha1.Reso
 
 // Secret reads a key of a Secret, which has to be in the namespace of the resource.
 func (r *References) Secret(ctx context.Context, field string, ref v1alpha1.SecretReference, key string) (string, outcome.Outcome) {
+	if r.deleting {
+		return "", outcome.Continue{}
+	}
 	if ref.Namespace != "" && ref.Namespace != r.namespace {
 		return "", outcome.Refuse{Reason: v1alpha1.ReasonReferenceRefused, Message: fmt.Sprintf("%s: the Secret must be in namespace %s", field, r.namespace)}
 	}

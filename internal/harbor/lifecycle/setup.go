@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/refs"
 )
@@ -22,7 +23,7 @@ import (
 // Registrable is a kind without its types, for the table of all kinds.
 type Registrable interface {
 	// Setup adds the reconciler of the kind to a manager.
-	Setup(mgr manager.Manager, settings Settings, concurrency int) error
+	Setup(ctx context.Context, mgr manager.Manager, settings Settings, concurrency int) error
 	// Reconciler returns what looks after resources of the kind.
 	Reconciler(settings Settings) reconcile.Reconciler
 	// KindName is the kind.
@@ -37,15 +38,20 @@ func (k Kind[P, R]) Reconciler(settings Settings) reconcile.Reconciler {
 	return &Reconciler[P, R]{Settings: settings, Kind: k}
 }
 
-// Setup adds the reconciler of the kind to a manager. A resource is woken by its connection, and by the annotation that binds it
+// Setup adds the reconciler of the kind to a manager. A resource is woken by its connection, by what it refers to, and by the annotation that binds it
 // to another one.
-func (k Kind[P, R]) Setup(mgr manager.Manager, settings Settings, concurrency int) error {
+func (k Kind[P, R]) Setup(ctx context.Context, mgr manager.Manager, settings Settings, concurrency int) error {
 	r := &Reconciler[P, R]{Settings: settings, Kind: k}
+	if err := mgr.GetFieldIndexer().IndexField(ctx, k.New(), connectionIndex, r.connectionOf); err != nil {
+		return fmt.Errorf("index each %s by its connection: %w", k.Name, err)
+	}
 	err := builder.ControllerManagedBy(mgr).
 		Named("harbor-"+strings.ToLower(k.Name)).
 		For(k.New(), builder.WithPredicates(predicate.Or[client.Object](refs.SpecChanged(), predicate.AnnotationChangedPredicate{}))).
 		Watches(&v1alpha1.HarborConnection{}, handler.EnqueueRequestsFromMapFunc(r.dependents), builder.WithPredicates(refs.SpecChanged())).
 		Watches(&v1alpha1.ClusterHarborConnection{}, handler.EnqueueRequestsFromMapFunc(r.dependents), builder.WithPredicates(refs.SpecChanged())).
+		Watches(k.New(), handler.EnqueueRequestsFromMapFunc(r.wakeChildren), builder.WithPredicates(refs.FieldsChanged(remoteIdentity))).
+		WatchesRawSource(settings.Wake.Source(k.Name)).
 		WithOptions(refs.Options(concurrency, reconciler.FirstRetry, reconciler.Interval, nil)).
 		Complete(r)
 	if err != nil {
@@ -54,22 +60,50 @@ func (k Kind[P, R]) Setup(mgr manager.Manager, settings Settings, concurrency in
 	return nil
 }
 
+// remoteIdentity is what other resources take from the status of one they refer to.
+func remoteIdentity(o runtime.Object) any {
+	resource, ok := o.(Managed)
+	if !ok {
+		return nil
+	}
+	return []any{resource.GetRemoteID(), ownershipOf(resource).Fingerprint, resource.GetHarborStatus().ResolvedHarborConnection}
+}
+
+// wakeChildren enqueues the resources that refer to one, each in the queue of its own kind.
+func (r *Reconciler[P, R]) wakeChildren(_ context.Context, o client.Object) []reconcile.Request {
+	r.Wake.Changed(wake.Key{Kind: r.Kind.Name, Namespace: o.GetNamespace(), Name: o.GetName()})
+	return nil
+}
+
+// connectionIndex finds resources by the NAMESPACE/NAME of their connection. A ClusterHarborConnection has an empty namespace.
+const connectionIndex = "spec.harborConnectionRef"
+
+func (r *Reconciler[P, R]) connectionOf(o client.Object) []string {
+	resource, ok := o.(P)
+	if !ok {
+		return nil
+	}
+	switch ref := resource.GetPolicy().Harbor.HarborConnectionRef; {
+	case r.Connections.Forced != "":
+		return []string{"/" + r.Connections.Forced}
+	case ref == nil:
+		return nil
+	case ref.Kind == v1alpha1.KindClusterHarborConnection:
+		return []string{"/" + ref.Name}
+	default:
+		return []string{o.GetNamespace() + "/" + ref.Name}
+	}
+}
+
 // dependents are the resources that use a connection.
 func (r *Reconciler[P, R]) dependents(ctx context.Context, o client.Object) []reconcile.Request {
-	_, shared := o.(*v1alpha1.ClusterHarborConnection)
 	list := r.Kind.List()
-	if err := r.Cached.List(ctx, list, client.InNamespace(o.GetNamespace())); err != nil {
+	if err := r.Cached.List(ctx, list, client.MatchingFields{connectionIndex: o.GetNamespace() + "/" + o.GetName()}); err != nil {
 		return nil // Each is looked at again in half a minute while it waits for its connection.
 	}
 	var out []reconcile.Request
 	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
-		resource, ok := item.(P)
-		if !ok {
-			return nil
-		}
-		ref := resource.GetPolicy().Harbor.HarborConnectionRef
-		forced := shared && o.GetName() == r.Connections.Forced
-		if forced || ref != nil && ref.Name == o.GetName() && (ref.Kind == v1alpha1.KindClusterHarborConnection) == shared {
+		if resource, ok := item.(P); ok {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(resource)})
 		}
 		return nil

@@ -1,6 +1,7 @@
 package fakeharbor
 
 import (
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,6 +15,9 @@ type Fault struct {
 	Times int
 	// Status is answered; 0 closes the connection without an answer.
 	Status int
+	// Proxy answers in place of Harbor, as an ingress does: with Body and no error in Harbor's form.
+	Proxy bool
+	Body  string
 	// After lets the request take effect first.
 	After bool
 }
@@ -50,6 +54,11 @@ func (h *Harbor) hit(method, at string) *Fault {
 func fail(w http.ResponseWriter, f *Fault) {
 	if f.Status == 0 {
 		panic(http.ErrAbortHandler)
+	}
+	if f.Proxy {
+		w.WriteHeader(f.Status)
+		_, _ = io.WriteString(w, f.Body)
+		return
 	}
 	refuse(w, f.Status, "a fault of the test")
 }

@@ -33,14 +33,18 @@ type Object = map[string]any
 type Harbor struct {
 	// URL is its address.
 	URL string
+	// Inspect, if set, sees each request first.
+	Inspect func(*http.Request)
 
 	mu     sync.Mutex
-	next   int64
 	mux    *http.ServeMux
 	log    []string
 	faults []*Fault
 	// objects are those of each sort by their id, such as objects["labels"][3].
 	objects map[string]map[int64]Object
+	// sequences has the last id of each sort, and created counts the creation times given out.
+	sequences map[string]int64
+	created   int
 	// login is the password that is accepted.
 	login string
 	// behind has the objects where this one only stands before a real Harbor.
@@ -49,7 +53,7 @@ type Harbor struct {
 
 // New returns a Harbor for a server to serve.
 func New() *Harbor {
-	h := &Harbor{mux: http.NewServeMux(), objects: map[string]map[int64]Object{}, login: Password}
+	h := &Harbor{mux: http.NewServeMux(), objects: map[string]map[int64]Object{}, sequences: map[string]int64{}, login: Password}
 	h.system()
 	h.projects()
 	h.labels()
@@ -130,13 +134,15 @@ func (h *Harbor) Add(sort string, o Object) int64 {
 }
 
 func (h *Harbor) add(sort string, o Object) int64 {
-	h.next++
+	h.sequences[sort]++
+	id := h.sequences[sort]
+	h.stamp(sort, o)
 	if h.objects[sort] == nil {
 		h.objects[sort] = map[int64]Object{}
 	}
-	o["id"] = float64(h.next)
-	h.objects[sort][h.next] = o
-	return h.next
+	o["id"] = float64(id)
+	h.objects[sort][id] = o
+	return id
 }
 
 func (h *Harbor) sorted(sort string) []Object {
@@ -151,6 +157,9 @@ func (h *Harbor) sorted(sort string) []Object {
 func (h *Harbor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.Inspect != nil {
+		h.Inspect(r)
+	}
 	at := strings.TrimPrefix(r.URL.Path, Prefix)
 	h.log = append(h.log, r.Method+" "+at)
 	fault := h.hit(r.Method, at)
@@ -254,5 +263,5 @@ func (h *Harbor) taken(sort string, o Object, but int64, fields ...string) bool 
 // system answers what concerns all of Harbor.
 func (h *Harbor) system() {
 	h.open("GET /ping", func(w http.ResponseWriter, _ *http.Request) { send(w, "Pong") })
-	h.handle("GET /users/current/permissions", func(w http.ResponseWriter, _ *http.Request) { send(w, []Object{}) })
+	h.open("GET /users/current/permissions", h.checkLogin)
 }

@@ -42,7 +42,7 @@ func asked(r *http.Request, o Object) bool {
 		if decoded, err := url.QueryUnescape(value); err == nil {
 			value = decoded
 		}
-		if ok && known && fmt.Sprint(has) != value {
+		if ok && known && fmt.Sprint(has) != strings.TrimPrefix(value, `\`) {
 			return false
 		}
 	}

@@ -1,8 +1,6 @@
 package fakeharbor
 
-import (
-	"net/http"
-)
+import "net/http"
 
 func (h *Harbor) members() {
 	const at = "/projects/{project}/members"
@@ -74,6 +72,9 @@ func (h *Harbor) addMember(w http.ResponseWriter, r *http.Request) {
 	default:
 		refuse(w, http.StatusBadRequest, "can not get valid member entity")
 		return
+	}
+	if member["entity_name"] = h.objects["users"][whole(member, "entity_id")]["username"]; member["entity_type"] == "g" {
+		member["entity_name"] = h.objects["groups"][whole(member, "entity_id")]["group_name"]
 	}
 	switch {
 	case h.taken("members", member, 0, "project", "entity_type", "entity_id"):

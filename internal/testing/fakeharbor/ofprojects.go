@@ -9,7 +9,7 @@ import (
 
 // ofProjects answers what belongs to a project, and what concerns people.
 func (h *Harbor) ofProjects() {
-	h.next = 1 // The first of all people is the administrator.
+	h.sequences["users"] = 1 // The first of all people is the administrator.
 	h.members()
 	h.people()
 	h.groups()
@@ -17,6 +17,7 @@ func (h *Harbor) ofProjects() {
 	h.tagRules()
 	h.webhooks()
 	h.retentions()
+	h.executions()
 }
 
 // parts are the sorts of objects that go with their project.
@@ -24,9 +25,12 @@ func parts() []string { return []string{"members", "quotas", "tagrules", "webhoo
 
 // projectCreated makes what comes with a project.
 func (h *Harbor) projectCreated(id int64, asked Object) {
+	if whole(asked, "registry_id") > 0 {
+		h.add("retentions", proxyRetention(id))
+	}
 	storage := whole(asked, "storage_limit")
 	if storage == 0 {
-		storage = -1
+		storage = whole(h.sorted("configurations")[0], "storage_per_project")
 	}
 	h.add("quotas", Object{"project": float64(id), "ref": Object{"id": float64(id), "name": text(asked, "project_name")}, "hard": Object{"storage": float64(storage)}})
 }
@@ -39,6 +43,7 @@ func (h *Harbor) projectDeleted(project int64) {
 			h.faults = []*Fault{{}}
 		}
 	}
+	maps.DeleteFunc(h.objects["robots"], func(_ int64, o Object) bool { return whole(o, "project_id") == project })
 	for _, sort := range parts() {
 		maps.DeleteFunc(h.objects[sort], func(_ int64, o Object) bool { return whole(o, "project") == project })
 	}

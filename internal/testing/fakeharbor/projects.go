@@ -8,7 +8,11 @@ import (
 
 func (h *Harbor) projects() {
 	h.open("GET /projects", func(w http.ResponseWriter, r *http.Request) {
-		list(w, r, h.sorted("projects"), func(o Object) bool { return h.loggedIn(r) || isPublic(o) })
+		shown := h.sorted("projects")
+		for i, o := range shown {
+			shown[i] = h.shown(o)
+		}
+		list(w, r, shown, func(o Object) bool { return h.loggedIn(r) || isPublic(o) })
 	})
 	h.handle("HEAD /projects", func(w http.ResponseWriter, r *http.Request) {
 		if !h.taken("projects", Object{"name": r.URL.Query().Get("project_name")}, 0, "name") {

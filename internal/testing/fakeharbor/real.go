@@ -28,9 +28,9 @@ func Before(tb testing.TB, address, password string) *Harbor {
 	h.behind.empty()
 	proxy := httputil.NewSingleHostReverseProxy(at)
 	h.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		if _, given, ok := r.BasicAuth(); ok && given == h.login {
+		if name, given, _ := r.BasicAuth(); name == Admin && given == h.login {
 			r.SetBasicAuth(Admin, password)
-		} else if ok {
+		} else if name == Admin {
 			// Another name: a wrong password of the administrator keeps out the right one for a while.
 			r.SetBasicAuth("unknown", given)
 		}

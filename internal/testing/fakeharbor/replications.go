@@ -29,7 +29,7 @@ func (h *Harbor) replications() {
 			return
 		}
 		if o, ok := h.replication(w, r, id); ok {
-			o["id"] = is["id"]
+			o["id"], o["creation_time"] = is["id"], is["creation_time"]
 			h.objects["replications"][id] = o
 		}
 	})

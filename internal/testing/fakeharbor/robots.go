@@ -67,7 +67,7 @@ func (h *Harbor) listRobots(w http.ResponseWriter, r *http.Request) {
 	}
 	var shown []Object
 	for _, o := range h.sorted("robots") {
-		name := strings.TrimPrefix(text(o, "name"), robotPrefix)
+		name := strings.TrimPrefix(text(o, "name"), h.prefix())
 		if strconv.FormatInt(whole(o, "project_id"), 10) == wanted["ProjectID"] && (wanted["name"] == "" || wanted["name"] == name) {
 			shown = append(shown, without(o, "secret"))
 		}
@@ -99,7 +99,7 @@ func (h *Harbor) createRobot(w http.ResponseWriter, r *http.Request) {
 	if project != nil {
 		o["project_id"], name = project["id"], text(project, "name")+"+"+name
 	}
-	o["name"] = robotPrefix + name
+	o["name"] = h.prefix() + name
 	if h.taken("robots", o, 0, "name") {
 		refuse(w, http.StatusConflict, "robot "+name+" already exists")
 		return

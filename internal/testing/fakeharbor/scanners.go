@@ -29,8 +29,9 @@ func (h *Harbor) scanners() {
 			return
 		}
 		o["is_default"] = len(h.objects["scanners"]) == 0
-		id := h.add("scanners", o)
-		o["uuid"] = fmt.Sprintf("00000000-0000-4000-8000-%012d", id)
+		h.add("scanners", o)
+		h.created++ // A UUID does not come back after a restore.
+		o["uuid"] = fmt.Sprintf("00000000-0000-4000-8000-%012d", h.created)
 		w.Header().Set("Location", r.URL.Path+"/"+text(o, "uuid"))
 		w.WriteHeader(http.StatusCreated)
 	})
@@ -100,6 +101,9 @@ func (h *Harbor) registration(w http.ResponseWriter, r *http.Request, id int64) 
 	}
 	for _, flag := range []string{"skip_certVerify", "use_internal_addr", "disabled"} {
 		out[flag] = o[flag] == true
+	}
+	if out["auth"] != "" && out["access_credential"] == "" {
+		out["access_credential"] = text(h.objects["scanners"][id], "access_credential")
 	}
 	out["url"] = strings.TrimRight(text(out, "url"), "/")
 	switch auth := text(out, "auth"); {

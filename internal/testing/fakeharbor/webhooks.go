@@ -25,7 +25,7 @@ func (h *Harbor) webhooks() {
 			return
 		}
 		if o, ok := h.webhook(w, r, whole(old, "project"), id); ok {
-			o["id"] = float64(id)
+			o["id"], o["creation_time"] = float64(id), old["creation_time"]
 			h.objects["webhooks"][id] = o
 		}
 	})

@@ -56,6 +56,10 @@ var _ = Describe("Every kind", func() {
 				s.ready(ctx, name, it.object)
 				requests := s.harbor.Requests()
 				Expect(writes(slices.Clone(requests))).To(BeEmpty())
+				if name == "Robot" {
+					Expect(requests[1]).To(Equal("GET /users/current/permissions"), "it also tries the token")
+					requests = requests[1:]
+				}
 				Expect(len(requests)).To(BeNumerically("<=", 1), "%v", requests)
 			})
 
@@ -140,9 +144,6 @@ var _ = Describe("Every kind", func() {
 				_, err := s.pass(ctx, name, it.object)
 				Expect(err).NotTo(HaveOccurred())
 				s.harbor.Heal()
-				if it.alone {
-					return
-				}
 				again.SetResourceVersion("")
 				again.SetUID("")
 				Expect(w.Live.Create(ctx, again)).To(Succeed())

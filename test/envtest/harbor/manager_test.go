@@ -60,6 +60,8 @@ func TestAManagerTakesUpDefinitionsThatComeLater(t *testing.T) {
 	g.Expect(s.Live.Patch(ctx, company, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"credentials":{"passwordSecretRef":{"name":"harbor"}}}}`)))).To(Succeed())
 	g.Eventually(reason).WithTimeout(20*time.Second).Should(Equal(v1alpha1.ReasonReconciled), "a change of the connection wakes it before its next look")
 
+	followsChanges(t, s, harbor, project)
+
 	nightly := &v1alpha1.GCSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "nightly"}}
 	nightly.Spec.Schedule = v1alpha1.Schedule{Type: "Custom", Cron: "0 3 * * *"}
 	err := s.Live.Create(ctx, nightly)

@@ -58,12 +58,13 @@ var _ = Describe("People", func() {
 		s.ready(ctx, "Project", project)
 		in := float64(project.(*v1alpha1.Project).Status.HarborProjectID)
 		s.harbor.Add("webhooks", fakeharbor.Object{"project": in, "name": "chat"})
-		s.harbor.Add("retentions", fakeharbor.Object{"project": in})
+		s.harbor.Add("retentions", fakeharbor.Object{"project": in, "algorithm": "or"})
 
 		samples := s.ofProjects()
 		hook := samples["WebhookPolicy"].object.(*v1alpha1.WebhookPolicy)
 		hook.Spec.CreationPolicy = v1alpha1.CreationCreateOrAdopt
 		s.ready(ctx, "WebhookPolicy", through(hook))
+		samples["RetentionPolicy"].object.(*v1alpha1.RetentionPolicy).Spec.CreationPolicy = v1alpha1.CreationAdopt
 		s.ready(ctx, "RetentionPolicy", through(samples["RetentionPolicy"].object))
 		for _, kind := range []string{"User", "UserGroupClaim", "Quota"} {
 			o := through(samples[kind].object)

@@ -93,7 +93,7 @@ var _ = Describe("The token of a Robot", func() {
 			Expect(config.Auths[host].Password).To(Equal(token))
 		}
 		s.ready(ctx, "Robot", o)
-		Expect(s.harbor.Requests()).To(HaveLen(1), "what is in the Secrets is good")
+		Expect(s.harbor.Requests()).To(HaveLen(2), "what is in the Secrets is good")
 	})
 
 	It("is replaced when its Secret is deleted, in both Secrets", func(ctx context.Context) {
@@ -133,7 +133,7 @@ var _ = Describe("The token of a Robot", func() {
 	})
 
 	It("is replaced when a third of its time is left, and the account lives on", func(ctx context.Context) {
-		s, o := begun(ctx, func(o *v1alpha1.Robot) { o.Spec.Duration = 30 })
+		s, o := begun(ctx, func(o *v1alpha1.Robot) { o.Spec.Duration, o.Spec.DriftDetectionInterval = 30, &metav1.Duration{} })
 		result, err := s.pass(ctx, "Robot", o)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(result.RequeueAfter).To(BeNumerically("~", 20*day, time.Minute))
@@ -158,7 +158,7 @@ var _ = Describe("The token of a Robot", func() {
 
 	It("is good wherever the operator was killed", func(ctx context.Context) {
 		s, _ := begin(ctx, "Robot")
-		for call := range int64(16) {
+		for call := range int64(28) {
 			o := s.robot(fmt.Sprint("puller", call))
 			o.Spec.Duration = 30
 			Expect(w.Live.Create(ctx, o)).To(Succeed())
@@ -211,6 +211,7 @@ var _ = Describe("The token of a Robot", func() {
 		s, o := begun(ctx, asIs)
 		s.ready(ctx, "Robot", o)
 		token := s.loginOf(ctx, o)
+		s.harbor.Change("configurations", func(o fakeharbor.Object) { o["robot_name_prefix"] = "bot-" })
 		s.harbor.Change("robots", func(account fakeharbor.Object) { account["name"] = "bot-alpha+puller" })
 		o.Spec.Description = "pulls"
 		Expect(w.Live.Update(ctx, o)).To(Succeed())

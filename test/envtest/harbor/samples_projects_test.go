@@ -74,7 +74,7 @@ func (s *stage) ofProjects() map[string]sample {
 			drift:   func(o fakeharbor.Object) { o["event_types"] = []any{"PULL_ARTIFACT"} },
 		},
 		"RetentionPolicy": {
-			needs: []need{s.project()}, sort: "retentions", alone: true,
+			needs: []need{s.project()}, sort: "retentions",
 			object: &v1alpha1.RetentionPolicy{ObjectMeta: s.at("ten"), Spec: v1alpha1.RetentionPolicySpec{
 				SettingsSpec: settings(), ProjectRef: alpha, Rules: []v1alpha1.RetentionRule{{
 					Template: "latestPushedK", Params: map[string]apiextensionsv1.JSON{"latestPushedK": {Raw: []byte("10")}},

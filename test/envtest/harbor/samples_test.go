@@ -28,8 +28,6 @@ type sample struct {
 	drift func(fakeharbor.Object)
 	// keeps says that Harbor makes the object, and keeps it.
 	keeps bool
-	// alone says that there is one for each project, so that nobody is asked whether it may be taken over.
-	alone bool
 }
 
 // project is the one that others refer to.

@@ -3,6 +3,7 @@ package harbor_test
 
 import (
 	"context"
+	"net/http"
 	"os"
 	"strings"
 	"testing"
@@ -36,6 +37,8 @@ var (
 	operator client.Client
 	// outside is where other registries and scanners are.
 	outside string
+	// inspect, if set, sees each request to the Harbor of a spec.
+	inspect func(*http.Request)
 )
 
 func TestHarbor(t *testing.T) {
@@ -45,19 +48,23 @@ func TestHarbor(t *testing.T) {
 	RegisterFailHandler(Fail)
 	suite, reporter := GinkgoConfiguration()
 	if os.Getenv("HARBOR_URL") != "" && len(suite.FocusStrings) == 0 {
-		suite.FocusStrings = append(suite.FocusStrings, "Every kind")
+		suite.FocusStrings = append(suite.FocusStrings, "Every kind", "On any Harbor")
 	}
 	RunSpecs(t, "Harbor resources against a real API server", suite, reporter)
 }
 
-// start returns the Harbor of a spec: a simulated one, or the real one at HARBOR_URL, which the specs about every kind empty and use. It has
+// start returns the Harbor of a spec: a simulated one, or the real one at HARBOR_URL, which is emptied. It has
 // to reach this machine by 127.0.0.1, and HARBOR_PASSWORD is that of its administrator.
 func start() *fakeharbor.Harbor {
 	GinkgoHelper()
+	var h *fakeharbor.Harbor
 	if address := os.Getenv("HARBOR_URL"); address != "" {
-		return fakeharbor.Before(GinkgoTB(), address, os.Getenv("HARBOR_PASSWORD"))
+		h = fakeharbor.Before(GinkgoTB(), address, os.Getenv("HARBOR_PASSWORD"))
+	} else {
+		h = fakeharbor.Start(GinkgoTB())
 	}
-	return fakeharbor.Start(GinkgoTB())
+	h.Inspect = inspect
+	return h
 }
 
 // restricted returns a client with the rights that config/rbac/harbor.yaml gives the operator's pods.
@@ -105,7 +112,7 @@ func openFor(ctx context.Context, tb testing.TB, harbor *fakeharbor.Harbor) *sta
 		}},
 	})).To(Succeed())
 	s.settings = lifecycle.Settings{
-		Client: operator, Cached: operator, Connections: &connection.Resolver{Cached: operator, Secrets: operator, Timeout: 5 * time.Second},
+		Client: operator, Cached: scoped{operator, s.namespace}, Connections: &connection.Resolver{Cached: operator, Secrets: operator, Timeout: time.Minute},
 		Events: s.events, CreationPolicy: v1alpha1.CreationCreate, Now: time.Now, Jitter: func() float64 { return 0 },
 	}
 	s.restart()
@@ -124,7 +131,7 @@ func (s *stage) restart() {
 func (s *stage) pass(ctx context.Context, kindName string, o lifecycle.Managed) (ctrl.Result, error) {
 	GinkgoHelper()
 	result, err := s.reconcilers[kindName].Reconcile(ctx, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(o)})
-	Expect(client.IgnoreNotFound(w.Live.Get(ctx, client.ObjectKeyFromObject(o), o))).To(Succeed())
+	reload(ctx, o)
 	return result, err
 }
 

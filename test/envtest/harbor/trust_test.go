@@ -78,9 +78,7 @@ var _ = Describe("Somebody with one namespace", func() {
 	It("brings no id from a Harbor of its own into a shared one", func(ctx context.Context) {
 		s, mine := open(ctx), fakeharbor.Start(GinkgoTB())
 		ref := s.share(ctx, func(spec *v1alpha1.ClusterHarborConnectionSpec) { spec.AllowedNamespaces = []string{s.namespace} })
-		id := s.harbor.Add("projects", fakeharbor.Object{"name": "victim", "project_id": 2.0, "metadata": fakeharbor.Object{"public": "false"}})
-		for mine.Add("projects", fakeharbor.Object{"name": "other"}) < id-1 { // until the next one has that id
-		}
+		s.harbor.Add("projects", fakeharbor.Object{"name": "victim", "project_id": 1.0, "metadata": fakeharbor.Object{"public": "false"}})
 		own := &v1alpha1.HarborConnection{ObjectMeta: s.at("mine"), Spec: v1alpha1.HarborConnectionSpec{BaseURL: mine.URL, Credentials: &v1alpha1.Credentials{
 			Username: fakeharbor.Admin, PasswordSecretRef: v1alpha1.SecretReference{Name: "harbor"},
 		}}}
@@ -202,7 +200,7 @@ var _ = Describe("What is deleted together", func() {
 		_, err = s.pass(ctx, "Project", it.object)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(apierrors.IsNotFound(w.Live.Get(ctx, client.ObjectKeyFromObject(it.object), it.object))).To(BeTrue())
-		Expect(s.harbor.Objects("projects")).To(HaveLen(1), "it stays in Harbor")
+		Expect(s.harbor.Objects("projects")).To(BeEmpty())
 	})
 })
 

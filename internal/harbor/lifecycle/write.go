@@ -1,0 +1,87 @@
+package lifecycle
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+)
+
+// create makes the object. The attempt is recorded first, so that the next reconcile recognizes the object if the answer is lost.
+func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if r.creation(p) == v1alpha1.CreationAdopt {
+		return outcome.Wait{Reason: v1alpha1.ReasonNotFound, Message: "Harbor has no such object to adopt (creationPolicy Adopt)", After: reconciler.Interval}
+	}
+	if o := refuseMisread(p.object); o.Stops() {
+		return o
+	}
+	status := p.object.GetHarborStatus()
+	status.CreationStarted = true
+	status.Ownership = &v1alpha1.Ownership{Project: p.refs.project.Name, ProjectFingerprint: p.refs.project.fingerprint}
+	if o := r.record(ctx, p); o.Stops() {
+		return o
+	}
+	id, err := p.adapter.Create(ctx, p.want)
+	if e, answered := asError(err); answered && !e.Arrived {
+		status.CreationStarted = false
+	}
+	if err != nil {
+		return connection.Outcome(err)
+	}
+	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
+	status.AppliedSecretsHash = r.hash(p, p.want)
+	if err := r.lookUp(ctx, p, id); err != nil {
+		return connection.Outcome(err)
+	}
+	p.created, p.own().Origin = true, v1alpha1.OriginCreated
+	r.identify(p)
+	return r.record(ctx, p)
+}
+
+// preserved returns what is wanted, with Harbor's values in the fields that are not named.
+func (r *Reconciler[P, R]) preserved(p *pass[P, R], named Fields) R {
+	if keeper, ok := p.adapter.(Preserver[R]); ok {
+		return keeper.Preserve(p.live, p.want, named)
+	}
+	return p.want
+}
+
+func (r *Reconciler[P, R]) hasSecrets(p *pass[P, R]) bool {
+	return r.Kind.HasSecrets != nil && r.Kind.HasSecrets(p.live, p.want)
+}
+
+// update changes the object where it differs from what is wanted.
+func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	status, hash := p.object.GetHarborStatus(), r.hash(p, p.want)
+	if p.own().Origin == v1alpha1.OriginAdopted {
+		p.want = r.preserved(p, p.own().Fields)
+	}
+	changed, want := Fields(p.adapter.Diff(p.live, p.want)), p.want
+	switch {
+	case status.AppliedSecretsHash != hash:
+		changed = changed.union(Fields{r.Kind.SecretField})
+	case len(changed) == 0:
+		return outcome.Continue{}
+	case r.Kind.WithoutSecrets != nil && r.hasSecrets(p):
+		want = r.Kind.WithoutSecrets(want)
+	}
+	if o := p.refs.Verify(ctx); o.Stops() {
+		return o
+	}
+	if err := p.adapter.Update(ctx, p.id, p.live, want); err != nil {
+		return connection.Outcome(err)
+	}
+	switch fields := strings.Join(changed, ", "); {
+	case p.created:
+	case !p.acquired && status.AppliedSecretsHash == hash && status.ObservedGeneration == p.object.GetGeneration():
+		p.tell(v1alpha1.EventDriftCorrected, "the object with id %s differed from the spec; changed: %s", p.id, fields)
+	default:
+		p.tell(v1alpha1.EventUpdated, "updated the object with id %s; changed: %s", p.id, fields)
+	}
+	status.AppliedSecretsHash, p.own().Fingerprint = hash, cmp.Or(r.fingerprint(want), p.own().Fingerprint)
+	return outcome.Continue{}
+}

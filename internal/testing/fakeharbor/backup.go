@@ -1,0 +1,34 @@
+package fakeharbor
+
+import (
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+)
+
+// Backup saves the database and returns what restores it. As in PostgreSQL, the sequences go back too, so ids are given out a second time.
+func (h *Harbor) Backup() (restore func()) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	sequences := maps.Clone(h.sequences)
+	dump, err := json.Marshal(h.objects)
+	return func() {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.sequences, h.objects = maps.Clone(sequences), nil
+		if err := errors.Join(err, json.Unmarshal(dump, &h.objects)); err != nil {
+			panic(err)
+		}
+	}
+}
+
+// stamp gives an object a creation time that no other has, if Harbor shows one for its sort.
+func (h *Harbor) stamp(sort string, o Object) {
+	if !slices.Contains([]string{"projects", "labels", "quotas", "registries", "replications", "users", "webhooks"}, sort) {
+		return
+	}
+	h.created++
+	o["creation_time"] = time.Date(2026, 1, 1, 0, 0, h.created, 0, time.UTC).Format("2006-01-02T15:04:05.000Z")
+}

@@ -1,0 +1,50 @@
+package fakeharbor
+
+import (
+	"io"
+	"net/http"
+)
+
+// executions answers for runs of retention policies. A run is Running when it is first listed, and then succeeds. It evaluates no rules: its
+// tasks are the objects of the sort "tasks", each with repository, total, retained and log.
+func (h *Harbor) executions() {
+	const at = "/retentions/{id}/executions"
+	h.handle("POST "+at, func(w http.ResponseWriter, r *http.Request) {
+		if _, ok := h.retention(r); !ok {
+			refuse(w, http.StatusBadRequest, "no such Retention policy with id "+r.PathValue("id"))
+		} else if o, ok := body(w, r); ok {
+			created(w, r, h.add("executions", Object{"policy": r.PathValue("id"), "dry_run": o["dry_run"] == true, "status": "Running"}))
+		}
+	})
+	h.handle("GET "+at, func(w http.ResponseWriter, r *http.Request) {
+		list(w, r, h.sorted("executions"), func(o Object) bool { return o["policy"] == r.PathValue("id") })
+		for _, o := range h.objects["executions"] {
+			if o["status"] == "Running" {
+				o["status"] = "Success"
+			}
+		}
+	})
+	h.handle("GET "+at+"/{execution}/tasks", func(w http.ResponseWriter, r *http.Request) {
+		list(w, r, h.sorted("tasks"), func(Object) bool { return true })
+	})
+	h.handle("GET /retentions/{policy}/executions/{execution}/tasks/{id}", func(w http.ResponseWriter, r *http.Request) {
+		if o, _, ok := h.find(w, r, "tasks"); ok {
+			_, _ = io.WriteString(w, text(o, "log"))
+		}
+	})
+}
+
+// proxyRetention is the policy that Harbor gives a new proxy cache.
+func proxyRetention(project int64) Object {
+	all := func(decoration string) []any {
+		return []any{Object{"kind": "doublestar", "decoration": decoration, "pattern": "**"}}
+	}
+	return Object{
+		"project": float64(project), "algorithm": "or", "scope": Object{"level": "project", "ref": float64(project)},
+		"trigger": Object{"kind": "Schedule", "settings": Object{"cron": "0 0 0 * * *"}},
+		"rules": []any{Object{
+			"action": "retain", "template": "nDaysSinceLastPull", "params": Object{"nDaysSinceLastPull": 7.0},
+			"tag_selectors": all("matches"), "scope_selectors": Object{"repository": all("repoMatches")},
+		}},
+	}
+}
