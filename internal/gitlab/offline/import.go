@@ -71,15 +71,17 @@ func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Targ
 	if err := i.check(ctx, k, request); err != nil || i.after.Rendered == nil {
 		return i, err
 	}
-	i.before = k.renderAsHelm(ctx, *i.after, helm)
+	if after := k.renderInstalled(ctx, *i.after, i.after.Effective); after != nil {
+		i.before, i.after = k.renderInstalled(ctx, *i.after, helm), after
+	}
 	return i, nil
 }
 
-// renderAsHelm renders a release with Helm's values alone. It returns nil if that fails: Helm may have seen other APIs.
-func (k *Checker) renderAsHelm(ctx context.Context, release lint.Release, helm values.Effective) *lint.Release {
-	release.Effective, release.Check.Effective = helm, helm
+// renderInstalled renders a release as in a cluster where lookup finds its generated Secrets, so that they make no difference.
+// It returns nil if that fails: Helm may have seen other APIs.
+func (k *Checker) renderInstalled(ctx context.Context, release lint.Release, with values.Effective) *lint.Release {
+	release.Effective, release.Check.Effective = with, with
 	request := release.Check.Request()
-	// In the cluster, lookup finds the generated Secrets, so they are no difference.
 	request.Found = map[render.LookupKey]map[string]any{}
 	for _, u := range release.Rendered.Objects {
 		if u.GetKind() == "Secret" {
