@@ -2,7 +2,6 @@ package gitops
 
 import (
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strconv"
@@ -18,10 +17,8 @@ func (r Release) sourceOf(u *unstructured.Unstructured, field string, effective 
 	search := copySearch{resource: u.GetName(), names: fieldNames(field)}
 	search.value, _ = valueAt(u.Object, field)
 	search.visit(effective.Values(), nil, false)
-	if r.Chart.Files != nil {
+	if tree := r.written().defaults; tree != nil {
 		file := path.Join(r.Chart.Path, "values.yaml")
-		text, _ := fs.ReadFile(r.Chart.Files, file) // What cannot be read has no values.
-		tree, _ := values.Decode(text)
 		defaults := search
 		if defaults.visit(tree, nil, false); defaults.best > search.best {
 			search, effective = defaults, values.Merge(values.ReferenceTree(r.Fields.Chart, r.Chart.label(file), false, tree))

@@ -178,5 +178,5 @@ func problemOf(err error) string {
 	if _, ok := errors.AsType[*values.NotMapError](err); ok {
 		return "must be a map of values"
 	}
-	return "cannot be read as values"
+	return err.Error() // The errors of package values quote nothing.
 }

@@ -153,13 +153,15 @@ func chartOfTemplate(spec fields, namespace string, facts Facts) (source Source,
 		}
 	case kind == "GitRepository" && (resource != nil || name == remote.Bootstrap): // Often another tool than Flux creates that one.
 		git := remote.ReadGitRepository(resource)
-		tree, err := git.Open(facts.Repository)
+		tree, err := git.Open(facts.Repository, folder)
 		source = gitChart(tree, err, folder)
 		if errors.Is(err, remote.ErrNoRevision) {
 			refused = err
 		} else if file := path.Join(folder, "Chart.yaml"); err == nil && exists(tree.Files, file) && remote.NewIgnore(tree.Files, git.Ignore).Excludes(file) {
 			refused = fmt.Errorf(".sourceignore or spec.ignore leaves %s out of GitRepository %s/%s", file, in, name)
 		}
+	case ref == nil:
+		source.Unresolved = "sourceRef is not set"
 	case resource == nil:
 		source = Source{Name: path.Base(folder), Path: folder, Unresolved: unknownResource(kind, in, name)}
 	default:

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -48,6 +49,8 @@ type Release struct {
 
 	// overrides are the files that change the source of an Application.
 	overrides []argosource.Override
+	// written reads the chart folder once, for all findings of what it renders.
+	written func() writtenChart
 	// layers returns the values; some controllers take them from files of the chart.
 	layers func(c *chart.Chart) layers
 }
@@ -172,6 +175,14 @@ func FileKinds() []schema.GroupVersionKind {
 
 // Releases returns what a resource installs, and the faults of the resource itself. An Application may install several charts, or none.
 func Releases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
+	releases, faults := releasesOfKind(u, facts)
+	for i := range releases {
+		releases[i].written = sync.OnceValue(releases[i].Chart.written)
+	}
+	return releases, faults
+}
+
+func releasesOfKind(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
 	switch u.GetKind() {
 	case kindChart:
 		return []Release{folderRelease(u, facts)}, nil

@@ -1,14 +1,15 @@
 package gitops
 
 import (
+	"bytes"
 	"io/fs"
 	"path"
 	"regexp"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -45,29 +46,40 @@ func (r Release) Within(u *unstructured.Unstructured, f finding.Fault, effective
 // templateOf returns the file that a resource was rendered from: the one that has its kind and its name, or else the only one with its kind.
 // It is empty where that is not known.
 func (r Release) templateOf(u *unstructured.Unstructured) string {
-	if r.Chart.Files == nil {
-		return ""
-	}
 	named := regexp.MustCompile(`(?m)^\s+name:\s*["']?` + regexp.QuoteMeta(u.GetName()) + `["']?\s*$`)
-	var all, certain []string
-	_ = fs.WalkDir(r.Chart.Files, path.Join(r.Chart.Path, "templates"), func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return nil //nolint:nilerr // what cannot be read is not it
+	var all []string
+	for _, template := range r.written().templates {
+		if !bytes.Contains(template.Data, []byte("kind: "+u.GetKind())) {
+			continue
 		}
-		text, err := fs.ReadFile(r.Chart.Files, name)
-		if err != nil || !strings.Contains(string(text), "kind: "+u.GetKind()) {
-			return nil //nolint:nilerr // as above
+		if all = append(all, template.Name); bytes.Contains(template.Data, []byte(u.GetName())) && named.Match(template.Data) {
+			return template.Name
 		}
-		if all = append(all, name); named.Match(text) {
-			certain = append(certain, name)
-		}
-		return nil
-	})
-	switch {
-	case len(certain) > 0:
-		return certain[0]
-	case len(all) == 1:
+	}
+	if len(all) == 1 {
 		return all[0]
 	}
 	return ""
+}
+
+// writtenChart is what a chart folder has that a finding can point to.
+type writtenChart struct {
+	templates []chart.File
+	defaults  map[string]any
+}
+
+func (s Source) written() (out writtenChart) {
+	if s.Files == nil {
+		return out
+	}
+	// What cannot be read has no lines to point to.
+	text, _ := fs.ReadFile(s.Files, path.Join(s.Path, "values.yaml"))
+	out.defaults, _ = values.Decode(text)
+	_ = fs.WalkDir(s.Files, path.Join(s.Path, "templates"), func(name string, _ fs.DirEntry, _ error) error {
+		if text, err := fs.ReadFile(s.Files, name); err == nil {
+			out.templates = append(out.templates, chart.File{Name: name, Data: text})
+		}
+		return nil
+	})
+	return out
 }

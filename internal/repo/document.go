@@ -183,7 +183,7 @@ func (d *Document) mayMatter(text []byte) bool {
 	if checked && template {
 		d.Problem.Code = finding.NotBuilt
 	}
-	return checked || has("apiVersion") && has("kind")
+	return checked || has("apiVersion") && has("kind") && !has("{%") // Nothing applies a Jinja template as it is.
 }
 
 func (d *Document) setUnreadable(line int, message string) {

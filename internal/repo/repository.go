@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -71,7 +72,20 @@ func (l Location) Display(file string) string {
 }
 
 // withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could print what it is given as a value.
-type withoutGit struct{ fs.FS }
+type withoutGit struct {
+	fs.FS
+
+	// plain holds the directories that are known not to be links.
+	plain *sync.Map
+}
+
+// Stat describes a file without opening it.
+func (f withoutGit) Stat(name string) (fs.FileInfo, error) {
+	if f.leadsToGit(name) {
+		return nil, &fs.PathError{Op: "stat", Path: name, Err: fs.ErrNotExist}
+	}
+	return fs.Stat(f.FS, name) //nolint:wrapcheck // a file system hands on the error of the one below it
+}
 
 // Open opens a file.
 func (f withoutGit) Open(name string) (fs.File, error) {
@@ -105,7 +119,14 @@ func (f withoutGit) leadsToGit(name string) bool {
 			return true
 		}
 		parts = parts[1:]
+		if _, plain := f.plain.Load(next); plain {
+			at = next
+			continue
+		}
 		info, err := fs.Lstat(f.FS, next)
+		if err == nil && info.IsDir() {
+			f.plain.Store(next, true)
+		}
 		if err != nil || info.Mode()&fs.ModeSymlink == 0 {
 			at = next
 			continue
@@ -159,14 +180,7 @@ func (r *Snapshot) chartSource(kind, namespace, name string) map[string]any {
 
 // position returns where a field of a file of the repository was written.
 func (r *Snapshot) position(file, field string) (Position, bool) {
-	text, err := fs.ReadFile(r.Files, file)
-	if err != nil {
-		return Position{}, false
-	}
-	found := documents(source{name: r.Display(file), text: text})
-	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
-		found = documents(source{name: r.Display(file), text: values.Untemplated(text)})
-	}
+	found := slices.Clone(r.documentsOf(file))
 	if len(found) == 0 {
 		return Position{}, false
 	}
@@ -187,4 +201,22 @@ func isDir(dir fs.FS) bool {
 	}
 	info, err := fs.Stat(dir, ".")
 	return err == nil && info.IsDir()
+}
+
+// documentsOf parses a values file or a template once.
+func (r *Snapshot) documentsOf(file string) []*Document {
+	known, _ := r.located.Load(file)
+	if found, ok := known.([]*Document); ok {
+		return found
+	}
+	text, err := fs.ReadFile(r.Files, file)
+	if err != nil {
+		return nil
+	}
+	found := documents(source{name: r.Display(file), text: text})
+	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
+		found = documents(source{name: r.Display(file), text: values.Untemplated(text)})
+	}
+	r.located.Store(file, found)
+	return found
 }

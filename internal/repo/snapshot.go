@@ -50,13 +50,15 @@ type Snapshot struct {
 	clusters map[string]*Cluster
 	// generators are the resources that a controller makes a Secret or ConfigMap from, by the name of that.
 	generators map[string]*Document
+	// located holds the documents of each file that a finding points into.
+	located sync.Map
 	// sources are the chart sources of all files.
 	sources func() []*Document
 }
 
 // Load reads and builds the paths, which are written as on a command line. The error for a missing path wraps fs.ErrNotExist.
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
-	r := &Snapshot{Location: options.Location, Files: withoutGit{files}, options: options}
+	r := &Snapshot{Location: options.Location, Files: withoutGit{files, &sync.Map{}}, options: options}
 	r.sources = sync.OnceValue(r.findSources)
 	r.options.Repositories = r.resolver()
 	built, err := r.buildOverlays(ctx, paths)
@@ -118,7 +120,7 @@ func (r *Snapshot) resolver() *remote.Resolver {
 	out := &remote.Resolver{Own: given.Own, Others: slices.Clone(given.Others), Git: given.Git}
 	out.Own.Files = r.Files
 	for i, other := range out.Others {
-		out.Others[i].Files = withoutGit{other.Files}
+		out.Others[i].Files = withoutGit{other.Files, &sync.Map{}}
 	}
 	return out
 }

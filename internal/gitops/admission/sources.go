@@ -43,12 +43,12 @@ func (sources) Repository(string, string) (remote.Tree, error) {
 func Lean(o any) (any, error) {
 	if metadata, ok := o.(client.Object); ok {
 		metadata.SetManagedFields(nil)
-		metadata.SetAnnotations(nil)
 	}
 	u, ok := o.(*unstructured.Unstructured)
 	if !ok {
 		return o, nil
 	}
+	u.SetAnnotations(nil)
 	delete(u.Object, "status")
 	spec, _ := u.Object["spec"].(map[string]any)
 	delete(spec, "values")

@@ -27,9 +27,7 @@ func (r *run) kustomized(key string, prepare func() *folder) kustomized {
 		return b
 	}
 	var b kustomized
-	root := prepare()
-	b.folders, _ = r.closure(root)
-	b.resources, b.err = r.kustomize(root)
+	b.resources, b.folders, b.err = r.kustomize(prepare())
 	for _, f := range b.folders {
 		b.inputs = append(b.inputs, f.reads...)
 	}
@@ -168,6 +166,10 @@ func (r *run) report(resource Resource, written map[string]any, replaced substit
 		var path values.Path
 		if found := leaves(written, nil, func(s string) bool { return uses(s, name) }); len(found) > 0 {
 			path = found[0]
+		}
+		// A shared patch puts one variable into every release, and each position costs a build.
+		if !r.first(fmt.Sprint("variable ", name, path)) {
+			continue
 		}
 		at, _ := resource.Position(path)
 		r.problem(Problem{

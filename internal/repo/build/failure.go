@@ -5,12 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
 	causeBuildFailed = "build failed"
+	causeIncomplete  = "needs a part that the build leaves out"
 	causeRemoteFile  = "remote file not available"
 	causeVariable    = "variable in a path"
 
@@ -34,6 +38,8 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 		at, stop.reason = where, reason
 	} else if absent != "" {
 		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
+		root := b.folders[0]
+		at, common.BuiltBy, stop.cause = Position{File: cmp.Or(root.file, at.File), Line: 1}, root.dir, causeIncomplete
 	}
 	r.stopped(at, common.BuiltBy, stop)
 	for _, name := range b.inputs {
@@ -50,6 +56,11 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 // malformed looks for the causes that Kustomize reports without a file or a line.
 func (r *run) malformed(b kustomized) (Position, string) {
 	for _, f := range b.folders {
+		if f.err != nil && f.file != "" {
+			return Position{File: f.file, Line: r.lineOfError(f)}, f.err.Error()
+		}
+	}
+	for _, f := range b.folders {
 		for _, name := range slices.Concat(f.entries, f.patchFiles) {
 			source := r.repository.known[name]
 			if source == nil {
@@ -64,6 +75,20 @@ func (r *run) malformed(b kustomized) (Position, string) {
 		}
 	}
 	return Position{}, ""
+}
+
+// lineOfError returns where a kustomization file has invalid YAML or an unknown field.
+func (r *run) lineOfError(f *folder) int {
+	if syntax, ok := errors.AsType[*values.SyntaxError](f.err); ok {
+		return max(syntax.Line, 1)
+	}
+	_, field, _ := strings.Cut(strings.TrimSuffix(f.err.Error(), `"`), `unknown field "`)
+	for _, root := range r.repository.known[f.file].roots {
+		if key, _, ok := child(firstMap(root, func(n *nodes.Node) bool { _, _, ok := child(n, field); return ok }), field); ok {
+			return key.Line
+		}
+	}
+	return 1
 }
 
 func badKey(table *nodes.Node) (*nodes.Node, string) {

@@ -13,8 +13,8 @@ func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool
 	var reads []string
 	at := w.written("generators", index(i)).within()
 	if dir, ok := resolve(w.folder.dir, entry); ok && w.repository.kustomizationFile(dir) != "" {
-		folders, _ := w.closure(w.planner.folder(dir))
-		found, _ = w.kustomize(folders[0]) // The caller names an entry that gives nothing.
+		var folders []*folder
+		found, folders, _ = w.kustomize(w.planner.folder(dir)) // The caller names an entry that gives nothing.
 		for _, f := range folders {
 			reads = append(reads, f.reads...)
 		}

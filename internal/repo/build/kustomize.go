@@ -32,30 +32,34 @@ type built struct {
 	origins *resourceOrigins
 }
 
-// kustomize builds a folder with all that it builds on.
-func (p *planner) kustomize(root *folder) ([]built, error) {
+// kustomize builds a folder with all that it builds on, and returns those folders as they were built.
+func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	folders, err := p.closure(root)
 	if err != nil {
-		return nil, err
+		return nil, folders, err
 	}
 	if plain, ok := p.untransformed(folders); ok {
-		return plain, nil
+		return plain, folders, nil
 	}
 	resources, err := copiedBuild(root, folders, func(c copied) []byte { return c.text })
 	if err != nil && slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
 		folders = optionalPatches(folders)
 		root = folders[0]
-		resources, err = copiedBuild(root, folders, func(c copied) []byte { return c.text })
+		for dropGenerator(folders, err); ; {
+			if resources, err = copiedBuild(root, folders, func(c copied) []byte { return c.text }); err == nil || !dropGenerator(folders, err) {
+				break
+			}
+		}
 	}
 	if err != nil {
-		return nil, err
+		return nil, folders, err
 	}
 	second := &markedBuild{planner: p, root: root, folders: folders}
 	out := make([]built, 0, len(resources))
 	for i, r := range resources {
 		out = append(out, built{r.object, &resourceOrigins{marks: p.marks, build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
 	}
-	return out, nil
+	return out, folders, nil
 }
 
 // resource is an object as Kustomize returns it, with the kind and the name it had in its file.
@@ -163,6 +167,25 @@ func optionalPatches(folders []*folder) []*folder {
 		out = append(out, f)
 	}
 	return out
+}
+
+// dropGenerator removes the generators that failed because they change an object which the build leaves out, and names them.
+func dropGenerator(folders []*folder, err error) (dropped bool) {
+	for _, f := range folders {
+		failed := func(kind string, args types.GeneratorArgs) bool {
+			name := fmt.Sprintf("generated %s %q", kind, args.Name)
+			if args.Behavior == "" || !strings.Contains(err.Error(), name+" does not exist") {
+				return false
+			}
+			dropped = true
+			f.skipped = append(f.skipped, Skipped{File: f.file, Line: 1, Name: name, Reason: "what it changes is not part of the build", Cause: causeIncomplete})
+			return true
+		}
+		k := &f.kustomization
+		k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool { return failed("ConfigMap", g.GeneratorArgs) })
+		k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool { return failed("Secret", g.GeneratorArgs) })
+	}
+	return dropped
 }
 
 // optional returns a patch for each document of a patch, with what the document names as its target.

@@ -56,13 +56,12 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 	}
 	files, wanted := r.repository.files, path.Clean(wanted)
 	git := remote.ReadGitRepository(source)
-	tree, err := git.Open(files.resolver.Open)
-	if git.Bootstrap && (err != nil || files.resolver.Is(git.URL) && tree.Key != "") {
-		// A cluster that follows tags gets the work tree with the next one.
-		tree, err = remote.Tree{Files: files.own, Assumed: true}, nil
+	if git.Bootstrap && r.repository.isDir(wanted) {
+		git.Ref = "" // A cluster that follows tags gets the work tree with the next one.
 	}
+	tree, err := git.Open(files.resolver.Open, wanted)
 	if err == nil && tree.Key == "" && !git.Bootstrap && !files.resolver.Is(git.URL) && (wanted == "." || !r.repository.isDir(wanted)) {
-		tree, err = git.Open(files.resolver.OpenOther)
+		tree, err = git.Open(files.resolver.OpenOther, wanted)
 	}
 	if err != nil {
 		return location{}, &obstacle{err.Error(), remote.Cause, remote.Remedy(err), errors.Is(err, remote.ErrNoRevision)}

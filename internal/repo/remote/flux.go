@@ -35,13 +35,16 @@ func ReadGitRepository(object map[string]any) GitRepository {
 	return out
 }
 
-// Open returns its files. The branch of the bootstrap source is the work tree, even in a fork or a mirror: that is where the source
-// itself is written. A variable in the URL is taken for this repository, and one in a branch for the default branch.
-func (g GitRepository) Open(open func(url, ref string) (Tree, error)) (Tree, error) {
+// Open returns the files in which to look for a folder. The branch of the bootstrap source is the work tree if that has the folder, even
+// in a fork or a mirror. A variable in the URL is taken for this repository, and one in a branch for the default branch.
+func (g GitRepository) Open(open func(url, ref string) (Tree, error), folder string) (Tree, error) {
 	url, ref := g.URL, g.Ref
 	isBranch := ref == "" || strings.HasPrefix(ref, BranchPrefix)
+	if own, err := open("", ""); err != nil || g.Bootstrap && isBranch && !own.Lacks(folder) {
+		return own, err
+	}
 	if strings.Contains(ref, "${") && !isBranch {
-		return Tree{}, fmt.Errorf("revision %q has a variable and %w", shortRef(ref), ErrNotCloned)
+		return Tree{}, fmt.Errorf("revision %q has a variable and %w", shortRef(ref), ErrPinned)
 	}
 	if strings.Contains(ref, "${") {
 		ref = ""
@@ -50,10 +53,6 @@ func (g GitRepository) Open(open func(url, ref string) (Tree, error)) (Tree, err
 		url = ""
 	}
 	tree, err := open(url, ref)
-	if g.Bootstrap && isBranch && (err != nil || tree.Key != "") {
-		url = ""
-		tree, err = open("", "")
-	}
 	tree.Assumed = tree.Assumed || url == "" || ref != g.Ref || g.includes
 	return tree, err
 }

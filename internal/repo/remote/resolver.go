@@ -99,9 +99,6 @@ type Resolver struct {
 
 // Open returns a revision of a repository. The empty URL is the checkout that is being checked, and the empty ref the default branch.
 func (r *Resolver) Open(url, ref string) (Tree, error) {
-	if url == "" {
-		return Tree{Files: r.Own.Files, Assumed: r.Own.Sparse}, nil
-	}
 	return r.once(url, ref, true)
 }
 
@@ -109,6 +106,9 @@ func (r *Resolver) Open(url, ref string) (Tree, error) {
 func (r *Resolver) OpenOther(url, ref string) (Tree, error) { return r.once(url, ref, false) }
 
 func (r *Resolver) once(url, ref string, mayGuess bool) (Tree, error) {
+	if url == "" {
+		return Tree{Files: r.Own.Files, Assumed: r.Own.Sparse}, nil
+	}
 	type request struct {
 		key, ref string
 		mayGuess bool
