@@ -3,6 +3,7 @@ package docs
 
 import (
 	"embed"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -44,4 +45,17 @@ func Code(code string) string {
 		}
 	}
 	return strings.Join(paragraphs, "\n\n")
+}
+
+// Plain is Code without Markdown. A link becomes its text and the path of its page.
+func Plain(code string) string {
+	text := regexp.MustCompile(`\[([^\]]+)\]\(([^):]+)\)`).ReplaceAllString(Code(code), "$1 (docs/$2)")
+	return strings.NewReplacer("`", "", "**Fix:**", "Fix:", "docs/../", "").Replace(text)
+}
+
+// Summary returns the first sentence of Plain.
+func Summary(code string) string {
+	paragraph, _, _ := strings.Cut(Plain(code), "\n")
+	first, _, _ := strings.Cut(paragraph, ". ")
+	return strings.TrimSuffix(first, ".") + "."
 }

@@ -62,6 +62,9 @@ func (c *command) withComparison(ctx context.Context, paths []string, use func(*
 	if revision, ok := files.(Revision); ok {
 		defer func() { err = errors.Join(err, revision.Close()) }()
 	}
+	if paths, err = c.withUsers(paths); err != nil { // Only what changed is checked, so no focus is needed.
+		return err
+	}
 	var head compare.Revision
 	if head.Snapshot, err = c.load(ctx, paths); err != nil {
 		return err
@@ -77,6 +80,7 @@ func (c *command) withComparison(ctx context.Context, paths []string, use func(*
 	if err != nil {
 		return err
 	}
+	c.applyConfig(comparison.Result, head.Snapshot, false)
 	return use(comparison)
 }
 
@@ -127,7 +131,7 @@ func (c *command) loadBase(ctx context.Context, files fs.FS, location repo.Locat
 		reader.DirFS, reader.Root = func(string) fs.FS { return charts }, nil
 		base.catalogue, base.wired = sync.OnceValues(reader.openCharts), nil
 	}
-	base.rootDir = location.Root
+	base.rootDir, base.config = location.Root, c.config.At(files, location)
 	out.Snapshot, err = base.loadFrom(ctx, files, slices.DeleteFunc(slices.Clone(paths), func(p string) bool {
 		_, ok := inBase(p)
 		return !ok

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"io/fs"
 
@@ -9,12 +10,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/config"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 // load reads the paths from the work tree.
 func (c *command) load(ctx context.Context, paths []string) (*repo.Snapshot, error) {
+	if err := c.configure(paths); err != nil {
+		return nil, err
+	}
 	options := c.repoOptions(ctx, paths)
 	options.Outside, options.Logf = c.DirFS, c.logf
 	snapshot, err := repo.Load(ctx, c.openRoot(options.Root), paths, options)
@@ -31,12 +36,24 @@ func (c *command) loadFrom(ctx context.Context, files fs.FS, paths []string) (*r
 	return repo.Load(ctx, files, paths, c.repoOptions(ctx, paths))
 }
 
-func (c *command) repoOptions(ctx context.Context, paths []string) repo.Options {
+func (c *command) locate(paths []string) repo.Location {
 	location := repo.Find(paths, c.WorkingDir, c.DirFS)
-	if c.rootDir != "" {
-		location.Root = c.rootDir
+	location.Root = cmp.Or(c.rootDir, location.Root)
+	return location
+}
+
+func (c *command) repoOptions(ctx context.Context, paths []string) repo.Options {
+	location := c.locate(paths)
+	c.loaded = nil
+	for _, p := range paths {
+		if name, inside := location.Inside(p); inside {
+			c.loaded = append(c.loaded, name)
+		}
 	}
-	return repo.Options{Location: location, Repositories: c.repositories(ctx, location), Stdin: c.Stdin, Fetch: c.fetcher(ctx)}
+	return repo.Options{
+		Location: location, Repositories: c.repositories(ctx, location), Stdin: c.Stdin, Fetch: c.fetcher(ctx),
+		Clusters: c.config.Builds(c.loaded), Exclude: c.config.Excluded(),
+	}
 }
 
 // read returns the documents of paths as they are written.
@@ -65,14 +82,21 @@ func (c *command) checkers(ctx context.Context) lint.Checkers {
 
 // lintOptions returns what validate checks a snapshot with.
 func (c *command) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
-	options := lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender}
+	options := lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender, Roots: c.config.Roots(c.loaded)}
 	err := c.addPolicies(snapshot, &options)
 	return options, err
 }
 
-// target returns what is known about the API server of a cluster.
-func (c *command) target(string) lint.Target {
-	target := lint.NewTarget(c.kubeVersion, c.apiVersions)
-	target.KubeVersionAssumed = !c.kubeVersionSet
+// target returns what is known about the API server of a cluster. Flags win over the configuration.
+func (c *command) target(cluster string) lint.Target {
+	kubeVersion, apiVersions := cmp.Or(c.config, &config.Config{}).Target(cluster)
+	if c.kubeVersionSet {
+		kubeVersion = c.kubeVersion
+	}
+	if len(c.apiVersions) > 0 {
+		apiVersions = c.apiVersions
+	}
+	target := lint.NewTarget(cmp.Or(kubeVersion, c.kubeVersion), apiVersions)
+	target.KubeVersionAssumed = kubeVersion == ""
 	return target
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // defaultKubeVersion is the version whose built-in APIs are assumed: that of the Kubernetes libraries in go.mod.
@@ -22,6 +24,7 @@ const (
 // options are what the flags say.
 type options struct {
 	baseOptions
+	configured
 	charts         string
 	kubeVersion    string
 	kubeVersionSet bool
@@ -87,13 +90,13 @@ func defaultOptions() options { return options{kubeVersion: defaultKubeVersion, 
 func (o *options) checkFlags(cmd *cobra.Command) error {
 	var invalid []error
 	o.kubeVersionSet = cmd.Flags().Changed("kube-version")
-	if v, err := semver.NewVersion(o.kubeVersion); err != nil {
+	if full, ok := lint.KubeVersion(o.kubeVersion); !ok {
 		invalid = append(invalid, fmt.Errorf("invalid --kube-version %q; use a version such as %s", o.kubeVersion, defaultKubeVersion))
 	} else {
-		o.kubeVersion = "v" + v.String()
+		o.kubeVersion = full
 	}
 	for _, api := range o.apiVersions {
-		if parts := strings.Split(api, "/"); len(parts) > 3 || slices.Contains(parts, "") {
+		if !lint.IsAPI(api) {
 			invalid = append(invalid, fmt.Errorf("invalid --api-versions %q; use group/version or group/version/Kind", api))
 		}
 	}
@@ -108,6 +111,9 @@ func (o *options) checkFlags(cmd *cobra.Command) error {
 	}
 	if flag := cmd.Flag("output"); flag != nil && !slices.Contains(flag.Annotations[outputFormats], o.output) {
 		invalid = append(invalid, fmt.Errorf("invalid --output %q; use %s", o.output, joinWords(flag.Annotations[outputFormats])))
+	}
+	if o.shard.Count > 0 && o.base != "" {
+		invalid = append(invalid, errors.New("--shard cannot be combined with --base, which checks only what changed"))
 	}
 	return errors.Join(invalid...)
 }

@@ -13,6 +13,7 @@ import (
 
 func (c *command) valuesCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "values [flags] -f FILE", Short: "Print the effective chart values", RunE: c.run(c.values)}
+	cmd.Example = "  portcullis values --origins -f apps/production"
 	c.addFileFlag(cmd)
 	c.addChartsFlag(cmd)
 	c.addShowSecretsFlag(cmd)
@@ -22,12 +23,13 @@ func (c *command) valuesCommand() *cobra.Command {
 }
 
 func (c *command) renderCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "render [flags] -f FILE", Short: "Print the rendered objects in the order they are applied in", RunE: c.run(c.render)}
+	cmd := &cobra.Command{Use: "render [flags] -f FILE", Short: "Print the rendered objects in apply order", RunE: c.run(c.render)}
+	cmd.Example = "  portcullis render --pull -f apps/production\n  portcullis render --rbac -f gitlab.yaml | kubectl apply -f -"
 	c.addFileFlag(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
-	cmd.Flags().BoolVar(&c.rbac, "rbac", false, "print the RBAC and definitions instead, which the Operator does not apply and an administrator creates")
+	cmd.Flags().BoolVar(&c.rbac, "rbac", false, "print only the RBAC objects and CRDs that the operator leaves to an administrator")
 	return cmd
 }
 
@@ -57,10 +59,11 @@ func (c *command) printEach(ctx context.Context, show func(*lint.Entry) error) (
 	if err != nil {
 		return 0, err
 	}
-	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender, Keep: true})
+	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender, Keep: true, Roots: c.config.Roots(c.loaded)})
 	if err != nil {
 		return 0, err
 	}
+	c.applyConfig(result, snapshot, false)
 	printed := 0
 	for _, e := range result.Entries {
 		if c.noRender {

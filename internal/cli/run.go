@@ -56,6 +56,8 @@ type Env struct {
 	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
+	// CreateFile writes a file that does not exist yet.
+	CreateFile func(name string, content []byte) error
 	// Lookup reads an environment variable, as os.LookupEnv does.
 	Lookup func(name string) (string, bool)
 	// Build is what version prints.
@@ -104,20 +106,21 @@ func (c *command) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:         "portcullis",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: c.Name},
-		Short:       "Validate resources in files",
-		Long: "Validates resources in files as the cluster does, and prints the chart values and objects they lead to.\n\n" +
-			"Exit codes: 0 no errors, 1 at least one error, 2 the command failed.",
+		Short:       "Check Helm releases without a cluster",
+		Long: "Check the Helm releases in a Flux, Argo CD or Kustomize repository, without a cluster.\nAlso checks GitLab and Harbor resources.\n\n" +
+			"Exit codes: 0 no errors, 1 at least one error, 2 the command failed or something was not checked.",
 		RunE:          c.listCommands,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
+	root.PersistentFlags().StringVar(&c.configFile, "config", "", "configuration `FILE` (default: the nearest .portcullis.yaml in the repository)")
 	root.SetOut(c.Stdout)
 	root.SetErr(c.Stderr)
 	root.AddCommand(c.validateCommand(), c.diffCommand(), c.valuesCommand(), c.renderCommand(),
 		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
 		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),
-		c.importCommand(c.importGitLabCommand()), c.schemaCommand(), c.versionCommand())
+		c.importCommand(c.importGitLabCommand()), c.initCommand(), c.explainCommand(), c.schemaCommand(), c.versionCommand())
 	return root
 }
 

@@ -24,7 +24,7 @@ func TestCommandLines(t *testing.T) {
 		stderr string
 	}{
 		"no command prints the usage and fails": {args: "", code: cli.ExitFailure, stderr: "Available Commands:\n"},
-		"help prints the usage":                 {args: "help", code: cli.ExitOK, stdout: "Exit codes: 0 no errors, 1 at least one error, 2 the command failed."},
+		"help prints the usage":                 {args: "help", code: cli.ExitOK, stdout: "Exit codes: 0 no errors, 1 at least one error, 2 the command failed or"},
 		"help of a command lists its flags":     {args: "validate --help", code: cli.ExitOK, stdout: "--fail-on-warning"},
 		"an unknown command":                    {args: "check", code: cli.ExitFailure, stderr: `portcullis: unknown command "check" for "portcullis"`},
 		"an unknown flag":                       {args: "validate --chart x in", code: cli.ExitFailure, stderr: "portcullis: unknown flag: --chart\nSee 'portcullis validate --help' for usage.\n"},

@@ -11,14 +11,16 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/config"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 func (c *command) schemaCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "schema [flags] KIND | -f FILE",
-		Short: "Print the JSON schema of a kind, with the values of its chart, for editors",
+		Use:     "schema [flags] KIND | config | -f FILE",
+		Short:   "Print a JSON schema for editors: of a kind with its chart's values, or of .portcullis.yaml",
+		Example: "  portcullis schema --pull -f release.yaml > release.schema.json\n  portcullis schema config",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args)+len(c.files) != 1 {
 				return errors.New("must specify either a kind such as gitlabcore, or a file with -f")
@@ -35,6 +37,9 @@ func (c *command) schemaCommand() *cobra.Command {
 
 // schema prints the JSON schema of a kind.
 func (c *command) schema(ctx context.Context, args []string) (int, error) {
+	if slices.Equal(args, []string{"config"}) {
+		return ExitOK, report.WriteJSON(c.Stdout, config.JSONSchema())
+	}
 	in, err := c.load(ctx, c.files)
 	if err != nil {
 		return 0, err

@@ -12,8 +12,9 @@ import (
 
 func (c *command) validateCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "validate [flags] PATH...",
-		Short: "Validate files and directories, or - for standard input",
+		Use:     "validate [flags] PATH...",
+		Short:   "Check the releases and resources in files and directories, or - for standard input",
+		Example: "  portcullis validate --pull .\n  portcullis validate --base origin/main .\n  kustomize build overlays/prod | portcullis validate -",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return errors.New("must specify a file or directory, or - for standard input")
@@ -27,9 +28,10 @@ func (c *command) validateCommand() *cobra.Command {
 	c.addClusterFlags(cmd)
 	c.addOutputFlag(cmd, report.Formats()...)
 	cmd.Flags().BoolVar(&c.noRender, "no-render", false, "do not render the chart's templates")
+	cmd.Flags().Var(&c.shard, "shard", "check only part I of N, counted from 1")
 	c.addPoliciesFlag(cmd)
-	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 although a chart or a part of the repository could not be read")
-	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, all but ObjectSkipped")
+	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
+	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped")
 	return cmd
 }
 
@@ -47,6 +49,10 @@ func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error
 	if c.base != "" {
 		return c.lintChange(ctx, paths)
 	}
+	paths, err := c.withUsers(paths)
+	if err != nil {
+		return nil, err
+	}
 	snapshot, err := c.load(ctx, paths)
 	if err != nil {
 		return nil, err
@@ -58,7 +64,14 @@ func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error
 	progress := c.startProgress(len(snapshot.Documents))
 	defer progress.end()
 	options.Progress = func() { progress.done.Add(1) }
-	return lint.Run(ctx, snapshot, options)
+	if options.Shard = lint.Shard(c.shard); c.focus != nil {
+		options.Select = lint.Focus(snapshot, c.focus)
+	}
+	result, err := lint.Run(ctx, snapshot, options)
+	if err == nil {
+		c.applyConfig(result, snapshot, true)
+	}
+	return result, err
 }
 
 func (c *command) exitCode(s report.Summary) int {

@@ -15,7 +15,7 @@ type Build struct {
 }
 
 func (c *command) versionCommand() *cobra.Command {
-	return &cobra.Command{Use: "version", Short: "Print the version and the supported kinds", Args: cobra.NoArgs, RunE: c.run(c.version)}
+	return &cobra.Command{Use: "version", Short: "Print the version and the supported kinds", Example: "  portcullis version", Args: cobra.NoArgs, RunE: c.run(c.version)}
 }
 
 func (c *command) version(ctx context.Context, _ []string) (int, error) {

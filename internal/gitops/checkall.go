@@ -28,7 +28,7 @@ func CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, ch
 	out := make([]Outcome, len(releases))
 	for i, release := range releases {
 		var err error
-		if out[i], err = release.outcome(ctx, charts, req, skip); err != nil {
+		if out[i], err = release.declared(u).outcome(ctx, charts, req, skip); err != nil {
 			return nil, nil, fmt.Errorf("check the values: %w", err)
 		}
 	}

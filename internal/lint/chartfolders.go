@@ -36,8 +36,9 @@ func (r *run) chartFolders(ctx context.Context, first int) error {
 			covered.add(entries[i])
 		}
 	}
+	read := valuesFiles(slices.Concat(r.entries...))
 	for i, d := range charts {
-		if covered[d.ChartFolder] {
+		if entries[i] != nil && !r.nameUnread(entries[i][0], read) && covered[d.ChartFolder] {
 			entries[i] = nil
 		}
 		if err := r.done(ctx, first+i); err != nil {
@@ -55,16 +56,30 @@ func (i installed) add(entries []*Entry) {
 		if e.Release == nil || e.Release.GitOps == nil {
 			continue
 		}
-		if from := e.Release.GitOps.Chart; from.Files != nil && from.Label == nil && from.Path != e.Document.ChartFolder {
+		if from := e.Release.GitOps.Chart; from.Files != nil && from.Label == nil && (from.Path != e.Document.ChartFolder || !e.Guessed()) {
 			i[from.Path] = true
 		}
 	}
 }
 
-// checkedByItself reports whether a chart that nothing installs only passes on another chart of the run, without values.
+// checkedByItself reports whether a chart that nothing installs only passes on another chart of the run without values,
+// or a root chart, whose real values are known.
 func (r *run) checkedByItself(e *Entry) bool {
-	if e.Parent == nil || e.Document.ChartFolder == "" || e.Release == nil {
+	if e.Parent == nil || !e.Guessed() || e.Release == nil {
 		return false
 	}
-	return e.Release.GitOps.AsItIs && r.charts[e.Release.GitOps.Chart.Path]
+	folder := e.Release.GitOps.Chart.Path
+	return e.Release.GitOps.AsItIs && r.charts[folder] || slices.ContainsFunc(r.Roots, func(root RootChart) bool { return root.Folder == folder })
+}
+
+func valuesFiles(entries []*Entry) map[string]bool {
+	out := map[string]bool{}
+	for _, e := range entries {
+		if e.Release != nil {
+			for _, file := range e.Release.Effective.Files() {
+				out[file] = true
+			}
+		}
+	}
+	return out
 }

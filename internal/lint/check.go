@@ -37,6 +37,8 @@ func (r *run) document(ctx context.Context, d *repo.Document) ([]*Entry, error) 
 	case r.Checkers.For(d.GroupVersionKind()) == nil:
 		e.AddAt(d.Duplicates()...)
 		e.Add(unsupportedFault(d.GroupVersionKind(), r.kinds))
+	case slices.ContainsFunc(r.selections, func(s Selection) bool { return !s.Opens(d) }):
+		e.Object, e.Unchanged = r.Checkers.InNamespace(e.Object), true
 	default:
 		e.AddAt(d.Duplicates()...)
 		e.Object = r.Checkers.InNamespace(d.DeepCopy())
@@ -70,6 +72,7 @@ func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*
 			e.Release, o.Skipped = nil, false // What remains is about the resource itself.
 		}
 		e.Unchanged = o.Skipped
+		e.Unrendered = !o.Skipped && !r.NoRender && e.Release != nil && e.Release.GitOps != nil && e.Release.Rendered == nil
 		e.Add(o.Faults...)
 		below, err := r.rendered(ctx, e, levels)
 		if err != nil {
@@ -99,7 +102,7 @@ func (r *run) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	req.Skip = func(release *Release) bool {
 		timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
 		one := e.with(release)
-		return r.checkedByItself(one) || r.Skip != nil && r.Skip(one)
+		return r.checkedByItself(one) || !r.selected(one) && !release.RendersReleases() || r.Skip != nil && r.Skip(one)
 	}
 	return until(ctx, timer.C, r.Checkers.For(e.Object.GroupVersionKind()), req)
 }

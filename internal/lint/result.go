@@ -31,6 +31,8 @@ type Result struct {
 	Existing int
 	// Ignored counts those that an ignore removed.
 	Ignored int
+	// Unread are the charts with values files that no release reads.
+	Unread []UnreadValues
 }
 
 // Entry is the result for one release of one resource in one cluster, or for a document without a release.
@@ -51,6 +53,8 @@ type Entry struct {
 	Skipped bool
 	// Unchanged says that Options.Skip left the release out.
 	Unchanged bool
+	// Unrendered says that a Flux, Argo CD or Kustomize release should have been rendered and was not.
+	Unrendered bool
 	// Failure says why the check did not finish.
 	Failure error
 
@@ -94,6 +98,20 @@ type Finding struct {
 	Fingerprint string
 	// Topic is equal for findings at one position that say the same about different releases.
 	Topic string
+
+	// reported is the fault before it was traced through parent releases.
+	reported finding.Fault
+}
+
+// Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a field of a rendered object.
+func (f Finding) Keys() []string {
+	keys := []string{f.Field, f.Source.Path, f.reported.Field, f.reported.Source.Path, f.Object.Field}
+	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
+		if _, key, ok := strings.Cut(f.reported.Field, parent); ok {
+			keys = append(keys, key)
+		}
+	}
+	return keys
 }
 
 // Root returns the outermost entry: the one whose resource is written in the repository.
@@ -148,11 +166,19 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 		// Rendered objects are named after the release; the chart may be too.
 		message = strings.ReplaceAll(message, release, "*")
 	}
-	o := reported.Object
+	if f.Code == finding.UnknownValue {
+		message = "" // It names the chart, and one key may be given to several.
+	}
+	o, subject := reported.Object, field
+	if f.Code == finding.PolicyViolated { // Its Value starts with the rule and the offender, as RULE#PLACE.
+		rule, rest, _ := strings.Cut(reported.Value, "#")
+		place, _, _ := strings.Cut(rest, ".")
+		o, subject = finding.Object{}, rule+place
+	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
-		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), field, o.Kind, o.Namespace, o.Name, o.Field,
+		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
 	}))
-	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message})
+	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message, reported})
 }
 
 // Refused reports whether the entry has an error.

@@ -32,6 +32,11 @@ type Options struct {
 	Extra []*repo.Document
 	// Only selects the documents to check; nil selects all. The others can still be referred to.
 	Only func(*repo.Document) bool
+	// Roots are checked in addition to the documents.
+	Roots []RootChart
+	// Select, if not nil, and Shard limit the run.
+	Select Selection
+	Shard  Shard
 	// Skip may leave a release out once its chart is open and its values are merged. It is called concurrently.
 	Skip func(*Entry) bool
 	// Steps run in order for each cluster, after all its releases are rendered. Clusters run concurrently.
@@ -66,7 +71,9 @@ type run struct {
 	// entries are those of each document.
 	entries [][]*Entry
 	// charts are the folders whose Chart.yaml is among the documents.
-	charts map[string]bool
+	charts     map[string]bool
+	selections []Selection
+	unread     []UnreadValues
 }
 
 // pending is a cluster with the indexes of its documents, and how many of them are not checked yet.
@@ -79,6 +86,12 @@ type pending struct {
 // Run checks a snapshot.
 func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result, error) {
 	r := newRun(snapshot, options)
+	if r.Select != nil {
+		r.selections = append(r.selections, r.Select)
+	}
+	if r.Shard.Count > 1 {
+		r.selections = append(r.selections, r.split())
+	}
 	resources := len(r.documents) - len(r.charts)
 	err := onAllCores(ctx, resources, func(ctx context.Context, i int) (err error) {
 		if r.entries[i], err = r.document(ctx, r.documents[i]); err != nil {
@@ -92,15 +105,31 @@ func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result
 	if err := r.chartFolders(ctx, resources); err != nil {
 		return nil, err
 	}
-	result := &Result{Entries: slices.Concat(r.entries...)}
-	result.Notes = r.notes()
-	return result, nil
+	return r.result(), nil
+}
+
+func (r *run) result() *Result {
+	result := &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(), Unread: r.unread}
+	dropSharedKeys(result.Entries)
+	result.Entries = slices.DeleteFunc(result.Entries, func(e *Entry) bool { return !r.selected(e) })
+	for _, e := range result.Entries {
+		if e.Guessed() {
+			r.softenGuesses(e)
+		}
+		e.countUnrendered()
+	}
+	return result
 }
 
 func newRun(snapshot *repo.Snapshot, options Options) *run {
 	r := &run{
 		Options: options, snapshot: snapshot, kinds: options.Checkers.Kinds(), slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
 		clusters: map[string]*pending{}, charts: map[string]bool{},
+	}
+	for _, root := range options.Roots {
+		if d := r.rootDocument(root); d != nil {
+			r.documents = append(r.documents, d)
+		}
 	}
 	var charts []*repo.Document
 	for _, d := range slices.Concat(options.Extra, snapshot.Documents) {

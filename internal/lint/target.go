@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/Masterminds/semver/v3"
+
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -38,3 +40,18 @@ func NewTarget(kubeVersion string, apiVersions []string) Target {
 
 // isKind tells a kind from a version by its capital letter.
 func isKind(part string) bool { return part != "" && part[0] >= 'A' && part[0] <= 'Z' }
+
+// KubeVersion returns a Kubernetes version in the form that templates see, and false for an invalid one.
+func KubeVersion(text string) (string, bool) {
+	v, err := semver.NewVersion(text)
+	if err != nil {
+		return text, false
+	}
+	return "v" + v.String(), true
+}
+
+// IsAPI reports whether a text has the form group/version or group/version/Kind.
+func IsAPI(text string) bool {
+	parts := strings.Split(text, "/")
+	return len(parts) <= 3 && !slices.Contains(parts, "")
+}

@@ -24,6 +24,8 @@ type Line struct {
 	Code    finding.Code   `json:"code"`
 	Remedy  string         `json:"remedy,omitempty"`
 	Object  finding.Object `json:"object,omitzero"`
+	// Fingerprint is that of the first occurrence.
+	Fingerprint string `json:"fingerprint,omitempty"`
 	// Affects lists where the finding occurs, if Resource does not say it all.
 	Affects []Affected `json:"affects,omitempty"`
 }
@@ -87,7 +89,7 @@ func (g *group) line(releases int) Line {
 	first := g.entries[0]
 	out := Line{
 		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Resource, Severity: g.Severity.String(),
-		Field: g.Field, Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object,
+		Field: g.Field, Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint,
 	}
 	var applications, others []string
 	for _, e := range g.entries {

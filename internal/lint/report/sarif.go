@@ -105,11 +105,9 @@ func writeSARIF(r *report, w io.Writer) error {
 
 // sarifRuleOf explains a code in the words of docs/codes.md.
 func sarifRuleOf(code finding.Code) sarifRule {
-	text := docs.Code(string(code))
-	first, _, _ := strings.Cut(text, ". ")
-	plain := strings.ReplaceAll(text, "`", "")
+	text, plain := docs.Code(string(code)), docs.Plain(string(code))
 	return sarifRule{
-		ID: string(code), Short: sarifText{Text: strings.ReplaceAll(strings.TrimSuffix(first, "."), "`", "") + "."},
+		ID: string(code), Short: sarifText{Text: docs.Summary(string(code))},
 		Full: sarifText{Text: plain}, Help: &sarifText{Text: plain, Markdown: text},
 	}
 }

@@ -18,7 +18,11 @@ func writeText(r *report, w io.Writer) error {
 	for _, note := range s.Notes {
 		printf(w, "note: %s\n", oneLine(note))
 	}
-	printf(w, "%d passed, %d failed, %d warnings, %d skipped", s.Passed, s.Failed, s.Warnings, s.Skipped)
+	warnings := "warnings"
+	if s.Warnings == 1 {
+		warnings = "warning"
+	}
+	printf(w, "%d passed, %d failed, %d %s, %d skipped", s.Passed, s.Failed, s.Warnings, warnings, s.Skipped)
 	labels := []string{"not checked", "unchanged", "existing", "ignored"}
 	for i, count := range []int{s.Unchecked, s.Unchanged, s.Existing, s.Ignored} {
 		if count > 0 {

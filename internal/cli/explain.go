@@ -1,0 +1,36 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/docs"
+	"github.com/portcullis-operator/portcullis/internal/lint/config"
+)
+
+func (c *command) explainCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "explain [CODE]", Args: cobra.MaximumNArgs(1), ValidArgs: docs.Codes(),
+		Short:   "Print the cause and the fix of a finding code, or list all codes",
+		Example: "  portcullis explain SchemaViolation",
+		RunE:    c.run(c.explain),
+	}
+}
+
+func (c *command) explain(_ context.Context, args []string) (int, error) {
+	for _, code := range docs.Codes() {
+		if len(args) == 0 {
+			printf(c.Stdout, "%-24s %s\n", code, docs.Summary(code))
+		} else if strings.EqualFold(code, strings.Trim(args[0], "[]")) {
+			printf(c.Stdout, "%s\n\n%s\n", code, docs.Plain(code))
+			return ExitOK, nil
+		}
+	}
+	if len(args) > 0 {
+		return 0, errors.New(config.UnknownCode(args[0]))
+	}
+	return ExitOK, nil
+}

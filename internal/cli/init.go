@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+
+	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/config"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+func (c *command) initCommand() *cobra.Command {
+	var dryRun bool
+	cmd := &cobra.Command{
+		Use: "init [flags] [DIR]", Args: cobra.MaximumNArgs(1),
+		Short:   "Write " + config.FileName + " with the clusters and root charts of a repository",
+		Example: "  portcullis init\n  portcullis init --dry-run",
+		RunE: c.run(func(ctx context.Context, args []string) (int, error) {
+			return ExitOK, c.initConfig(ctx, cmp.Or(cmp.Or(args...), "."), dryRun)
+		}),
+	}
+	c.addChartsFlag(cmd)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "print the file instead of writing it")
+	return cmd
+}
+
+func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error {
+	if _, err := fs.Stat(c.DirFS(dir), "."); err != nil {
+		return fmt.Errorf("%q is not a directory", dir)
+	}
+	at := repo.Find([]string{dir}, c.WorkingDir, c.DirFS)
+	file := at.Display(config.FileName)
+	if found, _ := fs.Glob(c.DirFS(at.Root), ".portcullis.y*ml"); len(found) > 0 && !dryRun {
+		return fmt.Errorf("%s already exists; --dry-run prints what init would write", at.Display(found[0]))
+	}
+	c.config = &config.Config{}
+	snapshot, err := c.load(ctx, []string{at.Display(".")})
+	if err != nil {
+		return err
+	}
+	found, err := config.Discover(ctx, snapshot, lint.Options{Checkers: lint.Checkers{c.gitopsChecker(ctx)}, Cluster: c.target})
+	if err != nil {
+		return err
+	}
+	text, err := found.Text()
+	if dryRun || err != nil {
+		printf(c.Stdout, "%s", text)
+		return err
+	}
+	if err := c.CreateFile(file, text); err != nil {
+		return fmt.Errorf("write the configuration: %w", err)
+	}
+	printf(c.Stdout, "wrote %s (clusters: %d); review it, then run: %s validate %s\n", file, len(found.Clusters), c.Name, at.Display("."))
+	return nil
+}

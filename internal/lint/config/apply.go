@@ -1,0 +1,127 @@
+package config
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Scope says what a run has checked completely. Only there is an ignore that matched nothing known to be unused.
+type Scope struct {
+	// Paths are names in the repository; none for a partial run.
+	Paths []string
+	// NotRun are the codes of checks that were off.
+	NotRun []finding.Code
+}
+
+// rule is an ignore of the file or of a comment.
+type rule struct {
+	at   repo.Position
+	code finding.Code
+	// covered says that the run saw everything that it could match.
+	covered, used bool
+	matches       func(*lint.Entry, lint.Finding) bool
+}
+
+// Apply removes the ignored findings from a result, sets severities, and adds findings for ignores that are unused or invalid.
+func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope) {
+	rules := c.rules(snapshot.Location, scope)
+	comments := readComments(snapshot, result, scope.Paths, c.Excluded())
+	var unrendered []string
+	for _, e := range result.Entries {
+		refused := e.Refused()
+		result.Ignored += c.filter(e, rules, comments.byLine)
+		if refused && !e.Refused() && e.Unrendered {
+			unrendered = append(unrendered, e.Resource.String())
+		}
+	}
+	if slices.Sort(unrendered); len(unrendered) > 0 {
+		result.Notes = append(result.Notes, "not rendered because of an accepted error: "+strings.Join(slices.Compact(unrendered), ", "))
+	}
+	problems := comments.invalid
+	for _, r := range slices.Concat(rules, comments.rules) {
+		if r.covered && !r.used && r.code != finding.IgnoreUnused && r.code != finding.IgnoreInvalid && !slices.Contains(scope.NotRun, r.code) {
+			problems = append(problems, repo.Located{Position: r.at, Fault: finding.Fault{
+				Severity: finding.Warning, Code: finding.IgnoreUnused, Message: "unused ignore: no " + cmp.Or(string(r.code), "such") + " finding matches it",
+				Remedy: "remove it, unless it is for something that was not checked",
+			}})
+		}
+	}
+	for _, problem := range problems {
+		e := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)
+		e.AddAt(problem)
+		if c.filter(e, rules, nil); len(e.Findings) > 0 {
+			result.Entries = append(result.Entries, e)
+		}
+	}
+}
+
+// filter returns how many findings it removed from an entry.
+func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
+	before := len(e.Findings)
+	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+		ignored := c.Severity[f.Code] == Off
+		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
+			if (r.code == "" || r.code == f.Code) && (r.matches == nil || r.matches(e, f)) {
+				ignored, r.used = true, true
+			}
+		}
+		if ignored && f.Code == finding.CheckFailed {
+			e.Failure = nil
+		}
+		// An accepted gap is not a pass.
+		e.Skipped = e.Skipped || ignored && before == 1 && (e.Resource == nil || f.Code == finding.CheckFailed || f.Unchecked != "" && e.Unrendered)
+		return ignored
+	})
+	for i, f := range e.Findings {
+		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.Severity[f.Code]]; set {
+			e.Findings[i].Severity = severity
+		}
+	}
+	return before - len(e.Findings)
+}
+
+func (c *Config) rules(at repo.Location, scope Scope) []*rule {
+	out := make([]*rule, len(c.Ignores))
+	for i, ignore := range c.Ignores {
+		file, cluster, key := filePattern(c.path(ignore.File)), textPattern(ignore.Cluster, `$`), textPattern(ignore.Key, `($|[.\[])`)
+		resource := textPattern(strings.Join(strings.Fields(ignore.Resource), "/"), `$`)
+		out[i] = &rule{
+			at: repo.Position{File: c.file, Line: c.lines[item("ignores", i)], Column: 1}, code: ignore.Code,
+			covered: lint.Below(c.path(ignore.File), scope.Paths...),
+			matches: func(e *lint.Entry, f lint.Finding) bool {
+				name, _ := at.Inside(f.File)
+				return (ignore.File == "" || file.MatchString(name)) && cluster.MatchString(e.Cluster) && slices.ContainsFunc(f.Keys(), key.MatchString) &&
+					(ignore.Resource == "" || slices.ContainsFunc(resourceNames(e, f), resource.MatchString))
+			},
+		}
+	}
+	return out
+}
+
+// textPattern compiles a pattern in which * matches any text. The empty pattern matches everything.
+func textPattern(pattern, end string) *regexp.Regexp {
+	return regexp.MustCompile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(cmp.Or(pattern, "*")), `\*`, `.*`) + end)
+}
+
+// resourceNames returns the ways to write each resource and object that a finding is about.
+func resourceNames(e *lint.Entry, f lint.Finding) []string {
+	var out []string
+	add := func(kind, namespace, name string) {
+		if name != "" {
+			out = append(out, kind+"/"+namespace+"/"+name, kind+"/"+name, namespace+"/"+name, name)
+		}
+	}
+	add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
+	for ; e != nil && e.Resource != nil; e = e.Parent {
+		add(e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
+		add("Application", e.Resource.Namespace, e.Application())
+	}
+	return out
+}

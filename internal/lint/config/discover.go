@@ -1,0 +1,93 @@
+package config
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Discover proposes a configuration: the Flux clusters of a repository, and a cluster for each environment of a root chart.
+func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*Config, error) {
+	options.Skip = func(e *lint.Entry) bool { return !e.Release.RendersReleases() }
+	result, err := lint.Run(ctx, snapshot, options)
+	if err != nil {
+		return nil, err
+	}
+	clusters := map[string]Cluster{}
+	for _, d := range snapshot.Documents {
+		if d.Cluster != "" && repo.GroupOf(d.GetAPIVersion()) == "kustomize.toolkit.fluxcd.io" {
+			// Only a bootstrapped folder is certain to be a cluster. Others are still discovered in each run.
+			if _, err := fs.Stat(snapshot.Files, path.Join(d.Cluster, "flux-system")); err == nil {
+				clusters[d.Cluster] = Cluster{Name: d.Cluster, Paths: []string{d.Cluster}}
+			}
+		}
+	}
+	// The values files of other charts are most likely read by the releases that an app of apps renders.
+	nested := slices.ContainsFunc(result.Unread, func(u lint.UnreadValues) bool { return u.AppOfApps })
+	for _, unread := range result.Unread {
+		for _, name := range slices.Sorted(maps.Keys(unread.Files)) {
+			if files := environmentFiles(unread.Files, name); files != nil && unread.AppOfApps == nested {
+				cluster := clusters[name]
+				cluster.Name, cluster.RootCharts = name, append(cluster.RootCharts, RootChart{Path: unread.Folder, ValuesFiles: files})
+				clusters[name] = cluster
+			}
+		}
+	}
+	byName := func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) }
+	return &Config{Version: Version, Clusters: slices.SortedFunc(maps.Values(clusters), byName)}, nil
+}
+
+// environmentFiles returns the values files of an environment, shared ones first; nil for the name of a shared one.
+func environmentFiles(files map[string]string, name string) []string {
+	var out []string
+	for _, shared := range []string{"global", "common", "shared"} {
+		if file, ok := files[shared]; ok && len(files) > 1 {
+			if shared == name {
+				return nil
+			}
+			out = append(out, file)
+		}
+	}
+	return append(out, files[name])
+}
+
+const hints = `
+# Without a Kubernetes version, what depends on it is only a warning. A cluster can set its own.
+# kubeVersion: "1.34"
+
+# exclude: [examples, "**/testdata"]
+
+# repositories:
+#   - url: https://git.example.com/team/charts
+#     path: ../charts
+
+# severity:
+#   UnknownValue: error
+
+# ignores:
+#   - code: UnknownValue
+#     key: global.region
+#     reason: read by the deployment script
+`
+
+// Text returns the configuration as a file, with the other settings as comments.
+func (c *Config) Text() ([]byte, error) {
+	out := bytes.NewBufferString("# Configuration of portcullis. For a JSON schema, run: portcullis schema config\n")
+	encoder := nodes.NewEncoder(out)
+	encoder.SetIndent(2)
+	if err := errors.Join(encoder.Encode(c), encoder.Close()); err != nil {
+		return nil, fmt.Errorf("write the configuration: %w", err)
+	}
+	return append(out.Bytes(), hints...), nil
+}

@@ -1,0 +1,51 @@
+package config
+
+import (
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Inputs returns the paths to load for those of a command line. If one of them cannot be judged without what uses it, the whole
+// repository is among them, and focus has the names whose users are to be checked.
+func (c *Config) Inputs(files fs.FS, at repo.Location, paths []string) (load, focus []string) {
+	_, noGit := fs.Stat(files, ".git")
+	excluded, widen, all := c.Excluded(), false, false
+	for _, p := range paths {
+		name, inside := at.Inside(p)
+		info, err := fs.Stat(files, name)
+		switch {
+		case p == "-":
+			name, _ = at.Inside("stdin")
+		case !inside || err != nil:
+		case at.Display(name) == c.file: // It affects everything.
+			widen, all = true, true
+			continue
+		case info.IsDir():
+			all = all || lint.Below(c.path("."), name)
+			widen = widen || len(c.Clusters) > 0 && !lint.Below(c.path("."), name)
+		case excluded(name) || lint.OfChart(files, name):
+			widen, focus = true, append(focus, name)
+			continue
+		default:
+			widen = widen || lint.MayBeUsed(files, name, noGit == nil || c.file != "")
+		}
+		load, focus = append(load, p), append(focus, name)
+	}
+	if !widen {
+		return paths, nil
+	}
+	if all {
+		focus = nil
+	}
+	// A folder by itself would be built as an entry point, apart from its cluster.
+	load = slices.DeleteFunc(load, func(p string) bool {
+		name, _ := at.Inside(p)
+		info, err := fs.Stat(files, name)
+		return err == nil && info.IsDir() && lint.Below(name, c.path(".")) && (name == "." || !strings.Contains("/"+name, "/."))
+	})
+	return append(load, at.Display(c.path("."))), focus
+}

@@ -1,0 +1,208 @@
+package lint
+
+import (
+	"bytes"
+	"io/fs"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Below reports whether a name is one of the paths, or lies below one.
+func Below(name string, paths ...string) bool {
+	return slices.ContainsFunc(paths, func(p string) bool { return p == "." || name == p || strings.HasPrefix(name, p+"/") })
+}
+
+// MayBeUsed reports whether an overlay, a chart or a release may use a file, so that it cannot be judged by itself.
+// Only in a Git checkout is a complete manifest worth a search for users.
+func MayBeUsed(files fs.FS, name string, checkout bool) bool {
+	text, err := fs.ReadFile(files, name)
+	if err != nil {
+		return false
+	}
+	if !isManifest(text) || above(files, name, "Chart.yaml", "kustomization.yaml", "kustomization.yml", "Kustomization") != "" {
+		return true
+	}
+	return checkout && regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text) || checkout && strings.Contains(name, "patch")
+}
+
+// OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.
+func OfChart(files fs.FS, name string) bool {
+	folder := above(files, name, "Chart.yaml")
+	return folder != "" && (folder != "." || Below(name, "templates", "Chart.yaml"))
+}
+
+func isManifest(text []byte) bool {
+	return bytes.Contains(text, []byte("apiVersion")) && regexp.MustCompile(`(?m)^kind:|"kind"`).Match(text)
+}
+
+// above returns the nearest folder above a name that has one of the files, empty for none.
+func above(files fs.FS, name string, markers ...string) string {
+	for name != "." {
+		name = path.Dir(name)
+		for _, marker := range markers {
+			if _, err := fs.Stat(files, path.Join(name, marker)); err == nil {
+				return name
+			}
+		}
+	}
+	return ""
+}
+
+// focus selects the entries that some paths of the repository have a part in.
+type focus struct {
+	snapshot *repo.Snapshot
+	paths    []string
+	// documents are written in the paths, or depend on one that is.
+	documents map[*repo.Document]bool
+	// manifestsOnly says that no path can be a chart or a values file.
+	manifestsOnly bool
+}
+
+// Focus returns the Selection of what uses the paths, which are names in the repository.
+func Focus(snapshot *repo.Snapshot, paths []string) Selection {
+	f := &focus{snapshot: snapshot, paths: paths, documents: map[*repo.Document]bool{}, manifestsOnly: true}
+	for _, p := range paths {
+		text, _ := fs.ReadFile(snapshot.Files, p) // A folder has none.
+		f.manifestsOnly = f.manifestsOnly && isManifest(text) && !OfChart(snapshot.Files, p)
+		f.addWritten(p, text)
+	}
+	f.addDependents()
+	return f
+}
+
+// addWritten adds the documents that have a field from a path. If it leaves no trace in a build that reads it, as a patch that only
+// removes, or if it is the kustomization, the whole build is added.
+func (f *focus) addWritten(p string, text []byte) {
+	builds, traced := map[*string][]*repo.Document{}, map[*string]bool{}
+	reads := map[*string]bool{} // The resources of a build share their inputs.
+	for _, d := range f.snapshot.Documents {
+		if d.Built == nil || len(d.Built.Inputs) == 0 {
+			name := f.name(d.Position("").File)
+			failedBuild := d.Problem != nil && (strings.Contains(d.Problem.Message, p) || isKustomization(name) && Below(p, path.Dir(name)))
+			f.documents[d] = f.documents[d] || failedBuild || Below(name, p)
+			continue
+		}
+		id := &d.Built.Inputs[0]
+		if _, known := reads[id]; !known {
+			reads[id] = slices.ContainsFunc(d.Built.Inputs, func(name string) bool { return Below(name, p) })
+		}
+		if !reads[id] {
+			continue
+		}
+		builds[id] = append(builds[id], d)
+		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) && bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
+		if named || anyLeaf(d.Object, nil, func(at values.Path, _ any) bool { return Below(f.name(d.At(at).File), p) }) {
+			f.documents[d], traced[id] = true, !isKustomization(p)
+		}
+	}
+	for id, documents := range builds {
+		for _, d := range documents {
+			f.documents[d] = f.documents[d] || !traced[id]
+		}
+	}
+}
+
+func isKustomization(name string) bool {
+	return strings.HasPrefix(strings.ToLower(path.Base(name)), "kustomization")
+}
+
+// addDependents adds what refers to a selected ConfigMap, Secret or source, or to a path, and what a selected resource applies.
+func (f *focus) addDependents() {
+	names, appliers := map[string]bool{}, map[object.Ref]bool{}
+	for d, selected := range f.documents {
+		if selected && (d.Data != nil || strings.HasPrefix(d.GetAPIVersion(), "source.toolkit.")) {
+			names[d.GetName()] = true
+		}
+	}
+	refers := func(at values.Path, leaf any) bool {
+		text, _ := leaf.(string)
+		if slices.Contains(at, "generators") && slices.Contains(at, "files") {
+			prefix, _, _ := strings.Cut(text, "*")
+			return text != "" && slices.ContainsFunc(f.paths, func(p string) bool { return strings.HasPrefix(p, prefix) })
+		}
+		return names[text] && len(at) > 1 && at[len(at)-1] == "name"
+	}
+	for _, d := range f.snapshot.Documents {
+		if f.documents[d] = f.documents[d] || anyLeaf(d.Object["spec"], nil, refers); f.documents[d] {
+			appliers[object.RefOf(&d.Unstructured)] = true
+		}
+	}
+	for _, d := range f.snapshot.Documents {
+		for by := d.AppliedBy(); by != nil && !f.documents[d]; by = by.AppliedBy {
+			f.documents[d] = appliers[object.RefOf(&unstructured.Unstructured{Object: by.Object})]
+		}
+	}
+}
+
+func anyLeaf(value any, at values.Path, found func(values.Path, any) bool) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		for key, below := range v {
+			if anyLeaf(below, append(slices.Clip(at), key), found) {
+				return true
+			}
+		}
+	case []any:
+		for i, below := range v {
+			if anyLeaf(below, append(slices.Clip(at), strconv.Itoa(i)), found) {
+				return true
+			}
+		}
+	default:
+		return found(at, value)
+	}
+	return false
+}
+
+func (f *focus) name(file string) string {
+	name, _ := f.snapshot.Inside(file)
+	return name
+}
+
+func (f *focus) Opens(d *repo.Document) bool { return f.documents[d] || !f.manifestsOnly }
+
+func (f *focus) Has(e *Entry) bool {
+	named := func(name string) bool { return Below(name, f.paths...) }
+	if f.documents[e.Document] || f.uses(e) || f.uses(e.Parent) {
+		return true
+	}
+	return slices.ContainsFunc(e.Findings, func(found Finding) bool { return named(f.name(found.File)) })
+}
+
+// uses reports whether the chart or the values of a release, or of one that renders it, come from the paths.
+func (f *focus) uses(e *Entry) bool {
+	if e == nil || e.Release == nil || e.Release.GitOps == nil {
+		return false
+	}
+	if slices.ContainsFunc(e.Release.Effective.Files(), func(name string) bool { return Below(name, f.paths...) }) {
+		return true
+	}
+	from := e.Release.GitOps.Chart
+	return from.Files != nil && from.Label == nil && f.inChart(from.Path, 0) || f.uses(e.Parent)
+}
+
+// inChart reports whether a path is a part of a chart folder or of a dependency beside it. The values file of an environment is not.
+func (f *focus) inChart(folder string, depth int) bool {
+	for _, p := range f.paths {
+		if Below(folder, p) || Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p) {
+			return true
+		}
+	}
+	text, _ := fs.ReadFile(f.snapshot.Files, path.Join(folder, "Chart.yaml"))
+	for _, found := range regexp.MustCompile(`file://([^\s"',}]+)`).FindAllSubmatch(text, -1) {
+		if depth < maxDepth && f.inChart(path.Join(folder, string(found[1])), depth+1) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,163 @@
+package lint
+
+import (
+	"bytes"
+	"cmp"
+	"io/fs"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// RootChart is a chart folder that is installed into a cluster from outside the repository.
+type RootChart struct {
+	Cluster, Folder string
+	gitops.Install
+}
+
+// UnreadValues are the values files of a chart that no known release installs.
+type UnreadValues struct {
+	Folder string
+	// Files are by environment: prod for values-prod.yaml.
+	Files map[string]string
+	// AppOfApps says that the chart renders Applications or HelmReleases.
+	AppOfApps bool
+}
+
+const (
+	rootValuesUnknown finding.Cause = "values of a root chart not known"
+	declareRoot                     = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), or exclude it`
+)
+
+// rootDocument returns the resource of a root chart, nil where the snapshot does not have the chart.
+func (r *run) rootDocument(root RootChart) *repo.Document {
+	file := path.Join(root.Folder, "Chart.yaml")
+	if _, err := fs.Stat(r.snapshot.Files, file); err != nil {
+		return nil
+	}
+	d := &repo.Document{File: r.snapshot.Display(file), ChartFolder: root.Folder, Cluster: root.Cluster}
+	d.Object = map[string]any{}
+	d = asResource(d)
+	root.Declare(&d.Unstructured)
+	return d
+}
+
+// Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
+func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
+
+// RendersReleases reports whether the templates of the chart hold Applications or HelmReleases.
+func (r *Release) RendersReleases() bool {
+	return r.Chart != nil && slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool {
+		return strings.Contains(f.Name, "templates/") && declaresRelease(f.Data)
+	})
+}
+
+func declaresRelease(template []byte) bool {
+	for line := range bytes.Lines(template) {
+		if kind, ok := bytes.CutPrefix(line, []byte("kind:")); ok {
+			if slices.Contains([]string{"Application", "ApplicationSet", "HelmRelease"}, strings.Trim(string(kind), "\"' \r\n")) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// environments returns the values files beside a chart's values.yaml, by environment.
+func environments(files fs.FS, folder string) map[string]string {
+	out := map[string]string{}
+	pattern := regexp.MustCompile(`^(?:values[-._]([^/]+)|([^/]+)[-._]values|(?:values|envs?|environments)/(?:values[-._])?([^/]+)(?:/values)?)\.ya?ml$`)
+	_ = fs.WalkDir(files, folder, func(name string, _ fs.DirEntry, _ error) error {
+		if found := pattern.FindStringSubmatch(strings.TrimPrefix(name, folder+"/")); found != nil {
+			if env := cmp.Or(found[1:]...); !slices.Contains([]string{"example", "sample", "schema", "ci", "lint"}, env) {
+				out[env] = name
+			}
+		}
+		return nil
+	})
+	return out
+}
+
+// nameUnread adds to the entry of a chart a finding for each values file that no release has read, and reports whether it did.
+func (r *run) nameUnread(e *Entry, read map[string]bool) bool {
+	d := e.Document
+	unread := UnreadValues{Folder: d.ChartFolder, Files: environments(r.snapshot.Files, d.ChartFolder)}
+	if maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] }); len(unread.Files) == 0 {
+		return false
+	}
+	unread.AppOfApps = e.Release != nil && e.Release.RendersReleases()
+	r.unread = append(r.unread, unread)
+	if len(r.Roots) > 0 && !unread.AppOfApps {
+		return false // The root charts are known, and none of them turns this one on.
+	}
+	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
+		e.AddAt(repo.Located{Position: repo.Position{File: r.snapshot.Display(file), Line: 1, Column: 1}, Fault: finding.Fault{
+			Severity: finding.Warning, Code: finding.ValuesFileUnused, Unchecked: rootValuesUnknown, Remedy: declareRoot,
+			Message: path.Base(file) + " is not checked: no known release installs the chart with it",
+		}})
+	}
+	return true
+}
+
+// softenGuesses turns into warnings the errors that other values of a root chart could resolve.
+func (r *run) softenGuesses(e *Entry) {
+	for i := range e.Findings {
+		f := &e.Findings[i]
+		// The check of the chart itself allows for missing values already, except in rendered objects.
+		inObject := f.Code == finding.ObjectInvalid || f.Object != finding.Object{}
+		if f.Severity == finding.Error && e.Failure == nil && (e.Parent != nil || inObject) && !r.writtenOut(e, *f) {
+			f.Message = f.Text() + "; this follows from the default values of chart " + e.Document.ChartFolder
+			f.Severity, f.Unchecked, f.Remedy = finding.Warning, rootValuesUnknown, declareRoot
+		}
+	}
+}
+
+// writtenOut reports whether a finding stands at a literal that no environment is expected to replace.
+func (r *run) writtenOut(e *Entry, f Finding) bool {
+	name, _ := r.snapshot.Inside(f.File)
+	folder := e.Document.ChartFolder
+	if f.NeedsMoreValues() || f.Code == finding.RenderFailed || name == path.Join(folder, "Chart.yaml") {
+		return false
+	}
+	if name == path.Join(folder, "values.yaml") && (f.Code == finding.ReferenceMissing || len(environments(r.snapshot.Files, folder)) > 0) {
+		return false
+	}
+	text, _ := fs.ReadFile(r.snapshot.Files, name)
+	lines := strings.Split(string(text), "\n")
+	if f.Position.Line < 1 || f.Position.Line > len(lines) {
+		return false
+	}
+	line := strings.TrimSpace(lines[f.Position.Line-1])
+	if !Below(name, folder) || f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":") {
+		return true
+	}
+	ofChart := f.reported.Field == "" || e.Release != nil && f.reported.Field == e.Release.GitOps.Fields.Spec
+	return !ofChart && !regexp.MustCompile(`\{\{|:\s*(""|''|null|~|[|>]-?)?\s*(#.*)?$`).MatchString(line)
+}
+
+// countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.
+func (e *Entry) countUnrendered() {
+	if !e.Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f Finding) bool { return f.Unchecked != "" }) {
+		return
+	}
+	i := slices.IndexFunc(e.Findings, func(f Finding) bool { return f.Code == finding.RenderFailed })
+	if i < 0 {
+		i = len(e.Findings)
+		e.Add(finding.Fault{
+			Severity: finding.Warning, Code: finding.RenderSkipped, Field: e.Release.GitOps.Fields.Spec,
+			Message: "not rendered: the chart's schema needs values that are not known here",
+		})
+	}
+	f := &e.Findings[i]
+	f.Unchecked = "render depends on what only the cluster knows"
+	if e.Guessed() && e.Parent == nil {
+		f.Unchecked, f.Remedy = rootValuesUnknown, declareRoot
+	}
+}
