@@ -3,6 +3,8 @@ package chart
 import (
 	"cmp"
 	"errors"
+	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -38,3 +40,32 @@ var (
 	// ErrNotCached says that the answer to a Query is not on disk and downloads are off.
 	ErrNotCached = errors.New("not in the cache")
 )
+
+// Select returns the version that the query asks for among the given ones, which ascend. A digest matches none: only its registry knows
+// what it stands for. The error is a *Problem.
+func (q Query) Select(versions []string) (string, error) {
+	filter, err := regexp.Compile(q.TagFilter)
+	if err != nil {
+		return "", problem(ErrUnavailable, "invalid tag filter: %v", err)
+	}
+	candidates := slices.DeleteFunc(slices.Clone(versions), func(version string) bool {
+		tag := strings.ReplaceAll(version, "+", "_")
+		return q.Digest != "" || q.Tag != "" && strings.TrimPrefix(q.Tag, "v") != strings.TrimPrefix(tag, "v") || !filter.MatchString(tag)
+	})
+	if q.Tag != "" && len(candidates) > 0 {
+		return candidates[0], nil
+	}
+	if version, ok := NewestOf(candidates, q.Version); ok {
+		return version, nil
+	}
+	return "", q.Missing(versions)
+}
+
+// Missing returns the *Problem that a repository with the given versions of the chart does not have the one asked for.
+func (q Query) Missing(versions []string) error {
+	if len(versions) == 0 {
+		return problem(ErrUnavailable, "chart %s not found", q)
+	}
+	nearest := Nearest(versions, cmp.Or(q.Tag, q.Version))
+	return problem(ErrUnavailable, "chart %s not found; available: %s", q, strings.Join(nearest[:min(len(nearest), 3)], ", "))
+}

@@ -3,6 +3,7 @@ package chart
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/Masterminds/semver/v3"
 )
@@ -15,6 +16,13 @@ func VersionKey(version string) string {
 		return ""
 	}
 	return v.String()
+}
+
+// IsVersion tells a version of three numbers from a range or a tag.
+func IsVersion(text string) bool {
+	_, err := semver.NewVersion(text)
+	numbers, _, _ := strings.Cut(text, "-")
+	return err == nil && strings.Count(numbers, ".") >= 2
 }
 
 // SortVersions returns the semantic versions among the given ones, ascending and each once.

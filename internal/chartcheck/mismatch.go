@@ -58,7 +58,7 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 }
 
 // lostDefaults warns where something else than a map takes the place of a map of the chart, or a map or list that of a switch or
-// number. Helm logs the first and goes on.
+// number. Helm logs the first and goes on. It also warns of a switch that is set to "false".
 func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding.Fault {
 	var out []finding.Fault
 	for _, m := range r.mismatches(tools) {
@@ -67,13 +67,26 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 			continue
 		}
 		switch {
+		case r.switchesOff(tools, m.path):
 		case m.defaults > 0:
 			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+": all defaults of the chart there are lost").At(origin))
 		case (m.wants == aBoolean || m.wants == aNumber) && (m.wrote == aMap || m.wrote == aList):
 			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+", as the chart's default is").At(origin))
 		}
 	}
+	for _, s := range r.quotedFalse(tools) {
+		if s.Likely && !slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == s.Fault.Field }) {
+			out = append(out, s.Fault)
+		}
+	}
 	return out
+}
+
+// switchesOff reports whether a value is empty where a template tests for that.
+func (r Release) switchesOff(tools Tools, path values.Path) bool {
+	value, _ := r.Effective.Lookup(path)
+	list, isList := value.([]any)
+	return (value == false || value == "" || isList && len(list) == 0) && tools.Schemas.Tests(r.Chart, path)
 }
 
 // typeOf names the type of a value as a person knows it; of a null it is empty.

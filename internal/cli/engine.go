@@ -83,6 +83,7 @@ func (c *command) checkers(ctx context.Context) lint.Checkers {
 // lintOptions returns what validate checks a snapshot with.
 func (c *command) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
 	options := lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender, Roots: c.config.Roots(c.loaded)}
+	options.Steps = append(options.Steps, lint.Written)
 	err := c.addPolicies(snapshot, &options)
 	return options, err
 }

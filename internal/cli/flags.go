@@ -34,6 +34,7 @@ type options struct {
 	// allowUnchecked lets a run pass that could not check everything.
 	allowUnchecked bool
 	pull           bool
+	plainHTTP      bool
 	output         string
 	origins        bool
 	defaults       bool

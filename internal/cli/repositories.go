@@ -35,7 +35,7 @@ func (c *command) repositories(ctx context.Context, location repo.Location) *rem
 		}
 	}
 	if c.Clones != nil {
-		out.Git = c.Clones(ctx, c.pull, false)
+		out.Git = c.Clones(ctx, c.pull, c.plainHTTP)
 	}
 	return out
 }

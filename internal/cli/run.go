@@ -51,7 +51,7 @@ type Env struct {
 	// Root opens a directory that no link leads out of, as os.OpenRoot does; nil to use DirFS.
 	Root func(dir string) (fs.FS, error)
 	// Puller returns what downloads charts; it is nil in a program that has no network.
-	Puller func() Puller
+	Puller func(PullOptions) Puller
 	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
 	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
@@ -72,7 +72,7 @@ type command struct {
 	// started says that the command line was understood.
 	started bool
 	code    int
-	// puller downloads charts; nil without --pull.
+	// puller downloads charts; without --pull it reads its cache only.
 	puller Puller
 	// catalogue opens the charts of --charts, once.
 	catalogue func() (*chart.Catalogue, error)
@@ -154,8 +154,8 @@ func (c *command) run(do func(ctx context.Context, args []string) (code int, err
 			return err
 		}
 		c.started = true
-		if c.pull && c.Puller != nil {
-			c.puller = c.Puller()
+		if c.Puller != nil {
+			c.puller = c.Puller(PullOptions{Offline: !c.pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
 		}
 		c.code, err = do(cmd.Context(), args)
 		return err

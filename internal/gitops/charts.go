@@ -1,27 +1,28 @@
 package gitops
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
-	"path"
-	"slices"
-	"strings"
-
-	helmchart "helm.sh/helm/v3/pkg/chart"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Charts finds the charts of releases.
 type Charts struct {
 	// Catalogue holds charts by name, whatever repository they are from.
 	Catalogue *chart.Catalogue
-	// Pull gets a chart from a repository; nil where that is not allowed. The version may be a range. An *UnreadError is taken as it is.
-	Pull func(ctx context.Context, repository, name, version string) (*chart.Chart, error)
+	// Pull gets a chart from a repository or from its cache; it may be nil. An *UnreadError is taken as it is.
+	Pull func(ctx context.Context, q chart.Query) (*chart.Chart, error)
+	// Nearby returns the charts to try last: those of a folder that the user did not name. It may be nil.
+	Nearby func() *chart.Catalogue
+	// Folders keeps the chart folders that were read; nil reads them for every release.
+	Folders *Folders
 	// Limits bound a chart that lies in a repository of files.
 	Limits chart.Limits
 }
@@ -36,7 +37,7 @@ type UnreadError struct {
 func (e *UnreadError) Error() string { return e.Reason }
 
 // Unchecked says why there is no chart to check the values against, and then what is wrong with them whatever the chart is. Only a chart that
-// cannot be used is an error.
+// cannot be used, or that certainly does not exist, is an error.
 func (r Release) Unchecked(err error) []finding.Fault {
 	why := finding.Fault{
 		Severity: finding.Warning, Code: finding.ChartPending, Field: r.Fields.Chart, Unchecked: finding.ChartUnavailable,
@@ -45,8 +46,14 @@ func (r Release) Unchecked(err error) []finding.Fault {
 	if missing, ok := errors.AsType[*UnreadError](err); ok && missing.Remote {
 		why.Remedy = "use --pull, or put it into the directory of --charts"
 	}
+	if r.Chart.Unresolved != "" {
+		why.Unchecked, why.Remedy = cmp.Or(r.Chart.Cause, why.Unchecked), cmp.Or(r.Chart.Remedy, why.Remedy)
+	}
 	if problem, ok := errors.AsType[*chart.Problem](err); ok {
 		why = chartcheck.Fault(finding.Error, finding.ChartFault, r.Fields.Chart, "the chart cannot be used: "+problem.Sentence)
+	}
+	if errors.Is(err, chart.ErrUnavailable) {
+		why = chartcheck.Fault(finding.Error, finding.ChartNotFound, r.Fields.Chart, err.Error())
 	}
 	return append([]finding.Fault{why}, r.Values(nil).Faults...)
 }
@@ -60,116 +67,118 @@ func notHere(format string, args ...any) error {
 	return &UnreadError{Reason: fmt.Sprintf(format, args...), Remote: true}
 }
 
+// impossible is about a chart that the controller certainly cannot get either.
+func impossible(format string, args ...any) error {
+	return &chart.Problem{Sentence: fmt.Sprintf(format, args...), Cause: chart.ErrUnavailable}
+}
+
 // Open returns the chart of a source, with the default values that the source selects. The error is an *UnreadError where the chart
 // is not known, and a *chart.Problem where it cannot be used.
 func (c Charts) Open(ctx context.Context, from Source) (*chart.Chart, error) {
-	opened, err := c.open(ctx, from)
+	opened, err := c.Folders.once(from, func() (*chart.Chart, error) {
+		opened, err := c.open(ctx, from)
+		if err != nil || from.Files == nil { // A chart of a chart repository holds its dependencies.
+			return opened, err
+		}
+		return c.withDependencies(ctx, from, opened)
+	})
 	if err != nil {
-		return nil, err
-	}
-	if opened, err = c.withDependencies(ctx, from, opened); err != nil {
 		return nil, err
 	}
 	return from.WithValuesFiles(opened, c.Limits)
 }
 
 func (c Charts) open(ctx context.Context, from Source) (*chart.Chart, error) {
-	if from.Files != nil && !exists(from.Files, from.Path) {
-		return nil, unread("folder %s not found", from.Path)
-	}
-	if from.Files != nil {
-		opened, err := chart.Open(from.Files, from.Path, c.Limits)
-		if err == nil && opened == nil {
-			return nil, unread("%s holds no chart", from.Path)
-		}
-		return opened, err
-	}
-	if from.Name == "" || from.Path != "" { // A chart of the same name may be another one.
-		return nil, unread("%s", from.Unresolved)
-	}
-	return c.named(ctx, from.Repository, from.Name, from.Version, from.Unresolved)
-}
-
-// named returns a chart of a chart repository: one of the catalogue, or the one that the repository has.
-func (c Charts) named(ctx context.Context, repository, name, version, unresolved string) (*chart.Chart, error) {
-	available, err := c.Catalogue.Versions(name)
-	if err != nil {
-		return nil, fmt.Errorf("list the versions of chart %s: %w", name, err)
-	}
-	if newest, ok := chart.NewestOf(available, version); ok {
-		return c.Catalogue.Open(chart.Ref{Name: name, Version: newest})
-	}
-	wanted := strings.TrimSpace(name + " " + version)
 	switch {
-	case unresolved != "":
-		return nil, unread("chart %s not found: %s", wanted, unresolved)
-	case c.Pull != nil:
-		pulled, err := c.Pull(ctx, repository, name, version)
-		if missing, ok := errors.AsType[*UnreadError](err); ok {
-			return nil, missing
+	case from.Files != nil:
+		return c.inFiles(from.Files, from.Path)
+	case from.ByName:
+		if found, _ := inCatalogue(c.Catalogue, chart.Query{Name: from.Name, Version: ">=0.0.0-0"}); found != nil {
+			return found, nil
 		}
-		if err != nil {
-			return nil, unread("chart %s cannot be pulled from %s: %v", wanted, repository, err)
-		}
-		return pulled, nil
-	case len(available) > 0:
-		return nil, notHere("chart %s not found; available: %s", wanted, strings.Join(firstOf(chart.Nearest(available, version)), ", "))
+	case from.Name != "" && from.Path == "": // A chart with the name of a folder may be another one.
+		return c.named(ctx, from.Query(), from.Unresolved)
 	}
-	return nil, notHere("chart %s of %s not found", wanted, repository)
+	return nil, unread("%s", from.Unresolved)
 }
 
-// firstOf returns a few of many versions.
-func firstOf(versions []string) []string { return versions[:min(len(versions), 3)] }
-
-// withDependencies adds the subcharts that a chart names and does not hold, as the controllers do before they render a chart folder. What it
-// sets for them is taken out: see Source.ofSubcharts.
-func (c Charts) withDependencies(ctx context.Context, from Source, opened *chart.Chart) (*chart.Chart, error) {
-	if from.Files == nil {
-		return opened, nil // A packed chart holds them.
+func (c Charts) inFiles(files fs.FS, name string) (*chart.Chart, error) {
+	if undecided(name, true) {
+		return nil, unread("the path %s is known only in the cluster", name)
 	}
-	loaded, err := opened.Helm()
-	if err != nil || len(loaded.Metadata.Dependencies) == 0 {
+	if _, err := fs.Stat(files, name); errors.Is(err, fs.ErrNotExist) {
+		return nil, impossible("folder %s not found", name)
+	}
+	c.Limits.FollowLinks = true // No link leads out of a repository's files.
+	opened, err := chart.Open(files, name, c.Limits)
+	if err != nil || opened != nil {
 		return opened, err
 	}
-	files := opened.Files()
-	if len(from.ValuesFiles) == 0 {
-		files = withoutSubcharts(files)
+	if entries, err := fs.ReadDir(files, name); err == nil && len(entries) == 0 {
+		return nil, unread("folder %s is empty, as a submodule is until it is checked out", name)
 	}
-	for _, dependency := range loaded.Metadata.Dependencies {
-		if slices.ContainsFunc(loaded.Dependencies(), func(held *helmchart.Chart) bool { return held.Name() == dependency.Name }) {
-			continue
-		}
-		sub, err := c.dependency(ctx, from, dependency)
-		if err != nil {
-			return nil, asDependency(err, dependency.Name, opened.Ref.Name)
-		}
-		for _, f := range sub.Files() {
-			files = append(files, chart.File{Name: path.Join("charts", dependency.Name, f.Name), Data: f.Data})
+	return nil, impossible("%s holds no chart", name)
+}
+
+// named returns a chart of a chart repository: from the Catalogue, from the repository or its cache, or from those Nearby.
+func (c Charts) named(ctx context.Context, q chart.Query, unresolved string) (*chart.Chart, error) {
+	found, available := inCatalogue(c.Catalogue, q)
+	if found != nil {
+		return found, nil
+	}
+	if unresolved == "" && undecided(q.Repository+q.String()+q.TagFilter, true) {
+		unresolved = "its source has a variable that is known only in the cluster"
+	}
+	if unresolved == "" && c.Pull != nil {
+		if pulled, err := c.Pull(ctx, q); !errors.Is(err, chart.ErrNotCached) {
+			return pulled, asPulled(q, err)
 		}
 	}
-	complete, err := chart.FromFiles(files, c.Limits)
+	if c.Nearby != nil {
+		found, available = inCatalogue(c.Nearby(), q)
+	}
+	switch {
+	case found != nil:
+		return found, nil
+	case unresolved != "":
+		return nil, unread("chart %s not found: %s", q, unresolved)
+	case q.Digest != "":
+		return nil, notHere("chart %s is pinned by a digest, which only its registry can resolve", q)
+	case len(available) > 0:
+		return nil, notHere("%v", q.Missing(available))
+	}
+	return nil, notHere("chart %s of %s not found", q, q.Repository)
+}
+
+// inCatalogue returns the chart that a query selects, or nil and the versions there are.
+func inCatalogue(catalogue *chart.Catalogue, q chart.Query) (*chart.Chart, []string) {
+	if catalogue == nil {
+		return nil, nil
+	}
+	available, _ := catalogue.Versions(q.Name)
+	version, err := q.Select(available)
 	if err != nil {
-		return nil, fmt.Errorf("add the dependencies: %w", err)
+		return nil, available
 	}
-	return complete, nil
+	found, _ := catalogue.Open(chart.Ref{Name: q.Name, Version: version})
+	return found, available
 }
 
-func asDependency(err error, dependency, parent string) error {
-	if missing, ok := errors.AsType[*UnreadError](err); ok {
-		return &UnreadError{Reason: fmt.Sprintf("dependency %s of chart %s: %s", dependency, parent, missing.Reason), Remote: missing.Remote}
+// asPulled tells what a repository does not have from what could not be downloaded here.
+func asPulled(q chart.Query, err error) error {
+	if _, ok := errors.AsType[*UnreadError](err); ok || err == nil {
+		return err
 	}
-	return fmt.Errorf("dependency %s of chart %s: %w", dependency, parent, err)
+	repository := values.WithoutCredentials(finding.WithoutCredentials(q.Repository))
+	if errors.Is(err, chart.ErrUnavailable) {
+		return impossible("%v (repository %s)", err, repository)
+	}
+	return unread("chart %s cannot be pulled from %s: %v", q, repository, err)
 }
 
-// dependency returns one subchart: a folder beside the chart, or a chart of a chart repository.
-func (c Charts) dependency(ctx context.Context, from Source, d *helmchart.Dependency) (*chart.Chart, error) {
-	folder, local := strings.CutPrefix(d.Repository, "file://")
-	if !local {
-		return c.named(ctx, strings.TrimSuffix(d.Repository, "/"), d.Name, d.Version, "")
+// Query returns what the repository of the chart is asked for.
+func (s Source) Query() chart.Query {
+	return chart.Query{
+		Repository: s.Repository, Name: s.Name, Version: s.Version, Tag: s.Tag, Digest: s.Digest, TagFilter: s.TagFilter, LayerType: s.LayerType, Flux: s.Flux,
 	}
-	beside := Source{Files: from.Files, Path: relative(path.Join("/", from.Path, folder))}
-	if !fs.ValidPath(beside.Path) || beside.Path == from.Path {
-		return nil, unread("%s is not a folder beside the chart", d.Repository)
-	}
-	return c.open(ctx, beside)
 }

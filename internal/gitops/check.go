@@ -2,7 +2,6 @@ package gitops
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -29,6 +28,9 @@ type Request struct {
 	NoRender bool
 }
 
+// defaultReleaseName stands in for a name that is not known, as in "helm template".
+const defaultReleaseName = "release-name"
+
 // Checked is what was found.
 type Checked struct {
 	Values
@@ -45,17 +47,24 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	out := Checked{Values: r.Values(req.Chart)}
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
-		DropsUnknownFields: true, // It depends on how the controller applies them.
-		Applier:            r.Applier,
+		Applier: r.Applier, Target: TargetOf(r.Resource),
 	}
-	found, rendered, err := r.judge(ctx, req, release)
+	release.Target.KubeVersion, release.Target.VersionAssumed = req.Capabilities.KubeVersion, req.KubeVersionAssumed
+	if undecided(r.Key.Name, true) {
+		release.Key.Name = defaultReleaseName
+	}
+	prober, probes := proberOf(req.Tools.Renderer)
+	found, rendered, err := r.judge(ctx, req, &release)
+	if err == nil && probes && !req.NoRender {
+		found, err = release.Confirmed(ctx, req.Tools, prober, found)
+	}
 	if err != nil {
 		return Checked{}, err
 	}
 	out.Rendered, out.Input, out.Tools = rendered, release, req.Tools
 	if variable := variables(out.Effective, r.Application != ""); len(variable) > 0 && refuses(found) {
 		release.Effective = out.Effective.Without(variable...)
-		without, _, err := r.judge(ctx, req, release)
+		without, _, err := r.judge(ctx, req, &release)
 		if err != nil {
 			return Checked{}, err
 		}
@@ -64,6 +73,15 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	found = provisional(found, out.Missing)
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
 	return out, nil
+}
+
+// proberOf returns what probes the templates, without the post-renderers: those are not given the values.
+func proberOf(renderer chartcheck.Renderer) (chartcheck.Prober, bool) {
+	if patched, ok := renderer.(*postRenderer); ok {
+		renderer = patched.Renderer
+	}
+	prober, ok := renderer.(chartcheck.Prober)
+	return prober, ok
 }
 
 // capabilities are those of the cluster, or what the resource says instead. Helm adds its APIs to those of Kubernetes itself.
@@ -78,7 +96,7 @@ func (r Release) capabilities(cluster render.Capabilities) render.Capabilities {
 }
 
 // judge asks the schemas of the chart, and its templates where those refuse nothing.
-func (r Release) judge(ctx context.Context, req Request, release chartcheck.Release) ([]finding.Fault, *render.Result, error) {
+func (r Release) judge(ctx context.Context, req Request, release *chartcheck.Release) ([]finding.Fault, *render.Result, error) {
 	found, usable, err := release.CheckValues(ctx, req.Tools)
 	if err != nil {
 		return nil, nil, err
@@ -87,15 +105,9 @@ func (r Release) judge(ctx context.Context, req Request, release chartcheck.Rele
 	if !usable || req.NoRender || refuses(found) {
 		return found, nil, nil
 	}
-	rendered, shown, err := release.Render(ctx, req.Tools)
+	rendered, shown, err := r.render(ctx, req, release)
 	if err != nil && ctx.Err() != nil {
 		return nil, nil, err
-	}
-	if err != nil && req.Assumed {
-		release.Capabilities.APIVersions = append(slices.Clip(release.Capabilities.APIVersions), apisAskedFor(req.Chart)...)
-		if again, found, err := release.Render(ctx, req.Tools); err == nil {
-			rendered, shown = again, found
-		}
 	}
 	// What the templates make of a replaced map is told with it.
 	found = slices.DeleteFunc(found, func(f finding.Fault) bool {
@@ -110,17 +122,16 @@ func (r Release) tolerated(faults []finding.Fault) []finding.Fault {
 	return finding.Soften(faults, "", func(f finding.Fault) bool { return r.KeepsLast && f.Code == finding.DuplicateObject })
 }
 
-// apisAskedFor returns the APIs that the templates of a chart look for. Some charts fail where one is missing.
-func apisAskedFor(c *chart.Chart) []string {
-	asks := regexp.MustCompile(`APIVersions\.Has\s+\(?"([^"]+)"`)
-	var out []string
-	for _, f := range c.Files() {
-		for _, found := range asks.FindAllSubmatch(f.Data, -1) {
-			out = append(out, string(found[1]))
-		}
+// render renders a release. If that fails for what is only assumed about the cluster, the release gets the capabilities that it needs.
+func (r Release) render(ctx context.Context, req Request, release *chartcheck.Release) (*render.Result, []finding.Fault, error) {
+	rendered, faults, err := release.Render(ctx, req.Tools)
+	assumed := chartcheck.Assumed{APIs: req.Assumed && len(r.APIVersions) == 0, KubeVersion: req.KubeVersionAssumed && r.KubeVersion == ""}
+	if fitted, ok := release.Fitted(ctx, req.Tools, assumed, err); ok {
+		rendered, faults, err = fitted.Render(ctx, req.Tools)
+		faults = append(faults, fitted.VersionWarning(release.Capabilities.KubeVersion)...)
+		*release = fitted
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	return rendered, release.AfterLookup(faults, err), err
 }
 
 func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: faults}.Refused() }

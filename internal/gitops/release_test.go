@@ -247,7 +247,7 @@ func TestAChartFolderGetsTheSubchartsBesideIt(t *testing.T) {
 	if loaded, err := opened.Helm(); err != nil || len(loaded.Dependencies()) != 1 {
 		t.Errorf("the chart has %d subcharts (%v)", len(loaded.Dependencies()), err)
 	}
-	for _, folder := range []string{"charts/alone", "charts/itself", "charts/none"} {
+	for _, folder := range []string{"charts/alone", "charts/itself"} {
 		_, err := charts.Open(t.Context(), Source{Files: files, Path: folder})
 		release := first(flux("{valuesFrom: [{kind: ConfigMap, name: settings}]}"), cluster{resources: map[string]string{"ConfigMap settings": "data: {}"}})
 		if err == nil {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
@@ -26,7 +27,7 @@ import (
 
 // ofSubcharts returns what the values.yaml of a chart folder sets for its subcharts. Many releases are written that way. They are judged as
 // the values of a release, since those of a chart itself are right by definition.
-func (s Source) ofSubcharts(_ []values.Layer) (map[string]any, error) {
+func (s Source) ofSubcharts(above []values.Layer) (map[string]any, error) {
 	if s.Files == nil || len(s.ValuesFiles) > 0 {
 		return nil, nil
 	}
@@ -35,6 +36,13 @@ func (s Source) ofSubcharts(_ []values.Layer) (map[string]any, error) {
 		return nil, nil //nolint:nilerr // a chart needs no defaults
 	}
 	of, _, err := split(applicationset.Unmarked(text), s.subcharts())
+	// In Helm 4, a null among them removes a default of the subchart only if the release sets any value for that subchart.
+	release := values.Merge(above...)
+	for name, value := range of {
+		if table, ok := value.(map[string]any); ok && !release.SetAnywhere(values.Path{name}) {
+			of[name] = withoutNulls(table)
+		}
+	}
 	return of, err
 }
 
@@ -74,7 +82,7 @@ func (s Source) strayValues(field string) []finding.Fault {
 		return nil
 	}
 	var out []finding.Fault
-	tree, _ := values.Decode(text) // Where it cannot be read, the release says so.
+	tree, _ := values.DecodeFile(text) // Where it cannot be read, the release says so.
 	for _, key := range slices.Sorted(maps.Keys(tree)) {
 		if slices.Contains(append(names, "global", "tags"), key) || strings.HasPrefix(key, "x-") || bytes.Contains(described, []byte(key+".")) {
 			continue
@@ -83,7 +91,7 @@ func (s Source) strayValues(field string) []finding.Fault {
 		if near := schemas.Nearest(key, names); near != "" {
 			message += fmt.Sprintf("; did you mean %q?", near)
 		}
-		out = append(out, chartcheck.Fault(finding.Warning, finding.UnknownValue, "", message).At(values.InFile(field, file, values.Path{key}.String())))
+		out = append(out, chartcheck.Fault(finding.Warning, finding.UnknownValue, "", message).At(values.InFile(field, s.label(file), values.Path{key}.String())))
 	}
 	return out
 }
@@ -119,13 +127,13 @@ func withoutSubcharts(files []chart.File) []chart.File {
 
 // split takes the values of subcharts out of those of a chart.
 func split(text []byte, names []string) (ofSubcharts, own map[string]any, err error) {
-	if own, err = values.Decode(text); err != nil {
+	if own, err = values.DecodeFile(text); err != nil {
 		return nil, nil, err
 	}
 	ofSubcharts = map[string]any{}
 	for _, name := range names {
 		if value, ok := own[name].(map[string]any); ok {
-			ofSubcharts[name] = withoutNulls(value)
+			ofSubcharts[name] = value
 			own[name] = map[string]any{} // A release may take it away with null.
 		}
 	}
@@ -156,9 +164,13 @@ const kindChart = "Chart"
 
 // folderRelease returns a release of a chart folder with what it sets for its subcharts. The one who installs it may set more.
 func folderRelease(u *unstructured.Unstructured, facts Facts) Release {
+	name := path.Base(u.GetName())
+	if chartutil.ValidateReleaseName(name) != nil || strings.Contains(name, ".") {
+		name = defaultReleaseName
+	}
 	return Release{
-		Key:    object.ReleaseKey{Name: path.Base(u.GetName()), Namespace: path.Base(u.GetName())},
-		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: workTree(facts)},
+		Key:    object.ReleaseKey{Name: name, Namespace: name},
+		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: workTree(facts), standalone: true},
 		Fields: chartcheck.Fields{Spec: "dependencies", Chart: "dependencies"}, KeepsLast: true, Applier: chartcheck.Helm,
 		layers: func(*chart.Chart) layers { return layers{missing: []string{"the values of the release"}} },
 	}

@@ -55,7 +55,9 @@ func splitHooks(req Request, docs []document) (Result, error) {
 	byObject := map[*unstructured.Unstructured]Hook{}
 	for _, doc := range docs {
 		u := &unstructured.Unstructured{Object: doc.content}
-		object.DropNulls(u)
+		if !req.KeepNulls {
+			object.DropNulls(u)
+		}
 		hook, unknown, isHook := hookOf(u)
 		if len(unknown) > 0 {
 			release.Warnings = append(release.Warnings, unknownEvents(doc.template, u, unknown))

@@ -10,7 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
-// renderLimit is how long one render may take. Templates cannot be interrupted: they run on until the program ends.
+// renderLimit is how long one render may take. The templates of Helm 3 cannot be interrupted: they run on until the program ends.
 const renderLimit = 30 * time.Second
 
 // InProcess renders in this process. It parses each chart once.
@@ -49,4 +49,15 @@ func (r *InProcess) Render(ctx context.Context, req Request) (Result, error) {
 		return Result{}, fmt.Errorf("render: %w", err)
 	}
 	return release, nil
+}
+
+// Probe is Prepared.Probe for the chart of the request.
+func (r *InProcess) Probe(ctx context.Context, req Request) (string, error) {
+	prepared, err := r.prepare(req.Chart)
+	if err != nil {
+		return "", fmt.Errorf("prepare the chart: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, renderLimit)
+	defer cancel()
+	return prepared.Probe(ctx, req)
 }

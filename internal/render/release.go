@@ -54,7 +54,7 @@ func (r Result) DuplicateObjects(namespace string) []object.Ref {
 			// Where the object lands when it is namespaced; for one that is not it makes no difference.
 			id.namespace = namespace
 		}
-		if count[id]++; count[id] == 2 {
+		if count[id]++; count[id] == 2 && id.name != "" { // Generated names differ.
 			out = append(out, ref)
 		}
 	}

@@ -27,6 +27,8 @@ type Request struct {
 	Limits Limits
 	// Helm4 renders as Flux, Argo CD and Kustomize do. The operator's own releases use Helm 3, and so does package sandbox.
 	Helm4 bool
+	// KeepNulls leaves the nulls in objects and hooks, for a post-renderer that patches them. Package sandbox ignores it.
+	KeepNulls bool
 
 	probe bool // set by Probe
 }

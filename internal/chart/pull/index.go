@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"path"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -31,6 +32,15 @@ type Entry struct {
 	address string
 }
 
+// Reference returns the oci:// reference of an entry whose archive is in a registry, and false for any other.
+func (e Entry) Reference() (string, bool) {
+	folder, last := path.Split(e.address)
+	if !strings.ContainsAny(last, ":@") {
+		last += ":" + e.Ref.Version
+	}
+	return folder + strings.ReplaceAll(last, "+", "_"), strings.HasPrefix(e.address, RegistryScheme)
+}
+
 // Versions returns the listed versions, ascending.
 func (i *Index) Versions() []string { return i.versions }
 
@@ -43,9 +53,9 @@ func (i *Index) Find(version string) (Entry, bool) {
 // listing is the part of an index that is read.
 type listing struct {
 	Entries map[string][]struct {
-		Version string   `json:"version"`
-		URLs    []string `json:"urls"`
-		Digest  string   `json:"digest"`
+		Version json.RawMessage `json:"version"` // Helm also takes a number.
+		URLs    []string        `json:"urls"`
+		Digest  string          `json:"digest"`
 	} `json:"entries"`
 }
 
@@ -54,6 +64,9 @@ func readIndex(text []byte, name string) (*Index, error) {
 	data := section(text, name)
 	if !json.Valid(data) {
 		converted, err := values.YAMLToJSON(data)
+		if err != nil && len(data) != len(text) { // The section may use an anchor of another one.
+			converted, err = values.YAMLToJSON(text)
+		}
 		if err != nil {
 			return nil, ErrIndex // The parser's error may quote an address with a token in it.
 		}
@@ -65,13 +78,17 @@ func readIndex(text []byte, name string) (*Index, error) {
 	}
 	index := &Index{entries: map[string]Entry{}}
 	for _, e := range listed.Entries[name] {
-		key := chart.VersionKey(e.Version)
+		var version string
+		if json.Unmarshal(e.Version, &version) != nil {
+			version = string(e.Version)
+		}
+		key := chart.VersionKey(version)
 		if _, twice := index.entries[key]; twice || key == "" || len(e.URLs) == 0 {
 			continue
 		}
-		index.versions = append(index.versions, e.Version)
+		index.versions = append(index.versions, version)
 		index.entries[key] = Entry{
-			Ref: chart.Ref{Name: name, Version: e.Version}, address: e.URLs[0],
+			Ref: chart.Ref{Name: name, Version: version}, address: e.URLs[0],
 			Digest: strings.ToLower(strings.TrimPrefix(e.Digest, "sha256:")),
 		}
 	}
@@ -84,8 +101,11 @@ func readIndex(text []byte, name string) (*Index, error) {
 func section(text []byte, name string) []byte {
 	const top = "\nentries:"
 	at := bytes.Index(text, []byte(top+"\n"))
-	if at < 0 || bytes.Contains(text, []byte(": *")) || bytes.Contains(text, []byte("- *")) {
+	if at < 0 {
 		return text
+	}
+	if !bytes.Contains(text, []byte(name)) {
+		return []byte("entries: {}")
 	}
 	entries := text[at+len(top):]
 	indent := entries[1 : len(entries)-len(bytes.TrimLeft(entries, "\n "))]

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
-	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 	"github.com/google/go-containerregistry/pkg/v1/types"
@@ -42,18 +42,15 @@ type Registry struct {
 // Archive downloads a version of the chart at an address, such as oci://registry.example.com/charts/orbit. The digest is the
 // SHA-256 in hex of the archive, or of its manifest, which Helm prints when it pushes or pulls.
 func (r Registry) Archive(ctx context.Context, address, version, digest string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTime)
-	defer cancel()
 	// A tag has no plus sign, so Helm writes an underscore.
-	tag, err := name.NewTag(strings.TrimPrefix(address, RegistryScheme)+":"+strings.ReplaceAll(version, "+", "_"), r.options()...)
+	found, err := r.Resolve(ctx, address+":"+strings.ReplaceAll(version, "+", "_"), "")
 	if err != nil {
-		return nil, fmt.Errorf("%w: expected %sHOST/PATH", ErrAddress, RegistryScheme)
+		return nil, err
 	}
-	packed, err := r.read(ctx, tag, digest)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", tag.RegistryStr(), withoutBody(err))
+	if !r.Unpinned && digest != found.Digest && digest != found.Manifest {
+		return nil, fmt.Errorf("%w: the archive has SHA-256 %s, and its manifest %s", ErrDigest, found.Digest, found.Manifest)
 	}
-	return packed, nil
+	return found.Download(ctx)
 }
 
 // Versions lists the versions of the chart at an address, ascending.
@@ -75,7 +72,8 @@ func (r Registry) Versions(ctx context.Context, address string) ([]string, error
 	for i, tag := range tags {
 		tags[i] = strings.ReplaceAll(tag, "_", "+")
 	}
-	return chart.SortVersions(tags), nil
+	// As for Helm and Flux, tags such as 1.2 or 20240101 are not versions.
+	return chart.SortVersions(slices.DeleteFunc(tags, func(tag string) bool { return !chart.IsVersion(tag) })), nil
 }
 
 func (r Registry) options() []name.Option {
@@ -93,38 +91,12 @@ func (r Registry) puller() (*remote.Puller, error) {
 	if r.Keychain != nil {
 		credentials = remote.WithAuthFromKeychain(r.Keychain)
 	}
-	puller, err := remote.NewPuller(credentials, remote.WithTransport(guard{inner: inner, plain: r.AllowHTTP}))
+	puller, err := remote.NewPuller(credentials, remote.WithTransport(guard{inner: Retrying{inner}, plain: r.AllowHTTP}),
+		remote.WithRetryStatusCodes(http.StatusRequestTimeout, http.StatusInternalServerError))
 	if err != nil {
 		return nil, fmt.Errorf("prepare the download: %w", err)
 	}
 	return puller, nil
-}
-
-func (r Registry) read(ctx context.Context, tag name.Tag, digest string) ([]byte, error) {
-	puller, err := r.puller()
-	if err != nil {
-		return nil, err
-	}
-	top, err := puller.Get(ctx, tag)
-	if err != nil {
-		return nil, fmt.Errorf("read the manifest: %w", err)
-	}
-	manifest, err := v1.ParseManifest(strings.NewReader(string(top.Manifest)))
-	if err != nil {
-		return nil, ErrNoChart
-	}
-	for _, layer := range manifest.Layers {
-		switch {
-		case layer.MediaType != chartLayer:
-			continue
-		case !r.Unpinned && digest != layer.Digest.Hex && digest != top.Digest.Hex:
-			return nil, fmt.Errorf("%w: the archive has SHA-256 %s, and its manifest %s", ErrDigest, layer.Digest.Hex, top.Digest.Hex)
-		case layer.Size > maxArchive:
-			return nil, fmt.Errorf("%w: more than %d MiB", ErrTooLarge, maxArchive>>20)
-		}
-		return readLayer(ctx, puller, tag.Digest(layer.Digest.String()))
-	}
-	return nil, ErrNoChart
 }
 
 // readLayer reads a layer; the library checks its digest.
@@ -151,10 +123,13 @@ func readLayer(ctx context.Context, puller *remote.Puller, from name.Digest) ([]
 // withoutBody keeps of an answer its status: the library repeats its text and the address of the request.
 func withoutBody(err error) error {
 	if answered, ok := errors.AsType[*transport.Error](err); ok {
-		if answered.StatusCode == http.StatusNotFound {
+		if answered.StatusCode == http.StatusNotFound && len(answered.Errors) > 0 { // Without an error code it may be a proxy.
 			return ErrMissing
 		}
-		return fmt.Errorf("the registry answered %d %s", answered.StatusCode, http.StatusText(answered.StatusCode))
+		return fmt.Errorf("the registry %w", StatusError(answered.StatusCode))
+	}
+	if strings.Contains(err.Error(), "HTTP response to HTTPS client") {
+		return ErrPlainHTTP
 	}
 	return withoutAddress(err)
 }

@@ -42,6 +42,15 @@ func NewRepository(address string, allowHTTP bool, transport http.RoundTripper) 
 	}}, nil
 }
 
+// SetCredentials replaces the credentials of the address. With everywhere, archives on other hosts get them too, as with Helm's
+// --pass-credentials. It must be called before the first request.
+func (r *Repository) SetCredentials(user *url.Userinfo, everywhere bool) {
+	if g, ok := r.client.Transport.(guard); ok {
+		g.user, g.everywhere = user, everywhere
+		r.client.Transport = g
+	}
+}
+
 // String returns the address without anything that may be a credential.
 func (r *Repository) String() string {
 	shown := *r.base
@@ -136,7 +145,7 @@ func (r *Repository) file(ctx context.Context, e Entry, suffix string, limit int
 	if err != nil {
 		return nil, err
 	}
-	from.Path, from.RawPath = from.Path+suffix, ""
+	from.Path, from.RawPath = from.Path+suffix, from.EscapedPath()+suffix // %2F is not a slash.
 	// A server that takes .tgz for the encoding of a .tar would otherwise have it unpacked on the way.
 	got, err := get(ctx, r.client, from, limit, http.Header{"Accept-Encoding": {"identity"}})
 	return got.body, err

@@ -16,8 +16,9 @@ const (
 	requestTime = 30 * time.Second
 	// maxRedirects is how many redirects one request follows.
 	maxRedirects = 5
-	// maxIndex, maxArchive and maxProvenance are the largest answers that are read, in bytes.
-	maxIndex      = 32 << 20
+	// maxIndex, maxArchive, maxFile and maxProvenance are the largest answers that are read, in bytes.
+	maxIndex      = 64 << 20
+	maxFile       = 32 << 20
 	maxArchive    = 64 << 20
 	maxProvenance = 1 << 20
 )
@@ -36,6 +37,14 @@ var (
 	ErrMissing = errors.New("file not found")
 )
 
+// StatusError is an HTTP status that a download cannot use.
+type StatusError int
+
+// Error returns a sentence without a subject, to be put behind the server.
+func (e StatusError) Error() string {
+	return fmt.Sprintf("answered %d %s", int(e), http.StatusText(int(e)))
+}
+
 // guard refuses plain HTTP unless it is allowed, and shows credentials to the host they are for and to no other.
 type guard struct {
 	inner http.RoundTripper
@@ -43,6 +52,8 @@ type guard struct {
 	// origin is the repository, user its credentials; nil for none.
 	origin *url.URL
 	user   *url.Userinfo
+	// everywhere also shows them to other hosts that the index names, though not to the target of a redirect.
+	everywhere bool
 }
 
 // RoundTrip sends the request.
@@ -50,13 +61,15 @@ func (g guard) RoundTrip(request *http.Request) (*http.Response, error) {
 	if request.URL.Scheme != "https" && !g.plain {
 		return nil, ErrPlainHTTP
 	}
-	if g.user != nil && request.URL.Host == g.origin.Host && request.URL.Scheme == g.origin.Scheme {
+	if g.user != nil && (g.everywhere && request.Response == nil || sameOrigin(request.URL, g.origin)) {
 		password, _ := g.user.Password()
 		request = request.Clone(request.Context())
 		request.SetBasicAuth(g.user.Username(), password)
 	}
 	return g.inner.RoundTrip(request) //nolint:wrapcheck // a round tripper hands on the error of the one below it
 }
+
+func sameOrigin(a, b *url.URL) bool { return a.Scheme == b.Scheme && strings.EqualFold(a.Host, b.Host) }
 
 // checkRedirect follows a few redirects, and none that gives up TLS.
 func checkRedirect(next *http.Request, before []*http.Request) error {
@@ -101,14 +114,18 @@ func get(ctx context.Context, client *http.Client, from *url.URL, limit int64, h
 	case http.StatusNotFound:
 		return answer{}, fmt.Errorf("%s: %w", from.Host, ErrMissing)
 	default:
-		return answer{}, fmt.Errorf("%s answered %d %s", from.Host, response.StatusCode, http.StatusText(response.StatusCode))
+		return answer{}, fmt.Errorf("%s %w", from.Host, StatusError(response.StatusCode))
+	}
+	tooLarge := fmt.Errorf("%s: %w: more than %d MiB", from.Host, ErrTooLarge, limit>>20)
+	if response.ContentLength > limit {
+		return answer{}, tooLarge
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
 	if err != nil {
 		return answer{}, fmt.Errorf("%s: %w", from.Host, withoutAddress(err))
 	}
 	if int64(len(body)) > limit {
-		return answer{}, fmt.Errorf("%s: %w: more than %d MiB", from.Host, ErrTooLarge, limit>>20)
+		return answer{}, tooLarge
 	}
 	return answer{body: body, header: response.Header}, nil
 }
@@ -127,8 +144,8 @@ func withoutAddress(err error) error {
 	return err
 }
 
-// File downloads a small file of any server, such as a schema that a chart refers to. A nil transport is that of the standard library.
-func File(ctx context.Context, address string, transport http.RoundTripper) ([]byte, error) {
+// File downloads a file of any server, such as a schema that a chart refers to. A nil transport is that of the standard library.
+func File(ctx context.Context, address string, allowHTTP bool, transport http.RoundTripper) ([]byte, error) {
 	from, err := url.Parse(address)
 	if err != nil || from.Host == "" {
 		return nil, ErrAddress
@@ -136,7 +153,7 @@ func File(ctx context.Context, address string, transport http.RoundTripper) ([]b
 	if transport == nil {
 		transport = http.DefaultTransport
 	}
-	client := &http.Client{Transport: guard{inner: transport}, CheckRedirect: checkRedirect}
-	got, err := get(ctx, client, from, maxProvenance, http.Header{})
+	client := &http.Client{Transport: guard{inner: Retrying{transport}, plain: allowHTTP}, CheckRedirect: checkRedirect}
+	got, err := get(ctx, client, from, maxFile, http.Header{})
 	return got.body, err
 }

@@ -130,6 +130,12 @@ func (k *Checker) AsksType(c *chart.Chart, path values.Path) bool {
 	return err == nil && p.reads().AsksType(path)
 }
 
+// Tests reports whether a template branches on the value at a path, so that false switches something off.
+func (k *Checker) Tests(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().Tests(path)
+}
+
 func (k *Checker) plan(c *chart.Chart) (*plan, error) {
 	k.mu.Lock()
 	build, ok := k.plans[c.Digest]
@@ -142,12 +148,12 @@ func (k *Checker) plan(c *chart.Chart) (*plan, error) {
 }
 
 func (k *Checker) build(c *chart.Chart) (*plan, error) {
-	loaded, err := c.Helm()
+	loaded, err := c.Shared()
 	if err != nil {
 		return nil, fmt.Errorf("reading the schema of chart %s: %w", c.Ref, err)
 	}
 	p := &plan{ref: c.Ref, variants: map[string]*variant{}, schemas: map[string]*compiled{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
-	p.root = outlineOf(loaded, func(key string, text []byte) { p.schemas[key] = k.schema(key, text) })
+	p.root = outlineOf(loaded, k.Helm4, func(key string, text []byte) { p.schemas[key] = k.schema(key, text) })
 	p.projection = project(p.root)
 	if len(p.root.deps) == 0 {
 		p.single = p.process(nil)
@@ -159,7 +165,7 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 
 // readsOf loads the chart again: what it is made of is not kept.
 func readsOf(c *chart.Chart) *reads.Tree {
-	loaded, err := c.Helm()
+	loaded, err := c.Shared()
 	if err != nil {
 		return &reads.Tree{} // It was loaded before.
 	}

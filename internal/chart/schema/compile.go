@@ -14,8 +14,10 @@ import (
 const (
 	// maxSchemaBytes is several times what the largest charts have. The time to compile grows with the square of it.
 	maxSchemaBytes = 1 << 20
-	maxRefDepth    = 200
-	maxNesting     = 200
+	// maxFetchedBytes is larger, since only the parts of such a document that are referred to are compiled.
+	maxFetchedBytes = 8 << 20
+	maxRefDepth     = 200
+	maxNesting      = 200
 	// maxBranches bounds how many schemas one value may have to be held against, so that alternatives that multiply do
 	// not take a check down.
 	maxBranches = 100_000
@@ -176,11 +178,11 @@ func (l loader) Load(address string) (any, error) {
 
 // fetched returns a document that lies outside the chart, where that may be read.
 func (l loader) fetched(address string) (any, bool) {
-	if l.fetch == nil || !strings.HasPrefix(address, "https://") {
+	if l.fetch == nil || !strings.HasPrefix(address, "https://") && !strings.HasPrefix(address, "http://") {
 		return nil, false
 	}
 	text, err := l.fetch(address)
-	if err != nil || len(text) > maxSchemaBytes {
+	if err != nil || len(text) > maxFetchedBytes {
 		return nil, false
 	}
 	doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))

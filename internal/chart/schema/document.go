@@ -12,6 +12,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
 )
 
 // Document describes the values of a chart and its subcharts to an editor, as JSON Schema draft-07. References lead to the
@@ -28,8 +29,30 @@ func (k *Checker) Document(c *chart.Chart) (schema, definitions map[string]any, 
 	defaults, shared := p.root.defaults(), map[string]any{}
 	p.root.collectGlobals(shared)
 	defaults[chartutil.GlobalKey] = shared
+	addKeysRead(defaults, p.reads(), nil)
 	parts := append(w.chart(p.root, c.Ref.Name), suggestions(defaults))
 	return map[string]any{"allOf": parts}, w.definitions, nil
+}
+
+// maxKeyDepth is how deep keys that only templates read are listed. Below it, those of helpers that call themselves multiply.
+const maxKeyDepth = 7
+
+// addKeysRead adds the keys that templates ask for and that have no default.
+func addKeysRead(defaults map[string]any, tree *reads.Tree, at []string) {
+	for _, key := range tree.Keys(at) {
+		below, isTable := defaults[key].(map[string]any)
+		if len(at) >= maxKeyDepth || key == chartutil.GlobalKey && len(at) > 0 || !isTable && defaults[key] != nil {
+			continue
+		}
+		if !isTable {
+			below = map[string]any{}
+		}
+		if addKeysRead(below, tree, join(at, key)); isTable || len(below) > 0 {
+			defaults[key] = below
+		} else {
+			defaults[key] = nil
+		}
+	}
 }
 
 // suggestions describes default values, so that an editor completes keys that no schema names.

@@ -108,7 +108,7 @@ func refused(faults []finding.Fault) bool { return finding.Verdict{Faults: fault
 func lines(faults []finding.Fault) []string {
 	out := []string{}
 	for _, f := range faults {
-		out = append(out, fmt.Sprintf("%s: %s: %s [%s]", f.Severity, f.Field, f.Message, f.Code))
+		out = append(out, fmt.Sprintf("%s: %s: %s [%s]", f.Severity, f.Field, f.Text(), f.Code))
 	}
 	return out
 }

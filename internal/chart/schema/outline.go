@@ -6,6 +6,8 @@ import (
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
 // outline is a chart without its templates and files: what decides which subcharts are enabled and which values they
@@ -20,15 +22,18 @@ type outline struct {
 }
 
 // outlineOf reads a loaded chart and calls keep with every schema it has.
-func outlineOf(c *helmchart.Chart, keep func(key string, text []byte)) *outline {
+func outlineOf(c *helmchart.Chart, helm4 bool, keep func(key string, text []byte)) *outline {
 	o := &outline{meta: *c.Metadata, values: c.Values}
+	if helm4 {
+		o.values = chart.Helm4Defaults(c)
+	}
 	if c.Schema != nil {
 		sum := sha256.Sum256(c.Schema)
 		o.schema = string(sum[:])
 		keep(o.schema, c.Schema)
 	}
 	for _, dep := range c.Dependencies() {
-		o.deps = append(o.deps, outlineOf(dep, keep))
+		o.deps = append(o.deps, outlineOf(dep, helm4, keep))
 	}
 	// The loader finds subcharts in random order.
 	slices.SortStableFunc(o.deps, func(a, b *outline) int {

@@ -160,8 +160,12 @@ func (r *reporter) broken(why string) finding.Fault {
 
 // unreadable reports what of a schema is not checked, once for each chart.
 func (r *reporter) unreadable(at []string, gaps []string) {
+	var cause finding.Cause
+	if r.plan.dropsNulls { // Helm will check what was left out here. The operator applies a release without asking it.
+		cause = finding.SchemaNotRead
+	}
 	r.faults = append(r.faults, pendingFault{Fault: finding.Fault{
-		Severity: finding.Warning, Code: finding.SchemaUnreadable,
+		Severity: finding.Warning, Code: finding.SchemaUnreadable, Unchecked: cause,
 		Message: "the chart's values.schema.json is not checked in full: " + strings.Join(gaps, "; ") + " " + r.source(at, ""),
 	}})
 }
@@ -179,10 +183,10 @@ func (r *reporter) notRead() {
 		gap = fmt.Sprintf("it refers to %s and %d other documents, which are outside the chart and are not read", all[0], len(all)-1)
 	}
 	fetchable := func(address string) bool { return strings.HasPrefix(address, "https://") }
-	if r.plan.fetchAdvice != "" && slices.ContainsFunc(r.outside, fetchable) {
-		gap += "; " + r.plan.fetchAdvice
-	}
 	r.unreadable(nil, []string{gap})
+	if slices.ContainsFunc(r.outside, fetchable) {
+		r.faults[len(r.faults)-1].Remedy = r.plan.fetchAdvice
+	}
 }
 
 // find returns the subchart at a path of names; its switches are relative to the whole release.

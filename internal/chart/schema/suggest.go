@@ -20,8 +20,10 @@ func Nearest(wrong string, names []string) string {
 	return best
 }
 
-// misspelled reports whether a name is another one but for a letter. Of short names many are.
-func misspelled(name, other string) bool { return len(name) > 4 && distance(name, other, 1) == 1 }
+// misspelled reports whether a name is another one but for a letter, or for its case and separators. Of short names many are.
+func misspelled(name, other string) bool {
+	return len(name) > 4 && (distance(name, other, 1) == 1 || withoutSeparators(name) == withoutSeparators(other))
+}
 
 // withoutSeparators makes names equal that differ only in how their words are joined.
 func withoutSeparators(name string) string {

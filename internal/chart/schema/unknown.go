@@ -1,7 +1,9 @@
 package schema
 
 import (
+	"cmp"
 	"context"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,16 +22,48 @@ import (
 // delete nothing. Maps in which any key is as good as another (labels, annotations) are left alone, and so is what Check
 // refuses, whose faults it takes. The error says that the chart cannot be loaded, or that ctx ended.
 func (k *Checker) Unknown(ctx context.Context, c *chart.Chart, e values.Effective, violations []finding.Fault) ([]finding.Fault, error) {
+	found, err := k.unknown(ctx, c, e, false)
+	faults := make([]finding.Fault, len(found))
+	for i, suspect := range found {
+		faults[i] = suspect.Fault
+	}
+	return withoutRefused(faults, violations), err
+}
+
+// Suspect is a warning about a written key that a render can confirm or refute.
+type Suspect struct {
+	Path  values.Path
+	Fault finding.Fault
+	// Likely says that it is worth reporting even where nothing is rendered.
+	Likely bool
+}
+
+// Suspects returns the keys that may have no effect, the likely ones first: those of Unknown, keys that the chart declares and no template
+// seems to read, and keys that no template mentions in a chart that passes its values around as a whole.
+func (k *Checker) Suspects(ctx context.Context, c *chart.Chart, e values.Effective) ([]Suspect, error) {
+	found, err := k.unknown(ctx, c, e, true)
+	var likely, others []Suspect
+	for _, suspect := range found {
+		switch {
+		case suspect.Fault.Code != finding.UnknownValue:
+		case suspect.Likely:
+			likely = append(likely, suspect)
+		default:
+			others = append(others, suspect)
+		}
+	}
+	return append(likely, others...), err
+}
+
+func (k *Checker) unknown(ctx context.Context, c *chart.Chart, e values.Effective, rendered bool) ([]Suspect, error) {
 	p, err := k.plan(c)
 	if err != nil {
 		return nil, err
 	}
 	written := e.Written()
-	s := unknownFinder{reporter: reporter{plan: p, effective: e}, known: p.known(), texts: templatesIn(written, nil)}
-	if err := s.table(ctx, written, s.known.defaults, nil); err != nil {
-		return nil, err
-	}
-	return withoutRefused(complete(s.faults), violations), nil
+	s := unknownFinder{reporter: reporter{plan: p, effective: e}, known: p.known(), texts: templatesIn(written, nil), rendered: rendered}
+	err = s.table(ctx, written, s.known.defaults, nil)
+	return s.found, err
 }
 
 // withoutRefused drops the warnings about nulls at fields where an error stands: a null that breaks the schema has an effect.
@@ -41,60 +75,15 @@ func withoutRefused(warnings, violations []finding.Fault) []finding.Fault {
 	return slices.DeleteFunc(warnings, func(f finding.Fault) bool { return f.Code == finding.NullWithoutEffect && refused[f.Field] })
 }
 
-// known is what a chart lets a person set.
-type known struct {
-	defaults map[string]any // the whole release, all subcharts, with their switches
-	globals  map[string]any // of all charts together: a global reaches every one of them
-}
-
-func newKnown(p *plan) *known {
-	k := &known{defaults: p.root.defaults(), globals: map[string]any{}}
-	for _, condition := range p.projection.conditions {
-		if _, there := lookup(k.defaults, condition); !there {
-			addNull(k.defaults, condition)
-		}
-	}
-	if _, there := k.defaults["tags"]; !there {
-		k.defaults["tags"] = nil
-	}
-	p.root.collectGlobals(k.globals)
-	k.defaults[chartutil.GlobalKey] = k.globals
-	return k
-}
-
-func addNull(into map[string]any, path []string) {
-	for _, key := range path[:len(path)-1] {
-		switch next := into[key].(type) {
-		case map[string]any:
-			into = next
-		case nil:
-			below := map[string]any{}
-			into[key] = below
-			into = below
-		default:
-			return
-		}
-	}
-	if last := path[len(path)-1]; into[last] == nil {
-		into[last] = nil
-	}
-}
-
-func (o *outline) collectGlobals(into map[string]any) {
-	if global, ok := o.values[chartutil.GlobalKey].(map[string]any); ok {
-		addDefaults(into, global, true)
-	}
-	for _, dep := range o.deps {
-		dep.collectGlobals(into)
-	}
-}
-
 // unknownFinder walks what was written and what is known side by side.
 type unknownFinder struct {
 	reporter
 	known *known
 	// texts are the templates that a person wrote among the values.
 	texts []string
+	// rendered says that the caller confirms what is found, so that weaker signs count too.
+	rendered bool
+	found    []Suspect
 }
 
 func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]any, at []string) error {
@@ -104,7 +93,7 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 	schemaKeys := sync.OnceValue(func() keyRules { return keyRulesOf(s.schemasAt(at)) })
 	_, isChart := s.plan.find(at)
 	for _, key := range sortedKeys(written) {
-		if len(s.faults) >= maxFindings {
+		if len(s.found) >= maxFindings {
 			return nil
 		}
 		path := join(at, key)
@@ -113,13 +102,19 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 			fallback, there = s.known.globals, true
 		}
 		below, isTable := written[key].(map[string]any)
+		declared := there || holdsAnchors(key) || schemaKeys().closed || schemaKeys().allows(key)
+		names := func() []string { return slices.Concat(sortedKeys(defaults), schemaKeys().names, s.namesRead(at)) }
 		switch {
-		case !there && !holdsAnchors(key) && !schemaKeys().closed && !schemaKeys().allows(key) && !s.isRead(path, defaults):
-			s.unknown(path, func() []string { return slices.Concat(sortedKeys(defaults), schemaKeys().names, s.namesRead(at)) })
+		case !declared && !s.isRead(path, defaults):
+			s.unknown(path, true, names, defaults)
+		case s.rendered && !declared && isChart && !isTable && !s.mentioned(key):
+			s.unknown(path, false, names, defaults)
+		case s.rendered && (there || schemaKeys().allows(key)) && differs(written[key], fallback) && s.neverRead(path):
+			s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect")
 		case written[key] == nil && !there:
 			s.nullWithoutEffect(path)
-		case isTable && !freeFormKey(key):
-			if known, _ := fallback.(map[string]any); len(known) > 0 || s.readsOnlyNames(path) {
+		case isTable:
+			if known, _ := fallback.(map[string]any); len(known) > 0 && !freeFormKey(key) || s.readsOnlyNames(path) {
 				if err := s.table(ctx, below, known, path); err != nil {
 					return err
 				}
@@ -133,7 +128,7 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 // nearly the name of another.
 func (s *unknownFinder) isRead(path values.Path, siblings map[string]any) bool {
 	key := path[len(path)-1]
-	if slices.ContainsFunc(s.texts, func(text string) bool { return strings.Contains(text, key) }) {
+	if s.inTexts(key) {
 		return true
 	}
 	switch s.plan.reads().Of(path) {
@@ -143,6 +138,34 @@ func (s *unknownFinder) isRead(path values.Path, siblings map[string]any) bool {
 		known := append(sortedKeys(siblings), s.namesRead(path[:len(path)-1])...)
 		return slices.Contains(known, key) || !slices.ContainsFunc(known, func(name string) bool { return misspelled(key, name) })
 	case reads.Never:
+	}
+	return false
+}
+
+func (s *unknownFinder) inTexts(key string) bool {
+	return slices.ContainsFunc(s.texts, func(text string) bool { return strings.Contains(text, key) })
+}
+
+func (s *unknownFinder) mentioned(key string) bool {
+	return s.inTexts(key) || s.plan.reads().Mentions(key)
+}
+
+// neverRead is about a key that the chart declares. Helm itself reads tags.
+func (s *unknownFinder) neverRead(path values.Path) bool {
+	return path[0] != "tags" && !slices.ContainsFunc(path, s.inTexts) && s.plan.reads().Of(path) == reads.Never
+}
+
+// differs reports whether a written value changes anything in its default. People start from a copy of the defaults.
+func differs(written, fallback any) bool {
+	table, ok := written.(map[string]any)
+	if !ok {
+		return written != nil && !reflect.DeepEqual(written, fallback)
+	}
+	defaults, _ := fallback.(map[string]any)
+	for key, below := range table {
+		if differs(below, defaults[key]) {
+			return true
+		}
 	}
 	return false
 }
@@ -177,7 +200,7 @@ func templatesIn(value any, into []string) []string {
 	return into
 }
 
-// freeFormKey reports whether a map of that name takes any key in every chart there is. Of the names that end in config
+// freeFormKey reports whether a map of that name takes any key, unless templates read it by name only. Of the names that end in config
 // only the plain one does: charts hand such a map on as a file.
 func freeFormKey(key string) bool {
 	lower := strings.ToLower(key)
@@ -194,17 +217,33 @@ func holdsAnchors(key string) bool {
 	return strings.HasPrefix(key, ".") || strings.HasPrefix(key, "x-")
 }
 
-// unknown reports a key; known are the names it could have been meant to be.
-func (s *unknownFinder) unknown(path values.Path, known func() []string) {
-	fault := s.warning(finding.UnknownValue, path)
-	fault.Message = "unknown key"
-	hint := func() string {
-		if near := Nearest(path[len(path)-1], known()); near != "" {
-			return "; did you mean " + strconv.Quote(near) + "?"
+// unknown reports a key with what it could have been meant to be: one of the known names, or the same key one level further down.
+func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string, siblings map[string]any) {
+	key, hint := path[len(path)-1], ""
+	if len(s.found) < maxHints {
+		hint = "; it may have no effect"
+		if s.rendered {
+			hint = "; it has no effect"
 		}
-		return "; it may have no effect"
+		if near := cmp.Or(Nearest(key, known()), oneLevelDown(key, siblings)); near != "" {
+			hint = "; did you mean " + strconv.Quote(near) + "?"
+		}
 	}
-	s.faults = append(s.faults, pendingFault{Fault: fault, hint: hint, rest: " " + s.source(nil, "")})
+	s.add(finding.UnknownValue, path, likely, "unknown key"+hint)
+}
+
+// oneLevelDown returns the path to a key in the only one of some maps that has it.
+func oneLevelDown(key string, siblings map[string]any) string {
+	var found []string
+	for name := range siblings {
+		if _, there := lookup(siblings, []string{name, key}); there {
+			found = append(found, name+"."+key)
+		}
+	}
+	if len(found) != 1 || key == "enabled" || key == "name" {
+		return ""
+	}
+	return found[0]
 }
 
 // nullWithoutEffect reports a null that deletes nothing, unless it takes away what a layer below it set. One that the chart's own
@@ -213,15 +252,11 @@ func (s *unknownFinder) nullWithoutEffect(path values.Path) {
 	if s.effective.SetAnywhere(path) {
 		return
 	}
-	fault := s.warning(finding.NullWithoutEffect, path)
-	fault.Message = "null has no effect, since the chart has no default here; remove it " + s.source(nil, "")
-	s.faults = append(s.faults, pendingFault{Fault: fault})
+	s.add(finding.NullWithoutEffect, path, true, "null has no effect, since the chart has no default here; remove it")
 }
 
-func (s *unknownFinder) warning(code finding.Code, path values.Path) finding.Fault {
+func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, message string) {
 	value, _ := s.effective.Lookup(path)
-	return finding.Fault{
-		Severity: finding.Warning, Code: code,
-		Value: values.Digest(map[string]any{"": value}),
-	}.At(s.effective.Origin(path))
+	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message + " " + s.source(nil, ""), Value: values.Digest(map[string]any{"": value})}
+	s.found = append(s.found, Suspect{Path: path, Fault: fault.At(s.effective.Origin(path)), Likely: likely})
 }

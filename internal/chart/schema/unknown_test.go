@@ -16,7 +16,7 @@ func TestWhatHasNoEffectIsNamed(t *testing.T) {
 		want   []string
 	}{
 		"known keys":      {values: "{global: {hosts: {domain: a.b}}, gitlab: {gitlab-shell: {replicas: 3}}, certmanager: {install: true}}", want: []string{}},
-		"switches":        {values: "{gitlab: {enabled: false}, tags: {x: true}}", want: []string{}},
+		"switches":        {values: "{gitlab: {enabled: false}}", want: []string{}},
 		"a schema's keys": {values: "{edition: ee, names: [a], store: {bucket: x}}", want: []string{}},
 		"a misspelled key of a subchart": {
 			values: "gitlab: {gitlab-shell: {replica: 3}}",

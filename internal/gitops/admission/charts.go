@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -37,7 +38,7 @@ const (
 // limits are those of a chart that anyone may have packed.
 func limits() chart.Limits {
 	small := chart.DefaultLimits()
-	small.Unpacked = min(small.Unpacked, 8<<20)
+	small.Unpacked = min(small.Unpacked, 32<<20)
 	return small
 }
 
@@ -64,7 +65,7 @@ type Charts struct {
 }
 
 // wanted is a chart as a release asks for it. The version may be a range.
-type wanted struct{ repository, name, version string }
+type wanted = chart.Query
 
 type held struct {
 	chart *chart.Chart
@@ -79,19 +80,19 @@ func NewCharts(resources client.Reader, options Options) *Charts {
 }
 
 // Chart returns a chart that is in memory. The error is a *gitops.UnreadError for any other.
-func (c *Charts) Chart(_ context.Context, repository, name, version string) (*chart.Chart, error) {
-	if !c.lists(hostOf(repository)) {
+func (c *Charts) Chart(_ context.Context, w chart.Query) (*chart.Chart, error) {
+	if !c.lists(hostOf(w.Repository)) {
 		return nil, &gitops.UnreadError{Reason: "the host of its repository is not listed in --release-chart-hosts"}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch found := c.held[wanted{repository, name, version}]; {
+	switch found := c.held[w]; {
 	case found.chart != nil:
 		return found.chart, nil
 	case found.err != nil:
-		return nil, &gitops.UnreadError{Reason: fmt.Sprintf("chart %s cannot be downloaded; the operator log says why", name)}
+		return nil, &gitops.UnreadError{Reason: fmt.Sprintf("chart %s cannot be downloaded; the operator log says why", w.Name)}
 	}
-	return nil, &gitops.UnreadError{Reason: fmt.Sprintf("chart %s is not downloaded yet", name)}
+	return nil, &gitops.UnreadError{Reason: fmt.Sprintf("chart %s is not downloaded yet", w.Name)}
 }
 
 // Start follows the releases until ctx ends.
@@ -127,7 +128,7 @@ func (c *Charts) follow(ctx context.Context) {
 		found = held{until: now.Add(chartLife)}
 		if found.chart, found.err = download(ctx, puller, w); found.err != nil {
 			logf.FromContext(ctx).WithName("charts").Info("the chart of a release cannot be downloaded",
-				"host", hostOf(w.repository), "chart", w.name, "version", w.version, "cause", found.err.Error())
+				"host", hostOf(w.Repository), "chart", w.Name, "version", w.Version, "cause", found.err.Error())
 		}
 		changed = true
 		c.put(w, found)
@@ -167,7 +168,7 @@ func download(ctx context.Context, puller *once.Puller, w wanted) (found *chart.
 			found, err = nil, errBroken
 		}
 	}()
-	found, err = puller.Chart(ctx, w.repository, w.name, w.version)
+	found, err = puller.Find(ctx, w)
 	if err != nil {
 		return nil, fmt.Errorf("download a chart: %w", err)
 	}
@@ -218,7 +219,7 @@ func (c *Charts) asked(ctx context.Context) []wanted {
 			releases, _ := gitops.Releases(&list.Items[i], sources{ctx, c.resources})
 			for _, release := range releases {
 				from, namespace := release.Chart, list.Items[i].GetNamespace()
-				w := wanted{from.Repository, from.Name, from.Version}
+				w := from.Query()
 				if from.Repository == "" || !c.lists(hostOf(from.Repository)) || known[namespace][w] {
 					continue
 				}
@@ -265,7 +266,7 @@ func (c *Charts) lists(host string) bool {
 	return host != "" && slices.ContainsFunc(c.options.Hosts, func(listed string) bool { return strings.EqualFold(listed, host) })
 }
 
-// listed sends requests to the hosts that are listed, and to no other that one of them leads to.
+// listed sends requests to the hosts that are listed, and to no other but the blob storage of a listed registry.
 type listed struct{ charts *Charts }
 
 // errNotListed says that a host is not listed.
@@ -273,8 +274,19 @@ var errNotListed = errors.New("the host is not listed in --release-chart-hosts")
 
 // RoundTrip sends a request.
 func (l listed) RoundTrip(request *http.Request) (*http.Response, error) {
-	if !l.charts.lists(request.URL.Host) {
+	if !l.charts.lists(request.URL.Host) && !l.toBlobStorage(request) {
 		return nil, fmt.Errorf("%s: %w", request.URL.Host, errNotListed)
 	}
 	return l.charts.options.Transport.RoundTrip(request) //nolint:wrapcheck // a round tripper hands on the error of the one below it
+}
+
+// toBlobStorage reports whether a listed registry redirected the download of a blob here, as ghcr.io and Docker Hub do. The registry
+// chooses that address, not the author of a release, and the content is checked against its digest.
+func (l listed) toBlobStorage(request *http.Request) bool {
+	if request.Response == nil || request.Response.Request == nil {
+		return false
+	}
+	from := request.Response.Request.URL
+	isBlob := regexp.MustCompile(`^/v2/([a-z0-9][\w.-]*/)+blobs/sha256:[0-9a-f]{64}$`).MatchString(from.RequestURI())
+	return isBlob && l.charts.lists(from.Host) && (request.URL.Scheme == "https" || from.Scheme == "http")
 }

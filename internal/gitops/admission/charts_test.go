@@ -1,6 +1,9 @@
 package admission
 
 import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -21,25 +24,45 @@ func large(t *testing.T) *chart.Chart {
 }
 
 func TestAChartThatIsDownloadedAgainTakesItsOwnPlace(t *testing.T) {
-	c, one, other := NewCharts(nil, Options{Hosts: []string{"a"}}), wanted{"https://a", "web", "1"}, wanted{"https://a", "web", "2"}
+	c, one, other := NewCharts(nil, Options{Hosts: []string{"a"}}), wanted{Repository: "https://a", Version: "1"}, wanted{Repository: "https://a", Version: "2"}
 	for range 2 {
 		c.put(one, held{chart: large(t)})
 	}
 	c.put(other, held{chart: large(t)})
-	if _, err := c.Chart(t.Context(), "https://a", "web", "1"); err != nil {
+	if _, err := c.Chart(t.Context(), one); err != nil {
 		t.Errorf("the first chart is gone: %v", err)
 	}
-	if _, err := c.Chart(t.Context(), "https://a", "web", "2"); err == nil {
+	if _, err := c.Chart(t.Context(), other); err == nil {
 		t.Error("there was room for both")
 	}
 }
 
 func TestNamespacesTakeTurnsWithTheirCharts(t *testing.T) {
-	many := map[string][]wanted{"b": {{name: "quiet"}}}
+	many := map[string][]wanted{"b": {{Name: "quiet"}}}
 	for i := range 2 * maxCharts {
-		many["a"] = append(many["a"], wanted{name: "greedy", version: string(rune('a' + i))})
+		many["a"] = append(many["a"], wanted{Name: "greedy", Version: string(rune('a' + i))})
 	}
-	if got := inTurns(many); len(got) != maxCharts || got[1].name != "quiet" {
+	if got := inTurns(many); len(got) != maxCharts || got[1].Name != "quiet" {
 		t.Errorf("got %d charts, the second is %v", len(got), got[1])
+	}
+}
+
+func TestOnlyABlobIsFollowedToAHostThatIsNotListed(t *testing.T) {
+	storage := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer storage.Close()
+	registry := httptest.NewServer(http.RedirectHandler(storage.URL, http.StatusTemporaryRedirect))
+	defer registry.Close()
+	client := http.Client{Transport: listed{NewCharts(nil, Options{Hosts: []string{hostOf(registry.URL)}, Transport: http.DefaultTransport})}}
+	blob := "/v2/charts/web/blobs/sha256:" + strings.Repeat("0", 64)
+	for address, allowed := range map[string]bool{
+		registry.URL + blob: true, registry.URL + blob + "?to=x": false, registry.URL + "/index.yaml": false, storage.URL + blob: false,
+	} {
+		response, err := client.Get(address)
+		if err == nil {
+			_ = response.Body.Close()
+		}
+		if (err == nil) != allowed {
+			t.Errorf("%s: %v", address, err)
+		}
 	}
 }

@@ -31,7 +31,7 @@ type Output struct {
 	Files map[string]string
 	// LookedUp names the templates that called lookup.
 	LookedUp []string
-	// APIs are those that templates looked for in .Capabilities.APIVersions, the most recent last.
+	// APIs are those that the failing template looked for in .Capabilities.APIVersions, the most recent last.
 	APIs []string
 	// Volatile says that a template used randomness or the clock.
 	Volatile bool
@@ -128,7 +128,7 @@ func (r *run) all(files []file, scopes map[string]common.Values) error {
 		}
 		scope := scopes[f.basePath]
 		scope["Template"] = common.Values{"Name": f.name, "BasePath": f.basePath}
-		r.lookedUp = false
+		r.lookedUp, r.out.APIs = false, nil
 		text, err := r.execute(r.set.Lookup(f.name), scope)
 		if r.lookedUp {
 			r.out.LookedUp = append(r.out.LookedUp, f.name)
@@ -143,6 +143,7 @@ func (r *run) all(files []file, scopes map[string]common.Values) error {
 			uncertain = asHelmReports(err)
 		}
 	}
+	r.out.APIs = nil
 	return uncertain
 }
 

@@ -1,12 +1,11 @@
 package once
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
-	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -15,54 +14,86 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/google/go-containerregistry/pkg/name"
-	"github.com/google/go-containerregistry/pkg/registry"
-	"github.com/google/go-containerregistry/pkg/v1/empty"
-	"github.com/google/go-containerregistry/pkg/v1/mutate"
-	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/google/go-containerregistry/pkg/v1/static"
-	"github.com/google/go-containerregistry/pkg/v1/types"
-
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
-// repository serves versions of a chart, to those who have the password, and counts the requests.
-func repository(t *testing.T, requests *atomic.Int64, versions ...string) *httptest.Server {
+// site is a chart repository. Its files are keyed by their escaped path.
+type site struct {
+	files    map[string][]byte
+	password string
+	// busy is how many requests are still answered with 429 or 503.
+	busy, requests atomic.Int64
+}
+
+// newSite lists versions of the chart web, with archives below a prefix.
+func newSite(t *testing.T, prefix string, versions ...string) *site {
 	t.Helper()
-	var index strings.Builder
-	index.WriteString("apiVersion: v1\nentries:\n  web:\n")
-	archives := map[string][]byte{}
+	s := &site{files: map[string][]byte{}}
+	index := []byte("apiVersion: v1\nentries:\n  web:\n")
 	for _, version := range versions {
-		file := "/charts/web-" + version + ".tgz"
-		archives[file] = build.Packed(t, version, "")
-		sum := sha256.Sum256(archives[file])
-		fmt.Fprintf(&index, "  - {apiVersion: v2, name: web, version: %s, digest: %s, urls: [web-%s.tgz]}\n", version, hex.EncodeToString(sum[:]), version)
+		packed := build.Packed(t, version, "")
+		s.files["/a%2Fb/web:"+version] = packed
+		index = fmt.Appendf(index, "  - {version: %s, digest: %q, urls: [%q]}\n", version, digestOf(packed), prefix+"/web:"+version)
 	}
-	archives["/charts/index.yaml"] = []byte(index.String())
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		if _, password, _ := r.BasicAuth(); password != "open sesame" {
-			w.WriteHeader(http.StatusUnauthorized)
-			return
-		}
-		if content, ok := archives[r.URL.Path]; ok {
-			_, _ = w.Write(content)
-			return
-		}
+	s.files["/a%2Fb/index.yaml"] = index
+	return s
+}
+
+func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	s.requests.Add(1)
+	_, password, _ := r.BasicAuth()
+	switch content, busy := s.files[r.URL.EscapedPath()], s.busy.Add(-1); {
+	case busy >= 0:
+		w.Header().Set("Retry-After", "0")
+		w.WriteHeader([]int{http.StatusTooManyRequests, http.StatusServiceUnavailable}[busy%2])
+	case password != s.password:
+		w.WriteHeader(http.StatusUnauthorized)
+	case content == nil:
 		http.NotFound(w, r)
-	}))
+	default:
+		_, _ = w.Write(content)
+	}
+}
+
+// serve returns the address of the repository. It has %2F in it, as those of GitLab's package registry do.
+func (s *site) serve(t *testing.T) string {
+	t.Helper()
+	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
-	return server
+	return server.URL + "/a%2Fb"
+}
+
+func plainOptions(t *testing.T) Options {
+	t.Helper()
+	return Options{Folder: t.TempDir(), Limits: chart.DefaultLimits(), AllowHTTP: true}
+}
+
+// finds checks the version that a new run gets.
+func finds(t *testing.T, options Options, q chart.Query, want string) {
+	t.Helper()
+	if got, err := New(options).Find(t.Context(), q); err != nil {
+		t.Errorf("%s: %v", q, err)
+	} else if got.Ref.Version != want {
+		t.Errorf("%s: got %s, want %s", q, got.Ref, want)
+	}
+}
+
+func fails(t *testing.T, options Options, q chart.Query, want error) {
+	t.Helper()
+	if _, err := New(options).Find(t.Context(), q); !errors.Is(err, want) || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("%s: got %v, want %v", q, err, want)
+	}
+}
+
+func web(repository, version string) chart.Query {
+	return chart.Query{Repository: repository, Name: "web", Version: version}
 }
 
 func TestAChartOfARepositoryIsDownloadedOnce(t *testing.T) {
-	var requests atomic.Int64
-	server := repository(t, &requests, "1.0.0", "1.2.0", "2.0.0-rc.1")
-	options := Options{
-		Folder: t.TempDir(), Limits: chart.DefaultLimits(), Transport: server.Client().Transport,
-		User: func(string) string { return "me:open%20sesame" },
-	}
+	s := newSite(t, ".", "1.0.0", "1.2.0", "2.0.0-rc.1")
+	address, options := s.serve(t), plainOptions(t)
 	puller := New(options)
 	for _, c := range []struct {
 		version, want string
@@ -70,86 +101,88 @@ func TestAChartOfARepositoryIsDownloadedOnce(t *testing.T) {
 	}{
 		{"1.x", "1.2.0", 2}, {"1.x", "1.2.0", 0}, {"", "1.2.0", 0}, {"1.0.0", "1.0.0", 1}, {">=1.0.0-0", "2.0.0-rc.1", 1},
 	} {
-		requests.Store(0)
-		got, err := puller.Chart(t.Context(), server.URL+"/charts", "web", c.version)
-		if err != nil || got.Ref.Version != c.want || requests.Load() != c.requests {
-			t.Errorf("version %q: got %v (%v) after %d requests, want %s after %d", c.version, got, err, requests.Load(), c.want, c.requests)
+		got, err := puller.Find(t.Context(), web(address, c.version))
+		if requests := s.requests.Swap(0); err != nil || got.Ref.Version != c.want || requests != c.requests {
+			t.Errorf("version %q: %v after %d requests, want %s after %d", c.version, err, requests, c.want, c.requests)
 		}
 	}
-	requests.Store(0)
-	if got, err := New(options).Chart(t.Context(), server.URL+"/charts", "web", "1.0.0"); err != nil || got.Ref.Version != "1.0.0" || requests.Load() != 0 {
-		t.Errorf("the next run got %v (%v) after %d requests", got, err, requests.Load())
+	if finds(t, options, web(address, "1.0.0"), "1.0.0"); s.requests.Load() != 1 {
+		t.Error("the next run reads more than the index")
 	}
-	if _, err := puller.Chart(t.Context(), server.URL+"/charts", "web", "3.x"); !errors.Is(err, ErrNoVersion) {
-		t.Errorf("a version that does not exist: %v", err)
+	fails(t, options, web(address, "3.x"), chart.ErrUnavailable)
+	fails(t, options, chart.Query{Repository: address, Name: "../other"}, chart.ErrUnavailable)
+	fails(t, options, web(address+"/moved", ""), pull.ErrMissing)
+}
+
+func TestTheCacheAnswersOfflineAndWhileTheServerIsDown(t *testing.T) {
+	s := newSite(t, ".", "1.0.0", "1.2.0")
+	address, options := s.serve(t), plainOptions(t)
+	s.busy.Store(3)
+	finds(t, options, web(address, "~1.0"), "1.0.0")
+	s.busy.Store(100)
+	finds(t, options, web(address, "~1.0"), "1.0.0")
+	fails(t, options, web(address, "1.2.0"), pull.StatusError(http.StatusTooManyRequests))
+
+	options.Offline = true
+	s.requests.Store(0)
+	finds(t, options, web(address, "~1.0"), "1.0.0")
+	fails(t, options, web(address, "1.x"), chart.ErrNotCached) // 1.0.0 is not what it selects.
+	cache(options.Folder).write(archiveFile(digestOf(s.files["/a%2Fb/web:1.0.0"])), s.files["/a%2Fb/web:1.2.0"])
+	fails(t, options, web(address, "~1.0"), chart.ErrNotCached)
+	if _, err := New(options).File(t.Context(), address, false); err == nil || s.requests.Load() > 0 {
+		t.Error("an offline run asks the server")
 	}
 }
 
-func TestAPasswordIsInNoMessage(t *testing.T) {
-	var requests atomic.Int64
-	server := repository(t, &requests, "1.0.0")
-	puller := New(Options{
-		Limits: chart.DefaultLimits(), Transport: server.Client().Transport, User: func(string) string { return "me:hunter2" },
-	})
-	for _, name := range []string{"web", "other", "%zz"} {
-		_, err := puller.Chart(t.Context(), server.URL+"/charts", name, "")
-		if err == nil || strings.Contains(err.Error(), "hunter2") {
-			t.Errorf("chart %s: %v", name, err)
-		}
-	}
+func TestCredentialsReachAnotherHostOnlyOnRequest(t *testing.T) {
+	archives := newSite(t, ".", "1.0.0")
+	archives.password = "hunter2"
+	index := newSite(t, archives.serve(t), "1.0.0")
+	index.password = "hunter2"
+	options := plainOptions(t)
+	options.Repositories = []Repository{{Name: "acme", URL: index.serve(t) + "/", Username: "me", Password: "hunter2"}}
+	fails(t, options, web("@acme", ""), pull.StatusError(http.StatusUnauthorized))
+	options.Repositories[0].PassCredentials = true
+	finds(t, options, web("alias:acme", ""), "1.0.0")
+	options.AllowHTTP = false
+	fails(t, options, web("@acme", "1.x"), pull.ErrPlainHTTP)
 }
 
-func TestAChartOfARegistryIsDownloadedOnce(t *testing.T) {
-	var requests atomic.Int64
-	inner := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		inner.ServeHTTP(w, r)
-	}))
+func TestHelmsCertificatesAreUsed(t *testing.T) {
+	server := httptest.NewUnstartedServer(newSite(t, ".", "1.0.0"))
+	server.TLS = &tls.Config{ClientAuth: tls.RequireAnyClientCert}
+	server.StartTLS()
 	defer server.Close()
-	host := strings.TrimPrefix(server.URL, "http://")
-	for _, version := range []string{"1.0.0", "1.1.0"} {
-		image, err := mutate.AppendLayers(
-			mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), "application/vnd.cncf.helm.config.v1+json"),
-			static.NewLayer(build.Packed(t, version, ""), "application/vnd.cncf.helm.chart.content.v1.tar+gzip"),
-		)
-		if err != nil {
-			t.Fatal(err)
-		}
-		tag, err := name.NewTag(host + "/charts/web:" + version)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := remote.Write(tag, image); err != nil {
-			t.Fatal(err)
-		}
+	key, err := x509.MarshalPKCS8PrivateKey(server.TLS.Certificates[0].PrivateKey)
+	if err != nil {
+		t.Fatal(err)
 	}
-	options := Options{Folder: t.TempDir(), Limits: chart.DefaultLimits(), AllowHTTP: true}
-	for version, want := range map[string]string{"1.0.0": "1.0.0", "*": "1.1.0"} {
-		got, err := New(options).Chart(t.Context(), "oci://"+host+"/charts", "web", version)
-		if err != nil || got.Ref.Version != want {
-			t.Errorf("version %q: got %v (%v), want %s", version, got, err, want)
+	certFile := stored(t, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	keyFile := stored(t, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))
+	for settings, works := range map[Repository]bool{
+		{CAFile: certFile}: false, {CertFile: certFile, KeyFile: keyFile}: false,
+		{CAFile: certFile, CertFile: certFile, KeyFile: keyFile}: true, {SkipTLSVerify: true, CertFile: certFile, KeyFile: keyFile}: true,
+	} {
+		settings.URL = server.URL + "/a%2Fb"
+		options := Options{Limits: chart.DefaultLimits(), Repositories: []Repository{settings}}
+		if _, err := New(options).Find(t.Context(), web(settings.URL, "")); (err == nil) != works {
+			t.Errorf("%+v: %v", settings, err)
 		}
-	}
-	requests.Store(0)
-	if _, err := New(options).Chart(t.Context(), "oci://"+host+"/charts", "web", "1.0.0"); err != nil || requests.Load() > 0 {
-		t.Errorf("the next run ended with %v after %d requests", err, requests.Load())
 	}
 }
 
-func TestNothingIsKeptOutsideOfTheFolder(t *testing.T) {
-	var requests atomic.Int64
-	server := repository(t, &requests, "1.0.0")
-	above := t.TempDir()
-	puller := New(Options{
-		Folder: filepath.Join(above, "cache"), Limits: chart.DefaultLimits(), Transport: server.Client().Transport,
-		User: func(string) string { return "me:open%20sesame" },
-	})
-	for _, name := range []string{"../../web", "web", `..\web`} {
-		_, _ = puller.Chart(t.Context(), server.URL+"/charts", name, "1.0.0") // only what is on disk matters
+func TestARemoteFileMayHaveSeveralMegabytes(t *testing.T) {
+	s := &site{files: map[string][]byte{"/a%2Fb/install.yaml": make([]byte, 3<<20)}}
+	if text, err := New(plainOptions(t)).File(t.Context(), s.serve(t)+"/install.yaml", false); len(text) != 3<<20 {
+		t.Errorf("got %d bytes (%v)", len(text), err)
 	}
-	entries, err := os.ReadDir(above)
-	if err != nil || len(entries) != 1 {
-		t.Errorf("found %v (%v)", entries, err)
+}
+
+func stored(t *testing.T, content []byte) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "config.json")
+	if err := os.WriteFile(file, content, 0o600); err != nil {
+		t.Fatal(err)
 	}
+	return file
 }

@@ -3,6 +3,7 @@ package reads
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"text/template/parse"
 )
@@ -30,28 +31,36 @@ type maker struct {
 
 // call returns what a named template prints when it is called on dot.
 func (r *reader) call(name string, dot value) value {
-	tree := r.templates[name]
-	if tree == nil || tree.Root == nil {
-		return value{}
+	var out value
+	for _, tree := range r.templates[name] {
+		out = out.and(r.run(tree, dot))
 	}
-	return r.run(tree.Root, name, dot)
+	return out
 }
 
-func (r *reader) run(root parse.Node, name string, dot value) value {
-	id := fmt.Sprint(r.scope, " ", name, " ", idOf(dot))
+// call identifies a frame.
+type call struct {
+	scope int
+	tree  *parse.Tree
+	dot   string
+}
+
+func (r *reader) run(tree *parse.Tree, dot value) value {
+	id := call{r.scope, tree, idOf(dot)}
 	if f, ok := r.frames[id]; ok {
 		return f.out // of a call under way it is what is known so far
 	}
 	f := &frame{root: dot, dot: dot}
 	r.frames[id] = f
-	r.walk(f, root)
+	r.walk(f, tree.Root)
 	return f.out
 }
 
 func idOf(v value) string {
 	var b strings.Builder
 	for _, p := range v.places {
-		fmt.Fprintf(&b, "%d,", p.id)
+		b.WriteString(strconv.Itoa(p.id))
+		b.WriteByte(',')
 	}
 	if len(v.texts) > 0 {
 		fmt.Fprintf(&b, "%q", v.texts)
@@ -92,6 +101,7 @@ func (r *reader) block(f *frame, dot value, n *parse.BranchNode, enter func(valu
 	vars := len(f.vars)
 	f.assigned = false
 	v := r.pipe(f, n.Pipe)
+	v.markTested()
 	enter(v)
 	r.walk(f, n.List)
 	if n.NodeType == parse.NodeRange && f.assigned { // Perhaps after it was read.

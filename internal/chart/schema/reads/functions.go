@@ -24,6 +24,8 @@ func (r *reader) function(node parse.Node, name string, args []value) value {
 		return r.partOf(name, args)
 	case "merge", "mergeOverwrite", "mustMerge", "mustMergeOverwrite":
 		return r.merge(args)
+	case "not":
+		nth(args, 0).markTested()
 	case "print", "printf":
 		return printed(name, args)
 	case "kindOf", "kindIs", "typeOf", "typeIs", "typeIsLike":

@@ -19,7 +19,9 @@ type place struct {
 	whole bool
 	// typed says that a template asks for its type.
 	typed bool
-	used  int // the pass in which that was seen last
+	// tested says that a template branches on it.
+	tested bool
+	used   int // the pass in which that was seen last
 
 	// made says that templates made the map, so that it has only what they put there.
 	made bool
@@ -85,6 +87,9 @@ func (v value) equal(other value) bool {
 
 // field returns what a key leads to.
 func (r *reader) field(v value, key string) value {
+	if key == "AsMap" { // A method of .Values.
+		return v
+	}
 	return r.follow(v, func(p *place) value {
 		if p.made {
 			return p.held[key].and(p.held[anyKey])

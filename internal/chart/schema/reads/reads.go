@@ -13,19 +13,20 @@ import (
 
 // Tree knows which values of a chart its templates read. The zero value takes all for read.
 type Tree struct {
-	root *read // nil where the templates were too much to follow
+	root  *read // nil where the templates were too much to follow
+	words map[string]bool
 }
 
 // read is what is known of one place in the values: the keys below it that templates ask for, what they read of any key, and
 // whether they use it as a whole.
 type read struct {
-	keys  map[string]*read
-	each  *read
-	whole bool
-	typed bool
+	keys          map[string]*read
+	each          *read
+	whole         bool
+	typed, tested bool
 }
 
-// summary turns places into what is kept of them, as long as the chart is. All that have nothing below them are four.
+// summary turns places into what is kept of them, as long as the chart is. All that have nothing below them are eight.
 type summary map[any]*read
 
 func (s summary) of(p *place) *read {
@@ -34,12 +35,12 @@ func (s summary) of(p *place) *read {
 	}
 	id := any(p)
 	if len(p.keys) == 0 && p.each == nil {
-		id = [2]bool{p.whole, p.typed}
+		id = [3]bool{p.whole, p.typed, p.tested}
 	}
 	if s[id] != nil {
 		return s[id]
 	}
-	out := &read{whole: p.whole, typed: p.typed, each: s.of(p.each)}
+	out := &read{whole: p.whole, typed: p.typed, tested: p.tested, each: s.of(p.each)}
 	s[id] = out
 	if len(p.keys) > 0 {
 		out.keys = make(map[string]*read, len(p.keys))
@@ -105,25 +106,11 @@ func (t *Tree) AsksType(path []string) bool {
 
 // at returns the places that a path may lead to, and whether it leads through a map that is used as a whole.
 func (t *Tree) at(path []string) (places []*read, whole bool) {
-	if t.root == nil {
-		return nil, true
+	for i := range len(path) + 1 {
+		places = t.named(path[:i])
+		whole = whole || slices.ContainsFunc(places, func(p *read) bool { return p.whole })
 	}
-	places = []*read{t.root}
-	for _, key := range path {
-		var next []*read
-		for _, p := range places {
-			for _, below := range []*read{p.keys[key], p.each} {
-				if below != nil {
-					next = append(next, below)
-				}
-			}
-		}
-		if slices.ContainsFunc(places, func(p *read) bool { return p.whole }) {
-			return nil, true
-		}
-		places = next
-	}
-	return places, slices.ContainsFunc(places, func(p *read) bool { return p.whole })
+	return places, whole || t.root == nil
 }
 
 // maxPasses bounds how often the templates are gone through, and maxSteps how many of their parts are looked at.
@@ -134,14 +121,16 @@ const (
 
 // reader follows the templates of a chart with its subcharts.
 type reader struct {
-	templates map[string]*parse.Tree
+	templates map[string][]*parse.Tree
+	files     map[string]parsed // by their text
+	words     map[string]bool
 	scopes    []scope
 	scope     int // the one whose templates run
 	places    int
 	pass      int
 	steps     int
 	changed   bool
-	frames    map[string]*frame
+	frames    map[call]*frame
 	makers    map[maker]*place
 }
 
@@ -154,18 +143,18 @@ type scope struct {
 
 // Of reads the templates of a loaded chart. It does not change the chart.
 func Of(c *helmchart.Chart) *Tree {
-	r := &reader{templates: map[string]*parse.Tree{}, makers: map[maker]*place{}}
+	r := &reader{templates: map[string][]*parse.Tree{}, files: map[string]parsed{}, words: map[string]bool{}, makers: map[maker]*place{}}
 	root, globals := r.place(0), r.place(1)
 	r.chart(c, c.Name(), root, globals)
 	for r.pass = 1; r.pass <= maxPasses; r.pass++ {
-		r.changed, r.frames = false, map[string]*frame{}
+		r.changed, r.frames = false, map[call]*frame{}
 		for i, s := range r.scopes {
 			r.scope = i
 			for _, file := range s.files {
 				r.use(r.call(file, s.dot))
 			}
 			for _, text := range s.texts {
-				r.use(r.run(text.Root, "text "+text.Name, s.dot))
+				r.use(r.run(text, s.dot))
 			}
 		}
 		if !r.changed {
@@ -173,28 +162,28 @@ func Of(c *helmchart.Chart) *Tree {
 		}
 	}
 	if r.steps > maxSteps {
-		return &Tree{}
+		return &Tree{words: r.words}
 	}
-	return &Tree{root: summary{}.of(root)}
+	return &Tree{root: summary{}.of(root), words: r.words}
 }
 
-// chart adds a chart that has a name in its parent, and its subcharts. Deeper charts come first, so that a template of the
-// parent replaces one of the same name.
-func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) {
+// chart adds a chart that has a name in its parent, and its subcharts. It returns the dot of its templates.
+func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) value {
 	at.keys = map[string]*place{chartutil.GlobalKey: globals}
+	subcharts := map[string]value{}
 	for _, sub := range c.Dependencies() {
 		for _, name := range names(c, sub) {
-			r.chart(sub, fullName+"/charts/"+name, r.child(at, name), globals)
+			subcharts[name] = r.chart(sub, fullName+"/charts/"+name, r.child(at, name), globals)
 		}
 	}
 	for _, wanted := range c.Metadata.Dependencies {
-		if wanted != nil {
+		if wanted != nil && wanted.Condition != "" {
 			for condition := range strings.SplitSeq(wanted.Condition, ",") {
-				r.fields(value{places: []*place{at}}, strings.Split(strings.TrimSpace(condition), "."))
+				r.fields(value{places: []*place{at}}, strings.Split(strings.TrimSpace(condition), ".")).markTested()
 			}
 		}
 	}
-	s := scope{dot: r.context(fullName, at)}
+	s := scope{dot: r.context(fullName, at, subcharts)}
 	for _, file := range c.Templates {
 		name := path.Join(fullName, file.Name)
 		r.parse(name, string(file.Data))
@@ -203,10 +192,14 @@ func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) 
 		}
 	}
 	for _, file := range c.Files {
+		if strings.HasPrefix(file.Name, "crds/") && !strings.Contains(string(file.Data), ".Values") {
+			continue
+		}
 		s.texts = append(s.texts, r.text(path.Join(fullName, file.Name), string(file.Data))...)
 	}
 	s.texts = append(s.texts, r.textsIn(fullName, c.Values)...)
 	r.scopes = append(r.scopes, s)
+	return s.dot
 }
 
 // names returns the names a subchart has in its parent: its own, or its aliases.
@@ -230,25 +223,16 @@ func names(parent, sub *helmchart.Chart) []string {
 }
 
 // context is the dot of a chart's templates.
-func (r *reader) context(fullName string, values *place) value {
+func (r *reader) context(fullName string, values *place, subcharts map[string]value) value {
 	template := r.made(map[string]value{"BasePath": textValue(fullName + "/templates")})
-	return r.made(map[string]value{"Values": {places: []*place{values}}, "Template": template})
+	metadata := r.made(map[string]value{"Name": textValue(path.Base(fullName))})
+	return r.made(map[string]value{"Values": {places: []*place{values}}, "Template": template, "Chart": metadata, "Subcharts": r.made(subcharts)})
 }
 
 func (r *reader) made(held map[string]value) value {
 	p := r.place(0)
 	p.made, p.held = true, held
 	return value{places: []*place{p}}
-}
-
-func (r *reader) parse(name, text string) *parse.Tree {
-	tree := parse.New(name)
-	tree.Mode = parse.SkipFuncCheck
-	if _, err := tree.Parse(text, "", "", r.templates); err != nil {
-		return nil // It fails every render, which says so.
-	}
-	r.templates[name] = tree
-	return tree
 }
 
 // text returns a text that tpl may evaluate, if there is anything to evaluate in it.

@@ -1,0 +1,151 @@
+package chartcheck
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	helmchart "helm.sh/helm/v3/pkg/chart"
+	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// Assumed says which of a release's capabilities are defaults and not facts about its cluster.
+type Assumed struct {
+	// APIs says that the cluster may serve more of them, and KubeVersion that it may run another version.
+	APIs, KubeVersion bool
+}
+
+const (
+	// maxGuesses is how many failures in a row are put down to the cluster.
+	maxGuesses = 16
+	// maxAPIGuesses is how many APIs are added to get past one failure.
+	maxAPIGuesses = 8
+)
+
+// Fitted returns the release with capabilities under which a failed render gets further, and false if no assumption is behind the failure.
+func (r Release) Fitted(ctx context.Context, tools Tools, assumed Assumed, err error) (Release, bool) {
+	g := guess{release: r, renderer: tools.Renderer}
+	g.failure, _ = errors.AsType[*render.Error](err)
+	for i := range maxGuesses {
+		helped := g.failure != nil && (assumed.APIs && g.moreAPIs(ctx) || assumed.KubeVersion && g.otherVersion(ctx))
+		if !helped {
+			return g.release, i > 0
+		}
+	}
+	return g.release, true
+}
+
+// guess is a release with how its render fails; nil if it does not.
+type guess struct {
+	release  Release
+	renderer Renderer
+	failure  *render.Error
+}
+
+func (g guess) rendered(ctx context.Context) guess {
+	_, err := g.renderer.Render(ctx, g.release.Request())
+	g.failure, _ = errors.AsType[*render.Error](err)
+	return g
+}
+
+func (g guess) getsPast(earlier *render.Error) bool {
+	return g.failure == nil || chartSpoke(g.failure) && g.failure.Error() != earlier.Error()
+}
+
+// moreAPIs adds the APIs that the failing template looked for, the last first.
+func (g *guess) moreAPIs(ctx context.Context) bool {
+	trial := *g
+	for range maxAPIGuesses {
+		served := trial.release.Capabilities.APIVersions
+		missing := slices.DeleteFunc(slices.Clone(trial.failure.APIs), func(api string) bool {
+			return slices.Contains(served, api) || isRetired(api) && !strings.Contains(g.failure.Text, api)
+		})
+		if len(missing) == 0 {
+			break
+		}
+		trial.release.Capabilities.APIVersions = append(slices.Clip(served), missing[len(missing)-1])
+		if trial = trial.rendered(ctx); trial.getsPast(g.failure) {
+			*g = trial
+			return true
+		}
+	}
+	return false
+}
+
+// isRetired recognizes the old APIs of Kubernetes that charts fall back to. Assuming one would hide a failure on every current cluster.
+func isRetired(api string) bool {
+	group, _, _ := strings.Cut(api, "/")
+	return strings.Contains(api, "beta") && (!strings.Contains(group, ".") || group == "networking.k8s.io")
+}
+
+func (g *guess) otherVersion(ctx context.Context) bool {
+	// A template that does not speak of Kubernetes must render completely: the version may only have led it to another failure.
+	aboutVersion := strings.Contains(strings.ToLower(g.failure.Text), "kubernetes")
+	for _, version := range g.versions() {
+		trial := *g
+		trial.release.Capabilities.KubeVersion = version
+		if trial = trial.rendered(ctx); trial.failure == nil || g.failure.KubeVersions != "" || aboutVersion && trial.getsPast(g.failure) &&
+			!strings.Contains(strings.ToLower(trial.failure.Text), "kubernetes") {
+			*g = trial
+			return true
+		}
+	}
+	return false
+}
+
+// versions returns those to try: the nearest that Chart.yaml allows, or some recent ones if a template may have looked at the version.
+func (g guess) versions() []string {
+	name := func(offset, patch int) string { return fmt.Sprintf("v1.%d.%d", builtin.Release+offset, patch) }
+	if allowed := g.failure.KubeVersions; allowed != "" {
+		for distance := range builtin.Release {
+			for _, version := range []string{name(-distance, 0), name(-distance, 99), name(distance, 0), name(distance, 99)} {
+				if chartutil.IsCompatibleRange(allowed, version) {
+					return []string{version}
+				}
+			}
+		}
+	}
+	if loaded, err := g.release.Chart.Shared(); err != nil || !chartSpoke(g.failure) || !readsKubeVersion(loaded) {
+		return nil
+	}
+	return []string{name(-1, 0), name(-3, 0), name(-5, 0), name(-8, 0), name(1, 0)}
+}
+
+func readsKubeVersion(c *helmchart.Chart) bool {
+	return slices.ContainsFunc(c.Templates, func(f *helmchart.File) bool { return bytes.Contains(f.Data, []byte(".KubeVersion")) }) ||
+		slices.ContainsFunc(c.Dependencies(), readsKubeVersion)
+}
+
+// VersionWarning reports that the release is checked with another Kubernetes version than the default, if it is.
+func (r Release) VersionWarning(byDefault string) []finding.Fault {
+	if r.Capabilities.KubeVersion == byDefault {
+		return nil
+	}
+	f := Fault(finding.Warning, finding.KubeVersionAssumed, r.Fields.Chart, fmt.Sprintf(
+		"chart %s does not render for the default Kubernetes version %s, so it is checked for %s", r.Chart.Ref, byDefault, r.Capabilities.KubeVersion))
+	f.Remedy = "set --kube-version to that of the cluster"
+	return []finding.Fault{f}
+}
+
+// AfterLookup turns the findings of a render that failed after a lookup into "not checked". Argo CD and Kustomize run "helm template",
+// whose lookups find nothing either, so for them the failure is certain.
+func (r Release) AfterLookup(faults []finding.Fault, err error) []finding.Fault {
+	if failure, ok := errors.AsType[*render.Error](err); !ok || !failure.AfterLookup || r.Applier == ArgoCD || r.Applier == Kustomize {
+		return faults
+	}
+	for i := range faults {
+		if f := &faults[i]; f.Code == finding.RenderFailed {
+			f.Severity, f.Code, f.Unchecked = finding.Warning, finding.RenderSkipped, finding.NeedsLookup
+			f.Message = "a template fails after lookup, which finds nothing without a cluster: " + f.Message
+			f.Remedy = "pass the looked-up data as values, or ignore RenderSkipped for this release"
+		}
+	}
+	return faults
+}

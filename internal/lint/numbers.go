@@ -1,0 +1,65 @@
+package lint
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// numbers warns where a chart expects a string and prints a number differently from how it was written, such as 4.10 as 4.1.
+func (w written) numbers(e *Entry) {
+	if e.Release.Rendered == nil || e.Release.Tools.Schemas == nil {
+		return
+	}
+	for _, leaf := range e.Release.Effective.Leaves() {
+		number, ok := leaf.Value.(float64)
+		// The message shows the value, so one that is masked is left out.
+		if !ok || leaf.Origin.Field == "" || strings.HasPrefix(leaf.Text(), "[") || !e.Release.expectsString(leaf.Path) {
+			continue
+		}
+		at, printed := e.Locate(finding.Fault{}.At(leaf.Origin)), fmt.Sprint(number)
+		literal := numberLiteral(w.linesFrom(e, at), leaf.Path[len(leaf.Path)-1], number)
+		// Templates often convert a large number, which is then right.
+		if literal == "" || literal == printed || strings.Contains(printed, "e+") && !e.Release.renders(printed) {
+			continue
+		}
+		f := chartcheck.Fault(finding.Warning, finding.ValueMisread, "", fmt.Sprintf("%s is a number, which templates print as %s", literal, printed))
+		f.Remedy = fmt.Sprintf("write %q", literal)
+		e.Add(f.At(leaf.Origin))
+	}
+}
+
+// expectsString goes by the chart's default, or else by the name. A CPU quantity means the same in any notation.
+func (r *Release) expectsString(path values.Path) bool {
+	key := strings.ToLower(path[len(path)-1])
+	if strings.HasSuffix(key, "tag") || strings.HasSuffix(key, "version") {
+		return true
+	}
+	_, isString, _ := unstructured.NestedString(r.Tools.Schemas.Known(r.Chart), path...)
+	return isString && !strings.Contains(key, "cpu")
+}
+
+// numberLiteral returns how the first of some lines spells the number at a key, or nothing if it does not.
+func numberLiteral(lines []string, key string, number float64) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	pattern := regexp.MustCompile(regexp.QuoteMeta(key) + `["']?\s*:\s*(?:&\S+\s+)?([\d.][\w.+-]*)`)
+	for _, match := range pattern.FindAllStringSubmatch(lines[0], -1) {
+		if tree, err := values.Decode([]byte("v: " + match[1])); err == nil && tree["v"] == number {
+			return match[1]
+		}
+	}
+	return ""
+}
+
+func (r *Release) renders(text string) bool {
+	return slices.ContainsFunc(r.Manifest().Objects, func(o Staged) bool { return strings.Contains(fmt.Sprint(o.Object.Object), text) })
+}

@@ -1,0 +1,2 @@
+one: {a: x}
+two: {b: x}

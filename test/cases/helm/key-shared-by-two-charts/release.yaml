@@ -1,0 +1,21 @@
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: web, namespace: argocd}
+spec:
+  project: default
+  destination: {name: in-cluster, namespace: web}
+  source:
+    repoURL: https://git.example.com/team/fleet.git
+    path: web
+    helm: {valueFiles: [../shared.yaml]}
+---
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: api, namespace: argocd}
+spec:
+  project: default
+  destination: {name: in-cluster, namespace: web}
+  source:
+    repoURL: https://git.example.com/team/fleet.git
+    path: api
+    helm: {valueFiles: [../shared.yaml]}

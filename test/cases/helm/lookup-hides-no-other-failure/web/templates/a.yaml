@@ -1,0 +1,1 @@
+{{ required "set host" .Values.host }}

@@ -1,0 +1,1 @@
+{build: "", printed: true, exact: "", cpu: 100m, converted: ""}

@@ -1,0 +1,1 @@
+sub: {a: null}

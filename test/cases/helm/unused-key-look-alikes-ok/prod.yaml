@@ -1,0 +1,5 @@
+shared:
+  name: &name x
+a: *name
+issuer: x
+legacy: 1
