@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -16,13 +17,16 @@ const onSchedule = "Schedule"
 
 // retentionBody is a retention policy.
 type retentionBody struct {
+	ID        int64                `json:"id,omitempty"`
 	Algorithm string               `json:"algorithm"`
 	Rules     []retentionRuleBody  `json:"rules"`
 	Trigger   retentionTriggerBody `json:"trigger"`
 	Scope     retentionScopeBody   `json:"scope"`
 
 	project string
-	dryRun  bool
+	// owner is the marker for a policy that is created.
+	owner  string
+	dryRun bool
 }
 
 type retentionScopeBody struct {
@@ -47,6 +51,16 @@ type retentionTriggerBody struct {
 
 type retentionSettingsBody struct {
 	Cron *string `json:"cron,omitempty"`
+	// Owner marks a policy that a resource created. Harbor stores unknown settings, and its web page sends them back.
+	Owner string `json:"portcullis_owner,omitempty"`
+}
+
+// fingerprint tells a policy from one that got its id in the same project: a policy has neither name nor creation time.
+func (b retentionBody) fingerprint() string {
+	if b.ID == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%.64s", cmp.Or(b.Trigger.Settings.Owner, "unmarked"))
 }
 
 // scheduled is a trigger with a cron. An empty one is sent as well: Harbor accepts a schedule without the key, and ends its process when the

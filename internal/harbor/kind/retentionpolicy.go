@@ -29,9 +29,10 @@ func retentionPolicy() lifecycle.Registrable {
 		Adapter: func(c *harborclient.Client) lifecycle.Adapter[*v1alpha1.RetentionPolicy, retentionBody] {
 			return retentions{fields: retentionFields(), harbor: c}
 		},
-		Identity: func(*v1alpha1.RetentionPolicy) string { return "" },
-		Publish:  publishDryRun,
-		Project:  func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
+		Identity:    func(*v1alpha1.RetentionPolicy) string { return "" },
+		Fingerprint: retentionBody.fingerprint,
+		Publish:     publishDryRun,
+		Project:     func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
 	}
 }
 
@@ -48,7 +49,7 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 	}
 	return retentionBody{
 		Algorithm: "or", Rules: rules, Trigger: scheduled(cron), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
-		project: project.ID, dryRun: o.Spec.DryRun,
+		project: project.ID, owner: string(o.UID), dryRun: o.Spec.DryRun,
 	}, wait
 }
 
@@ -87,6 +88,7 @@ func (r retentions) current(ctx context.Context, project string) (string, error)
 
 // Create makes the policy.
 func (r retentions) Create(ctx context.Context, want retentionBody) (string, error) {
+	want.Trigger.Settings.Owner = want.owner
 	id, err := r.harbor.Post(ctx, "/retentions", want, nil)
 	if err != nil {
 		return "", err
@@ -98,10 +100,10 @@ func (r retentions) Create(ctx context.Context, want retentionBody) (string, err
 // way of a policy without a trigger.
 func (r retentions) Update(ctx context.Context, id string, live, want retentionBody) error {
 	_, own, _ := strings.Cut(id, "/")
+	want.Trigger.Settings.Owner = live.Trigger.Settings.Owner
 	if live.Trigger.broken() || live.Trigger.Kind != onSchedule && want.Trigger.cron() == "" {
 		without := want
-		without.Trigger = scheduled("")
-		without.Trigger.Kind = ""
+		without.Trigger.Kind, without.Trigger.Settings.Cron = "", new("")
 		if err := r.harbor.Put(ctx, "/retentions/"+own, without); err != nil || want.Trigger.cron() == "" {
 			return err
 		}

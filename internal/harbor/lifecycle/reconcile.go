@@ -41,16 +41,16 @@ type pass[P Managed, R any] struct {
 	// namespaceDeleted is set while the resource is deleted with its namespace.
 	namespaceDeleted *metav1.Time
 	// events are sent once the status is written.
-	events []event
+	events []notice
 	// again is when the resource wants to be looked at, beside its drift interval.
 	again Again
 }
 
-// event is something that was done in Harbor.
-type event struct{ reason, message string }
+// notice is an event about something that was done in Harbor.
+type notice struct{ reason, message string }
 
 func (p *pass[P, R]) tell(reason, format string, args ...any) {
-	p.events = append(p.events, event{reason, fmt.Sprintf(format, args...)})
+	p.events = append(p.events, notice{reason, fmt.Sprintf(format, args...)})
 }
 
 // Reconcile looks at one resource.

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -47,7 +48,7 @@ func (k Kind[P, R]) Setup(ctx context.Context, mgr manager.Manager, settings Set
 	}
 	err := builder.ControllerManagedBy(mgr).
 		Named("harbor-"+strings.ToLower(k.Name)).
-		For(k.New(), builder.WithPredicates(predicate.Or[client.Object](refs.SpecChanged(), predicate.AnnotationChangedPredicate{}))).
+		For(k.New(), builder.WithPredicates(predicate.Or[client.Object](refs.SpecChanged(), predicate.AnnotationChangedPredicate{}, statusLost()))).
 		Watches(&v1alpha1.HarborConnection{}, handler.EnqueueRequestsFromMapFunc(r.dependents), builder.WithPredicates(refs.SpecChanged())).
 		Watches(&v1alpha1.ClusterHarborConnection{}, handler.EnqueueRequestsFromMapFunc(r.dependents), builder.WithPredicates(refs.SpecChanged())).
 		Watches(k.New(), handler.EnqueueRequestsFromMapFunc(r.wakeChildren), builder.WithPredicates(refs.FieldsChanged(remoteIdentity))).
@@ -58,6 +59,15 @@ func (k Kind[P, R]) Setup(ctx context.Context, mgr manager.Manager, settings Set
 		return fmt.Errorf("build the %s controller: %w", k.Name, err)
 	}
 	return nil
+}
+
+// statusLost lets through a resource whose status was erased.
+func statusLost() predicate.Predicate {
+	reported := func(o client.Object) bool {
+		resource, ok := o.(Managed)
+		return ok && len(resource.GetHarborStatus().Conditions) > 0
+	}
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return reported(e.ObjectOld) && !reported(e.ObjectNew) }}
 }
 
 // remoteIdentity is what other resources take from the status of one they refer to.

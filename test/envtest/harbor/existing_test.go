@@ -55,7 +55,7 @@ var _ = Describe("On any Harbor", func() {
 		team.establish(ctx, withSpec(team.project().object, adopting))
 		restore := s.backUpHarbor(ctx)
 		build := func(of *stage, fields string) (out []lifecycle.Managed) {
-			for _, kind := range []string{"UserGroupClaim", "Member", "ImmutableTagRule", "WebhookPolicy", "Label", "Robot"} {
+			for _, kind := range []string{"UserGroupClaim", "Member", "ImmutableTagRule", "RetentionPolicy", "WebhookPolicy", "Label", "Robot"} {
 				out = append(out, withSpec(of.samples()[kind].object, `"memberUser":null,"memberGroup":{"groupClaimRef":{"name":"devs"}}`+fields))
 			}
 			of.establish(ctx, out...)

@@ -36,12 +36,21 @@ func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, pr
 	g.Expect(s.Live.Delete(ctx, secret)).To(Succeed())
 	g.Eventually(get).WithArguments(secret).Should(Succeed(), "a deleted token Secret comes back")
 
-	labelID := func() (string, error) { err := get(label); return label.GetRemoteID(), err }
+	labelID := func() string {
+		if get(label) != nil || conditionOf(label, "Ready").Status != metav1.ConditionTrue {
+			return ""
+		}
+		return label.GetRemoteID()
+	}
 	g.Eventually(labelID).Should(Equal("1"))
 	harbor.Remove("projects")
 	harbor.Remove("robots")
 	change(robot, `{"spec":{"reconcileNonce":"1"}}`)
 	g.Eventually(labelID).Should(Equal("2"), "the robot wakes the project, whose new id wakes the label")
+
+	g.Expect(s.Live.Status().Patch(ctx, label, client.RawPatch(types.MergePatchType, []byte(`{"status":null}`)))).To(Succeed())
+	label.Status = v1alpha1.LabelStatus{}
+	g.Eventually(labelID).Should(Equal("2"), "an erased status comes back")
 
 	change(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: home, Name: "harbor"}}, `{"stringData":{"access_secret":"stale"}}`)
 	g.Eventually(func() (string, error) { err := get(label); return conditionOf(label, "Ready").Reason, err }).Should(Equal(v1alpha1.ReasonUnauthorized))
