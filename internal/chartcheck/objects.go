@@ -36,9 +36,6 @@ type objectProblem struct {
 // ObjectTarget returns Target with the Kubernetes version of the release.
 func (r Release) ObjectTarget() objectcheck.Target {
 	target := r.Target
-	if r.DropsUnknownFields {
-		target.Method, target.VersionAssumed = objectcheck.Undetermined, true
-	}
 	target.KubeVersion = cmp.Or(target.KubeVersion, r.Capabilities.KubeVersion)
 	return target
 }

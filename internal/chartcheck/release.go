@@ -31,8 +31,6 @@ type Release struct {
 	Capabilities render.Capabilities
 	// Fields are where a person finds the release in their resource.
 	Fields Fields
-	// DropsUnknownFields says that objects may be applied without the fields that their kind does not have.
-	DropsUnknownFields bool
 	// Applier is the program that applies the objects.
 	Applier Applier
 	// Target says how it applies them.

@@ -84,6 +84,9 @@ func (c *command) checkers(ctx context.Context) lint.Checkers {
 func (c *command) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
 	options := lint.Options{Checkers: c.checkers(ctx), Cluster: c.target, NoRender: c.noRender, Roots: c.config.Roots(c.loaded)}
 	options.Steps = append(options.Steps, lint.Written)
+	if err := c.addObjectChecks(&options); err != nil {
+		return options, err
+	}
 	err := c.addPolicies(snapshot, &options)
 	return options, err
 }

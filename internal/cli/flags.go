@@ -23,6 +23,7 @@ const (
 
 // options are what the flags say.
 type options struct {
+	objectOptions
 	baseOptions
 	configured
 	charts         string

@@ -26,6 +26,7 @@ func (c *command) validateCommand() *cobra.Command {
 	c.addBaseFlag(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
+	c.addCRDFlag(cmd)
 	c.addOutputFlag(cmd, report.Formats()...)
 	cmd.Flags().BoolVar(&c.noRender, "no-render", false, "do not render the chart's templates")
 	cmd.Flags().Var(&c.shard, "shard", "check only part I of N, counted from 1")

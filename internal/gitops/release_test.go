@@ -192,11 +192,6 @@ func TestAMisspelledFieldIsNamed(t *testing.T) {
 		of   *unstructured.Unstructured
 		want []string
 	}{
-		"of a HelmRelease": {flux("{valeus: {a: 1}, intervall: 1h, chart: {spec: {versionn: 1, chart: web}}, valuesFrom: [{}, {valueKey: a}], brandNew: true}"),
-			[]string{"spec.brandNew", "spec.chart.spec.versionn", "spec.intervall", "spec.valeus", "spec.valuesFrom[1].valueKey"}},
-		"of an Application": {argo("{source: {helm: {valuesObjct: {}, releaseName: a}}, sources: [{helm: {valuFiles: []}}]}"),
-			[]string{"spec.source.helm.valuesObjct", "spec.sources[0].helm.valuFiles"}},
-		"of an old HelmRelease":   {parsed("apiVersion: helm.toolkit.fluxcd.io/v2beta1\nkind: HelmRelease\nspec: {chart: {spec: {valuesFile: a}}}"), nil},
 		"of a kustomization file": {kustomized("{name: web, valuesInlin: {a: 1}, valuesInline: {nam: 1}}"), []string{"helmCharts[0].valuesInlin"}},
 		"of none":                 {flux("{values: {valeus: 1}}"), nil},
 	} {

@@ -101,6 +101,8 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 	case within(p.Path, values.Path{"metadata"}):
 		_, isText := value.(string)
 		return !p.Missing && (!isText || !slices.Contains([]string{"name", "namespace"}, p.Path[min(1, len(p.Path)-1)]))
+	case s.Bundled && slices.Contains([]any{"FluxInstance", "ResourceSet", "ResourceSetInputProvider"}, value):
+		return u.GetKind() == "Alert" || u.GetKind() == "Receiver" // Flux Operator adds its kinds to these CRDs.
 	case p.Code == finding.RuleViolated: // A rule also reads the fields beside the one that it names.
 		parent, _ := Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
 		return strings.Contains(p.Rule, "rule compile") || (scalar(value) && t.Unresolved(parent))

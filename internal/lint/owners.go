@@ -1,0 +1,67 @@
+package lint
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+)
+
+// checkOwners reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
+func (inv *inventory) checkOwners() {
+	type identity struct{ site, neighbourhood, kind, namespace, name string }
+	owners := map[identity]*Entry{}
+	for _, e := range inv.Entries {
+		r := e.Release
+		if r == nil || r.Rendered == nil || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
+			continue
+		}
+		at, near, reported := releaseSite(e), neighbourhood(e), map[*Entry]finding.Severity{}
+		for _, u := range r.Rendered.Objects {
+			id := identity{at, near, u.GroupVersionKind().GroupKind().String(), "", u.GetName()}
+			if namespaced, _ := inv.namespaced(u, inv.sites[at]); namespaced {
+				id.namespace = namespaceOf(u, r.Key.Namespace)
+			}
+			first := cmp.Or(owners[id], e)
+			if owners[id] = first; first == e || ownerName(first) == ownerName(e) || id.name == "" || r.Check.Target.Unresolved(at+id.namespace+id.name) {
+				continue
+			}
+			p := conflict(u, first, e)
+			if before, repeated := reported[first]; !repeated || p.Severity < before {
+				reported[first] = p.Severity
+				e.addRendered(r.Check.FaultOf(u, p, *r.Rendered))
+			}
+		}
+	}
+}
+
+func ownerName(e *Entry) string { return object.RefOf(resourceOf(e)).String() }
+
+func conflict(u *unstructured.Unstructured, first, second *Entry) objectcheck.Problem {
+	p := objectcheck.Problem{
+		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: ownerName(first) + " renders too",
+		Note: "they take it from each other, and removing either can delete it",
+	}
+	strict := false
+	for _, e := range []*Entry{first, second} {
+		spec, _ := resourceOf(e).Object["spec"].(map[string]any)
+		// Suspending one is how an object moves between releases.
+		if len(e.Release.Missing) > 0 || spec["suspend"] == true || (applierOf(e.Document) == nil && e.Document.File != first.Document.File) {
+			return p
+		}
+		options, _, _ := unstructured.NestedStringSlice(spec, "syncPolicy", "syncOptions")
+		strict = strict || slices.Contains(options, "FailOnSharedResource=true") || valueAt(spec, "install", "disableTakeOwnership") == true
+	}
+	switch {
+	case strict:
+		p.Severity, p.Note = finding.Error, "the one that comes second fails"
+	case first.Release.Applier == chartcheck.Flux && second.Release.Applier == chartcheck.Flux && !object.Kept(u):
+		p.Severity = finding.Error
+	}
+	return p
+}

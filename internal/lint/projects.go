@@ -1,0 +1,110 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/appproject"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// projects are the declarations of each AppProject by name. What any of them permits is permitted.
+type projects map[string][]appproject.Project
+
+// checkProjects reports what the AppProject of an Application does not permit. These are warnings: global projects, and
+// repositories and clusters scoped to a project, add permissions that only Argo CD knows.
+func (inv *inventory) checkProjects() {
+	known := inv.projects()
+	if len(known) == 0 {
+		return
+	}
+	for _, e := range inv.Entries {
+		for _, p := range known.ofApplication(resourceOf(e)) {
+			if e.Application() != "" {
+				p.Path = slices.Concat(values.Path{"spec", "template"}, p.Path)
+			}
+			e.Add(p.Fault(e.Object))
+		}
+	}
+	for _, at := range inv.sites {
+		reported := map[*Entry][]string{}
+		for _, o := range at.objects {
+			application := applierOf(o.entry.Document)
+			if o.rendered {
+				application = resourceOf(o.entry)
+			}
+			namespaced, scoped := inv.namespaced(o.Unstructured, at)
+			if p, found := known.ofObject(application, o.Unstructured, namespaced, scoped); found && !slices.Contains(reported[o.entry], p.Rule) {
+				reported[o.entry] = append(reported[o.entry], p.Rule)
+				o.report(p)
+			}
+		}
+	}
+}
+
+func (inv *inventory) projects() projects {
+	known := projects{}
+	for _, at := range inv.sites {
+		for _, o := range at.objects {
+			if o.GetKind() != "AppProject" || !isGitOps(o.Unstructured) || (objectcheck.Target{}).Unresolved(o.Object["spec"]) {
+				continue
+			}
+			if p, err := appproject.Read(o.Unstructured); err == nil { // Its schema reports the others.
+				known[o.GetName()] = append(known[o.GetName()], p)
+			}
+		}
+	}
+	return known
+}
+
+// denies returns the problem if the project of an Application is known and does not permit the subject.
+func (known projects) denies(application *unstructured.Unstructured, at values.Path, subject string, permits func(appproject.Project) bool) (objectcheck.Problem, bool) {
+	if application == nil || application.GetKind() != "Application" || (objectcheck.Target{}).Unresolved(subject) {
+		return objectcheck.Problem{}, false
+	}
+	name := textAt(application.Object, "spec", "project")
+	return objectcheck.Problem{
+		Severity: finding.Warning, Code: finding.ProjectViolated, Path: at, Rule: fmt.Sprintf("%s is not permitted by AppProject %s", subject, name),
+	}, len(known[name]) > 0 && !slices.ContainsFunc(known[name], permits)
+}
+
+func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.Problem {
+	var out []objectcheck.Problem
+	d := destinationOf(u)
+	if p, denied := known.denies(u, values.Path{"spec", "destination"}, fmt.Sprintf("namespace %q of %s", d.Namespace, d.Server+d.Name),
+		func(p appproject.Project) bool { return p.PermitsDestination(d) }); denied {
+		out = append(out, p)
+	}
+	var sources []values.Path
+	for i := range mapsAt(u.Object, "spec", "sources") {
+		sources = append(sources, values.Path{"spec", "sources", strconv.Itoa(i), "repoURL"})
+	}
+	if sources == nil {
+		sources = []values.Path{{"spec", "source", "repoURL"}}
+	}
+	for _, at := range sources {
+		url := textAt(u.Object, at...)
+		if p, denied := known.denies(u, at, url, func(p appproject.Project) bool { return url == "" || p.PermitsSource(url) }); denied {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// ofObject gives an object of unknown scope the benefit of both.
+func (known projects) ofObject(application, u *unstructured.Unstructured, namespaced, scoped bool) (objectcheck.Problem, bool) {
+	kind, d := u.GroupVersionKind().GroupKind(), destinationOf(application)
+	p, denied := known.denies(application, values.Path{"kind"}, kind.String(), func(p appproject.Project) bool {
+		return p.PermitsObject(kind, u.GetName(), namespaced) || (!scoped && p.PermitsObject(kind, u.GetName(), !namespaced))
+	})
+	if denied || !namespaced || u.GetNamespace() == "" || u.GetNamespace() == d.Namespace || (objectcheck.Target{}).Unresolved(d.Server+d.Name) {
+		return p, denied
+	}
+	d.Namespace = u.GetNamespace()
+	return known.denies(application, values.Path{"metadata", "namespace"}, d.Namespace, func(p appproject.Project) bool { return p.PermitsDestination(d) })
+}

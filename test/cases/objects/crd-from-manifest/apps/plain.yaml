@@ -1,0 +1,4 @@
+apiVersion: typed.example.com/v1
+kind: Monitor
+metadata: {name: plain, namespace: web}
+spec: {}
