@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -112,11 +113,18 @@ type postRenderer struct {
 }
 
 func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.Result, error) {
+	req.KeepNulls = true // A JSON patch can remove or replace such a key.
 	rendered, err := p.Renderer.Render(ctx, req)
 	if err != nil {
 		return rendered, err
 	}
 	rendered, failure := p.steps.apply(rendered)
+	for _, u := range rendered.Objects {
+		object.DropNulls(u)
+	}
+	for _, hook := range rendered.Hooks {
+		object.DropNulls(hook.Object)
+	}
 	p.first.Do(func() { p.failure = failure })
 	return rendered, nil
 }

@@ -1,0 +1,6 @@
+helm:
+  parameters:
+  - name: commit
+    value: abc
+  - name: replicas
+    value: "50"
