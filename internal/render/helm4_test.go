@@ -76,8 +76,10 @@ func TestTemplatesAgreeWithHelm4(t *testing.T) {
 		`{{ .Capabilities.APIVersions.Has "v1" }}{{ "x" | .Capabilities.APIVersions.Has | not }}{{ has "v1" .Capabilities.APIVersions }}{{ .Values.Has }}`,
 		`{{ .Capabilities.KubeVersion }}{{ print 1 nil .Values.no }}{{ printf "%s" .Values.no }}{{ seq 3 }}{{ until 2 }}{{ concat (list 1) (list 2) }}{{ keys dict | toJson }}`,
 		`{{ required "m" .Values.m }}{{ required "m" false }}{{ lookup "v1" "Secret" "a" "b" }}{{ $_ := set .Values.m "k" (add1 .Values.m.k) }}{{ (deepCopy .).Values.m }}`,
+		`{{ $c := deepCopy . }}{{ $_ := set $c.Values.m "k" 9 }}{{ .Values.m }}{{ $c.Files.Get "f" }}{{ typeOf $c.Values }}{{ toJson (omit $c "Capabilities") }}`,
 	}
 	invalid := []string{
+		`{{ deepCopy .Values.no }}`,
 		`{{ env "HOME" }}`, `{{ if false }}{{ nothing }}{{ end }}`, `{{ include "none" . }}`, `{{ required "m" "" }}`, `{{ fail "no" }}`, `{{ .Values.no.below }}`,
 		`{{ mustToDuration "x" }}`, `{{ tpl "{{" . }}`, `{{ tpl .Values.no . }}`, `{{ fromYamlArray 1 }}`, `{{ define "l" }}{{ include "l" . }}{{ end }}{{ include "l" . }}`,
 	}

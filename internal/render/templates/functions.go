@@ -26,9 +26,10 @@ func (r *run) allFunctions(ctx context.Context) template.FuncMap {
 		all[name] = func(arguments ...any) (any, error) { return callHelm(ctx, name, arguments...) }
 	}
 	has, _ := all["has"].(func(any, any) bool)
+	deepCopy, _ := all["mustDeepCopy"].(func(any) (any, error))
 	maps.Copy(all, template.FuncMap{
 		"include": r.include, "tpl": r.tpl, "lookup": r.lookup, noteAPI: r.noteAPI, "required": required, "toYaml": toYAML,
-		"keys": sortedKeys, "values": sortedValues,
+		"keys": sortedKeys, "values": sortedValues, "deepCopy": copier{deepCopy}.deepCopy, "mustDeepCopy": copier{deepCopy}.deepCopy,
 		"fail":          func(message string) (string, error) { return "", refusalError(message) },
 		"getHostByName": func(string) string { return "" },
 		"fromYaml":      decoder(ctx, "fromYaml", values.YAMLToJSON),
