@@ -1,10 +1,13 @@
 package chartcheck
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"slices"
 	"strings"
+
+	helmchart "helm.sh/helm/v3/pkg/chart"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
@@ -31,7 +34,7 @@ func (r Release) Confirmed(ctx context.Context, tools Tools, prober Prober, faul
 	refused := func(s schema.Suspect) bool {
 		return slices.ContainsFunc(faults, func(f finding.Fault) bool { return f.Code == finding.SchemaViolation && f.Field == s.Fault.Field })
 	}
-	unused, quoted := slices.DeleteFunc(unused, refused), slices.DeleteFunc(r.quotedFalse(tools), refused)
+	unused, quoted := slices.DeleteFunc(slices.DeleteFunc(unused, refused), r.forAnotherTool), slices.DeleteFunc(r.quotedFalse(tools), refused)
 	if err != nil || len(unused)+len(quoted) == 0 {
 		return faults, err
 	}
@@ -48,6 +51,17 @@ func (r Release) Confirmed(ctx context.Context, tools Tools, prober Prober, faul
 		}
 	}
 	return faults, nil
+}
+
+// forAnotherTool reports whether a YAML file of the chart that Helm does not evaluate names the whole path of a key as a value.
+func (r Release) forAnotherTool(s schema.Suspect) bool {
+	if s.Likely {
+		return false
+	}
+	loaded, err := r.Chart.Shared()
+	return err == nil && slices.ContainsFunc(loaded.Files, func(f *helmchart.File) bool {
+		return strings.HasSuffix(f.Name, ".yaml") && !strings.Contains(f.Name, "/") && bytes.Contains(f.Data, []byte(": "+s.Path.String()+"\n"))
+	})
 }
 
 // experiment renders a release with edited values.

@@ -1,12 +1,13 @@
 package lint
 
 import (
-	"cmp"
 	"context"
 	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -14,24 +15,23 @@ import (
 )
 
 // Written is the Step that looks at values as they stand in their files. It warns of numbers that lose digits, and drops the warning about
-// an unused key that is there for its YAML anchors or for another chart.
+// an unused key that has another purpose: it holds YAML anchors, or an app of apps passes it on by convention.
 func Written(_ context.Context, cluster *Cluster) error {
-	w := written{files: map[string][]string{}, unused: map[*Entry]map[string]values.Path{}, needed: map[writtenKey]bool{}}
-	for _, e := range cluster.Entries {
-		if e.Release != nil {
-			w.releases, w.unused[e] = append(w.releases, e), unusedPaths(e)
-		}
+	w := written{files: map[string][]string{}, unused: map[*Entry][]values.Path{}, children: map[*Entry][]*Entry{}}
+	releases := slices.DeleteFunc(slices.Clone(cluster.Entries), func(e *Entry) bool { return e.Release == nil })
+	for _, e := range releases {
+		w.unused[e], w.children[e.Parent] = e.unknownKeys(), append(w.children[e.Parent], e)
 	}
-	for _, e := range w.releases {
-		kept := e.Findings[:0:0]
-		for _, f := range e.Findings {
-			if path := w.unused[e][reportedField(f)]; path != nil && f.Code == finding.UnknownValue {
-				if w.isNeeded(e, f.Position, path) {
-					continue
-				}
+	for _, e := range releases {
+		var kept []Finding
+		for i, f := range e.Findings {
+			path := w.unused[e][i]
+			if path != nil {
 				f.Topic = path.String() // The message names the chart, and the key is one finding for all of them.
 			}
-			kept = append(kept, f)
+			if f.Code != finding.UnknownValue || !w.hasPurpose(e, f, path) {
+				kept = append(kept, f)
+			}
 		}
 		e.Findings = kept
 		w.numbers(e)
@@ -40,73 +40,43 @@ func Written(_ context.Context, cluster *Cluster) error {
 }
 
 type written struct {
-	releases []*Entry
 	// files has the lines of those that were read.
 	files map[string][]string
-	// unused has the paths that each release does not use, by the field that its finding names.
-	unused map[*Entry]map[string]values.Path
-	needed map[writtenKey]bool
+	// unused has, for each finding of a release, the key that it calls unused, or nil.
+	unused   map[*Entry][]values.Path
+	children map[*Entry][]*Entry
 }
 
-// writtenKey is one key of one file.
-type writtenKey struct {
-	repo.Position
-	path string
-}
-
-// reportedField returns the field of a finding before it was traced through parent releases.
-func reportedField(f Finding) string {
-	field, _, _ := strings.Cut(f.Topic, "\x00")
-	return field
-}
-
-func unusedPaths(e *Entry) map[string]values.Path {
-	paths := map[string]values.Path{}
-	for _, f := range e.Findings {
-		if f.Code == finding.UnknownValue {
-			paths[reportedField(f)] = nil
-		}
+func (w written) hasPurpose(e *Entry, f Finding, path values.Path) bool {
+	lines := w.linesFrom(e, f.Position)
+	if holdsAnchor(lines, f.Column) {
+		return true
 	}
-	if len(paths) == 0 {
-		return nil
+	if path == nil || e.Parent == nil || f.reported.Source.Name != "" {
+		return false
 	}
-	for _, leaf := range e.Release.Effective.Leaves() {
-		for i := range leaf.Path {
-			origin := e.Release.Effective.Origin(leaf.Path[:i+1])
-			if _, reported := paths[cmp.Or(origin.In.Path, origin.Field)]; reported {
-				paths[cmp.Or(origin.In.Path, origin.Field)] = leaf.Path[:i+1]
-			}
-		}
-	}
-	return paths
+	inherited, parentReads := e.Parent.Release.hasKey(path)
+	// A key written for this release alone stands at the line of its finding.
+	spelled := len(lines) > 0 && strings.Contains(lines[0], path[len(path)-1]+":")
+	return inherited && parentReads || (inherited || !spelled) && slices.ContainsFunc(w.children[e.Parent], func(sibling *Entry) bool {
+		return sibling.Release.GitOps.Chart.Name != e.Release.GitOps.Chart.Name && w.mayUse(sibling, path)
+	})
 }
 
-// isNeeded reports whether removing a key that one release does not use could break something else.
-func (w written) isNeeded(e *Entry, at repo.Position, path values.Path) bool {
-	key := writtenKey{at, path.String()}
-	needed, known := w.needed[key]
-	if !known {
-		needed = holdsAnchor(w.linesFrom(e, at), at.Column) || slices.ContainsFunc(w.releases, func(other *Entry) bool {
-			return !sameChart(e, other) && w.mayUse(other, path) && other.Locate(finding.Fault{}.At(other.Release.Effective.Origin(path))) == at
-		})
-		w.needed[key] = needed
+// hasKey reports whether a release has a value or a default at a path, and whether its templates ask for it by name.
+func (r *Release) hasKey(path values.Path) (has, reads bool) {
+	if r.Chart != nil && r.Tools.Schemas != nil {
+		_, has, _ = unstructured.NestedFieldNoCopy(r.Tools.Schemas.Known(r.Chart), path...)
+		reads = r.Tools.Schemas.Reads(r.Chart, path)
 	}
-	return needed
-}
-
-func sameChart(a, b *Entry) bool {
-	x, y := a.Release.GitOps, b.Release.GitOps
-	return x == nil || y == nil || x.Chart.Name == y.Chart.Name && x.Chart.Path == y.Chart.Path
+	return has || r.Effective.SetAnywhere(path), reads
 }
 
 // mayUse reports whether a release gets a value and has no finding that it, or a map around it, is unused.
 func (w written) mayUse(e *Entry, path values.Path) bool {
-	for _, unused := range w.unused[e] {
-		if len(unused) > 0 && len(unused) <= len(path) && slices.Equal(unused, path[:len(unused)]) {
-			return false
-		}
-	}
-	return e.Release.Effective.SetAnywhere(path)
+	return e.Release.Effective.SetAnywhere(path) && !slices.ContainsFunc(w.unused[e], func(unused values.Path) bool {
+		return unused != nil && len(unused) <= len(path) && slices.Equal(unused, path[:len(unused)])
+	})
 }
 
 // linesFrom returns the lines of a file from a position on, or none if the file is not in the repository.
@@ -130,7 +100,11 @@ func holdsAnchor(lines []string, column int) bool {
 			break
 		}
 	}
-	for _, anchor := range regexp.MustCompile(`[\s\[,]&([\w.-]+)`).FindAllStringSubmatch(strings.Join(lines[:end], "\n"), -1) {
+	block := strings.Join(lines[:end], "\n")
+	if !strings.Contains(block, "&") {
+		return false
+	}
+	for _, anchor := range regexp.MustCompile(`[\s\[,]&([\w.-]+)`).FindAllStringSubmatch(block, -1) {
 		if slices.ContainsFunc(lines[end:], func(line string) bool { return strings.Contains(line, "*"+anchor[1]) }) {
 			return true
 		}

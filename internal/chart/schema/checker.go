@@ -130,6 +130,12 @@ func (k *Checker) AsksType(c *chart.Chart, path values.Path) bool {
 	return err == nil && p.reads().AsksType(path)
 }
 
+// Reads reports whether a template asks for the value at a path by its name.
+func (k *Checker) Reads(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().Of(path) == reads.ByName
+}
+
 // Tests reports whether a template branches on the value at a path, so that false switches something off.
 func (k *Checker) Tests(c *chart.Chart, path values.Path) bool {
 	p, err := k.plan(c)

@@ -111,7 +111,7 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 			s.unknown(path, false, names, defaults)
 		case s.rendered && (there || schemaKeys().allows(key)) && differs(written[key], fallback) && s.neverRead(path):
 			s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect")
-		case written[key] == nil && !there:
+		case written[key] == nil && !there && (!s.plan.dropsNulls || s.plan.reads().Of(path) == reads.Never): // Helm 4 shows it to templates.
 			s.nullWithoutEffect(path)
 		case isTable:
 			if known, _ := fallback.(map[string]any); len(known) > 0 && !freeFormKey(key) || s.readsOnlyNames(path) {

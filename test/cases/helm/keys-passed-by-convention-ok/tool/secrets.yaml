@@ -1,0 +1,2 @@
+token:
+  if: vault.shared

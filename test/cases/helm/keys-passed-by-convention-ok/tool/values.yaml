@@ -1,0 +1,1 @@
+vault: {path: a, shared: true}
