@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -19,7 +20,7 @@ import (
 const kindNamespace = "Namespace"
 
 func (o *options) addPoliciesFlag(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&o.policies, "policies", nil, "`PATH` of ReleasePolicies that the resources have to keep")
+	cmd.Flags().StringArrayVar(&o.policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
 }
 
 // policyChecker returns the checker of ReleasePolicies themselves.
@@ -44,8 +45,13 @@ func (c *command) addPolicies(snapshot *repo.Snapshot, options *lint.Options) er
 	}
 	compiled, err := compilePolicies(found)
 	options.Policies = func(cluster, namespace string) policy.Set {
-		return policy.Set{Policies: compiled, Namespace: snapshot.Cluster(cluster).Resource("", kindNamespace, "", namespace)}
+		set := policy.Set{Policies: compiled}
+		if found := snapshot.Cluster(cluster).Resource("", kindNamespace, "", namespace); found != nil {
+			set.Namespace = policy.NamespaceObject(&unstructured.Unstructured{Object: found})
+		}
+		return set
 	}
+	options.Checkers, options.Steps = options.Checkers.WithPolicies(), append(options.Steps, lint.PolicyCoverage(options.Policies))
 	return err
 }
 

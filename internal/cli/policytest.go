@@ -60,8 +60,9 @@ type expectedViolation struct {
 
 func (c *command) policyTestCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "test [flags] PATH...",
-		Short: "Run policies against examples with expected violations",
+		Use:     "test [flags] PATH...",
+		Short:   "Run policies against examples with expected violations",
+		Example: "  portcullis policy test --charts charts policies/",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return errors.New("must specify a file or directory with tests")
@@ -163,7 +164,7 @@ func (c *command) testedPolicies(file string, test policyTest) ([]*policy.Policy
 // runCase returns what is different from what a case expects, nothing where it passes.
 func (c *command) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
 	u := &unstructured.Unstructured{Object: mergePatch(test.Resource, example.Change)}
-	checker := c.checkers(ctx).For(u.GroupVersionKind())
+	checker := c.checkers(ctx).WithPolicies().For(u.GroupVersionKind())
 	if checker == nil {
 		return nil, errors.New("the resource: " + lint.Unsupported(u.GroupVersionKind(), c.checkers(ctx).Kinds()))
 	}
@@ -177,7 +178,11 @@ func (c *command) runCase(ctx context.Context, in *repo.Snapshot, test policyTes
 	if err != nil {
 		return nil, err
 	}
-	return compareViolations(example.Violations, result[0].Faults), nil
+	faults := make([][]finding.Fault, len(result))
+	for i, outcome := range result {
+		faults[i] = outcome.Faults
+	}
+	return compareViolations(example.Violations, slices.Concat(faults...)), nil
 }
 
 // compareViolations returns the violations that are missing, and those that are not expected. A resource that is refused for something else
@@ -190,18 +195,24 @@ func compareViolations(want []expectedViolation, faults []finding.Fault) []strin
 			got = append(got, f)
 		} else if f.Severity == finding.Error {
 			problems = append(problems, "the resource is invalid: "+f.Line())
+		} else if f.Code == finding.ChartPending || f.Code == finding.RenderSkipped {
+			problems = append(problems, "the resource is not checked: "+f.Line())
 		}
 	}
+	expected := map[string]bool{} // A case lists rules, and need not list every offender of one.
 	for _, w := range want {
 		at := slices.IndexFunc(got, w.matches)
 		if at < 0 {
 			problems = append(problems, fmt.Sprintf("missing: %s %s: %s", w.Action, w.Field, w.Message))
 			continue
 		}
+		expected[policy.ParseOffender(got[at].Value).Rule] = true
 		got = slices.Delete(got, at, at+1)
 	}
 	for _, f := range got {
-		problems = append(problems, "unexpected: "+f.Line())
+		if !expected[policy.ParseOffender(f.Value).Rule] {
+			problems = append(problems, "unexpected: "+f.Line())
+		}
 	}
 	return problems
 }
@@ -211,7 +222,8 @@ func (w expectedViolation) matches(f finding.Fault) bool {
 	if f.Severity == finding.Warning {
 		action = v1alpha1.Warn
 	}
-	return (w.Field == "" || w.Field == f.Field) && strings.Contains(f.Message, w.Message) && (w.Action == "" || w.Action == action)
+	anywhere := w.Field == "" || w.Field == "spec" && f.Object.Kind != "" // Whichever value the object is traced to.
+	return (anywhere || w.Field == f.Field) && strings.Contains(f.Message, w.Message) && (w.Action == "" || w.Action == action)
 }
 
 // mergePatch returns a copy of an object with a JSON merge patch applied: maps merge, a null removes, anything else replaces.

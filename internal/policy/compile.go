@@ -32,6 +32,8 @@ type Policy struct {
 	rules     []rule
 	// faults say what keeps it from being evaluated.
 	faults []finding.Fault
+	// warnings are for its author.
+	warnings []finding.Fault
 }
 
 // Faults say what is wrong with its expressions. Such a policy is not evaluated.
@@ -72,19 +74,24 @@ func (c *Compiler) Check(written *v1alpha1.ReleasePolicy) ([]finding.Fault, erro
 	if err != nil {
 		return nil, err
 	}
-	return compile(written, set.NewExpressionsEnv()).faults, nil
+	p := compile(written, set.NewExpressionsEnv())
+	return append(p.faults, p.warnings...), nil
 }
 
 // compilation compiles the expressions of one policy and collects what is wrong with them.
 type compilation struct {
 	env       *cel.Env
 	variables map[string]*expression
-	cost      uint64
 	faults    []finding.Fault
+	warnings  []finding.Fault
 }
 
+// semantics is part of a policy's identity and changes when expressions see their input differently. A rule that a running release
+// breaks only since the operator was upgraded then counts as a later policy, which stops nothing.
+const semantics = "/v2"
+
 func compile(from *v1alpha1.ReleasePolicy, env *cel.Env) *Policy {
-	identity := string(from.UID) + "/" + strconv.FormatInt(from.Generation, 10)
+	identity := string(from.UID) + "/" + strconv.FormatInt(from.Generation, 10) + semantics
 	p := &Policy{Name: from.Name, Identity: identity, spec: from.Spec, variables: map[string]*expression{}}
 	c := compilation{env: env, variables: p.variables}
 	p.match = c.constraints(from.Spec.MatchConstraints)
@@ -109,10 +116,7 @@ func compile(from *v1alpha1.ReleasePolicy, env *cel.Env) *Policy {
 		}
 		p.rules = append(p.rules, r)
 	}
-	if len(c.faults) == 0 && c.cost > maxReviewCost {
-		c.fault("spec.validations", "all expressions of the policy together", tooExpensive(c.cost, maxReviewCost))
-	}
-	p.faults = c.faults
+	p.faults, p.warnings = c.faults, c.warnings
 	return p
 }
 
@@ -141,12 +145,10 @@ func (c *compilation) compile(field, text string, want *cel.Type) *expression {
 		c.fault(field, text, fmt.Sprintf("must give %s, not %s", want, got))
 		return nil
 	}
-	cost := estimate(c.env, ast)
-	if cost > maxCost {
-		c.fault(field, text, tooExpensive(cost, maxCost))
+	if isCubic(ast) {
+		c.fault(field, text, tooExpensive(estimate(c.env, ast), maxCost))
 		return nil
 	}
-	c.cost += cost
 	program, err := c.env.Program(ast, cel.InterruptCheckFrequency(celconfig.CheckFrequency))
 	if err != nil {
 		c.fault(field, text, err.Error())
@@ -168,6 +170,10 @@ func (c *compilation) reads(of *cel.Ast) map[string]bool {
 		}
 	}))
 	return out
+}
+
+func (c *compilation) warn(field, message string) {
+	c.warnings = append(c.warnings, finding.Fault{Severity: finding.Warning, Code: finding.ExpressionInvalid, Field: field, Message: message})
 }
 
 func (c *compilation) fault(field, value, message string) {

@@ -7,19 +7,22 @@ import (
 
 	"github.com/google/cel-go/cel"
 	"github.com/google/cel-go/checker"
+	celast "github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/types"
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/apiserver/pkg/cel/library"
 )
 
 const (
-	// maxCost is what an expression may cost, when it is written and when it is evaluated: about a tenth of a second.
+	// maxCost is what an expression may cost when it is evaluated: about a tenth of a second.
 	maxCost = celconfig.PerCallLimit
 	// maxReviewCost is what all expressions for one resource may cost together: about a second.
 	maxReviewCost = celconfig.RuntimeCELCostBudget
 	// maxReviewTime is how long they may take. The cost says little of a loop over many thousands of objects: what keeps its account takes
 	// longer with each one.
 	maxReviewTime = 2 * time.Second
+	// maxOfflineTime replaces it where no request waits, so that a busy CI runner gives the same result as an idle one.
+	maxOfflineTime = time.Minute
 )
 
 // The sizes that the cost of an expression is estimated with when it is written. A GitLab renders some 200 objects.
@@ -51,6 +54,22 @@ func (sizes) EstimateSize(node checker.AstNode) *checker.SizeEstimate {
 // EstimateCallCost leaves the functions to the API server's estimator.
 func (sizes) EstimateCallCost(string, string, *checker.AstNode, []checker.AstNode) *checker.CallEstimate {
 	return nil
+}
+
+// isCubic reports whether an expression nests three loops over all objects with no condition between them. Only that is rejected in
+// advance: a worst-case estimate knows neither how few objects pass a filter nor how short their lists are.
+func isCubic(of *cel.Ast) bool {
+	const cubic = 3
+	found := false
+	celast.PostOrderVisit(of.NativeRep().Expr(), celast.NewExprVisitor(func(e celast.Expr) {
+		depth := 0
+		for e != nil && e.Kind() == celast.ComprehensionKind && e.AsComprehension().IterRange().AsIdent() == varObjects {
+			e, _ = quantifier(e.AsComprehension())
+			depth++
+		}
+		found = found || depth >= cubic
+	}))
+	return found
 }
 
 // estimate returns what an expression costs at most.

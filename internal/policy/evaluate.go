@@ -19,7 +19,7 @@ import (
 type Input struct {
 	// Object is the resource, and OldObject what is stored of it; nil for a new one.
 	Object, OldObject *unstructured.Unstructured
-	// ChartName and ChartVersion name the chart.
+	// ChartName and ChartVersion name the chart; both are empty where it is not known.
 	ChartName, ChartVersion string
 	// Values are the effective values with the chart's defaults; nil where they are not known.
 	Values map[string]any
@@ -28,6 +28,8 @@ type Input struct {
 	// Unknown reports whether something that is not there yet may set the value at a path, or add a missing one; nil where
 	// nothing can.
 	Unknown func(at values.Path, found bool) bool
+	// Placeholder reports whether a string stands for a value that is not known, such as an encrypted one; nil where none does.
+	Placeholder func(string) bool
 	// Reader is who reads the messages.
 	Reader Reader
 }
@@ -52,7 +54,7 @@ const (
 	Failed
 )
 
-// Violation is a rule that a resource does not keep, or may not.
+// Violation is one offender of a rule that a resource breaks, or may break.
 type Violation struct {
 	// Policy is the name of the policy, and Rule the field of the rule in it, such as spec.validations[0].
 	Policy, Rule string
@@ -72,6 +74,8 @@ type Violation struct {
 	Cause *Cause
 	// Hidden says that the rule is kept but for something that the reader may be unable to read.
 	Hidden bool
+	// Truncated says that it stands for the offenders that were not found within the limits.
+	Truncated bool
 }
 
 // review is the evaluation of all policies for one resource.
@@ -84,7 +88,7 @@ type review struct {
 
 // evaluate returns the rules of one policy that the resource does not keep.
 func (r *review) evaluate(ctx context.Context, p *Policy) []Violation {
-	match, sure := p.match.about(targetOf(r.Object), r.namespace)
+	match, sure := p.match.about(TargetOf(r.Object), r.namespace)
 	if !match {
 		return nil
 	}
@@ -109,13 +113,12 @@ func (r *review) evaluate(ctx context.Context, p *Policy) []Violation {
 		v.Rule, v.Reason, v.Objects, v.Message = rule.field, rule.Reason, rule.reads[varObjects], rule.message()
 		switch is, known, err := s.truth(rule.expression); {
 		case err != nil:
-			out = append(out, p.failed(v, rule.field, err)...)
+			out = append(out, r.failures(rule, *s, v, err)...)
 		case !known:
 			v.State = Undecided
 			out = append(out, v)
 		case !is:
-			r.explain(ctx, p, rule, *s, &v)
-			out = append(out, v)
+			out = append(out, r.violations(ctx, rule, *s, v)...)
 		}
 	}
 	return out
@@ -136,29 +139,6 @@ func (r rule) message() string {
 		return r.Message
 	}
 	return "must be true: " + strings.Join(strings.Fields(r.Expression), " ")
-}
-
-// explain adds the message of a broken rule and the value behind it. The message is made of what its reader may read; where the rule is
-// broken only with what is hidden, its constant message is all there is to say.
-func (r *review) explain(ctx context.Context, p *Policy, broken rule, s scope, v *Violation) {
-	if r.Reader.Hidden != nil {
-		reader := r.scope(ctx, p, r.asReader())
-		if is, known, err := reader.truth(broken.expression); is || !known || err != nil {
-			v.Hidden = true
-		} else {
-			s = *reader
-		}
-	}
-	if broken.text != nil {
-		as := r.asReader()
-		as.shown = r.Reader.Shown
-		reader := r.scope(ctx, p, as)
-		if text, err := reader.eval(broken.text.program, reader); err == nil && fits(text) {
-			v.Message = strings.TrimSpace(string(text.(celgo.String)))
-		}
-	}
-	s.budget = &r.texts
-	v.Cause = r.cause(&s, broken.expression)
 }
 
 // fits reports whether a value can be a message, as the API server has it.
@@ -193,7 +173,7 @@ func (r *review) asReader() view {
 func (r *review) scope(ctx context.Context, p *Policy, as view) *scope {
 	s := &scope{policy: p, ctx: ctx, budget: as.left, counted: new(bool), evaluated: map[string]ref.Val{}}
 	in := func(root string, value any, shown func(values.Path, any) any) ref.Val {
-		return (&tree{root: root, shown: shown, counted: s.counted}).val(nil, value)
+		return (&tree{root: root, shown: shown, placeholder: r.Placeholder, counted: s.counted}).val(nil, value)
 	}
 	hide := as.shown
 	if hide != nil {
@@ -204,11 +184,14 @@ func (r *review) scope(ctx context.Context, p *Policy, as view) *scope {
 		varObject: in(varObject, r.Object.Object, hide), varOldObject: celgo.NullValue,
 		varValues: unknownVal(varValues), varObjects: unknownVal(varObjects), varNamespace: unknownVal(varNamespace),
 	}
+	if r.ChartName == "" {
+		s.roots[varChart] = unknownVal(varChart)
+	}
 	if r.OldObject != nil {
 		s.roots[varOldObject] = in(varOldObject, r.OldObject.Object, hide)
 	}
 	if r.Values != nil {
-		s.roots[varValues] = (&tree{root: varValues, unknown: as.unknown, shown: as.shown, counted: s.counted}).val(nil, r.Values)
+		s.roots[varValues] = (&tree{root: varValues, unknown: as.unknown, shown: as.shown, placeholder: r.Placeholder, counted: s.counted}).val(nil, r.Values)
 	}
 	if r.Objects != nil && !as.noObjects {
 		s.roots[varObjects] = in(varObjects, r.rendered(hide != nil), hide)

@@ -2,8 +2,6 @@ package policy
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,7 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
 )
 
-// Resources are those that policies can be about.
+// Resources are those that a wildcard selects.
 func Resources() []schema.GroupVersionResource {
 	version := schema.GroupVersion{Group: "apps.gitlab.com", Version: "v2alpha1"}
 	return []schema.GroupVersionResource{version.WithResource("gitlabcores"), version.WithResource("siphons"), version.WithResource("orbits")}
@@ -33,13 +31,11 @@ func (c *compilation) constraints(from v1alpha1.MatchConstraints) constraints {
 	out.namespaces = c.selector(field+".namespaceSelector", from.NamespaceSelector)
 	out.objects = c.selector(field+".objectSelector", from.ObjectSelector)
 	for i, r := range from.ResourceRules {
-		if !slices.ContainsFunc(Resources(), func(known schema.GroupVersionResource) bool { return matches(r, known) }) {
-			names := make([]string, 0, len(Resources()))
-			for _, known := range Resources() {
-				names = append(names, known.Resource)
-			}
-			c.fault(fmt.Sprintf("%s.resourceRules[%d]", field, i), fmt.Sprint(r), fmt.Sprintf(
-				"matches no resource that has a release; these are %s of %s", strings.Join(names, ", "), Resources()[0].GroupVersion()))
+		c.checkResourceRule(fmt.Sprintf("%s.resourceRules[%d]", field, i), r)
+	}
+	for i, r := range from.ExcludeResourceRules {
+		if writeOperations(r) == 1 {
+			c.warn(fmt.Sprintf("%s.excludeResourceRules[%d].operations", field, i), "excludes nothing unless it lists both CREATE and UPDATE")
 		}
 	}
 	return out
@@ -57,13 +53,6 @@ func (c *compilation) selector(field string, from *metav1.LabelSelector) labels.
 	return selector
 }
 
-func matches(r v1alpha1.ResourceRule, resource schema.GroupVersionResource) bool {
-	has := func(list []string, name string) bool {
-		return slices.Contains(list, "*") || slices.Contains(list, name)
-	}
-	return has(r.APIGroups, resource.Group) && has(r.APIVersions, resource.Version) && has(r.Resources, resource.Resource)
-}
-
 // Target is a resource as policies select it.
 type Target struct {
 	// Resource is its group, version and plural.
@@ -73,7 +62,8 @@ type Target struct {
 	Labels map[string]string
 }
 
-func targetOf(o *unstructured.Unstructured) Target {
+// TargetOf returns a resource as policies select it.
+func TargetOf(o *unstructured.Unstructured) Target {
 	resource, _ := apimeta.UnsafeGuessKindToResource(o.GroupVersionKind())
 	return Target{Resource: resource, Name: o.GetName(), Labels: o.GetLabels()}
 }
@@ -81,10 +71,7 @@ func targetOf(o *unstructured.Unstructured) Target {
 // about reports whether the constraints match a resource, and sure whether the labels of its namespace are known, where it depends on
 // them.
 func (c constraints) about(o Target, namespace map[string]any) (match, sure bool) {
-	one := func(r v1alpha1.ResourceRule) bool {
-		return matches(r, o.Resource) && (len(r.ResourceNames) == 0 || slices.Contains(r.ResourceNames, o.Name))
-	}
-	if !slices.ContainsFunc(c.ResourceRules, one) || slices.ContainsFunc(c.ExcludeResourceRules, one) {
+	if !c.selects(o) {
 		return false, true
 	}
 	if c.objects != nil && !c.objects.Matches(labels.Set(o.Labels)) {

@@ -23,6 +23,8 @@ type tree struct {
 	unknown func(at values.Path, found bool) bool
 	// shown returns a value as a message may show it; nil where the value itself is wanted.
 	shown func(at values.Path, value any) any
+	// placeholder reports whether a string stands for a value that is not known; nil where none does.
+	placeholder func(string) bool
 	// counted is set once an expression takes a map as a whole that may get more keys.
 	counted *bool
 }
@@ -52,6 +54,10 @@ func (t *tree) val(at values.Path, value any) ref.Val {
 		return mapNode{node{t, at, v}}
 	case []any:
 		return listNode{node{t, at, v}}
+	case string:
+		if t.placeholder != nil && t.placeholder(v) {
+			return unknownVal(t.root)
+		}
 	}
 	if t.shown != nil {
 		value = t.shown(at, value)
@@ -171,7 +177,13 @@ func (n listNode) Get(index ref.Val) ref.Val {
 }
 
 // Contains reports whether an item is in the list.
-func (n listNode) Contains(item ref.Val) ref.Val { return n.list().Contains(item) }
+func (n listNode) Contains(item ref.Val) ref.Val {
+	found := n.list().Contains(item)
+	if found == types.False && n.placeholder != nil && slices.ContainsFunc(n.items(), types.IsUnknown) {
+		return unknownVal(n.root)
+	}
+	return found
+}
 
 // Iterator goes through the items.
 func (n listNode) Iterator() traits.Iterator { return n.list().Iterator() }

@@ -114,10 +114,10 @@ func TestABrokenRuleNamesTheValueBehindIt(t *testing.T) {
 		"values.hosts.all(h, h.name.endsWith('.example.com'))": "values  hosts[1].name",
 		"values.hosts.exists(h, h.name == 'c')":                "values  hosts",
 		"!values.hosts.exists(h, h.name == 'b')":               "values  hosts[1].name",
-		"values.hosts.map(h, h.name).all(n, n != 'b')":         "values  hosts",
+		"values.hosts.map(h, h.name).all(n, n != 'b')":         "values  hosts[1].name",
 		"size(values.hosts) > 2":                               "values  hosts",
 		"values.name.startsWith('x')":                          "values  name",
-		"objects.filter(o, o.kind == 'Secret').size() == 0":    "objects",
+		"objects.filter(o, o.kind == 'Secret').size() == 0":    "objects Secret s kind",
 		"!objects.exists(o, o.kind == 'Secret')":               "objects Secret s kind",
 		"object.spec.edition == 'ce'":                          "object  spec.edition",
 		"1 > 2":                                                "",
@@ -194,7 +194,8 @@ func TestEveryWrongExpressionIsNamedAtItsFieldWithItsPosition(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{
 		`spec.matchConstraints.namespaceSelector: "Near" is not a valid label selector operator`,
-		"spec.matchConstraints.resourceRules[0]: matches no resource that has a release; these are gitlabcores, siphons, orbits of apps.gitlab.com/v2alpha1",
+		"spec.matchConstraints.resourceRules[0]: matches no resource that has a release; these are gitlabcores, siphons, orbits of apps.gitlab.com/v2alpha1, " +
+			"helmreleases of helm.toolkit.fluxcd.io/v2 and applications of argoproj.io/v1alpha1",
 		"spec.matchConditions[0].expression: must give bool, not string",
 		"spec.validations[0].expression: undeclared reference to 'value' (line 1, column 1)",
 		"spec.validations[0].messageExpression: must give string, not int",
@@ -331,13 +332,12 @@ func TestAReviewEndsAtItsLimits(t *testing.T) {
 			}
 			in := release()
 			in.Objects = c.objects
-			ctx, cancel := context.WithTimeoutCause(t.Context(), maxReviewTime, errTime)
-			defer cancel()
-			start := time.Now()
-			found := (&review{Input: in, rules: budget{c.left}}).evaluate(ctx, p)
-			if took := time.Since(start); took > 5*maxReviewTime {
-				t.Errorf("took %s", took)
+			ctx, cancel := context.WithCancelCause(t.Context())
+			defer cancel(nil)
+			if errors.Is(c.want, errTime) {
+				in.Placeholder = func(string) bool { cancel(errTime); return false } // Time runs out in the middle of the loop.
 			}
+			found := (&review{Input: in, rules: budget{c.left}}).evaluate(ctx, p)
 			if len(found) != 1 || found[0].Message != "cannot be evaluated: "+c.want.Error() {
 				t.Errorf("says %+v, want %q", found, c.want)
 			}

@@ -19,6 +19,8 @@ type scope struct {
 	counted *bool
 	// evaluated are the variables of the policy that were used.
 	evaluated map[string]ref.Val
+	// truncated says that a search for offenders reached a limit.
+	truncated bool
 	budget    *budget
 	ctx       context.Context //nolint:containedctx // CEL asks for variables without one, and the scope lives as long as one evaluation
 }
@@ -29,7 +31,7 @@ type budget struct{ left uint64 }
 var (
 	errBudget = fmt.Errorf("all policies for this resource together cost more than %d", maxReviewCost)
 	errCost   = fmt.Errorf("costs more than %d for this resource", maxCost)
-	errTime   = fmt.Errorf("the policies for this resource take longer than %s", maxReviewTime)
+	errTime   = errors.New("the policies for this resource take too long")
 )
 
 // ResolveName returns the value of a variable. Those of the policy are evaluated when they are first used.
@@ -76,6 +78,11 @@ func (s *scope) eval(program cel.Program, vars interpreter.Activation) (ref.Val,
 		return nil, errTime
 	}
 	return v, err //nolint:wrapcheck // the text is CEL's, and its caller says of what
+}
+
+// atLimit reports whether an evaluation failed for its cost or time, not for its input.
+func (s *scope) atLimit(err error) bool {
+	return s.ctx.Err() != nil || errors.Is(err, errCost) || errors.Is(err, errBudget)
 }
 
 // truth evaluates an expression that is true or false. Known is false where that depends on what is not known yet.

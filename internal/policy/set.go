@@ -23,11 +23,15 @@ type Set struct {
 
 // NeedNamespace reports whether any policy looks at the namespace of a resource.
 func NeedNamespace(policies []*Policy) bool {
-	return slices.ContainsFunc(policies, func(p *Policy) bool {
-		reads := func(e *expression) bool { return e != nil && e.reads[varNamespace] }
-		return p.match.namespaces != nil || slices.ContainsFunc(p.conditions, reads) ||
-			slices.ContainsFunc(p.rules, func(r rule) bool { return reads(r.expression) || reads(r.text) })
-	})
+	return slices.ContainsFunc(policies, func(p *Policy) bool { return p.match.namespaces != nil || p.reads(varNamespace) })
+}
+
+// NeedsObjects reports whether the policy looks at rendered objects.
+func (p *Policy) NeedsObjects() bool { return p.reads(varObjects) }
+
+func (p *Policy) reads(variable string) bool {
+	reads := func(e *expression) bool { return e != nil && e.reads[variable] }
+	return slices.ContainsFunc(p.conditions, reads) || slices.ContainsFunc(p.rules, func(r rule) bool { return reads(r.expression) || reads(r.text) })
 }
 
 // For returns the policies that are about a resource, or may be.
@@ -51,13 +55,15 @@ func (s Set) Identities() []string {
 	return all
 }
 
-// Evaluate returns every rule that a resource does not keep, or may not, in the order of the policies. The error says that there was no time
+// Evaluate returns a violation for each offender of every rule that a resource breaks, or may break, in the order of the policies. The error says that there was no time
 // for it.
 func (s Set) Evaluate(ctx context.Context, in Input) ([]Violation, error) {
 	if len(s.Policies) == 0 {
 		return nil, nil
 	}
+	limit := maxOfflineTime
 	if s.Turns != nil {
+		limit = maxReviewTime
 		slot, err := s.Turns.Take(ctx, in.Object.GetNamespace(), turns.Urgent)
 		if err != nil {
 			return nil, fmt.Errorf("evaluate the policies: %w", err)
@@ -65,7 +71,7 @@ func (s Set) Evaluate(ctx context.Context, in Input) ([]Violation, error) {
 		defer slot.Release()
 	}
 	r := &review{Input: in, namespace: s.Namespace, rules: budget{maxReviewCost}, texts: budget{maxReviewCost}}
-	limited, cancel := context.WithTimeoutCause(ctx, maxReviewTime, errTime)
+	limited, cancel := context.WithTimeoutCause(ctx, limit, errTime)
 	defer cancel()
 	var out []Violation
 	for _, p := range s.Policies {

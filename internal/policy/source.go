@@ -1,7 +1,9 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/google/cel-go/cel"
 	"github.com/google/cel-go/common/ast"
@@ -9,19 +11,22 @@ import (
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/interpreter"
+	celconfig "k8s.io/apiserver/pkg/apis/cel"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // source returns where the value of an expression comes from: of a calculation, its first operand that has a place.
 func (s *search) source(e ast.Expr) *place {
-	if own := placeOf(s.value(e)); own != nil {
-		return own
+	if s.expression.ast.NativeRep().GetType(e.ID()).Kind() != types.BoolKind {
+		if own := placeOf(s.value(e)); own != nil {
+			return own
+		}
 	}
 	switch e.Kind() {
 	case ast.IdentKind:
 		if l, ok := s.locals[e.AsIdent()]; ok {
-			return l.at
+			return l.place()
 		}
 		if v := s.policy.variables[e.AsIdent()]; v != nil {
 			return s.in(v).source(v.ast.NativeRep().Expr())
@@ -45,21 +50,33 @@ func (s *search) operand(call ast.CallExpr) *place {
 		args = append([]ast.Expr{call.Target()}, args...)
 	}
 	switch call.FunctionName() {
+	case operators.Conditional:
+		return s.first([]ast.Expr{s.branch(args), args[0]})
+	case operators.In:
+		if key, isKey := s.value(args[0]).(types.String); isKey && s.source(args[0]) == nil {
+			if in, isMap := s.value(args[1]).(mapNode); isMap {
+				return placeOf(in).below(string(key))
+			}
+		}
 	case operators.Index, operators.OptIndex, operators.OptSelect:
-		if key := s.value(args[1]); key != nil {
+		if key := s.value(args[1]); !types.IsUnknownOrError(key) {
 			return s.member(args[0], fmt.Sprint(key.Value()))
 		}
 	}
 	return s.first(args)
 }
 
+// first prefers an operand inside the current item of a loop: in allowed.contains(c.image), the image is what offends.
 func (s *search) first(of []ast.Expr) *place {
+	var first *place
 	for _, e := range of {
-		if found := s.source(e); found != nil {
+		found := s.source(e)
+		if found != nil && (s.subject == nil || s.subject.contains(found)) {
 			return found
 		}
+		first = cmp.Or(first, found)
 	}
-	return nil
+	return first
 }
 
 // member returns the place of a key, or that of what it should be in.
@@ -90,6 +107,13 @@ func (p *place) below(key string) *place {
 	return &place{p.variable, append(append(values.Path{}, p.path...), key)}
 }
 
+func (p *place) contains(other *place) bool {
+	return p != nil && other != nil && p.variable == other.variable && len(p.path) <= len(other.path) && slices.Equal(p.path, other.path[:len(p.path)])
+}
+
+// inObject reports whether the place is in one rendered object.
+func (p *place) inObject() bool { return p != nil && p.variable == varObjects && len(p.path) > 0 }
+
 // ResolveName returns the variables of the loops before all others.
 func (s *search) ResolveName(name string) (any, bool) {
 	if l, ok := s.locals[name]; ok {
@@ -100,7 +124,7 @@ func (s *search) ResolveName(name string) (any, bool) {
 
 var _ interpreter.Activation = (*search)(nil)
 
-// value evaluates a part of the expression; nil where it has none.
+// value evaluates a part of the expression. An error is a CEL value, and an unknown where a limit is reached.
 func (s *search) value(e ast.Expr) ref.Val {
 	program, made := s.programs[e.ID()]
 	if !made {
@@ -108,11 +132,15 @@ func (s *search) value(e ast.Expr) ref.Val {
 		s.programs[e.ID()] = program
 	}
 	if program == nil {
-		return nil
+		return unknownVal("")
 	}
 	v, err := s.eval(program, s)
-	if err != nil {
-		return nil
+	switch {
+	case err != nil && s.atLimit(err):
+		s.truncated = true
+		return unknownVal("")
+	case err != nil:
+		return types.WrapErr(err)
 	}
 	return v
 }
@@ -124,7 +152,7 @@ func (s *search) part(e ast.Expr) cel.Program {
 	if err != nil {
 		return nil
 	}
-	program, err := s.expression.env.Program(cel.CheckedExprToAst(checked))
+	program, err := s.expression.env.Program(cel.CheckedExprToAst(checked), cel.InterruptCheckFrequency(celconfig.CheckFrequency))
 	if err != nil {
 		return nil
 	}

@@ -177,9 +177,10 @@ func TestDefinitionsAreKept(t *testing.T) {
 func TestTheWebhooksAreThoseOfTheEnabledKinds(t *testing.T) {
 	const gitlab, harbor, policies = "apps.gitlab.com", "harbor.harbor-operator.io", "portcullis.dev"
 	for written, want := range map[string][]string{
-		"{}":                        nil,
-		"{gitlab: {enabled: true}}": {gitlab, policies, gitlab, policies},
-		"{harbor: {enabled: true}}": {harbor, harbor},
+		"{}":                          nil,
+		"{gitlab: {enabled: true}}":   {gitlab, policies, gitlab, policies},
+		"{harbor: {enabled: true}}":   {harbor, harbor},
+		"{releases: {enabled: true}}": {policies, policies, "argoproj.io", "helm.toolkit.fluxcd.io"},
 		"{gitlab: {enabled: true}, harbor: {enabled: true}}": {gitlab, harbor, policies, gitlab, harbor, policies},
 	} {
 		values, err := chartutil.ReadValues([]byte(written))
@@ -189,7 +190,7 @@ func TestTheWebhooksAreThoseOfTheEnabledKinds(t *testing.T) {
 		var got []string
 		served := false
 		for _, o := range install.Objects(t, root, values) {
-			served = served || o.GetKind() == "Deployment" && o.GetName() == "portcullis-webhooks"
+			served = served || o.GetKind() == "Deployment" && (o.GetName() == "portcullis-webhooks" || o.GetName() == "portcullis-releases")
 			entries, _, err := unstructured.NestedSlice(o.Object, "webhooks")
 			if err != nil {
 				t.Fatal(err)

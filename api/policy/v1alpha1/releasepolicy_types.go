@@ -100,9 +100,15 @@ type MatchConstraints struct {
 	// ObjectSelector selects by the labels of the resource, which its author chooses. Absent matches every resource.
 	// +optional
 	ObjectSelector *metav1.LabelSelector `json:"objectSelector,omitempty"`
+	// MatchPolicy is accepted as in a ValidatingAdmissionPolicy. With Equivalent, the default, a rule for one version of a resource
+	// matches its other versions too.
+	// +kubebuilder:validation:Enum=Exact;Equivalent
+	// +optional
+	MatchPolicy string `json:"matchPolicy,omitempty"`
 }
 
-// ResourceRule names resources by group, version and plural. "*" stands for all.
+// ResourceRule names resources by group, version and plural. "*" stands for all, except that HelmReleases and Applications
+// are selected only by a rule that names their group or their plural.
 type ResourceRule struct {
 	// APIGroups are the groups, such as apps.gitlab.com.
 	// +kubebuilder:validation:MinItems=1
@@ -114,7 +120,7 @@ type ResourceRule struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
 	APIVersions []string `json:"apiVersions"`
-	// Resources are the plurals: gitlabcores, siphons, orbits.
+	// Resources are the plurals: gitlabcores, siphons, orbits, helmreleases, applications.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	// +listType=atomic
@@ -124,6 +130,17 @@ type ResourceRule struct {
 	// +listType=atomic
 	// +optional
 	ResourceNames []string `json:"resourceNames,omitempty"`
+	// Operations is accepted as in a ValidatingAdmissionPolicy. A release is checked on both CREATE and UPDATE if either is listed, and
+	// excluded only if both are. Absent means both.
+	// +kubebuilder:validation:MaxItems=5
+	// +kubebuilder:validation:items:Enum=CREATE;UPDATE;DELETE;CONNECT;"*"
+	// +listType=atomic
+	// +optional
+	Operations []string `json:"operations,omitempty"`
+	// Scope is accepted as in a ValidatingAdmissionPolicy. Every resource with a release is namespaced.
+	// +kubebuilder:validation:Enum=Namespaced;"*"
+	// +optional
+	Scope string `json:"scope,omitempty"`
 }
 
 // MatchCondition is a condition for a policy to apply.

@@ -29,6 +29,14 @@ rules:
   - list
   - watch
 - apiGroups:
+  - portcullis.dev
+  resources:
+  - releasepolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
   - source.toolkit.fluxcd.io
   resources:
   - buckets

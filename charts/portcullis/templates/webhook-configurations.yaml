@@ -15,6 +15,10 @@
 {{- range $configuration.webhooks }}
 {{- if has (first (first .rules).apiGroups) $gated }}
 {{- $entries = append $entries . }}
+{{- else if and $root.Values.releases.enabled (eq (first (first .rules).apiGroups) "portcullis.dev") }}
+{{- /* Without the GitLab kinds, the pods that check releases check policies too. */}}
+{{- $_ := set .clientConfig.service "name" "portcullis-releases" }}
+{{- $entries = append $entries . }}
 {{- end }}
 {{- end }}
 {{- range $optional }}

@@ -96,8 +96,9 @@ spec:
                     description: ExcludeResourceRules name resources that the policy
                       is not about, whatever resourceRules say.
                     items:
-                      description: ResourceRule names resources by group, version
-                        and plural. "*" stands for all.
+                      description: |-
+                        ResourceRule names resources by group, version and plural. "*" stands for all, except that HelmReleases and Applications
+                        are selected only by a rule that names their group or their plural.
                       properties:
                         apiGroups:
                           description: APIGroups are the groups, such as apps.gitlab.com.
@@ -115,6 +116,21 @@ spec:
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: atomic
+                        operations:
+                          description: |-
+                            Operations is accepted as in a ValidatingAdmissionPolicy. A release is checked on both CREATE and UPDATE if either is listed, and
+                            excluded only if both are. Absent means both.
+                          items:
+                            enum:
+                            - CREATE
+                            - UPDATE
+                            - DELETE
+                            - CONNECT
+                            - '*'
+                            type: string
+                          maxItems: 5
+                          type: array
+                          x-kubernetes-list-type: atomic
                         resourceNames:
                           description: ResourceNames are names of resources. Absent
                             matches every name.
@@ -125,13 +141,20 @@ spec:
                           x-kubernetes-list-type: atomic
                         resources:
                           description: 'Resources are the plurals: gitlabcores, siphons,
-                            orbits.'
+                            orbits, helmreleases, applications.'
                           items:
                             type: string
                           maxItems: 16
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: atomic
+                        scope:
+                          description: Scope is accepted as in a ValidatingAdmissionPolicy.
+                            Every resource with a release is namespaced.
+                          enum:
+                          - Namespaced
+                          - '*'
+                          type: string
                       required:
                       - apiGroups
                       - apiVersions
@@ -140,6 +163,14 @@ spec:
                     maxItems: 16
                     type: array
                     x-kubernetes-list-type: atomic
+                  matchPolicy:
+                    description: |-
+                      MatchPolicy is accepted as in a ValidatingAdmissionPolicy. With Equivalent, the default, a rule for one version of a resource
+                      matches its other versions too.
+                    enum:
+                    - Exact
+                    - Equivalent
+                    type: string
                   namespaceSelector:
                     description: NamespaceSelector selects by the labels of the resource's
                       namespace. Absent matches every namespace.
@@ -238,8 +269,9 @@ spec:
                     description: ResourceRules name the resources. One of them has
                       to match.
                     items:
-                      description: ResourceRule names resources by group, version
-                        and plural. "*" stands for all.
+                      description: |-
+                        ResourceRule names resources by group, version and plural. "*" stands for all, except that HelmReleases and Applications
+                        are selected only by a rule that names their group or their plural.
                       properties:
                         apiGroups:
                           description: APIGroups are the groups, such as apps.gitlab.com.
@@ -257,6 +289,21 @@ spec:
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: atomic
+                        operations:
+                          description: |-
+                            Operations is accepted as in a ValidatingAdmissionPolicy. A release is checked on both CREATE and UPDATE if either is listed, and
+                            excluded only if both are. Absent means both.
+                          items:
+                            enum:
+                            - CREATE
+                            - UPDATE
+                            - DELETE
+                            - CONNECT
+                            - '*'
+                            type: string
+                          maxItems: 5
+                          type: array
+                          x-kubernetes-list-type: atomic
                         resourceNames:
                           description: ResourceNames are names of resources. Absent
                             matches every name.
@@ -267,13 +314,20 @@ spec:
                           x-kubernetes-list-type: atomic
                         resources:
                           description: 'Resources are the plurals: gitlabcores, siphons,
-                            orbits.'
+                            orbits, helmreleases, applications.'
                           items:
                             type: string
                           maxItems: 16
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: atomic
+                        scope:
+                          description: Scope is accepted as in a ValidatingAdmissionPolicy.
+                            Every resource with a release is namespaced.
+                          enum:
+                          - Namespaced
+                          - '*'
+                          type: string
                       required:
                       - apiGroups
                       - apiVersions

@@ -2,17 +2,16 @@ package plan
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/policy/enforce"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -29,122 +28,55 @@ func (p *Plan) CheckPolicies(ctx context.Context, tools chartcheck.Tools, object
 		return nil
 	}
 	in := policy.Input{Object: object, OldObject: stored, ChartName: p.Resource.chart(), ChartVersion: p.Target, Unknown: p.unknownValues()}
-	in.Reader = policy.Reader{Hidden: p.hiddenValues(), Shown: p.shown}
+	in.Reader.Hidden = p.hiddenValues()
 	if p.complete {
 		in.Values, _ = tools.Schemas.Complete(p.Chart, p.Effective) // A chart that does not load has said so.
 	}
-	if p.Rendered != nil {
-		in.Objects = slices.Clone(p.Rendered.Objects)
-		for _, hook := range p.Rendered.Hooks {
-			in.Objects = append(in.Objects, hook.Object)
-		}
+	release := enforce.Release{
+		Release: p.release(), Tools: tools, Rendered: p.Rendered, Input: in, Quick: p.Audience != FileOwner,
+		Undecided: "; not checked until " + p.Resource.missing() + " are known",
 	}
-	found, err := p.Policies.Evaluate(ctx, in)
+	if p.Incomplete() {
+		release.Provisional = p.provisional()
+	}
+	found, err := release.Check(ctx, p.Policies)
+	if p.recordOffenders(found); err != nil || p.Rendered == nil || p.Incomplete() {
+		p.Offenders = append(p.Offenders, OffendersUnknown)
+	}
 	if err != nil {
 		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.PolicyUndecided, "spec", "the policies of the cluster are not checked: "+err.Error())}
 	}
-	var out []finding.Fault
-	for _, v := range found {
-		if f, says := p.policyFault(v); says {
-			out = append(out, f)
-			if f.Severity == finding.Error {
-				p.BrokenRules = append(p.BrokenRules, v.Policy+"/"+v.Rule)
-			}
-		}
+	out := make([]finding.Fault, len(found))
+	for i, f := range found {
+		out[i] = f.Fault
 	}
 	return chartcheck.Masked(out, p.ofReader())
 }
 
-// policyFault turns a rule that is not kept into a fault. It is false where that is said elsewhere.
-func (p *Plan) policyFault(v policy.Violation) (finding.Fault, bool) {
-	if v.State != policy.Broken && (!p.complete || v.Objects && p.Rendered == nil) {
-		return finding.Fault{}, false
-	}
-	code, severity, field, tail := finding.PolicyViolated, finding.Warning, "spec", ""
-	details := []string{"ReleasePolicy " + v.Policy}
-	unsettled := v.Objects && p.Incomplete()
-	switch v.State {
-	case policy.Undecided:
-		code, tail = finding.PolicyUndecided, "; not checked until "+p.Resource.missing()+" are known"
-	case policy.Failed:
-		if v.Rule != "" {
-			details = append(details, v.Rule)
-		}
-	case policy.Broken:
-		at, found := p.policyCause(v)
-		field, details = at, append(found, details...)
-	}
-	switch {
-	case v.Unsure:
-		tail += "; the policy may not apply here: the labels of the namespace, or a condition, are not known"
-	case v.State == policy.Undecided:
-	case unsettled:
-		tail += p.provisional()
-	case v.Deny:
-		severity = finding.Error
-	}
-	f := chartcheck.Fault(severity, code, field, fmt.Sprintf("%s (%s)%s", v.Message, strings.Join(details, ", "), tail))
-	f.Reason = metav1.StatusReason(v.Reason)
-	if v.Cause != nil && v.Cause.Variable == "values" {
-		if origin := p.Effective.Origin(v.Cause.Path); origin.Field == field {
-			f = f.At(origin)
-		}
-		// The same value is no new fault, whichever layer sets it.
-		f.Value = values.Digest(map[string]any{v.Policy + "/" + v.Rule: v.Cause.Value})
-	}
-	return f, true
-}
+// OffendersUnknown is among Plan.Offenders where some rules could not be decided, so that the list may be incomplete.
+const OffendersUnknown = "unknown"
 
-// policyCause returns the field of the value behind a broken rule, and what else there is to say of it.
-func (p *Plan) policyCause(v policy.Violation) (field string, details []string) {
-	c := v.Cause
-	switch {
-	case c == nil:
-		return "spec", nil
-	case c.Variable == "object" && len(c.Path) > 0:
-		return c.Path.String(), nil
-	case c.Variable == "objects" && c.Object != "":
-		if len(c.Path) == 0 {
-			return "spec", []string{c.Object}
-		}
-		return "spec", []string{c.Object + ": " + c.Path.String()}
-	case c.Variable != "values" || len(c.Path) == 0:
-		return "spec", nil
-	}
-	origin := values.Origin{Kind: values.ChartDefault}
-	_, written := p.Effective.Lookup(c.Path)
-	if written {
-		origin = p.Effective.Origin(c.Path)
-	}
-	if v.Hidden {
-		if origin.Kind == values.Reference {
-			return origin.In.Reference, nil
-		}
-		return "spec", nil
-	}
-	if found := foundValue(c, origin); found != "" {
-		details = append(details, found)
-	}
-	switch {
-	case !written && c.Value != nil:
-		details = append(details, fmt.Sprintf("the default of chart %s %s", p.Chart.Ref.Name, p.Chart.Ref.Version))
-	case origin.Kind == values.Override:
-		return "spec", append(details, "set by the Operator")
-	case origin.Field != "":
-		return origin.Field, details
-	}
-	return p.Effective.FieldFor(c.Path), details
-}
+// maxRecordedOffenders bounds what the status holds.
+const maxRecordedOffenders = 1000
 
-// foundValue says what a broken rule found, but for a map or a list.
-func foundValue(c *policy.Cause, origin values.Origin) string {
-	switch c.Value.(type) {
-	case nil:
-		return "not set"
-	case map[string]any, []any:
-		return ""
+// recordOffenders lists all offenders of a rule or none. A rule without any is compared as a whole.
+func (p *Plan) recordOffenders(found []enforce.Finding) {
+	offenders, truncated := map[string][]string{}, map[string]bool{}
+	p.BrokenRules, p.Offenders = nil, nil
+	for _, f := range found {
+		if rule := f.Offender.Rule; f.Severity == finding.Error {
+			if offenders[rule] == nil {
+				p.BrokenRules = append(p.BrokenRules, rule)
+			}
+			offenders[rule], truncated[rule] = append(offenders[rule], f.Offender.String()), truncated[rule] || f.Truncated
+		}
 	}
-	return "found " + values.Printable(c.Path, c.Value, origin)
+	for _, rule := range p.BrokenRules {
+		if !truncated[rule] && len(p.Offenders)+len(offenders[rule]) <= maxRecordedOffenders {
+			p.Offenders = append(p.Offenders, offenders[rule]...)
+		}
+	}
+	slices.Sort(p.Offenders)
 }
 
 // unknownValues reports which values may still change: what is missing may set them, or takes the place of a placeholder. It is nil where
@@ -195,14 +127,6 @@ func (p *Plan) setBy(some func(i int) bool, fields []string, more bool) func(val
 		}
 		return slices.ContainsFunc(fields, func(field string) bool { return origin.Field == field || strings.HasPrefix(origin.Field, field+".") })
 	}
-}
-
-// shown returns a value as a message may show it.
-func (p *Plan) shown(at values.Path, value any) any {
-	if _, written := p.Effective.Lookup(at); written && p.Effective.Origin(at).Sensitive {
-		return "[masked]"
-	}
-	return values.Concealed(at, value)
 }
 
 // ofReader returns the effective values as far as the reader of the messages may know them.

@@ -103,8 +103,8 @@ func TestABrokenPolicyStandsAtTheFieldThatSetTheValue(t *testing.T) {
 			want: "error metadata.name: not so (ReleasePolicy house) [PolicyViolated]",
 		},
 		"a rendered object": {
-			rule: "objects.filter(o, o.kind == 'Deployment').all(o, has(o.spec.paused))", core: build.GitLabCore(),
-			want: "error spec: not so (Deployment gitlab-gitlab-shell: spec.paused, ReleasePolicy house) [PolicyViolated]",
+			rule: "objects.filter(o, o.kind == 'Deployment' && o.metadata.name.endsWith('shell')).all(o, has(o.spec.paused))", core: build.GitLabCore(),
+			want: "error spec: not so (Deployment gitlab-gitlab-shell: spec.paused, gitlab/charts/gitlab/charts/gitlab-shell/templates/gitlab-shell.yaml, ReleasePolicy house) [PolicyViolated]",
 		},
 		"a warning": {
 			rule: "values.global.hosts.https == false", core: instance(""),

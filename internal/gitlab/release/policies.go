@@ -7,10 +7,11 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/policy"
 )
 
-// CheckPolicies returns the code that stops a plan although the release ran: it breaks a rule that what runs keeps, and the policy is as it
-// was, so that what is new is the release. Rules that came later, and those that what runs breaks already, stop nothing, and an
+// CheckPolicies returns the code that stops a plan although the release ran: it has an offender that what runs does not have, and the policy is as it
+// was, so that what is new is the release. Rules that came later, and offenders that run already, stop nothing, and an
 // upgrade under way is never stopped.
 func (p *Pass) CheckPolicies(pl plan.Plan) []finding.Code {
 	if p.Part != "" || len(p.newlyBroken(pl)) == 0 {
@@ -31,23 +32,39 @@ func (p *Pass) NotePolicies(pl plan.Plan) []finding.Code {
 		p.NewStatus.Policies = &record
 	case len(evaluated) == 0:
 		p.NewStatus.Policies = nil
+	case slices.Contains(pl.Offenders, plan.OffendersUnknown):
+		// The record stays, or the offenders that run would count as new once the release can be checked again.
+	case p.Part != "":
+		// A step of an upgrade does not render the objects of its end, so only rules are recorded.
+		broken := slices.Concat(p.recorded().Broken, pl.BrokenRules)
+		slices.Sort(broken)
+		p.NewStatus.Policies = &v2alpha1.PolicyStatus{Evaluated: evaluated, Broken: slices.Compact(broken)}
 	default:
-		p.NewStatus.Policies = &v2alpha1.PolicyStatus{Evaluated: evaluated, Broken: pl.BrokenRules}
+		p.NewStatus.Policies = &v2alpha1.PolicyStatus{Evaluated: evaluated, Broken: pl.BrokenRules, Offenders: pl.Offenders}
 	}
 	return stops
 }
 
-// newlyBroken returns the rules that a plan breaks and what is on record does not. A rule is excused where its own policy is another one since:
+// newlyBroken returns the rules for which a plan has an offender that is not on record. A rule is excused where its own policy is another one since:
 // which others apply depends on labels of the resource, and says nothing.
 func (p *Pass) newlyBroken(pl plan.Plan) []string {
 	record, now := p.recorded(), evaluated(pl)
 	return slices.DeleteFunc(slices.Clone(pl.BrokenRules), func(rule string) bool {
-		policy, _, _ := strings.Cut(rule, "/")
+		name, _, _ := strings.Cut(rule, "/")
 		same := slices.ContainsFunc(now, func(state string) bool {
-			return strings.HasPrefix(state, policy+"@") && slices.Contains(record.Evaluated, state)
+			return strings.HasPrefix(state, name+"@") && slices.Contains(record.Evaluated, state)
 		})
-		return !slices.Contains(record.Refused, rule) && (!same || slices.Contains(record.Broken, rule))
+		return !same && !slices.Contains(record.Refused, rule) || onRecord(record, rule, pl.Offenders)
 	})
+}
+
+// onRecord reports whether every offender of a rule runs already. A record without its offenders, as older versions wrote, covers all.
+func onRecord(record v2alpha1.PolicyStatus, rule string, offenders []string) bool {
+	ofRule := func(all []string) []string {
+		return slices.DeleteFunc(slices.Clone(all), func(o string) bool { return policy.ParseOffender(o).Rule != rule })
+	}
+	before := ofRule(record.Offenders)
+	return slices.Contains(record.Broken, rule) && (len(before) == 0 || !slices.Contains(policy.Existing(before, ofRule(offenders)), false))
 }
 
 func (p *Pass) recorded() v2alpha1.PolicyStatus {

@@ -68,3 +68,33 @@ func TestAnotherPolicyExcusesNoRuleOfThisOne(t *testing.T) {
 		t.Error("a rule that is broken now is taken for one that came later")
 	}
 }
+
+func TestTheReconcilerComparesOffenders(t *testing.T) {
+	const web, api, shell = "a/1#web.x.c", "a/1#api.x.c", "a/1#shell.x.c"
+	status := v2alpha1.ReleaseStatus{Version: "10.4.1", Policies: &v2alpha1.PolicyStatus{Evaluated: []string{"a@1"}, Broken: []string{"a/1"}}}
+	for _, step := range []struct {
+		name, part string
+		offenders  []string
+		stops      bool
+	}{
+		{name: "a record of an older version", offenders: []string{web, api}},
+		{name: "a third offender", offenders: []string{web, api, shell}, stops: true},
+		{name: "it is taken back", offenders: []string{web, api}},
+		{name: "one is fixed", offenders: []string{api}},
+		{name: "a render fails", offenders: []string{plan.OffendersUnknown}},
+		{name: "the fixed one returns", offenders: []string{web, api}, stops: true},
+		{name: "the remaining one still runs", offenders: []string{api}},
+		{name: "a step of an upgrade", part: "Step", offenders: []string{shell}},
+		{name: "the end of the upgrade", offenders: []string{api}},
+	} {
+		pl := plan.Plan{Inputs: plan.Inputs{Policies: policy.Set{Policies: []*policy.Policy{{Name: "a", Identity: "1"}}}}, Offenders: step.offenders}
+		if step.offenders[0] != plan.OffendersUnknown {
+			pl.BrokenRules = []string{"a/1"}
+		}
+		p := &Pass{OldStatus: status, NewStatus: status, Part: step.part}
+		if stops := len(p.NotePolicies(pl)) > 0; stops != step.stops {
+			t.Errorf("%s: stops = %v", step.name, stops)
+		}
+		status = p.NewStatus
+	}
+}

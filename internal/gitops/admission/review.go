@@ -21,6 +21,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/policy"
 )
 
 // The values of the label by which a namespace says what becomes of a fault: enforce refuses the release, off checks nothing. Any other
@@ -44,6 +45,8 @@ type Reviewer struct {
 	Schemas *schemas.Checker
 	// Now is the clock.
 	Now func() time.Time
+
+	policies policyStore
 
 	mu sync.Mutex
 	// begun are the checks under way, by a number.
@@ -105,17 +108,19 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 	if err != nil || gate == GateOff {
 		return finding.Verdict{}, err
 	}
-	faults, err := r.check(ctx, next)
+	faults, violations, err := r.check(ctx, next, stored)
 	if err != nil {
 		return finding.Verdict{}, err
 	}
-	if gate == GateEnforce && stored != nil && refuses(faults) {
-		before, err := r.check(ctx, stored)
+	if gate == GateEnforce && stored != nil && (refuses(faults) || refuses(violations)) {
+		before, existing, err := r.check(ctx, stored, nil)
 		if err != nil {
 			return finding.Verdict{}, err
 		}
 		faults = finding.Ratchet(finding.Verdict{Faults: before}, finding.Verdict{Faults: faults}).Faults
+		violations = policy.Ratchet(existing, violations)
 	}
+	faults = append(faults, violations...)
 	if gate != GateEnforce {
 		finding.Soften(faults, "", func(finding.Fault) bool { return true })
 	}
@@ -146,13 +151,13 @@ func (r *Reviewer) gate(ctx context.Context, namespace string) (string, error) {
 	return of.GetLabels()[LabelGate], nil
 }
 
-// check returns the faults of every chart that a resource installs.
-func (r *Reviewer) check(ctx context.Context, u *unstructured.Unstructured) ([]finding.Fault, error) {
+// check returns the faults of every chart that a resource installs, and what the policies say of them.
+func (r *Reviewer) check(ctx context.Context, u, stored *unstructured.Unstructured) (out, violations []finding.Fault, err error) {
 	charts := gitops.Charts{Catalogue: &chart.Catalogue{}, Pull: r.Charts.Chart, Limits: chart.DefaultLimits()}
 	req := gitops.Request{Tools: chartcheck.Tools{Schemas: r.Schemas}, NoRender: true}
 	outcomes, out, err := gitops.CheckAll(ctx, u, sources{ctx, r.Resources}, charts, req, nil)
 	for _, outcome := range outcomes {
 		out = append(out, outcome.Faults...)
 	}
-	return out, err
+	return out, r.policies.check(ctx, r.Resources, outcomes, u, stored), err
 }
