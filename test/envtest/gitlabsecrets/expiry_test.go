@@ -54,6 +54,8 @@ var _ = Describe("A certificate", func() {
 	begun := func(ctx context.Context, withSet bool) (*instance, *v2alpha1.GitLabSecrets) {
 		GinkgoHelper()
 		i := create(ctx, entry("registry", x509Pair()))
+		// Certificates are backdated by a few minutes, so that around midnight their date is not that of the clock.
+		i.now = time.Date(2030, time.June, 1, 12, 0, 0, 0, time.UTC)
 		if withSet {
 			i.edit(ctx, func(s *v2alpha1.GitLabSecrets) { s.Spec.Certificates = []v2alpha1.CertificateSet{certificates()} })
 		}

@@ -135,13 +135,14 @@ func TestOpenSSLSeesTheDerivedCertificateAsOneOfItsKey(t *testing.T) {
 			dir := t.TempDir()
 			run(t, dir, "openssl", args...)
 			pair := recipe.SelfSigned{CommonName: "gitlab-issuer", Days: 106751}
-			cert := must(pair.Certificate(rand.Reader, today(), must(os.ReadFile(filepath.Join(dir, "key")))(t)))(t)
+			now := today()
+			cert := must(pair.Certificate(rand.Reader, now, must(os.ReadFile(filepath.Join(dir, "key")))(t)))(t)
 			if err := os.WriteFile(filepath.Join(dir, "cert"), cert, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			sameModulus(t, dir)
 			wants(t, run(t, dir, "openssl", "verify", "-CAfile", "cert", "cert"), "cert: OK")
-			end := today().AddDate(0, 0, 106751).Format("2006 GMT")
+			end := now.AddDate(0, 0, 106751).Format("2006 GMT")
 			wants(t, run(t, dir, "openssl", "x509", "-in", "cert", "-noout", "-enddate"), end)
 		})
 	}
