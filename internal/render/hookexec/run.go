@@ -55,6 +55,8 @@ type Run struct {
 	Release object.ReleaseKey
 	// Owner becomes the controller reference of every hook in the namespace that holds no kept data.
 	Owner metav1.OwnerReference
+	// AdoptHelm lets the run replace the hooks that the Helm release of the same name left behind.
+	AdoptHelm bool
 	// Manager is the field manager of what the run creates.
 	Manager string
 	// Event selects the hooks, such as pre-install.
@@ -164,11 +166,18 @@ func (r Run) adopt(s step) error {
 // controller's UID does not count: a resource that was deleted and made again finds what its namesake left behind.
 func (r Run) ours(live *unstructured.Unstructured) bool {
 	if release, named := object.ReleaseOf(live); !named || release != r.Release {
-		return false
+		return !named && r.AdoptHelm && r.leftByHelm(live)
 	}
 	owner := metav1.GetControllerOf(live)
 	return owner == nil || (owner.Kind == r.Owner.Kind && owner.Name == r.Owner.Name &&
 		group(owner.APIVersion) == group(r.Owner.APIVersion))
+}
+
+// leftByHelm recognizes a hook of the Helm release by the chart's labels: Helm puts no ownership annotations on hooks.
+func (r Run) leftByHelm(live *unstructured.Unstructured) bool {
+	labels := live.GetLabels()
+	return live.GetNamespace() == r.Release.Namespace && live.GetAnnotations()["helm.sh/hook"] != "" && metav1.GetControllerOf(live) == nil &&
+		cmp.Or(labels["release"], labels["app.kubernetes.io/instance"]) == r.Release.Name
 }
 
 func (r Run) timeout() time.Duration { return cmp.Or(r.Timeout, DefaultTimeout) }

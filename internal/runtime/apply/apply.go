@@ -97,7 +97,7 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 			}
 		}
 		var stored *unstructured.Unstructured
-		if stored, err = e.write(ctx, desired, live); err == nil {
+		if stored, err = e.inheritAndWrite(ctx, desired, live); err == nil {
 			return outcomeOf(ref, live, stored, e.Manager)
 		}
 		if lookedOutdated(err) {

@@ -34,6 +34,8 @@ type Owner struct {
 	Object metav1.Object
 	// GVK is its kind, for the owner references.
 	GVK schema.GroupVersionKind
+	// AdoptHelm lets the owner take over the objects of the Helm release that has its name and namespace.
+	AdoptHelm bool
 }
 
 // check refuses an owner whose labels or UID would match more than its own objects.

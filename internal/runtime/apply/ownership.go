@@ -25,7 +25,7 @@ const (
 const (
 	hintForeign        = "Rename one of the two, or turn the object off in the chart's values."
 	hintForeignEarlier = "The garbage collector removes it, then it is created."
-	hintTakeOver       = hintForeign + " To have the release take it over, set the release labels on it (docs/operating.md)."
+	hintTakeOver       = hintForeign + " To have the release take it over, set the release labels on it (docs/move-from-helm.md)."
 )
 
 // foreign decides whether a live object belongs to somebody else, after these rules, first match first:
@@ -36,7 +36,8 @@ const (
 //  4. its release labels name this release (the third may be absent, from before it existed): ours. To set them is how a
 //     person who may write the object has it taken over;
 //  5. our field manager applied it: ours, and its labels were removed;
-//  6. everything else: foreign, whatever created it.
+//  6. it is of the Helm release that the owner adopts: ours;
+//  7. everything else: foreign, whatever created it.
 func foreign(owner Owner, manager string, ref object.Ref, live metav1.Object) *ForeignError {
 	other, hint := otherOwner(owner, manager, live)
 	if other == "" {
@@ -63,7 +64,7 @@ func otherOwner(owner Owner, manager string, live metav1.Object) (other, hint st
 		}
 		return "", ""
 	}
-	if appliedBy(live, manager) {
+	if appliedBy(live, manager) || owner.AdoptHelm && HelmOwns(owner.Release, live) {
 		return "", ""
 	}
 	return maker(live), hintTakeOver
@@ -116,4 +117,13 @@ func maker(live metav1.Object) string {
 		return "no release"
 	}
 	return "no release (written by " + strings.Join(writers, ", ") + ")"
+}
+
+// HelmOwns reports whether an object of the release's namespace belongs to the Helm release of the same name, and to no
+// release of the operator yet.
+func HelmOwns(release object.ReleaseKey, live metav1.Object) bool {
+	_, labelled := releaseLabels(live)
+	annotations := live.GetAnnotations()
+	return !labelled && live.GetNamespace() == release.Namespace &&
+		annotations[helmReleaseName] == release.Name && annotations[helmReleaseNamespace] == release.Namespace
 }

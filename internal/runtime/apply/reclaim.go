@@ -9,7 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/util/csaupgrade"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -31,12 +30,8 @@ func (e *Engine) takeOverConflicts(ctx context.Context, desired, live *unstructu
 	if !ok || !e.validAlone(ctx, desired) {
 		return false
 	}
-	patch, err := json.Marshal([]map[string]any{
-		{"op": "replace", "path": "/metadata/managedFields", "value": entries},
-		// As a replacement it is a conflict, where a test that fails would be an invalid request.
-		{"op": "replace", "path": "/metadata/resourceVersion", "value": live.GetResourceVersion()},
-	})
-	return err == nil && e.Client.Patch(ctx, live.DeepCopy(), client.RawPatch(types.JSONPatchType, patch)) == nil
+	_, err := e.setManagedFields(ctx, live, entries)
+	return err == nil
 }
 
 // validAlone reports whether the API server would take the object if there was none of its name. Where that cannot be
