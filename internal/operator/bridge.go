@@ -39,6 +39,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
+	"github.com/portcullis-operator/portcullis/internal/runtime/openapi"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -59,6 +60,7 @@ type bridge struct {
 	shelf    *pull.Shelf
 	problems []chart.Problem
 	set      *definition.Set
+	crds     *openapi.CRDs
 	warm     atomic.Bool
 	// resources reads them from the cache.
 	resources client.Reader
@@ -182,9 +184,10 @@ func (b *bridge) cluster(mgr manager.Manager) (*facts.Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build a discovery client: %w", err)
 	}
+	b.crds = &openapi.CRDs{Client: d.RESTClient()}
 	return &facts.Cluster{
 		Objects:    facts.ObjectsOf(mgr.GetAPIReader(), mgr.GetClient()),
-		Charts:     b.shelf.ForReviews(),
+		Charts:     reviewCharts{b.shelf.ForReviews(), b.shelf},
 		Rules:      facts.NewPolicies(runtime.GOMAXPROCS(0)),
 		Namespaces: b.options.Namespaces,
 		Served: &facts.Snapshot{TTL: servedTTL, Now: b.options.Now, Read: func(ctx context.Context) (plan.Capabilities, error) {
@@ -196,7 +199,7 @@ func (b *bridge) cluster(mgr manager.Manager) (*facts.Cluster, error) {
 func (b *bridge) reviewer(known plan.Facts) *admit.Reviewer {
 	return &admit.Reviewer{
 		Definitions: b.set,
-		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.pool.ForReviews()},
+		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.pool.ForReviews(), CRDs: b.crds.Current},
 		Settings:    derive.Settings{ManagerServiceAccount: b.options.ManagerServiceAccount},
 		Facts:       known,
 	}

@@ -4,6 +4,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
 const (
@@ -128,4 +130,22 @@ func (b *bridge) wokenByCharts(add setup) setup {
 		}
 		return c, nil
 	}
+}
+
+// reviewCharts are the charts of the webhooks. They start no pull, so they check the keyring to know that one would fail.
+type reviewCharts struct {
+	pull.Charts
+	shelf *pull.Shelf
+}
+
+// Open returns a chart that is on disk.
+func (c reviewCharts) Open(ref chart.Ref) (*chart.Chart, error) {
+	opened, err := c.Charts.Open(ref)
+	if missing, ok := errors.AsType[*chart.NotFoundError](err); err == nil || ok && !missing.MayExist {
+		return opened, err
+	}
+	if cause := c.shelf.CheckKeyring(); cause != nil {
+		return nil, &plan.UnpullableError{Missing: err, Cause: fmt.Errorf("%w (chartKeys in the operator's Helm chart)", cause)}
+	}
+	return nil, err
 }

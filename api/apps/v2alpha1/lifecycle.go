@@ -20,6 +20,8 @@ const (
 	ReasonHelmRecordRemains = "HelmRecordRemains"
 	// ReasonHelmRecordRemoved says that the namespace has no release Secret of Helm for the adopted release.
 	ReasonHelmRecordRemoved = "HelmRecordRemoved"
+	// ReasonRecordFailed says that the version record or the inventory could not be written, so nothing was applied.
+	ReasonRecordFailed = "RecordFailed"
 	// ReasonRenderPending is a wait: no render process was free.
 	ReasonRenderPending = "RenderPending"
 	// ReasonScaledToZero says that a workload that the release cannot serve without has zero replicas.

@@ -2,6 +2,7 @@ package gitlabcore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -54,11 +56,12 @@ func (m *Preflights) forget(owner types.UID) {
 	delete(m.last, owner)
 }
 
-// preflight says whether an upgrade may begin. Every chart on the way has to take the values, and that of the target to render: what runs is
-// not left for a version that is never reached. Where no person asked for the version just now, the cluster has to accept, in a dry run,
-// what the first step applies.
+// preflight says whether the running chart may be left. Every chart on the way has to render: what runs is not left for a version
+// that is never reached. Where no person asked for the version just now, the cluster has to accept, in a dry run, what the first
+// step applies. It is asked again between two hops, since the target or the values may have changed, and never within one.
 func (r *Reconciler) preflight(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
-	if len(in.Path) == 0 || p.core.Status.Upgrade != nil {
+	status := &p.core.Status
+	if len(in.Path) == 0 || status.Upgrade != nil && status.RanVersion() != status.Version {
 		return outcome.Continue{}
 	}
 	digest := in.Digest()
@@ -66,7 +69,12 @@ func (r *Reconciler) preflight(ctx context.Context, p *pass, in plan.Inputs) out
 		return known
 	}
 	_, o := r.tryPlan(ctx, p, in)
-	if !o.Stops() && p.follows() {
+	for _, hop := range in.Path[:len(in.Path)-1] {
+		if !o.Stops() {
+			_, o = r.tryPlan(ctx, p, in.AtHop(hop))
+		}
+	}
+	if !o.Stops() && p.follows() && status.Upgrade == nil {
 		o = r.dryRun(ctx, p, in.AtHop(in.Path[0]))
 	}
 	if _, passing := o.(outcome.Wait); !passing {
@@ -83,7 +91,13 @@ func (r *Reconciler) tryPlan(ctx context.Context, p *pass, in plan.Inputs) (plan
 	review, err := r.Reviewer.Plan(ctx, in)
 	if err == nil {
 		p.Secrets = review.Plan.Effective.Secrets()
-		switch o := review.Outcome(true, p.CheckPolicies(review.Plan)...).(type) {
+		var stops []finding.Code
+		if p.core.Status.Upgrade == nil { // No policy stops an upgrade under way.
+			stops = p.CheckPolicies(review.Plan)
+		}
+		switch o := review.Outcome(true, stops...).(type) {
+		case outcome.Wait:
+			err = errors.New(o.Message)
 		case outcome.Refuse:
 			return review.Plan, rejected(in.Target, o.Message)
 		case outcome.Fail:

@@ -46,7 +46,7 @@ func (p *pass) progress() metav1.Condition {
 		if p.retrying {
 			c.Reason = v2alpha1.ReasonRetryingPrefix + c.Reason
 		}
-		c.Message = fmt.Sprintf("upgrading from chart %s to %s, hop %d of %d: %s since %s; next: %s", applied, p.hop.Version, p.hop.Hop, p.hop.Hops,
+		c.Message = fmt.Sprintf("upgrading %s, hop %d of %d: %s since %s; next: %s", fromTo(applied, p.hop.Version), p.hop.Hop, p.hop.Hops,
 			upgrade.Describe(p.hop.Step), p.hop.StepStartedAt.UTC().Format(time.RFC3339), p.next())
 	}
 	return c
@@ -66,4 +66,12 @@ func (p *pass) next() string {
 // skipsBatched says that the spec goes on without waiting for batched background migrations.
 func (p *pass) skipsBatched() bool {
 	return p.core.Spec.Upgrade != nil && p.core.Spec.Upgrade.SkipBatchedMigrationCheck
+}
+
+// fromTo names a hop. From is empty where no chart is known to have been applied completely.
+func fromTo(from, to string) string {
+	if from == "" {
+		return "to chart " + to
+	}
+	return fmt.Sprintf("from chart %s to %s", from, to)
 }

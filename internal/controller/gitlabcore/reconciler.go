@@ -49,7 +49,8 @@ type Reconciler struct {
 // pass is one look at one GitLabCore.
 type pass struct {
 	*release.Pass
-	core *v2alpha1.GitLabCore
+	// stored is the resource as the API server has it, and core the same unless a version was recovered.
+	core, stored *v2alpha1.GitLabCore
 	// upgradeable says whether the version the resource asks for can be gone to.
 	upgradeable outcome.Outcome
 	// rejected is the version that the preflight refused, empty for none.
@@ -58,6 +59,10 @@ type pass struct {
 	hop *v2alpha1.UpgradeStatus
 	// retrying says that the Job of its step failed and is tried again.
 	retrying bool
+	// recovered says that core has a version that was found in the namespace and is not in the stored status yet.
+	recovered bool
+	// recordRead says that the stored status is known to be at least as far as the version record and the live objects.
+	recordRead bool
 }
 
 // Reconcile looks at one resource. It never waits for anything in the cluster: what is not ready yet is reconciled again
@@ -73,23 +78,34 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	owner := release.OwnerOf(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore)
 	if !core.DeletionTimestamp.IsZero() {
 		r.Preflights.forget(core.UID)
+		r.saveAtDeletion(ctx, core)
 		_, result, err := r.Engine.Finalize(ctx, owner, core, v2alpha1.FinalizerGitLabCore, r.Now())
 		return result, err
 	}
 	if again, err := reconciler.EnsureFinalizer(ctx, r.Engine.Client, core, v2alpha1.FinalizerGitLabCore); again || err != nil {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
-	p := &pass{core: core, hop: core.Status.Upgrade, Pass: r.Engine.Begin(owner, core, r.Now())}
+	p := &pass{core: core, stored: core, hop: core.Status.Upgrade, Pass: r.Engine.Begin(owner, core, r.Now())}
+	p.BeforeApply = func(ctx context.Context) error { return r.saveAttempt(ctx, p) }
+	if p.Requested() {
+		r.Preflights.forget(core.UID)
+	}
 	return r.report(ctx, p, r.perform(ctx, p))
 }
 
 // perform takes the pass through its steps and returns the outcome it ends with.
 func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
+	if p.Suspended {
+		return release.Suspension()
+	}
+	if o := r.recoverVersion(ctx, p); o.Stops() {
+		return o
+	}
 	in, o := r.gather(ctx, p)
 	if o.Stops() {
 		return o
 	}
-	if rest, unchanged := r.Engine.Unchanged(ctx, p.Pass, in); unchanged {
+	if rest, unchanged := r.Engine.Unchanged(ctx, p.Pass, in); unchanged && !p.recovered {
 		if o = r.secretsReady(ctx, p); o.Stops() {
 			return o
 		}
@@ -98,6 +114,14 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 		}
 		return r.Engine.CheckUnchanged(ctx, p.Pass, rest)
 	}
+	if o = r.awaitMigrations(ctx, p); o.Stops() {
+		return o
+	}
+	return r.renderAndApply(ctx, p, in)
+}
+
+// renderAndApply is the part of a pass that is skipped where nothing changed.
+func (r *Reconciler) renderAndApply(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
 	pl, o := r.plan(ctx, p, in)
 	if o.Stops() {
 		return o
@@ -106,12 +130,18 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	if o.Stops() {
 		return o
 	}
+	if o = r.storeRecovered(ctx, p); o.Stops() {
+		return o
+	}
 	rendering, applied, o := r.applySecrets(ctx, p, rendering)
 	if o.Stops() {
 		return o
 	}
 	if p.hop != nil {
 		return r.applyStep(ctx, p, rendering, applied)
+	}
+	if o = r.holdMigrations(ctx, p, rendering); o.Stops() {
+		return o
 	}
 	return r.Engine.Apply(ctx, p.Pass, rendering, applied)
 }

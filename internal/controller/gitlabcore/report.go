@@ -17,11 +17,20 @@ import (
 
 // report writes the status, once, tells people what changed, and says when to reconcile again.
 func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ctrl.Result, error) {
+	if p.recovered {
+		// Nothing was applied, so the resource takes on no version: deleting the record is still enough to start afresh.
+		p.core, p.hop = p.stored, p.stored.Status.Upgrade
+	}
 	after := p.core.DeepCopy()
 	after.Status.Upgrade, after.Status.RejectedVersion = p.recordedHop(), p.rejected
 	reported, result, err := r.Engine.Report(ctx, p.Pass, after, o, p.says(o))
 	if reported {
 		r.sendEvents(p, after)
+	}
+	if reported && (p.recordRead || p.Suspended) {
+		if unsaved := r.saveRecord(ctx, after); unsaved != nil && err == nil {
+			return ctrl.Result{}, unsaved
+		}
 	}
 	return result, err
 }
@@ -44,8 +53,11 @@ func (p *pass) says(o outcome.Outcome) release.Report {
 			says.Blocked = p.upgradeable
 		}
 	}
-	if p.NewStatus.Version != "" {
+	if p.NewStatus.Version != "" || p.hopBegan() {
 		progress := p.progress()
+		if p.Suspended && progress.Status == metav1.ConditionTrue {
+			progress.Status, progress.Reason = metav1.ConditionFalse, v2alpha1.ReasonSuspended
+		}
 		if refused, ok := o.(outcome.Refuse); ok && p.Step == release.Upgrading {
 			progress.Status, progress.Reason, progress.Message = metav1.ConditionFalse, string(refused.Reason), p.Secrets.Clean(refused.Message)
 		}
@@ -76,10 +88,10 @@ func (r *Reconciler) sendEvents(p *pass, after *v2alpha1.GitLabCore) {
 	}
 	if before, now := p.core.Status.Upgrade, after.Status.Upgrade; now != nil && (before == nil || before.Version != now.Version) {
 		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeStarted, "Upgrade",
-			"upgrading from chart %s to %s, hop %d of %d", after.Status.Version, now.Version, now.Hop, now.Hops)
+			"upgrading %s, hop %d of %d", fromTo(p.OldStatus.Version, now.Version), now.Hop, now.Hops)
 	}
 	if from, to := p.OldStatus.Version, after.Status.Version; p.hop != nil && from != to {
-		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeComplete, "Upgrade", "upgraded from chart %s to %s", from, to)
+		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeComplete, "Upgrade", "upgraded %s", fromTo(from, to))
 	}
 	for _, told := range []struct {
 		condition, event string

@@ -16,6 +16,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/refs"
 )
@@ -25,11 +26,13 @@ import (
 func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Controller, error) {
 	cores := &v2alpha1.GitLabCoreList{}
 	refersBy := func(kind v2alpha1.ValuesReferenceKind) func(*v2alpha1.GitLabCore, client.Object) bool {
-		return func(core *v2alpha1.GitLabCore, to client.Object) bool { return refersTo(&core.Spec, kind, to) }
+		return func(core *v2alpha1.GitLabCore, to client.Object) bool {
+			return refersTo(&core.Spec, kind, to) || awaitsRecord(core, to)
+		}
 	}
 	c, err := builder.ControllerManagedBy(mgr).
 		Named("gitlabcore").
-		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(refs.SpecChanged())).
+		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(), refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceConfigMap))).
 		WatchesMetadata(&corev1.Secret{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceSecret))).
 		Watches(&v2alpha1.GitLabSecrets{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v2alpha1.GitLabCore{}, handler.OnlyControllerOwner()),
@@ -76,4 +79,9 @@ func refersTo(spec *v2alpha1.GitLabCoreSpec, kind v2alpha1.ValuesReferenceKind, 
 		}
 	}
 	return false
+}
+
+// awaitsRecord reports whether an object is one whose version may keep a new resource from being applied.
+func awaitsRecord(core *v2alpha1.GitLabCore, o metav1.Object) bool {
+	return core.Status.RanVersion() == "" && (o.GetName() == version.RecordName(core.Name) || o.GetName() == version.ChartInfoName(core.Name))
 }

@@ -24,8 +24,17 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 		return plan.Inputs{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 	p.NoteReferences(in)
-	if p.upgradeable = r.checkVersion(in); !p.upgradeable.Stops() {
+	// Without all values no chart can be judged, and the pass stops at missingInput.
+	if p.upgradeable = r.checkVersion(in); !p.upgradeable.Stops() && !in.Incomplete() {
 		p.upgradeable = r.preflight(ctx, p, in)
+		if _, waits := p.upgradeable.(outcome.Wait); waits && p.core.Status.Upgrade != nil {
+			return in, p.upgradeable // Between two hops the upgrade keeps its target.
+		}
+	}
+	if p.recovered && p.upgradeable.Stops() && !p.keepsUp() {
+		// Falling back to the recorded version could migrate a database that was restored on purpose.
+		p.Step = release.Planning
+		return in, p.upgradeable
 	}
 	asked := in.Target
 	if p.upgradeable.Stops() && p.core.Status.RanVersion() != "" {
@@ -118,7 +127,7 @@ func (r *Reconciler) plan(ctx context.Context, p *pass, in plan.Inputs) (plan.Pl
 
 // missingInput waits for what spec.version or spec.chart.valuesFrom names and is not there yet.
 func (r *Reconciler) missingInput(p *pass, in plan.Inputs) outcome.Outcome {
-	if w, ok := p.upgradeable.(outcome.Wait); ok && !p.Ran() {
+	if w, ok := p.upgradeable.(outcome.Wait); ok && !p.Ran() && !p.recovered {
 		return w
 	}
 	if _, pending := errors.AsType[*chart.PendingError](in.ChartErr); pending {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -18,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -50,32 +50,55 @@ func (p *pass) attempt() upgrade.Attempt {
 	return upgrade.Attempt{Step: p.hop.Step, Version: p.hop.Version, Generation: p.core.Generation}
 }
 
-// applyStep applies what the step under way needs, and its Job unless there is one. A chart without migrations is applied as a whole.
+// applyStep applies what the step under way needs, removes the workloads that are no longer rendered, and then creates the Job of
+// the step unless there is one. A chart without migrations is applied as a whole.
 func (r *Reconciler) applyStep(ctx context.Context, p *pass, rendering release.Rendering, before apply.ChangeSet) outcome.Outcome {
-	if upgrade.Split(rendering.Objects).Migrations == nil {
+	parts := upgrade.Split(rendering.Objects)
+	if parts.Migrations == nil {
 		return r.Engine.Apply(ctx, p.Pass, rendering, before)
 	}
 	p.hop.GitLabVersion = rendering.AppVersion
-	create := false
-	if upgrade.RunsJob(p.hop.Step) {
-		verdict, o := r.judgeJobs(ctx, p)
-		if o.Stops() {
-			return o
-		}
-		create = verdict.Create
-	}
+	p.Keep = []object.Ref{object.RefOf(parts.Job(p.attempt()))}
 	p.Pick = func(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
-		parts := upgrade.Split(objects)
-		out := parts.Objects(p.hop.Step)
-		if create {
-			out = append(out, parts.Job(p.attempt()))
-		}
-		return out
+		parts = upgrade.Split(objects) // The engine renders again after it has generated Secrets.
+		return parts.Objects(p.hop.Step)
 	}
-	if o := r.Engine.ApplyPart(ctx, p.Pass, rendering, before); o.Stops() {
+	o := r.Engine.ApplyPart(ctx, p.Pass, rendering, before)
+	if o.Stops() {
+		return o
+	}
+	if o = r.removeDisabled(ctx, p, rendering); !o.Stops() && upgrade.RunsJob(p.hop.Step) {
+		o = r.startJob(ctx, p, parts.Job(p.attempt()))
+	}
+	if o.Stops() {
+		r.Engine.Memory.ForceFullPass(p.core.UID)
 		return o
 	}
 	return r.checkStep(ctx, p)
+}
+
+// removeDisabled prunes the workloads. Where webservice is renamed, the old Deployments stay until a new one has a pod, which is
+// before the migrations that old code cannot run with.
+func (r *Reconciler) removeDisabled(ctx context.Context, p *pass, rendering release.Rendering) outcome.Outcome {
+	keep := release.RefsOf(rendering.Objects)
+	for _, hook := range rendering.Hooks {
+		keep = append(keep, object.RefOf(hook.Object))
+	}
+	if p.hop.Step != v2alpha1.UpgradePreMigrations && p.hop.Step != v2alpha1.UpgradeRollout {
+		return r.Engine.PruneWorkloads(ctx, p.Pass, keep)
+	}
+	live, err := r.list(ctx, p, appsv1.SchemeGroupVersion.WithKind("DeploymentList"),
+		labels.Merge(p.Owner.Release.Labels(), labels.Set{upgrade.LabelComponent: "webservice"}))
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+	rendered := slices.DeleteFunc(slices.Clone(live), func(d *unstructured.Unstructured) bool {
+		return !slices.ContainsFunc(keep, func(ref object.Ref) bool { return ref.GVK.Kind == d.GetKind() && ref.Name == d.GetName() })
+	})
+	if len(rendered) > 0 && len(slices.DeleteFunc(rendered, readiness.Down)) == 0 {
+		keep = append(keep, release.RefsOf(live)...)
+	}
+	return r.Engine.PruneWorkloads(ctx, p.Pass, keep)
 }
 
 // checkStep waits for the end of the step under way and then goes on to the next one, which the next pass applies: first it is on
@@ -103,6 +126,9 @@ func (r *Reconciler) checkStep(ctx context.Context, p *pass) outcome.Outcome {
 
 // checkJob waits for the Job of a step. One that failed for good stays, for its logs, until the spec changes or a person deletes it.
 func (r *Reconciler) checkJob(ctx context.Context, p *pass) outcome.Outcome {
+	if p.skipsStep() {
+		return outcome.Continue{}
+	}
 	verdict, o := r.judgeJobs(ctx, p)
 	switch {
 	case o.Stops():
@@ -136,20 +162,18 @@ func (r *Reconciler) deleteJob(ctx context.Context, p *pass, job *unstructured.U
 	}
 	err = c.Delete(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground), client.Preconditions{UID: new(job.GetUID())})
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete Job %s, which failed before the spec changed: %w", job.GetName(), err)
+		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
 	}
 	return nil
 }
 
-// judgeJobs reads the Jobs of the upgrade.
+// judgeJobs reads the migrations Jobs of the instance.
 func (r *Reconciler) judgeJobs(ctx context.Context, p *pass) (upgrade.Verdict, outcome.Outcome) {
-	jobs := &unstructured.UnstructuredList{}
-	jobs.SetGroupVersionKind(batchv1.SchemeGroupVersion.WithKind("JobList"))
-	err := r.Engine.Client.List(ctx, jobs, client.InNamespace(p.core.Namespace), client.MatchingLabels(p.Owner.Release.Labels()), client.HasLabels{upgrade.LabelStep})
+	jobs, err := r.migrationJobs(ctx, p)
 	if err != nil {
-		return upgrade.Verdict{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: fmt.Errorf("list the Jobs of the upgrade: %w", err)}
+		return upgrade.Verdict{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
-	return upgrade.Judge(upgrade.Owned(jobs.Items, p.core), p.attempt()), outcome.Continue{}
+	return upgrade.Judge(jobs, p.attempt()), outcome.Continue{}
 }
 
 // checkRollout waits until webservice and Sidekiq are rolled out.

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -83,6 +84,10 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	if !p.hasWork() {
 		r.Keys.Forget(client.ObjectKeyFromObject(p.resource))
 		return p.verdict(failures{})
+	}
+	if p.resource.Spec.Suspend {
+		r.Keys.Forget(client.ObjectKeyFromObject(p.resource))
+		return outcome.Wait{Reason: v2alpha1.ReasonSuspended, Message: condition.SuspendedMessage, After: reconciler.Interval}
 	}
 	if o := r.confirm(ctx, p); o.Stops() {
 		return o

@@ -94,6 +94,10 @@ func (p *pass) status(o outcome.Outcome) v2alpha1.GitLabSecretsStatus {
 		Outcome: o, Done: v2alpha1.ReasonSecretsReady,
 		DoneMessage: fmt.Sprintf("all %d declared Secrets exist", len(next.Secrets)),
 	})
+	next.Conditions = condition.WithSuspension(next.Conditions, at, p.resource.Spec.Suspend)
+	if request := p.resource.Annotations[v2alpha1.AnnotationReconcileRequest]; request != "" && !p.resource.Spec.Suspend {
+		next.LastHandledReconcileAt = request
+	}
 	next.ObservedGeneration = condition.ObservedGeneration(next.ObservedGeneration, at, o)
 	return next
 }

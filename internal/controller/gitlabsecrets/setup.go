@@ -29,7 +29,7 @@ func (r *Reconciler) Setup(mgr manager.Manager, secrets cache.Cache, concurrency
 	err := builder.ControllerManagedBy(mgr).
 		Named("gitlabsecrets").
 		For(&v2alpha1.GitLabSecrets{}, builder.WithPredicates(predicate.Or(
-			predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{},
+			predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest),
 		))).
 		WatchesRawSource(source.Kind(secrets, metadata, handler.TypedEnqueueRequestsFromMapFunc(r.declaring(mgr.GetClient())))).
 		WatchesRawSource(source.Channel(r.Keys.Done(), &handler.EnqueueRequestForObject{})).

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
@@ -21,7 +22,7 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 	orbits := &v2alpha1.OrbitList{}
 	c, err := builder.ControllerManagedBy(mgr).
 		Named("orbit").
-		For(&v2alpha1.Orbit{}, builder.WithPredicates(refs.SpecChanged())).
+		For(&v2alpha1.Orbit{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(), refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), orbits, func(o *v2alpha1.Orbit, to client.Object) bool {
 			return o.Spec.Version.VersionRef != nil && o.Spec.Version.VersionRef.Name == to.GetName()
 		})).

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -23,7 +24,7 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 	siphons := &v2alpha1.SiphonList{}
 	c, err := builder.ControllerManagedBy(mgr).
 		Named("siphon").
-		For(&v2alpha1.Siphon{}, builder.WithPredicates(refs.SpecChanged())).
+		For(&v2alpha1.Siphon{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(), refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), siphons, func(s *v2alpha1.Siphon, to client.Object) bool {
 			return s.Spec.Version.VersionRef != nil && s.Spec.Version.VersionRef.Name == to.GetName()
 		})).

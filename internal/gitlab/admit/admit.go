@@ -113,6 +113,7 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 			next.judged = ratchet(old.judged, next.judged)
 		}
 	}
+	next.checkPath(ctx, r.Tools, rendered)
 	if req.Old != nil {
 		known, _, _ := unstructured.NestedString(req.Old.Object, "status", "skippedObjectsDigest")
 		next.shown = plan.WithoutKnownSkipped(next.shown, known)

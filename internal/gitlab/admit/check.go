@@ -43,10 +43,6 @@ func (r *Reviewer) check(ctx context.Context, req Request, u, stored *unstructur
 		return c, err
 	}
 	c.renders = whole && !req.NoRender
-	in, err := plan.Gather(ctx, r.Facts, resource, r.Settings)
-	if err != nil {
-		return check{}, fmt.Errorf("gather what the check needs: %w", err)
-	}
 	var before plan.Object
 	if stored != nil {
 		old, _, err := read(stored)
@@ -56,6 +52,13 @@ func (r *Reviewer) check(ctx context.Context, req Request, u, stored *unstructur
 		if old != nil { // A stored object of another group is ignored.
 			before = old.Object()
 		}
+	}
+	if before, err = r.recoverVersion(ctx, &c, resource.Object(), before); err != nil {
+		return check{}, err
+	}
+	in, err := plan.Gather(ctx, r.Facts, resource, r.Settings)
+	if err != nil {
+		return check{}, fmt.Errorf("gather what the check needs: %w", err)
 	}
 	return c, r.evaluate(ctx, &c, in, before)
 }
@@ -85,7 +88,7 @@ func (r *Reviewer) evaluate(ctx context.Context, c *check, in plan.Inputs, store
 	if c.plan, err = plan.Compose(ctx, r.Tools, in, plan.Options{}); err != nil {
 		return fmt.Errorf("check %s: %w", in.Resource.Release(), err)
 	}
-	c.ruled, c.planned = in.Rules(stored), c.plan.Faults
+	c.ruled, c.planned = append(c.ruled, in.Rules(stored)...), c.plan.Faults
 	return nil
 }
 

@@ -67,7 +67,7 @@ func TestAFaultOfTheDefinitionAgesAsInTheAPIServer(t *testing.T) {
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			review, err := reviewer(t, nil).Review(t.Context(), admit.Request{New: named(good+"  edition: ce\n", c.status), Old: named(good, c.status)})
+			review, err := reviewer(t, nil).Review(t.Context(), admit.Request{New: named(good+"  edition: ce\n", c.status), Old: named(good, c.status), NoRender: true})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -55,6 +55,7 @@ func reason(codes []finding.Code) outcome.Reason {
 		finding.RenderFailed:       v2alpha1.ReasonRenderFailed,
 		finding.RenderLimit:        v2alpha1.ReasonRenderFailed,
 		finding.ObjectInvalid:      v2alpha1.ReasonRenderFailed,
+		finding.APINotServed:       v2alpha1.ReasonRenderFailed,
 		finding.ChartFault:         v2alpha1.ReasonRenderFailed,
 	}
 	out := outcome.Reason(v2alpha1.ReasonRenderFailed)
@@ -80,7 +81,7 @@ func (r Review) Outcome(ran bool, never ...finding.Code) outcome.Outcome {
 	}
 	if err := r.Plan.RenderErr; err != nil && !r.Verdict.Refused() {
 		// A render that could not be made for want of time is tried again; everything else is the input's.
-		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: fmt.Errorf("render chart %s: %w", r.Plan.Target, err)}
+		return plan.RenderOutcome(fmt.Errorf("render chart %s: %w", r.Plan.Target, err))
 	}
 	why, message := Explain(r.Verdict)
 	return outcome.Refuse{Reason: why, Message: message}

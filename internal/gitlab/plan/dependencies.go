@@ -84,7 +84,7 @@ func instanceOf(ctx context.Context, facts Facts, core *v2alpha1.GitLabCore) (In
 		if err != nil {
 			return Instance{}, fmt.Errorf("read the values of GitLabCore %s: %w", core.Name, err)
 		}
-		known = known && !found.Unread
+		known = known && !found.Unread && !found.Closed
 		references = append(references, found.Reference)
 	}
 	// What is wrong with the values, the instance itself says.

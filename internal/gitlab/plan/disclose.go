@@ -134,7 +134,7 @@ func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool
 	if f.Source.Reference != "" {
 		f = f.At(values.Origin{Field: f.Source.Reference}) // Without the path of the value.
 	} else if !repeated[said{f.Code, f.Field, ""}] {
-		f.Field = "spec" // Which of many written values is named can tell a hidden one.
+		f = f.At(values.Origin{Field: "spec"}) // Which of many written values is named can tell a hidden one.
 	}
 	return f
 }

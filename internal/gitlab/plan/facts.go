@@ -131,6 +131,8 @@ type Capabilities struct {
 	render.Capabilities
 	// Assumed says that nobody asked a cluster: nothing is said about kinds that are not served.
 	Assumed bool
+	// VersionAssumed says that the Kubernetes version is a default, not that of the cluster.
+	VersionAssumed bool
 	// Partial says that a part of the cluster's API did not answer. What is not listed may still be served, so
 	// nothing may be pruned on the strength of a render with it.
 	Partial bool

@@ -160,7 +160,7 @@ func reference(
 	}
 	text, problem := usable(content, namespace, ref)
 	if problem != "" {
-		out.Problem = problem
+		out.Problem, out.Closed = problem, content.Presence == Present && !allowed(content, ref.Kind)
 		return out, nil
 	}
 	tree, err := budget.Decode([]byte(text))
@@ -180,9 +180,9 @@ func usable(content Content, namespace string, ref v2alpha1.ValuesReference) (te
 		return "", fmt.Sprintf("%s %s was not read, so its values are not checked", ref.Kind, ref.Name)
 	case content.Presence == Missing:
 		return "", fmt.Sprintf("%s %s does not exist", ref.Kind, ref.Name)
-	case ref.Kind == v2alpha1.ValuesReferenceSecret && content.Annotations[object.AnnotationConfigSource] != "true":
+	case ref.Kind == v2alpha1.ValuesReferenceSecret && !allowed(content, ref.Kind):
 		return "", closed("annotate secret", object.AnnotationConfigSource, namespace, ref)
-	case ref.Kind == v2alpha1.ValuesReferenceConfigMap && content.Labels[object.LabelConfigSource] != "true":
+	case !allowed(content, ref.Kind):
 		return "", closed("label configmap", object.LabelConfigSource, namespace, ref)
 	}
 	text, ok := content.Data[ref.Key()]
@@ -190,6 +190,14 @@ func usable(content Content, namespace string, ref v2alpha1.ValuesReference) (te
 		return "", fmt.Sprintf("%s %s has no key %s", ref.Kind, ref.Name, ref.Key())
 	}
 	return text, ""
+}
+
+// allowed reports whether an object is marked as a source of chart values.
+func allowed(content Content, kind v2alpha1.ValuesReferenceKind) bool {
+	if kind == v2alpha1.ValuesReferenceSecret {
+		return content.Annotations[object.AnnotationConfigSource] == "true"
+	}
+	return content.Labels[object.LabelConfigSource] == "true"
 }
 
 // closed says that chart values may not be read from an object, and the command that allows it.

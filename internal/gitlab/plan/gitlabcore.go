@@ -1,8 +1,11 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -48,25 +51,29 @@ func (gitlabCore) check(e values.Effective, _ func() map[string]any) []finding.F
 
 func (r gitlabCore) running() version.Running {
 	running := version.Running{Version: r.Status.RanVersion()}
-	if r.Status.Upgrade != nil {
+	initialized := apimeta.FindStatusCondition(r.Status.Conditions, v2alpha1.ConditionInitialized)
+	if r.Status.Upgrade != nil || initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets {
 		running.Target = r.Status.TargetVersion
 	}
 	return running
 }
 
-// steps begin at the version that is applied, or else at the one whose first installation did not get to its end.
+// steps begin at the version that is applied, or else at the one whose first installation did not get to its end. A hop
+// that has begun is never skipped.
 func (r gitlabCore) steps(target string, released []string) ([]string, error) {
-	from, begun := r.Status.Version, ""
-	if from == "" {
-		from = r.Status.LastAttemptedVersion
-	}
+	from, begun := cmp.Or(r.Status.Version, r.Status.LastAttemptedVersion), r.Status.LastAttemptedVersion
 	if from == "" {
 		return nil, nil
 	}
-	if r.Status.Upgrade != nil {
-		begun = r.Status.Upgrade.Version
+	hop := r.Status.Upgrade
+	if hop != nil && (begun == "" || begun == from) {
+		begun = hop.Version
 	}
-	return version.Path(from, begun, target, released)
+	path, err := version.Path(from, begun, target, released)
+	if err == nil && r.Status.Version == "" && hop != nil && hop.Version == from && !version.LaterPatch(target, from) {
+		path = append([]string{from}, path...)
+	}
+	return path, err
 }
 
 func (r gitlabCore) valuesFrom() []v2alpha1.ValuesReference {

@@ -58,7 +58,7 @@ func (p *Plan) mayResolveRender(err error) func(finding.Fault) bool {
 	}
 	return func(f finding.Fault) bool {
 		switch {
-		case kind == render.Failed:
+		case kind == render.Failed, f.Code == finding.ObjectInvalid && p.mayResolveValue(f):
 			return true
 		case kind == render.Template && slices.ContainsFunc(p.References, Referenced.Incomplete):
 			return true

@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -60,12 +61,14 @@ type Referenced struct {
 	Invalid bool
 	// Unread says that the object was not read: it may be there.
 	Unread bool
+	// Closed says that the object exists without the label or annotation that allows reading it.
+	Closed bool
 }
 
 // Incomplete reports whether values may be missing that the object needs: those of a reference that is not there, unless it
-// is optional, and those of any reference that was not read, since it may well be there.
+// is optional, and those of any reference that was not read or may not be, since it may well hold values.
 func (r Referenced) Incomplete() bool {
-	return r.Unread || (r.Problem != "" && !r.Invalid && !r.Optional)
+	return r.Unread || r.Closed || (r.Problem != "" && !r.Invalid && !r.Optional)
 }
 
 // Plan is what a pass would do and what is wrong with it.
@@ -95,6 +98,7 @@ func (p *Plan) release() chartcheck.Release {
 	return chartcheck.Release{
 		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Capabilities: p.Capabilities.Capabilities,
 		Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
+		Target: objectcheck.Target{Literal: p.Audience != FileOwner, VersionAssumed: p.Audience == FileOwner && p.Capabilities.VersionAssumed},
 	}
 }
 

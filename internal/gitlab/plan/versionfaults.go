@@ -19,7 +19,7 @@ func versionFaults(in Inputs) []finding.Fault {
 	if in.VersionErr != nil {
 		return unresolvedFaults(in)
 	}
-	out := chartFaults(in)
+	out := append(chartFaults(in), pullWarnings(in)...)
 	if broken, ok := errors.AsType[*version.PathError](in.PathErr); ok && in.Chart != nil {
 		out = append(out, chartcheck.Fault(finding.Error, finding.UpgradePathBroken, in.versionField(), broken.Error()))
 	}

@@ -19,6 +19,9 @@ import (
 // not let it go on. What is applied keeps running meanwhile. While a dependency is not available, a release whose spec is
 // applied is repaired from what it was rendered from, and its conditions say what it waits for.
 func GatherAddOn(ctx context.Context, p *Pass, facts plan.Facts, resource plan.Resource, settings derive.Settings) (plan.Inputs, outcome.Outcome) {
+	if p.Suspended {
+		return plan.Inputs{}, Suspension()
+	}
 	in, err := plan.Gather(ctx, facts, resource, settings)
 	if err != nil {
 		return plan.Inputs{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -40,6 +42,9 @@ func (e *Engine) CheckUnchanged(ctx context.Context, p *Pass, rest Rest) outcome
 // Prepare renders a plan again with the live Secrets that its chart looks up, and records the kinds of the release, so that a
 // kind may apply what comes before it.
 func (e *Engine) Prepare(ctx context.Context, p *Pass, pl plan.Plan) (Rendering, outcome.Outcome) {
+	if o := e.checkHelm(ctx, p, pl); o.Stops() {
+		return Rendering{}, o
+	}
 	rendering, o := e.renderLive(ctx, p.Owner, pl.Request(), *pl.Rendered)
 	if o.Stops() {
 		return rendering, o
@@ -67,7 +72,7 @@ func (e *Engine) Apply(ctx context.Context, p *Pass, rendering Rendering, before
 	p.NewStatus.Version, p.NewStatus.GitLabVersion = p.Version, rendering.AppVersion
 	changes = slices.Concat(before, changes)
 	pruned := e.prune(ctx, p, rendering.Result, changes)
-	e.remember(p, Applied{Changes: changes, Outcome: o, More: !p.HooksDone() || !pruned})
+	e.remember(p, Applied{Changes: changes, Outcome: o, More: !p.HooksDone() || !pruned || len(p.Keep) > 0})
 	return e.checkWorkloads(ctx, p, Workloads(changes))
 }
 
@@ -88,7 +93,17 @@ func (e *Engine) begin(ctx context.Context, p *Pass, rendered render.Result) out
 	if o := e.hooks(ctx, p, rendered); o.Stops() {
 		return o
 	}
-	return e.recordAttempt(ctx, p)
+	if o := e.recordAttempt(ctx, p); o.Stops() {
+		return o
+	}
+	err := e.writeInventory(ctx, p, rendered.Objects)
+	if err == nil && p.BeforeApply != nil {
+		err = p.BeforeApply(ctx)
+	}
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+	}
+	return outcome.Continue{}
 }
 
 // record writes the kinds the release may own before the first of them is applied, so that a crash leaks nothing, and
@@ -215,7 +230,7 @@ func (e *Engine) prune(ctx context.Context, p *Pass, rendered render.Result, cha
 	if p.Partial {
 		return false
 	}
-	keep := changes.Refs()
+	keep := append(changes.Refs(), p.Keep...)
 	for _, h := range rendered.Hooks {
 		ref := object.RefOf(h.Object)
 		if ref.Namespace == "" {
@@ -236,6 +251,31 @@ func (e *Engine) prune(ctx context.Context, p *Pass, rendered render.Result, cha
 	}
 	p.NewStatus.RenderedKinds = union(union(e.Kinds(p.Owner.Release, rendered), applied), result.Remaining)
 	return !slices.ContainsFunc(result.Changes.Failed(), func(c apply.Change) bool { return c.Transient })
+}
+
+// PruneWorkloads deletes the workloads of a release that are not in keep. An upgrade does not leave them to its final prune,
+// since they would run old code on a migrated database.
+func (e *Engine) PruneWorkloads(ctx context.Context, p *Pass, keep []object.Ref) outcome.Outcome {
+	engine, err := e.applier(p.Owner)
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
+	if p.Partial {
+		engine.Client = client.NewDryRunClient(engine.Client)
+	}
+	kinds := slices.DeleteFunc(slices.Clone(p.NewStatus.RenderedKinds), func(kind string) bool {
+		return !strings.HasPrefix(kind, "apps/") && !strings.HasSuffix(kind, "/CronJob")
+	})
+	changes := engine.Prune(ctx, p.Owner, keep, kinds).Changes
+	if deleted := changes.Of(apply.Deleted); p.Partial && len(deleted) > 0 {
+		return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: reconciler.Interval, Message: "nothing is pruned while a part of the " +
+			"cluster's API does not answer; to go on with the upgrade now, delete " + named(deleted)}
+	}
+	e.logPruned(ctx, p, changes)
+	if err := Failures(changes); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
+	return outcome.Continue{}
 }
 
 // union returns what is in one of the lists or both, sorted.

@@ -87,16 +87,23 @@ func (e *Engine) ClientFor(namespace string) (client.Client, error) {
 	return c, nil
 }
 
+// applier returns the apply engine for the objects of a release.
+func (e *Engine) applier(owner apply.Owner) (*apply.Engine, error) {
+	c, err := e.ClientFor(owner.Release.Namespace)
+	return &apply.Engine{Client: c, Manager: e.Manager}, err
+}
+
 func (e *Engine) run(owner apply.Owner, token string, retry bool, now time.Time) hookexec.Run {
 	return hookexec.Run{
-		Release: owner.Release,
-		Owner:   *metav1.NewControllerRef(owner.Object, owner.GVK),
-		Manager: e.Manager,
-		Event:   "pre-install",
-		Token:   token,
-		Retry:   retry,
-		Now:     now,
-		Reasons: hookexec.Reasons{Running: v2alpha1.ReasonHooksRunning, Failed: v2alpha1.ReasonHooksFailed, Unapplied: v2alpha1.ReasonApplyFailed},
+		Release:   owner.Release,
+		Owner:     *metav1.NewControllerRef(owner.Object, owner.GVK),
+		AdoptHelm: owner.AdoptHelm,
+		Manager:   e.Manager,
+		Event:     "pre-install",
+		Token:     token,
+		Retry:     retry,
+		Now:       now,
+		Reasons:   hookexec.Reasons{Running: v2alpha1.ReasonHooksRunning, Failed: v2alpha1.ReasonHooksFailed, Unapplied: v2alpha1.ReasonApplyFailed},
 	}
 }
 

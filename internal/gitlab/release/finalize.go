@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -27,41 +28,70 @@ const (
 )
 
 // Finalize prunes what no owner reference takes along and removes the finalizer. It neither resolves nor renders a chart.
-// Where the deletion asks to orphan what depends on the resource, nothing is pruned. Gone says that this call let it go.
+// Where the deletion orphans what depends on the resource, nothing is pruned. Gone says that this call removed the release.
 func (e *Engine) Finalize(ctx context.Context, owner apply.Owner, o plan.Object, finalizer string, now time.Time) (gone bool, result ctrl.Result, err error) {
 	e.Memory.Forget(o.GetUID())
 	if !controllerutil.ContainsFinalizer(o, finalizer) {
 		return false, ctrl.Result{}, nil
 	}
-	if controllerutil.ContainsFinalizer(o, metav1.FinalizerOrphanDependents) {
-		logf.FromContext(ctx).Info("the deletion orphans dependents, so the objects of the release are kept")
-	} else if again := e.pruneAll(ctx, owner, o, now); again {
+	log := logf.FromContext(ctx)
+	orphaned, changes := e.cleanUp(ctx, owner, o)
+	if deleted := changes.Of(apply.Deleted); len(deleted) > 0 {
+		log.Info("deleted the objects of the release", "release", owner.Release.String(), "deleted", refs(deleted))
+	}
+	switch err := Failures(changes); {
+	case err != nil && now.Sub(o.GetDeletionTimestamp().Time) < finalizeTimeout:
+		log.Info("the cleanup of the release is incomplete; trying again", "cause", err.Error())
 		return false, ctrl.Result{RequeueAfter: finalizeRetry}, nil
+	case orphaned:
+		log.Info("the deletion orphans dependents, so the objects of the release are kept", "cause", err)
+	case err != nil:
+		log.Error(err, "the resource is deleted although an object of its release could not be")
+		e.tellUndeleted(o, changes.Failed())
 	}
 	if err := reconciler.RemoveFinalizer(ctx, e.Client, o, finalizer); err != nil {
 		return false, ctrl.Result{}, fmt.Errorf("finalize %s: %w", owner.Release, err)
 	}
-	return true, ctrl.Result{}, nil
+	return !orphaned, ctrl.Result{}, nil
 }
 
-// pruneAll deletes all objects of a release and reports whether it is to be tried again, until the timeout.
-func (e *Engine) pruneAll(ctx context.Context, owner apply.Owner, o plan.Object, now time.Time) (again bool) {
-	log := logf.FromContext(ctx)
-	pruned := e.Prune(ctx, owner, nil, o.GetReleaseStatus().RenderedKinds)
-	if deleted := pruned.Changes.Of(apply.Deleted); len(deleted) > 0 {
-		log.Info("deleted objects without an owner reference", "release", owner.Release.String(), "deleted", refs(deleted))
+// cleanUp deletes or orphans the objects of a release, as the deletion asked. The garbage collector may have removed the
+// finalizer orphan already, but only after the owner references, so these tell the same. In doubt nothing is deleted.
+func (e *Engine) cleanUp(ctx context.Context, owner apply.Owner, o plan.Object) (orphaned bool, changes apply.ChangeSet) {
+	engine, err := e.applier(owner)
+	if err != nil {
+		return false, failure(err)
 	}
-	err := Failures(pruned.Changes)
+	inventory, err := e.readInventory(ctx, owner.Release)
+	if err != nil {
+		return false, failure(err)
+	}
+	kinds := o.GetReleaseStatus().RenderedKinds
+	controlled, ownerless, err := engine.Dependents(ctx, owner, kinds)
+	listed, owned := inventory.Labels[labelRecord] != "", metav1.IsControlledBy(inventory, o)
+	if controllerutil.ContainsFinalizer(o, metav1.FinalizerOrphanDependents) || listed && !owned {
+		// A reconcile that was under way may have put back references that the collector had removed.
+		for _, ref := range controlled {
+			err = errors.Join(err, engine.Disown(ctx, owner, ref))
+		}
+		return true, failure(err)
+	}
+	if err != nil && !owned {
+		return false, failure(err)
+	}
+	// A release of an earlier operator has no inventory. Its objects are all there is to go by.
+	if len(controlled) == 0 && len(ownerless) > 0 && !controllerutil.ContainsFinalizer(o, metav1.FinalizerDeleteDependents) {
+		return true, nil
+	}
+	return false, engine.Prune(ctx, owner, ownerless, kinds).Changes
+}
+
+// failure is the change set of an error that is not about one object.
+func failure(err error) apply.ChangeSet {
 	if err == nil {
-		return false
+		return nil
 	}
-	if now.Sub(o.GetDeletionTimestamp().Time) < finalizeTimeout {
-		log.Info("an object of the release could not be deleted; trying again", "cause", err.Error())
-		return true
-	}
-	log.Error(err, "the resource is deleted although an object of its release could not be")
-	e.tellUndeleted(o, pruned.Changes.Failed())
-	return false
+	return apply.ChangeSet{{Action: apply.Failed, Err: err}}
 }
 
 // tellUndeleted says what a deletion leaves in the cluster, in an event and in a metric, which outlives the namespace.

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -61,6 +62,9 @@ func (e *Engine) renderLive(ctx context.Context, owner apply.Owner, req render.R
 	req.Found = found
 	again, err := e.Renderer.Render(ctx, req)
 	if err != nil {
+		if wait, waits := plan.RenderOutcome(err).(outcome.Wait); waits {
+			return out, wait
+		}
 		return out, outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: withoutMessage(err, found)}
 	}
 	out.Result = again
@@ -79,12 +83,9 @@ func (e *liveRenderError) Error() string {
 	return fmt.Sprintf("%s fails with the Secrets the chart looks up; check Secret %s", cmp.Or(e.template, "the chart"), strings.Join(e.secrets, ", "))
 }
 
-// withoutMessage is the error of a render with live Secrets. One that was stopped from outside says nothing of them.
+// withoutMessage is the error of a render with live Secrets.
 func withoutMessage(err error, found map[render.LookupKey]map[string]any) error {
 	e, known := errors.AsType[*render.Error](err)
-	if known && e.Kind == render.Canceled {
-		return fmt.Errorf("render with the live Secrets of the release: %w", err)
-	}
 	out := &liveRenderError{}
 	if known {
 		out.template = e.Template
@@ -145,7 +146,8 @@ func (e *Engine) ownSecret(ctx context.Context, owner apply.Owner, key render.Lo
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s/%s, which the chart looks up: %w", namespace, key.Name, err)
 	}
-	if of, ok := object.ReleaseOf(secret); !ok || of != owner.Release {
+	adopted := owner.AdoptHelm && apply.HelmOwns(owner.Release, secret)
+	if of, _ := object.ReleaseOf(secret); of != owner.Release && !adopted {
 		return nil, nil
 	}
 	return secret.Object, nil

@@ -1,6 +1,7 @@
 package release
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -14,7 +15,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -57,6 +60,12 @@ type Pass struct {
 	Version string
 	// Pick chooses what the pass applies of the objects that are rendered; nil is all of them.
 	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
+	// Keep are objects of the release that are not pruned although Pick does not return them.
+	Keep []object.Ref
+	// BeforeApply runs after the hooks and before the first object is applied; it may be nil.
+	BeforeApply func(context.Context) error
+	// Suspended says that the pass only reports.
+	Suspended bool
 	// Part tells passes apart whose choices differ.
 	Part string
 	// GitLabVersion is what status.gitlabVersion says; without it, what the chart deploys.
@@ -88,7 +97,39 @@ func (e *Engine) Begin(owner apply.Owner, o plan.Object, now time.Time) *Pass {
 		// A watch that cannot be had is tried for again before the next apply, which then says so.
 		_ = e.Drift.Watch(status.RenderedKinds)
 	}
-	return &Pass{Object: o, Owner: owner, Now: now, OldStatus: *status.DeepCopy(), NewStatus: *status.DeepCopy()}
+	p := &Pass{Object: o, Owner: owner, Now: now, OldStatus: *status.DeepCopy(), NewStatus: *status.DeepCopy()}
+	p.Suspended, p.Owner.AdoptHelm = switches(o)
+	if request := o.GetAnnotations()[v2alpha1.AnnotationReconcileRequest]; request != "" && !p.Suspended {
+		p.NewStatus.LastHandledReconcileAt = request
+	}
+	if p.Requested() {
+		e.Memory.ForceFullPass(o.GetUID())
+		e.Memory.hooksDone(o.GetUID())
+	}
+	return p
+}
+
+// switches returns the fields that the specs of all kinds share.
+func switches(o plan.Object) (suspend, adoptHelm bool) {
+	switch o := o.(type) {
+	case *v2alpha1.GitLabCore:
+		return o.Spec.Suspend, o.Spec.AdoptHelmRelease
+	case *v2alpha1.Siphon:
+		return o.Spec.Suspend, o.Spec.AdoptHelmRelease
+	case *v2alpha1.Orbit:
+		return o.Spec.Suspend, o.Spec.AdoptHelmRelease
+	}
+	return false, false
+}
+
+// Requested reports whether the reconcile annotation asks for this pass, which then skips every back-off.
+func (p *Pass) Requested() bool {
+	return p.NewStatus.LastHandledReconcileAt != p.OldStatus.LastHandledReconcileAt
+}
+
+// Suspension is the outcome of a suspended pass.
+func Suspension() outcome.Outcome {
+	return outcome.Wait{Reason: v2alpha1.ReasonSuspended, Message: condition.SuspendedMessage, After: reconciler.Interval}
 }
 
 // OwnerOf is a resource as the owner of its release.

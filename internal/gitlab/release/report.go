@@ -48,11 +48,13 @@ func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outco
 		if p.Ran() {
 			available = e.checkRunning(ctx, p)
 		}
-		if r.UnknownUntilChecked {
+		if r.UnknownUntilChecked && !p.Suspended {
 			available = nil
 		}
 	}
-	*after.GetReleaseStatus() = p.status(o, available, r)
+	status := p.status(o, available, r)
+	status.Conditions = e.withAdoption(ctx, p, status.Conditions)
+	*after.GetReleaseStatus() = status
 	reported, result, err = reconciler.Report(ctx, e.Client, p.Object, after, p.withoutSecrets(o), refusedInterval)
 	if reported {
 		e.sendEvents(p, after)
@@ -106,6 +108,7 @@ func (p *Pass) status(o, available outcome.Outcome, r Report) v2alpha1.ReleaseSt
 		Outcome: p.withoutSecrets(ready), Done: v2alpha1.ReasonReconcileSucceeded, DoneMessage: r.Ready,
 		Of: []string{v2alpha1.ConditionInitialized, v2alpha1.ConditionAvailable},
 	})
+	next.Conditions = condition.WithSuspension(next.Conditions, at, p.Suspended)
 	next.ObservedGeneration = condition.ObservedGeneration(p.OldStatus.ObservedGeneration, at, ready)
 	next.Phase = p.phase(ready, initialized, available)
 	return next

@@ -18,7 +18,7 @@ func (e *Engine) CheckWorkloads(ctx context.Context, owner types.UID, workloads 
 	if seen != nil && e.Memory.rests(owner, seen) {
 		return Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}}
 	}
-	rollout := e.Readiness(ctx, workloads)
+	rollout := e.Readiness(ctx, workloads).serving()
 	if seen != nil && rollout.done() {
 		// The versions were taken before the workloads were read: one that moved in between is read again.
 		e.Memory.rest(owner, seen)

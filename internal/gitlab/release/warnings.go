@@ -70,6 +70,8 @@ func (e *Engine) sendEvents(p *Pass, after plan.Object) {
 		{v2alpha1.ConditionInitialized, v2alpha1.ReasonApplyFailed, v2alpha1.EventApplyFailed},
 		{v2alpha1.ConditionAvailable, v2alpha1.ReasonApplyFailed, v2alpha1.EventApplyFailed},
 		{v2alpha1.ConditionReady, v2alpha1.ReasonJobFailed, v2alpha1.EventJobFailed},
+		{v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists, v2alpha1.ReasonHelmReleaseExists},
+		{v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains, v2alpha1.ReasonHelmRecordRemains},
 		{v2alpha1.ConditionConfigWarning, "", v2alpha1.EventConfigWarning},
 	} {
 		was := apimeta.FindStatusCondition(p.OldStatus.Conditions, c.condition)

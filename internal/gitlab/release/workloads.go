@@ -61,6 +61,8 @@ type Rollout struct {
 	Jobs outcome.Outcome
 	// Down says that a workload has no available pod, so that the release does not serve.
 	Down bool
+	// replicas counts the desired pods of the components that the release cannot serve without.
+	replicas map[string]int64
 }
 
 // done reports whether there is nothing left to look at until a workload changes.
@@ -72,7 +74,7 @@ const maxCauses = 10
 // Readiness judges the live workloads and names all that are not rolled out, the worst first, with what the cluster gives as
 // the cause.
 func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout {
-	out := Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}}
+	out := Rollout{Available: outcome.Continue{}, Jobs: outcome.Continue{}, replicas: map[string]int64{}}
 	var found, jobs []readiness.Finding
 	for _, ref := range workloads {
 		live := &unstructured.Unstructured{}
@@ -94,6 +96,7 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 				out.Jobs = o
 			}
 		default:
+			out.count(live)
 			if ready, message := readiness.Check(live); !ready {
 				found = append(found, e.finding(ctx, live, message, len(found) < maxCauses))
 			}

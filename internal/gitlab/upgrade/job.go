@@ -4,10 +4,10 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -21,6 +21,7 @@ const LabelStep = "operator.gitlab.com/upgrade-step"
 const (
 	annotationVersion    = "operator.gitlab.com/upgrade-version"
 	annotationGeneration = "operator.gitlab.com/upgrade-generation"
+	annotationTemplate   = "operator.gitlab.com/upgrade-template"
 )
 
 // Attempt is one try of a step: for a chart version, and for a generation of the resource, since a change of the spec is how a person
@@ -108,7 +109,7 @@ func mark(job *unstructured.Unstructured, a Attempt) {
 	metadata, _ := job.Object["metadata"].(map[string]any)
 	for field, entries := range map[string]map[string]string{
 		"labels":      {LabelStep: string(a.Step)},
-		"annotations": {annotationVersion: a.Version, annotationGeneration: strconv.FormatInt(a.Generation, 10)},
+		"annotations": {annotationVersion: a.Version, annotationGeneration: strconv.FormatInt(a.Generation, 10), annotationTemplate: templateDigest(job)},
 	} {
 		written, ok := metadata[field].(map[string]any)
 		if !ok {
@@ -135,7 +136,7 @@ type Verdict struct {
 	Outdated []*unstructured.Unstructured
 }
 
-// Judge looks at the live Jobs of an upgrade, those with LabelStep.
+// Judge looks at the live Jobs of a release for which Migrates is true.
 func Judge(jobs []*unstructured.Unstructured, a Attempt) Verdict {
 	var v Verdict
 	for _, job := range jobs {
@@ -160,13 +161,37 @@ func Judge(jobs []*unstructured.Unstructured, a Attempt) Verdict {
 	return v
 }
 
-// Owned keeps the Jobs that an owner controls.
-func Owned(jobs []unstructured.Unstructured, owner metav1.Object) []*unstructured.Unstructured {
-	var out []*unstructured.Unstructured
-	for i := range jobs {
-		if metav1.IsControlledBy(&jobs[i], owner) {
-			out = append(out, &jobs[i])
-		}
+// templateDigest identifies the pod template as rendered; the live one has the API server's additions.
+func templateDigest(job *unstructured.Unstructured) string {
+	template, _, _ := unstructured.NestedFieldNoCopy(job.Object, "spec", "template")
+	sum := sha256.Sum256(fmt.Append(nil, template))
+	return hex.EncodeToString(sum[:8])
+}
+
+// SameTemplate reports whether a live Job was created with the pod template of the wanted one.
+func SameTemplate(live, wanted *unstructured.Unstructured) bool {
+	return live.GetAnnotations()[annotationTemplate] == wanted.GetAnnotations()[annotationTemplate]
+}
+
+// WaitsForBatched reports whether a Job only waits for batched background migrations.
+func WaitsForBatched(job *unstructured.Unstructured) bool {
+	return isBatched(job) || job.GetLabels()[LabelStep] == string(v2alpha1.UpgradeBatchedMigrations)
+}
+
+// Migrates reports whether a Job is the chart's migrations Job or one of an upgrade.
+func Migrates(job *unstructured.Unstructured) bool {
+	return job.GetLabels()[labelComponent] == "migrations" || job.GetLabels()[LabelStep] != ""
+}
+
+// Interrupted reports whether a live Deployment or Job has a mark that only an unfinished upgrade leaves.
+func Interrupted(live *unstructured.Unstructured) bool {
+	if !slices.Contains(Components(), live.GetLabels()[labelComponent]) {
+		return live.GetLabels()[LabelStep] != ""
 	}
-	return out
+	marked, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
+	changeContainer(live.DeepCopy(), "initContainers", containerDependencies, func(c map[string]any) {
+		env, _ := c["env"].([]any)
+		marked = marked || len(withoutEnv(c, envBypass)) < len(env)
+	})
+	return marked
 }

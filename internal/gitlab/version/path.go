@@ -67,3 +67,10 @@ func minorAfter(v *semver.Version) *semver.Version {
 	}
 	return semver.New(v.Major(), v.Minor()+1, 0, "", "")
 }
+
+// LaterPatch reports whether a version is a later one of the same minor as another.
+func LaterPatch(text, of string) bool {
+	a, errA := semver.StrictNewVersion(text)
+	b, errB := semver.StrictNewVersion(of)
+	return errA == nil && errB == nil && sameMinor(a, b) && a.GreaterThan(b)
+}

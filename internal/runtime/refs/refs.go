@@ -74,3 +74,10 @@ func Options(concurrency int, first, last time.Duration, accounts *turns.Account
 		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[ctrl.Request](first, last),
 	}
 }
+
+// AnnotationChanged lets through a new value of one annotation.
+func AnnotationChanged(key string) predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return e.ObjectOld.GetAnnotations()[key] != e.ObjectNew.GetAnnotations()[key]
+	}}
+}

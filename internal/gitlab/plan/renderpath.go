@@ -1,0 +1,59 @@
+package plan
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// answerTime is the part of a review's time that is kept for its answer.
+const answerTime = 1500 * time.Millisecond
+
+// RenderPath renders the charts between the running version and the target, since real charts check their values in templates.
+// It returns the errors that known does not have yet, and a warning that names the charts it could not render before the
+// deadline of ctx.
+func (p *Plan) RenderPath(ctx context.Context, tools chartcheck.Tools, known []finding.Fault) []finding.Fault {
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-answerTime))
+		defer cancel()
+	}
+	var out []finding.Fault
+	var unchecked []string
+	for _, hop := range p.Path {
+		if hop.Version == p.Target {
+			continue
+		}
+		found, checked := p.renderHop(ctx, tools, hop)
+		if !checked {
+			unchecked = append(unchecked, hop.Version)
+		}
+		earlier := slices.Concat(known, out)
+		for _, f := range found {
+			if !slices.ContainsFunc(earlier, func(e finding.Fault) bool { return e.Code == f.Code && e.Field == f.Field }) {
+				f.Message += fmt.Sprintf("; the upgrade to %s goes through chart %s", p.Target, hop.Version)
+				out = append(out, f)
+			}
+		}
+	}
+	if len(unchecked) > 0 {
+		out = append(out, chartcheck.Fault(finding.Warning, finding.RenderSkipped, p.versionField(), fmt.Sprintf(
+			"not rendered on the way to %s: chart %s; the operator renders every chart before the upgrade begins", p.Target, strings.Join(unchecked, ", "))))
+	}
+	return out
+}
+
+// renderHop returns the errors of one chart, and whether it came to a result.
+func (p *Plan) renderHop(ctx context.Context, tools chartcheck.Tools, hop Hop) (errs []finding.Fault, checked bool) {
+	if hop.Chart == nil || ctx.Err() != nil {
+		return nil, false
+	}
+	at, err := Compose(ctx, tools, p.AtHop(hop), Options{Render: true})
+	errs = finding.Verdict{Faults: at.Faults}.Errors()
+	return errs, err == nil && (at.Rendered != nil || len(errs) > 0)
+}

@@ -1,0 +1,33 @@
+package plan
+
+import (
+	"errors"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// UnpullableError marks a chart that is not on disk, while the operator's settings keep any chart from being pulled.
+type UnpullableError struct {
+	// Missing is the *chart.PendingError or *chart.NotFoundError.
+	Missing error
+	// Cause names the setting.
+	Cause error
+}
+
+// Error returns both messages.
+func (e *UnpullableError) Error() string { return e.Missing.Error() + ": " + e.Cause.Error() }
+
+// Unwrap returns Missing.
+func (e *UnpullableError) Unwrap() error { return e.Missing }
+
+// pullWarnings says at apply time that the target, or a chart on the way, needs a pull that cannot succeed.
+func pullWarnings(in Inputs) []finding.Fault {
+	for _, hop := range append([]Hop{{Err: in.ChartErr}}, in.Path...) {
+		if e, ok := errors.AsType[*UnpullableError](hop.Err); ok {
+			return []finding.Fault{chartcheck.Fault(finding.Warning, finding.ChartPending, in.versionField(),
+				"this version needs a chart from the repository, and "+e.Cause.Error())}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,19 @@
+package condition
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Suspended is the type and the reason of the condition of a resource with spec.suspend.
+const Suspended = "Suspended"
+
+// SuspendedMessage says what a suspension means and how it ends.
+const SuspendedMessage = "spec.suspend is set: nothing is applied or repaired until it is removed"
+
+// WithSuspension sets or removes Suspended. A suspended resource is not Reconciling, whatever it waits for.
+func WithSuspension(list []metav1.Condition, pass Pass, suspended bool) []metav1.Condition {
+	if !suspended {
+		return Without(list, Suspended)
+	}
+	return Merge(Without(list, Reconciling), pass, metav1.Condition{Type: Suspended, Status: metav1.ConditionTrue, Reason: Suspended, Message: SuspendedMessage})
+}
