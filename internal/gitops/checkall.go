@@ -24,18 +24,23 @@ type Outcome struct {
 // CheckAll resolves the releases of a resource, opens their charts and checks them. It also returns the findings of the resource
 // itself. If skip is not nil, it sees each release with its chart and merged values, and may leave it out.
 func CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, charts Charts, req Request, skip func(Outcome) bool) ([]Outcome, []finding.Fault, error) {
+	return (*Cache)(nil).CheckAll(ctx, u, facts, charts, req, skip)
+}
+
+// CheckAll is the function of the same name with a cache.
+func (c *Cache) CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, charts Charts, req Request, skip func(Outcome) bool) ([]Outcome, []finding.Fault, error) {
 	releases, own := Releases(u, facts)
 	out := make([]Outcome, len(releases))
 	for i, release := range releases {
 		var err error
-		if out[i], err = release.declared(u).outcome(ctx, charts, req, skip); err != nil {
+		if out[i], err = release.declared(u).outcome(ctx, c, charts, req, skip); err != nil {
 			return nil, nil, fmt.Errorf("check the values: %w", err)
 		}
 	}
 	return out, own, nil
 }
 
-func (r Release) outcome(ctx context.Context, charts Charts, req Request, skip func(Outcome) bool) (Outcome, error) {
+func (r Release) outcome(ctx context.Context, cache *Cache, charts Charts, req Request, skip func(Outcome) bool) (Outcome, error) {
 	out := Outcome{Release: r}
 	opened, err := charts.Open(ctx, r.Chart)
 	if err != nil {
@@ -44,13 +49,13 @@ func (r Release) outcome(ctx context.Context, charts Charts, req Request, skip f
 		return out, nil
 	}
 	out.Chart, req.Chart = opened, opened
-	if skip != nil {
-		if out.Values = r.Values(opened); skip(out) {
+	if skip != nil || cache != nil {
+		if out.Values = r.Values(opened); skip != nil && skip(out) {
 			out.Skipped, out.Faults = true, nil
 			return out, nil
 		}
 	}
-	if out.Checked, err = r.checkPostRendered(ctx, req); err == nil && r.Chart.Unresolved != "" {
+	if out.Checked, err = cache.check(ctx, r, req, out.Values); err == nil && r.Chart.Unresolved != "" {
 		out.Faults = append(out.Faults, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Fields.Chart, r.Chart.Unresolved))
 	}
 	return out, err

@@ -190,3 +190,13 @@ func (e *Entry) Refused() bool {
 func NewEntry(snapshot *repo.Snapshot, d *repo.Document, checkers Checkers) *Entry {
 	return &Entry{Cluster: d.Cluster, Document: d, Resource: checkers.resource(&d.Unstructured), Object: &d.Unstructured, snapshot: snapshot}
 }
+
+// Repeatable reports whether the result depends on its inputs alone, not on the speed of the machine. Looking for the cause of an
+// error in one of the operator's releases has a time limit too.
+func (r *Result) Repeatable() bool {
+	return !slices.ContainsFunc(r.Entries, func(e *Entry) bool {
+		return e.Release != nil && e.Release.GitOps == nil && e.Refused() || slices.ContainsFunc(e.Findings, func(f Finding) bool {
+			return f.Code == finding.CheckFailed || f.Unchecked == finding.NotRendered
+		})
+	})
+}

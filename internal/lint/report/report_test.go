@@ -37,3 +37,21 @@ func TestFingerprintsStayWhenLinesMoveAndDifferFromEachOther(t *testing.T) {
 		t.Errorf("%d results have %d fingerprints", len(results), len(seen))
 	}
 }
+
+func TestUserTextStaysText(t *testing.T) {
+	for text, want := range map[string]string{
+		"a\x1b[2J\rb\u202e":    `a\x1b[2J\rb\u202e`,
+		"a\r\n  ::add-mask::b": "a\n  \\::add-mask::b",
+		"a ##[error]b":         `a ##\[error]b`,
+		"größe\t[::1] a::b":    "größe\t[::1] a::b",
+	} {
+		if got := Plain(text); got != want || Plain(got) != got {
+			t.Errorf("Plain(%q) = %q, want %q", text, got, want)
+		}
+	}
+	var out strings.Builder
+	WriteLines(&out, []Line{{File: "a\n::error::b", Field: "c\nd"}}, false)
+	if strings.Count(out.String(), "\n") != 1 {
+		t.Errorf("a name starts a line: %q", out.String())
+	}
+}

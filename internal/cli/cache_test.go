@@ -1,0 +1,139 @@
+package cli_test
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+)
+
+// countingStore is a cache in memory.
+type countingStore struct {
+	entries    sync.Map
+	gets, puts atomic.Int64
+}
+
+func (s *countingStore) Get(key []byte) ([]byte, bool) {
+	s.gets.Add(1)
+	found, _ := s.entries.Load(string(key))
+	value, ok := found.([]byte)
+	return value, ok
+}
+
+func (s *countingStore) Put(key, value []byte) {
+	s.puts.Add(1)
+	s.entries.Store(string(key), value)
+}
+
+// Find serves the chart in the folder ../remote, which the command does not read as files.
+func (files tree) Find(context.Context, chart.Query) (*chart.Chart, error) {
+	return chart.Open(files.env(nil).DirFS("/"), "remote", chart.DefaultLimits())
+}
+
+func (tree) File(context.Context, string, bool) ([]byte, error) { return nil, fs.ErrNotExist }
+
+// run returns the output and the exit code, and counts the use of the store from zero.
+func (s *countingStore) run(t *testing.T, files tree, args string) string {
+	t.Helper()
+	s.gets.Store(0)
+	s.puts.Store(0)
+	var out bytes.Buffer
+	env := files.env(&out)
+	env.Cache, env.Puller = func() gitops.Store { return s }, func(cli.PullOptions) cli.Puller { return files }
+	code := cli.Run(t.Context(), env, strings.Fields(args))
+	return fmt.Sprint(&out, "exit ", code)
+}
+
+// edits has the contents that each file may have, a valid one first. The empty one removes the file.
+func edits() map[string][]string {
+	const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: db, namespace: apps}\nspec:\n  interval: 5m\n" +
+		"  chart: {spec: {chart: db, sourceRef: {kind: HelmRepository, name: charts}}}\n  valuesFrom: [{kind: Secret, name: db}]\n"
+	const secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: db, namespace: apps}\nstringData: {values.yaml: 'port: %s'}"
+	const service = "apiVersion: v1\nkind: Service\nmetadata: {name: db}\nspec: {ports: [{port: {{ .Values.port }}}]}\n"
+	const widget = "apiVersion: example.com/v1\nkind: Widget\nmetadata: {name: %s}\nspec: {{ .Values.replicas }}"
+	const crd = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: widgets.example.com}\n" +
+		"spec: {group: example.com, scope: Namespaced, names: {kind: Widget, plural: widgets}, versions: [{name: v1, served: true, storage: true, " +
+		"schema: {openAPIV3Schema: {type: object, properties: {spec: {type: integer, maximum: %d}}}}}]}"
+	return map[string][]string{
+		"a.yaml":                       {argoApp("a", "web", "{valueFiles: [/shared.txt]}"), "\n" + argoApp("a", "web", "{valuesObject: {replicas: 5}}"), argoApp("a", "web", "{valuesObject: {replicas: x}}")},
+		"b.yaml":                       {argoApp("b", "web", "{}"), argoApp("b", "web", "{releaseName: a}"), ""},
+		"shared.txt":                   {"replicas: 2", "replicas: 5", "replicas: x", "\nreplicas: x", "region: a", "region: a # portcullis:ignore UnknownValue why", ""},
+		"web/values.yaml":              {"replicas: 1", "replicas: 7"},
+		"web/crds/widget.yaml":         {fmt.Sprintf(crd, 9), fmt.Sprintf(crd, 3), ""},
+		"web/templates/widget.yaml":    {fmt.Sprintf(widget, "{{ .Release.Name }}"), fmt.Sprintf(widget, "same"), fmt.Sprintf(widget, "h, annotations: {helm.sh/hook: pre-install}")},
+		"db.yaml":                      {release, release + "  postRenderers: [{kustomize: {patches: [{target: {kind: Service}, patch: '[{op: add, path: /spec/type, value: Bad}]'}]}}]"},
+		"secret.yaml":                  {fmt.Sprintf(secret, "5432"), fmt.Sprintf(secret, "99999"), ""},
+		"source.yaml":                  {"apiVersion: source.toolkit.fluxcd.io/v1\nkind: HelmRepository\nmetadata: {name: charts, namespace: apps}\nspec: {url: 'https://charts.example.com'}"},
+		"../remote/Chart.yaml":         {"apiVersion: v2\nname: db\nversion: 1.0.0", "apiVersion: v2\nname: db\nversion: 1.0.0\nkubeVersion: '>1.30'"},
+		"../remote/templates/all.yaml": {service, service + "---\n" + service, "{{ fail `no` }}"},
+		".portcullis.yaml":             {"", "version: 1\nkubeVersion: 1.28", "version: 1\nseverity: {SchemaViolation: warning}"},
+	}
+}
+
+func editable() tree {
+	files := webChart()
+	for name, contents := range edits() {
+		files[name] = contents[0]
+	}
+	return files
+}
+
+func TestTheCacheNeverChangesTheOutput(t *testing.T) {
+	random, store, files, outputs := rand.New(rand.NewPCG(1, 29)), &countingStore{}, editable(), map[string]bool{}
+	names := slices.Sorted(maps.Keys(edits()))
+	for step := range 80 {
+		before, name := maps.Clone(files), names[random.IntN(len(names))]
+		if files[name] = edits()[name][random.IntN(len(edits()[name]))]; files[name] == "" {
+			delete(files, name)
+		}
+		both := maps.Clone(files)
+		for name, text := range before {
+			if fs.ValidPath(name) {
+				both["../base/"+name] = text
+			}
+		}
+		commands := []string{"validate -o json .", []string{"validate a.yaml", "validate --base ../base .", "diff --base ../base ."}[step%3]}
+		for _, args := range commands {
+			want := store.run(t, both, args+" --no-cache")
+			if store.gets.Load()+store.puts.Load() > 0 {
+				t.Fatal("--no-cache uses the cache")
+			}
+			if got := store.run(t, both, args); got != want {
+				t.Fatalf("step %d edits %s; %s prints\n%s\nand without the cache\n%s", step, name, args, got, want)
+			}
+			outputs[want] = true
+		}
+	}
+	if len(outputs) < 30 {
+		t.Errorf("the edits lead to only %d outputs", len(outputs))
+	}
+}
+
+func TestTheCacheChecksOnlyWhatChanged(t *testing.T) {
+	store, files := &countingStore{}, editable()
+	for _, cluster := range []string{"east", "west"} {
+		files[cluster+"/kustomization.yaml"], files[cluster+"/b.yaml"] = "resources: [b.yaml]", files["b.yaml"]
+	}
+	// The output of the run is one entry, and each distinct release another.
+	expect := func(what string, gets, puts int64) {
+		t.Helper()
+		if out := store.run(t, files, "validate ."); store.gets.Load() != gets || store.puts.Load() != puts || !strings.HasSuffix(out, "exit 0") {
+			t.Errorf("%s: %d reads and %d writes, want %d and %d\n%s", what, store.gets.Load(), store.puts.Load(), gets, puts, out)
+		}
+	}
+	expect("the first run", 6, 4)
+	expect("nothing changed", 1, 0)
+	files["shared.txt"] = "replicas: 3"
+	expect("one value changed", 6, 2)
+}
