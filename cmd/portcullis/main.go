@@ -41,7 +41,7 @@ func environment() cli.Env {
 	return cli.Env{
 		Name: programName(os.Args[0]), Build: build(),
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
-		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile,
+		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
 	}
 }

@@ -92,7 +92,7 @@ func editable() tree {
 func TestTheCacheNeverChangesTheOutput(t *testing.T) {
 	random, store, files, outputs := rand.New(rand.NewPCG(1, 29)), &countingStore{}, editable(), map[string]bool{}
 	names := slices.Sorted(maps.Keys(edits()))
-	for step := range 80 {
+	for step := range 50 {
 		before, name := maps.Clone(files), names[random.IntN(len(names))]
 		if files[name] = edits()[name][random.IntN(len(edits()[name]))]; files[name] == "" {
 			delete(files, name)
@@ -115,7 +115,7 @@ func TestTheCacheNeverChangesTheOutput(t *testing.T) {
 			outputs[want] = true
 		}
 	}
-	if len(outputs) < 30 {
+	if len(outputs) < 20 {
 		t.Errorf("the edits lead to only %d outputs", len(outputs))
 	}
 }

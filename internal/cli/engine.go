@@ -75,7 +75,9 @@ func (c *command) openRoot(dir string) fs.FS {
 func (c *command) checkers(ctx context.Context) lint.Checkers {
 	if c.wired == nil {
 		harbor := lint.Admitted(harborv1alpha1.Kinds(), rules.NewReviewer, crd.Harbor, "ClusterHarborConnection")
-		c.wired = append(c.gitlabCheckers(), harbor, policyChecker(), c.gitopsChecker(ctx))
+		releases := c.gitopsChecker(ctx)
+		releases.Cache = c.releaseCache()
+		c.wired = append(c.gitlabCheckers(), harbor, policyChecker(), releases)
 	}
 	return c.wired
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -56,6 +57,8 @@ type Env struct {
 	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
+	// Cache opens the store of results. It may be nil, or return nil.
+	Cache func() gitops.Store
 	// CreateFile writes a file that does not exist yet.
 	CreateFile func(name string, content []byte) error
 	// Lookup reads an environment variable, as os.LookupEnv does.
@@ -69,6 +72,8 @@ type command struct {
 	Env
 	options
 	gitSources
+	cached
+	args []string
 	// started says that the command line was understood.
 	started bool
 	code    int
@@ -83,7 +88,7 @@ type command struct {
 func Run(ctx context.Context, env Env, args []string) int {
 	out := bufio.NewWriter(env.Stdout)
 	env.Stdout = out
-	c := &command{Env: env, options: defaultOptions()}
+	c := &command{Env: env, options: defaultOptions(), args: args}
 	c.catalogue = sync.OnceValues(c.openCharts)
 	root := c.root()
 	root.SetArgs(args)
@@ -153,7 +158,8 @@ func (c *command) run(do func(ctx context.Context, args []string) (code int, err
 		if err != nil {
 			return err
 		}
-		c.started = true
+		noCache, noFlag := cmd.Flags().GetBool("no-cache")
+		c.started, c.useCache = true, noFlag == nil && !noCache
 		if c.Puller != nil {
 			c.puller = c.Puller(PullOptions{Offline: !c.pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
 		}
@@ -172,7 +178,11 @@ func (c *command) env(name, otherwise string) string {
 
 // logf writes a line to standard error.
 func (c *command) logf(format string, args ...any) {
-	printf(c.Stderr, "%s: %s\n", c.Name, report.Plain(finding.WithoutCredentials(fmt.Sprintf(format, args...))))
+	line := fmt.Sprintf("%s: %s\n", c.Name, report.Plain(finding.WithoutCredentials(fmt.Sprintf(format, args...))))
+	printf(c.Stderr, "%s", line)
+	if c.logged != nil {
+		c.logged(line)
+	}
 }
 
 // printf ignores errors: standard output is checked when it is flushed, and a lost standard error has nowhere to be reported.

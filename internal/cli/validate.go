@@ -21,7 +21,7 @@ func (c *command) validateCommand() *cobra.Command {
 			}
 			return nil
 		},
-		RunE: c.run(c.validate),
+		RunE: c.run(c.validateCached),
 	}
 	c.addBaseFlag(cmd)
 	c.addChartsFlag(cmd)
@@ -30,6 +30,7 @@ func (c *command) validateCommand() *cobra.Command {
 	c.addOutputFlag(cmd, report.Formats()...)
 	cmd.Flags().BoolVar(&c.noRender, "no-render", false, "do not render the chart's templates")
 	cmd.Flags().Var(&c.shard, "shard", "check only part I of N, counted from 1")
+	cmd.Flags().Bool("no-cache", false, "neither reuse nor store results; downloaded charts are still used")
 	c.addPoliciesFlag(cmd)
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
 	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped")
@@ -70,6 +71,7 @@ func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error
 	}
 	result, err := lint.Run(ctx, snapshot, options)
 	if err == nil {
+		c.repeatable = result.Repeatable()
 		c.applyConfig(result, snapshot, true)
 	}
 	return result, err
