@@ -110,6 +110,7 @@ func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result
 
 func (r *run) result() *Result {
 	result := &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(), Unread: r.unread}
+	dropSharedKeys(result.Entries)
 	result.Entries = slices.DeleteFunc(result.Entries, func(e *Entry) bool { return !r.selected(e) })
 	for _, e := range result.Entries {
 		if e.Guessed() {
