@@ -21,7 +21,8 @@ const kindApplicationSet = "ApplicationSet"
 func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
 	expanded := applicationset.Expand(u.Object, facts.Repository)
 	var out []Release
-	faults, names := misspelled(u), map[string]int{}
+	var faults []finding.Fault
+	names := map[string]int{}
 	for _, app := range generatedApplications(expanded, application{field: "spec.template.spec", facts: facts, generated: true, built: isBuilt(u, facts)}) {
 		name := app.resource.GetName()
 		if names[name]++; names[name] == 2 && !app.assumed && !applicationset.HasMark(name) {

@@ -189,10 +189,9 @@ func releasesOfKind(u *unstructured.Unstructured, facts Facts) ([]Release, []fin
 	case kindApplicationSet:
 		return applicationSetReleases(u, facts)
 	case kindApplication:
-		releases, faults := application{resource: u, field: "spec", facts: facts, built: isBuilt(u, facts)}.releases()
-		return releases, append(faults, misspelled(u)...)
+		return application{resource: u, field: "spec", facts: facts, built: isBuilt(u, facts)}.releases()
 	case kindKustomization, kindComponent:
 		return kustomizationReleases(u, facts), misspelled(u)
 	}
-	return []Release{helmRelease(u, facts)}, misspelled(u)
+	return []Release{helmRelease(u, facts)}, nil
 }
