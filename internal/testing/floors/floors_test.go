@@ -100,7 +100,7 @@ func TestCheckFinds(t *testing.T) {
 				"internal/gitlab/plan/a.go":  file("@internal/gitlab/admit"),
 				"internal/gitlab/admit/a.go": file(),
 			},
-			want: []string{"internal/gitlab/plan (floor 4) may not import internal/gitlab/admit (floor 6); move the shared type to floor 0"},
+			want: []string{"internal/gitlab/plan (floor 6) may not import internal/gitlab/admit (floor 8); move the shared type to floor 0"},
 		},
 		"an import of the same floor": {
 			tree: fstest.MapFS{"internal/gitlab/derive/a.go": file("@internal/chart"), "internal/chart/a.go": file()},

@@ -2,10 +2,10 @@ package floors
 
 import "fmt"
 
-// separation forbids the packages below from to import those below to.
+// separation forbids the packages below from to import those below to, other than those below except.
 type separation struct {
-	from, to []string
-	why      string
+	from, to, except []string
+	why              string
 }
 
 func separations() []separation {
@@ -19,11 +19,16 @@ func separations() []separation {
 			why: "the checker and the shared base know neither operator",
 		},
 		{
-			from: []string{"internal/repo"},
-			to:   []string{"internal/chart", "internal/chartcheck", "internal/render", "internal/gitops"},
-			why:  "repo knows files and positions, not charts",
+			from:   []string{"internal/repo"},
+			to:     []string{"internal/chart", "internal/chartcheck", "internal/render", "internal/gitops"},
+			except: []string{"internal/gitops/applicationset"}, // It generates resources and opens no chart.
+			why:    "repo knows files and positions, not charts",
 		},
-		{from: []string{"internal/gitops"}, to: []string{"internal/repo"}, why: "gitops knows releases, not line numbers"},
+		{
+			from: []string{"internal/gitops"}, to: []string{"internal/repo"},
+			except: []string{"internal/repo/argosource", "internal/repo/build", "internal/repo/remote"}, // Sources, post-renderers and URLs.
+			why:    "gitops knows releases, not line numbers",
+		},
 	}
 }
 
@@ -33,7 +38,7 @@ func crossings(packages []source) []string {
 	for _, s := range separations() {
 		for _, p := range packages {
 			for _, name := range p.inside {
-				if within(p.path, s.from) && within(name, s.to) {
+				if within(p.path, s.from) && within(name, s.to) && !within(name, s.except) {
 					found = append(found, fmt.Sprintf("%s may not import %s: %s", p.path, name, s.why))
 				}
 			}

@@ -26,10 +26,9 @@ type room struct {
 }
 
 // testFloor is above everything: what only tests use is imported by no package of the product.
-const testFloor = 10
+const testFloor = 100
 
 // table is the floor plan. A package imports only packages of strictly lower floors; there is no exception list.
-// The three effects below internal/render stand one floor above the others since they speak in render's types.
 // A path that ends in /* covers every package directly below it. Every row has its package: a package that is only
 // planned has no row yet.
 func table() []room { //nolint:funlen // it is as long as the house has rooms
@@ -39,79 +38,106 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "api/policy/v1alpha1", floor: 0, nature: words},
 		{path: "config/crd", floor: 0, nature: pure},
 		{path: "docs", floor: 0, nature: pure},
-		{path: "internal/runtime/outcome", floor: 0, nature: pure},
-		{path: "internal/values", floor: 0, nature: pure},
-		{path: "internal/kube/object", floor: 0, nature: pure},
-		{path: "internal/finding", floor: 0, nature: pure},
-		{path: "internal/runtime/turns", floor: 0, nature: pure},
+		{path: "internal/chart/schema/reads", floor: 0, nature: pure},
 		{path: "internal/gitlab/secretgen/*", floor: 0, nature: pure},
+		{path: "internal/gitops/appproject", floor: 0, nature: pure},
+		{path: "internal/harbor/wake", floor: 0, nature: mixed},
+		{path: "internal/harborclient", floor: 0, nature: effect},
+		{path: "internal/kube/apiserver", floor: 0, nature: pure, also: []string{"k8s.io/client-go/applyconfigurations", "k8s.io/client-go/kubernetes/scheme"}},
+		{path: "internal/kube/builtin", floor: 0, nature: pure},
+		{path: "internal/kube/object", floor: 0, nature: pure},
+		{path: "internal/lint/diskcache", floor: 0, nature: effect},
+		{path: "internal/repo/gitfs", floor: 0, nature: effect},
+		{path: "internal/repo/remote", floor: 0, nature: pure},
+		{path: "internal/runtime/certs", floor: 0, nature: effect},
+		{path: "internal/runtime/egress", floor: 0, nature: effect},
+		{path: "internal/runtime/outcome", floor: 0, nature: pure},
+		{path: "internal/runtime/turns", floor: 0, nature: pure},
+		{path: "internal/values", floor: 0, nature: pure},
 
-		{path: "internal/kube/builtin", floor: 1, nature: pure},
-		{path: "internal/runtime/boundary", floor: 1, nature: pure},
 		{path: "internal/chart", floor: 1, nature: pure},
-		{path: "internal/repo/build", floor: 1, nature: pure},
-		{path: "internal/gitops/applicationset", floor: 1, nature: pure},
-		{path: "internal/gitlab/version", floor: 1, nature: pure},
-		{path: "internal/gitlab/upgrade", floor: 2, nature: pure},
+		{path: "internal/finding", floor: 1, nature: pure},
 		{path: "internal/gitlab/derive", floor: 1, nature: pure},
-		{path: "internal/runtime/condition", floor: 1, nature: pure},
-		{path: "internal/kube/readiness", floor: 1, nature: pure},
-		{path: "internal/kube/definition", floor: 1, nature: pure},
 		{path: "internal/gitlab/secretgen/secretsyml", floor: 1, nature: pure},
 		{path: "internal/gitlab/tableset", floor: 1, nature: pure},
-		{path: "internal/runtime/egress", floor: 1, nature: effect},
-		{path: "internal/chart/schema/reads", floor: 1, nature: pure},
-		{path: "internal/gitlab/rules", floor: 1, nature: pure},
+		{path: "internal/gitlab/version", floor: 1, nature: pure},
+		{path: "internal/gitops/applicationset", floor: 1, nature: pure},
+		{path: "internal/harbor/ownership", floor: 1, nature: mixed},
+		{path: "internal/kube/diff", floor: 1, nature: pure},
+		{path: "internal/kube/readiness", floor: 1, nature: pure},
+		{path: "internal/render/templates", floor: 1, nature: pure},
+		{path: "internal/repo/clone", floor: 1, nature: mixed},
+		{path: "internal/repo/resourceset", floor: 1, nature: pure},
+		{path: "internal/runtime/boundary", floor: 1, nature: pure},
+		{path: "internal/runtime/condition", floor: 1, nature: pure},
+		{path: "internal/runtime/reconciler", floor: 1, nature: effect},
+		{path: "internal/runtime/refs", floor: 1, nature: effect},
 
+		{path: "internal/chart/pull", floor: 2, nature: effect},
 		{path: "internal/chart/schema", floor: 2, nature: pure},
-		{path: "internal/policy", floor: 2, nature: pure},
+		{path: "internal/gitlab/rules", floor: 2, nature: pure},
 		{path: "internal/gitlab/secretgen", floor: 2, nature: pure},
+		{path: "internal/gitlab/tables", floor: 2, nature: mixed},
+		{path: "internal/gitlab/upgrade", floor: 2, nature: pure},
+		{path: "internal/harbor/connection", floor: 2, nature: mixed},
+		{path: "internal/kube/definition", floor: 2, nature: pure},
+		{path: "internal/kube/hazard", floor: 2, nature: pure},
+		{path: "internal/lint/replay", floor: 2, nature: pure},
 		// Helm's lookup seam names a type of the dynamic client, and the scheme knows the built-in kinds; neither makes a client.
 		{path: "internal/render", floor: 2, nature: pure, also: []string{"k8s.io/client-go/dynamic", "k8s.io/client-go/kubernetes/scheme"}},
+		{path: "internal/repo/argosource", floor: 2, nature: pure},
 		{path: "internal/runtime/apply", floor: 2, nature: effect},
-		{path: "internal/runtime/refs", floor: 2, nature: effect},
-		{path: "internal/runtime/reconciler", floor: 2, nature: effect},
-		{path: "internal/runtime/certs", floor: 2, nature: effect},
-		{path: "internal/chart/pull", floor: 2, nature: effect},
-		{path: "internal/harborclient", floor: 2, nature: effect},
-		{path: "internal/harbor/rules", floor: 2, nature: pure},
-		{path: "internal/gitlab/tables", floor: 2, nature: mixed},
+		{path: "webhooks", floor: 2, nature: door, also: []string{
+			"sigs.k8s.io/controller-runtime/pkg/webhook", "sigs.k8s.io/controller-runtime/pkg/log",
+		}},
 
 		{path: "internal/chart/pull/once", floor: 3, nature: mixed},
-		{path: "internal/gitops/admission", floor: 5, nature: mixed},
-
-		{path: "internal/chartcheck", floor: 3, nature: pure},
-		{path: "internal/gitlab/plan", floor: 4, nature: pure},
-		{path: "internal/gitops", floor: 4, nature: pure},
+		{path: "internal/harbor/rules", floor: 3, nature: pure},
+		{path: "internal/kube/gitopscrds", floor: 3, nature: pure},
+		{path: "internal/kube/objectcheck", floor: 3, nature: pure},
+		{path: "internal/policy", floor: 3, nature: pure},
 		{path: "internal/render/capabilities", floor: 3, nature: effect},
 		{path: "internal/render/hookexec", floor: 3, nature: effect},
 		{path: "internal/render/sandbox", floor: 3, nature: effect},
+		{path: "internal/repo/build", floor: 3, nature: pure},
+		{path: "internal/runtime/openapi", floor: 3, nature: effect},
 
-		{path: "internal/harbor/connection", floor: 3, nature: mixed},
+		{path: "internal/chartcheck", floor: 4, nature: pure},
+		{path: "internal/harbor/importer", floor: 4, nature: mixed},
 		{path: "internal/harbor/lifecycle", floor: 4, nature: mixed},
+		{path: "internal/repo", floor: 4, nature: pure},
+
 		{path: "internal/harbor/kind", floor: 5, nature: mixed},
+		{path: "internal/policy/enforce", floor: 5, nature: pure},
 
-		{path: "internal/gitlab/kinds", floor: 5, nature: pure},
-		{path: "internal/gitlab/facts", floor: 5, nature: mixed},
-		{path: "internal/gitlab/release", floor: 5, nature: mixed},
+		{path: "internal/gitlab/plan", floor: 6, nature: pure},
+		{path: "internal/gitops", floor: 6, nature: pure},
 
-		{path: "internal/gitlab/admit", floor: 6, nature: pure},
+		{path: "internal/gitlab/facts", floor: 7, nature: mixed},
+		{path: "internal/gitlab/kinds", floor: 7, nature: pure},
+		{path: "internal/gitlab/release", floor: 7, nature: mixed},
+		{path: "internal/gitops/admission", floor: 7, nature: mixed},
+		{path: "internal/lint", floor: 7, nature: pure},
 
-		{path: "webhooks", floor: 7, nature: door, also: []string{
-			"sigs.k8s.io/controller-runtime/pkg/webhook", "sigs.k8s.io/controller-runtime/pkg/log",
-		}},
-		{path: "internal/cli", floor: 7, nature: door},
-		{path: "internal/controller/*", floor: 7, nature: mixed},
+		{path: "internal/gitlab/admit", floor: 8, nature: pure},
+		{path: "internal/lint/compare", floor: 8, nature: pure},
+		{path: "internal/lint/config", floor: 8, nature: pure},
+		{path: "internal/lint/report", floor: 8, nature: pure},
 
-		{path: "internal/operator", floor: 8, nature: mixed},
-		{path: "cmd/manager", floor: 9, nature: mixed},
-		{path: "cmd/portcullis", floor: 9, nature: door},
-		{path: "webhooks/generate", floor: 9, nature: door},
-		{path: "config/generate", floor: 9, nature: mixed},
-		{path: "scripts/*", floor: 9, nature: mixed},
+		{path: "internal/controller/*", floor: 9, nature: mixed},
+		{path: "internal/gitlab/offline", floor: 9, nature: pure},
+		{path: "internal/lint/diffreport", floor: 9, nature: pure},
+
+		{path: "internal/cli", floor: 10, nature: door},
+		{path: "internal/operator", floor: 10, nature: mixed},
+
+		{path: "cmd/manager", floor: 11, nature: mixed},
+		{path: "cmd/portcullis", floor: 11, nature: door},
+		{path: "config/generate", floor: 11, nature: mixed},
+		{path: "scripts/*", floor: 11, nature: mixed},
+		{path: "webhooks/generate", floor: 11, nature: door},
 
 		{path: "internal/testing/*", floor: testFloor, nature: mixed},
-		{path: "internal/testing/floors", floor: testFloor, nature: mixed},
 	}
 }
 
@@ -123,15 +149,17 @@ type cone struct {
 }
 
 // sealedCones are the packages from which no effect may be reached, however many imports lie between: the webhook cannot pull a chart,
-// and the offline command cannot touch a cluster even by mistake. Its program alone may pull charts, when a flag says so.
+// and the offline command cannot touch a cluster even by mistake. Its program alone may pull charts, when a flag says so,
+// run git and keep a cache; import harbor reads a Harbor.
 func sealedCones() []cone {
 	return []cone{
 		{root: "webhooks"},
 		{root: "internal/gitlab/admit"},
 		{root: "internal/gitlab/plan"},
 		{root: "internal/gitops"},
-		{root: "internal/cli"},
-		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull"}},
+		{root: "internal/lint"},
+		{root: "internal/cli", reaches: []string{"internal/harborclient"}},
+		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs"}},
 	}
 }
 
