@@ -33,6 +33,7 @@ e2e() {
 
 demo() {
   echo "== the demo of the README"
+  bash scripts/demo.sh offline
   bash scripts/demo.sh
   bash scripts/demo.sh down
 }

@@ -14,7 +14,7 @@ harbor:
   # As for GitLab.
   definitions: true
 
-# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/releases.md says how a namespace has them refused.
+# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/check.md says how a namespace has them refused.
 releases:
   enabled: false
   # Hosts that their charts are downloaded from, such as ghcr.io. The archives of an index may lie on another host.
