@@ -72,6 +72,7 @@ func (c *command) withComparison(ctx context.Context, paths []string, use func(*
 	if head.Options, err = c.lintOptions(ctx, head.Snapshot); err != nil {
 		return err
 	}
+	head.CRDs = c.crds
 	base, err := c.loadBase(ctx, files, head.Snapshot.Location, paths)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)

@@ -25,7 +25,9 @@ func (c *command) diffCommand() *cobra.Command {
 	maxBytes := cmd.Flags().Int("max-bytes", diffreport.DefaultMaxBytes, "limit of the Markdown output in `BYTES`")
 	// A pipeline passes the same flags to both commands.
 	cmd.Flags().AddFlagSet(c.validateCommand().Flags())
-	_, _ = cmd.Flags().MarkHidden("no-render"), cmd.Flags().MarkHidden("fail-on-warning")
+	for _, name := range []string{"no-render", "fail-on-warning", "shard"} {
+		_ = cmd.Flags().MarkHidden(name)
+	}
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
 		if len(paths) == 0 {
 			paths = []string{"."}

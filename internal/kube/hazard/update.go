@@ -50,6 +50,9 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 	if len(out) == 0 {
 		out = defaultedByCluster(before, after, serverSide)
 	}
+	if len(out) > 0 && before.GetUID() == "" && len(apiserver.Validate(ctx, before).Violations) > len(apiserver.Validate(ctx, after).Violations) {
+		return nil // The change repairs a manifest that could never be applied.
+	}
 	for i, r := range out {
 		out[i].Changed = Changed(before, after, r.Field)
 	}

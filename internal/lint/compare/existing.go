@@ -26,14 +26,11 @@ func (c *Comparison) dropExisting() {
 			old[key(c.base, e, f)]++
 		}
 	}
-	for _, r := range c.head.releases {
-		r.entry.Unchanged = r.same
-	}
-	unchecked := 0
+	changed, unchecked := c.changedEntries(), 0
 	for _, e := range c.head.entries {
 		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
 			k := key(c.head, e, f)
-			if old[k] == 0 || e.Failure != nil || f.Unchecked != "" && e.Release != nil && !e.Unchanged {
+			if old[k] == 0 || e.Failure != nil || f.Unchecked != "" && changed[e] {
 				return false
 			}
 			if f.Unchecked != "" {
@@ -43,11 +40,26 @@ func (c *Comparison) dropExisting() {
 			c.Result.Existing++
 			return true
 		})
+		e.Unchanged = e.Release != nil && !changed[e]
 		e.Skipped = e.Skipped || e.Resource == nil && len(e.Findings) == 0
 	}
 	if unchecked > 0 {
 		c.Result.Notes = append(c.Result.Notes, fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked))
 	}
+}
+
+// changedEntries returns the entries whose release or, without one, whose resource changed.
+func (c *Comparison) changedEntries() map[*lint.Entry]bool {
+	changed := map[*lint.Entry]bool{}
+	for _, ch := range c.changes {
+		for _, e := range cmp.Or(ch.after, ch.before).checks {
+			changed[e] = true
+		}
+	}
+	for _, r := range c.head.releases {
+		changed[r.entry] = !r.same
+	}
+	return changed
 }
 
 // reportGaps names the changed releases that cannot be compared, unless a new finding already says why.
@@ -63,7 +75,7 @@ func (c *Comparison) reportGaps() {
 		}
 		switch {
 		case r.twin == nil:
-			if r.Rendered == nil && r.resource.known() && deletionOf(r.resource) != nil {
+			if r.Rendered == nil && r.resource.known() && r.entry.Document.ChartFolder == "" && deletionOf(r.resource) != nil {
 				f.Message = "what the removal of this release deletes is not known: " + why.Message
 				c.report(r.entry, r.resource.whole(), f)
 			}

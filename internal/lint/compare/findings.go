@@ -52,6 +52,9 @@ func (c *Comparison) report(e *lint.Entry, at edit, f finding.Fault) {
 
 // doubt names what the files do not tell and could change an object or some of its fields.
 func (c *Comparison) doubt(n *node, fields []diff.Field) string {
+	if n.entry.Guessed() {
+		return "the root chart is installed with other values"
+	}
 	if u := c.upgradeOf(n); u != nil {
 		if u.after.GitOps == nil && (u.before.resource.enabled("spec", "suspend") || u.after.resource.enabled("spec", "suspend")) {
 			return "it is replaced while the resource is suspended"
@@ -64,13 +67,13 @@ func (c *Comparison) doubt(n *node, fields []diff.Field) string {
 		}
 	}
 	const unknown = "a value that only the cluster knows prevents it"
-	if len(fields) > 0 && !slices.ContainsFunc(fields, func(f diff.Field) bool { return !placeholder(f.Before) && !placeholder(f.After) }) {
+	if len(fields) > 0 && !slices.ContainsFunc(fields, func(f diff.Field) bool { return !n.placeholder(f.Before) && !n.placeholder(f.After) }) {
 		return unknown
 	}
 	// A name that is not known may be that of an object that seems to come or go.
 	for _, ch := range c.changes {
 		for _, other := range []*node{ch.before, ch.after} {
-			if len(fields) == 0 && other != nil && other.twin == nil && other.id.kind == n.id.kind && other.cluster() == n.cluster() && placeholder(other.id) {
+			if len(fields) == 0 && other != nil && other.twin == nil && other.id.kind == n.id.kind && other.cluster() == n.cluster() && other.placeholder(other.id) {
 				return unknown
 			}
 		}
@@ -79,7 +82,8 @@ func (c *Comparison) doubt(n *node, fields []diff.Field) string {
 }
 
 // placeholder reports whether a value has an unresolved variable or is encrypted.
-func placeholder(value any) bool {
-	text := fmt.Sprint(value)
-	return strings.Contains(text, "${") && !strings.Contains(text, "\n") || strings.Contains(text, "ENC[") || applicationset.HasMark(text)
+func (n *node) placeholder(value any) bool {
+	text, d := fmt.Sprint(value), n.entry.Document
+	substituted := d.AppliedBy() == nil || d.Built != nil && d.Built.Substituted
+	return substituted && strings.Contains(text, "${") || strings.Contains(text, "ENC[") || applicationset.HasMark(text)
 }

@@ -45,7 +45,7 @@ func asValues(trees ...map[string]any) values.Effective {
 
 // folder returns where the repository has the chart, or false for a chart from elsewhere.
 func (r *release) folder() (string, bool) {
-	if r.GitOps == nil || r.GitOps.Chart.Files == nil {
+	if r.GitOps == nil || r.GitOps.Chart.Files == nil || r.GitOps.Chart.Label != nil {
 		return "", false
 	}
 	return r.GitOps.Chart.Path, r.resource.side.has(path.Join(r.GitOps.Chart.Path, "Chart.yaml"))
@@ -59,7 +59,7 @@ func (u *upgrade) changedValues() (written, defaults []input) {
 	for _, in := range changedLeaves(nil, full(u.before), full(u.after)) {
 		before, had := u.before.Effective.Lookup(in.path)
 		after, has := u.after.Effective.Lookup(in.path)
-		if in.isDefault = had == has && reflect.DeepEqual(before, after); !in.isDefault {
+		if in.isDefault = had == has && (!has || reflect.DeepEqual(before, after)); !in.isDefault {
 			written = append(written, in)
 		} else if len(u.bumps()) == 0 || in.before != nil && in.after != nil {
 			defaults = append(defaults, in)
@@ -157,8 +157,12 @@ func (u *upgrade) defaultEdit(f diff.Field) edit {
 		path  values.Path
 		value any
 	}{{u.before, f.OldPath, f.Before}, {u.after, f.Path, f.After}} {
-		if folder, local := at.folder(); local && at.value != nil {
-			s, fault := at.resource.side, finding.Fault{}.At(values.InFile("", path.Join(folder, "values.yaml"), at.path.String()))
+		folder, local := at.folder()
+		if !local || at.value == nil {
+			continue
+		}
+		for _, file := range append([]string{path.Join(folder, "values.yaml")}, at.GitOps.Chart.ValuesFiles...) {
+			s, fault := at.resource.side, finding.Fault{}.At(values.InFile("", path.Clean(file), at.path.String()))
 			if p, ok := s.editedValue(s.Snapshot.Locate(at.entry.Document, fault), at.value); ok {
 				out.cause, out.position = editAt(p, s.isBase).cause, p
 			}
@@ -180,7 +184,7 @@ func (u *upgrade) chartEdit(file string, f diff.Field) edit {
 		if file != "" {
 			files, hints = []string{s.Snapshot.Display(path.Join(folder, file))}, []string{f.Key() + ":", fmt.Sprint(f.After), ""}
 		}
-		out.inChart = true
+		out.inChart, out.origin = true, values.Origin{}
 	}
 	if found, ok := s.search(files, hints...); ok {
 		if out.cause = found.cause; !found.cause.Removed {

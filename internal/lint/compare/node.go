@@ -59,6 +59,8 @@ type node struct {
 	twin *node
 	// installs are the releases that it declares.
 	installs []*release
+	// checks are the entries that are about it.
+	checks []*lint.Entry
 	// implied marks an owner that is no manifest of the run, such as a generated Application or a chart folder.
 	implied bool
 	// unknown marks an object whose state in the other revision is not known.

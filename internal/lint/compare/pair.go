@@ -124,7 +124,7 @@ func (s *side) markUnknown() {
 	builds, inputs := s.other.builds()
 	for _, n := range s.nodes {
 		switch {
-		case n.twin != nil:
+		case n.twin != nil && (n.owner == nil || n.twin.owner != nil):
 		case n.release != nil && n.release.twin != nil:
 			n.unknown = n.release.twin.Rendered == nil
 		case n.owner != nil && n.owner.twin != nil && n.owner.twin.unresolved():
@@ -135,14 +135,22 @@ func (s *side) markUnknown() {
 	}
 }
 
-// unresolved reports whether the check of a resource ended before it knew what the resource applies.
+// unresolved reports whether a resource may apply objects that this run does not have.
 func (n *node) unresolved() bool {
-	if n.release != nil || n.implied || n.entry.Release != nil {
-		return false
+	if n.release != nil && len(n.installs) == 0 {
+		return true // Only the charts of a rendered resource are followed.
 	}
-	for _, f := range n.entry.Findings {
-		if f.Unchecked != "" || f.Severity == finding.Error && n.id.kind != kindKustomization {
-			return true
+	if slices.ContainsFunc(n.installs, func(r *release) bool { return r.Rendered == nil && !r.same }) {
+		return true
+	}
+	empty := func() bool {
+		return !slices.ContainsFunc(n.side.nodes, func(other *node) bool { return other.owner == n })
+	}
+	for _, e := range n.checks {
+		for _, f := range e.Findings {
+			if f.Code == finding.NotBuilt || e.Release == nil && (f.Unchecked != "" || f.Severity == finding.Error && empty()) {
+				return true
+			}
 		}
 	}
 	return false

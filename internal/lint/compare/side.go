@@ -46,7 +46,7 @@ func newSide(revision Revision, result *lint.Result) *side {
 		if parent := releases[e.Parent]; parent != nil {
 			resource = s.child(parent.resource, e.Object, e, parent.Key.Namespace)
 		}
-		if e.Release != nil {
+		if resource.checks = append(resource.checks, e); e.Release != nil {
 			releases[e] = s.addRelease(e, resource)
 		}
 	}

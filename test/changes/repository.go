@@ -1,0 +1,132 @@
+// Package changes builds small repositories in two revisions and runs the command on them. Expected results are model-labelled;
+// test/envtest/helmupgrade confirms those about Helm with a real upgrade.
+package changes
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+)
+
+// Files maps names to contents. In both, <<old|new>> stands for text that the change replaces. An empty file does not exist.
+type Files map[string]string
+
+// With returns the files with some added or replaced.
+func (f Files) With(more Files) Files {
+	out := maps.Clone(f)
+	maps.Copy(out, more)
+	return out
+}
+
+// Write returns a directory with the two revisions in old and new.
+func (f Files) Write(tb testing.TB) string {
+	tb.Helper()
+	dir, choice := tb.TempDir(), regexp.MustCompile(`(?s)<<(.*?)\|(.*?)>>`)
+	for revision, part := range map[string]string{"old": "$1", "new": "$2"} {
+		for name, text := range f {
+			file := filepath.Join(dir, revision, choice.ReplaceAllString(name, part))
+			err := os.MkdirAll(filepath.Dir(file), 0o700)
+			if text = choice.ReplaceAllString(text, part); err == nil && text != "" {
+				err = os.WriteFile(file, []byte(text), 0o600)
+			}
+			if err != nil {
+				tb.Fatal(err)
+			}
+		}
+	}
+	return dir
+}
+
+// Run runs a command on a directory from Write, and returns its output and exit code.
+func Run(tb testing.TB, dir string, args ...string) (string, int) {
+	tb.Helper()
+	var out strings.Builder
+	code := cli.Run(tb.Context(), cli.Env{
+		Name: "portcullis", Stdout: &out, Stderr: &out, WorkingDir: dir, Lookup: func(string) (string, bool) { return "", false },
+		DirFS: func(name string) fs.FS {
+			if !filepath.IsAbs(name) {
+				name = filepath.Join(dir, name)
+			}
+			return os.DirFS(name)
+		},
+	}, append(args, "--base", "old", "new"))
+	return out.String(), code
+}
+
+// Kustomization returns a Flux Kustomization with further fields of its spec.
+func Kustomization(name, path, spec string) string {
+	return "---\napiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: " + name + ", namespace: flux-system}\n" +
+		"spec: {interval: 1m, path: " + path + ", sourceRef: {kind: GitRepository, name: flux-system}, " + spec + "}\n"
+}
+
+// Cluster returns the source and the first Kustomization of a cluster.
+func Cluster(name string) string {
+	return "apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: flux-system, namespace: flux-system}\n" +
+		"spec: {interval: 1m, url: https://git.example.com/fleet.git, ref: {branch: main}}\n" + Kustomization("flux-system", "./clusters/"+name, "prune: true")
+}
+
+// HelmRelease returns a release of charts/web. The further fields of its spec start at line 7.
+func HelmRelease(name, spec string) string {
+	return "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: " + name + ", namespace: web}\nspec:\n  interval: 1m\n" +
+		"  chart: {spec: {chart: ./charts/web, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}\n  " + spec + "\n"
+}
+
+// Chart returns charts/web with one template.
+func Chart(template string) Files {
+	return Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "charts/web/templates/all.yaml": template + "\n"}
+}
+
+// Flux returns a cluster with one release of a template.
+func Flux(template, spec string) Files {
+	return Chart(template).With(Files{
+		"clusters/prod/sync.yaml": Cluster("prod"), "clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true"),
+		"apps/web.yaml": HelmRelease("web", spec),
+	})
+}
+
+// Object returns a manifest. Metadata follows the name, and rest follows the metadata.
+func Object(apiVersion, kind, metadata, rest string) string {
+	return "---\napiVersion: " + apiVersion + "\nkind: " + kind + "\nmetadata: {name: " + metadata + "}\n" + rest + "\n"
+}
+
+// ClaimSpec returns the spec of a claim.
+func ClaimSpec(size, more string) string {
+	return "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: " + size + "}}, " + more + "}"
+}
+
+// Claim returns a PersistentVolumeClaim.
+func Claim(metadata, size, spec string) string {
+	return Object("v1", "PersistentVolumeClaim", metadata, ClaimSpec(size, spec))
+}
+
+// Workload returns a Deployment, StatefulSet or DaemonSet.
+func Workload(kind, metadata, label, image, spec string) string {
+	return Object("apps/v1", kind, metadata, "spec: {selector: {matchLabels: {app: "+label+"}}, template: {metadata: {labels: {app: "+label+"}}, "+
+		"spec: {containers: [{name: app, image: '"+image+"'}]}}, "+spec+"}")
+}
+
+// Database returns a StatefulSet with a volume.
+func Database(name, image, size, spec string) string {
+	return Workload("StatefulSet", name, "db", image, "volumeClaimTemplates: [{metadata: {name: data}, "+ClaimSpec(size, "")+"}], "+spec)
+}
+
+// Job returns a Job whose image changes.
+func Job(metadata, spec string) string {
+	return Object("batch/v1", "Job", metadata, "spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: 'a:<<1|2>>'}]}}, "+spec+"}")
+}
+
+// CRD returns the CRD of the kind Disk in a group. Its field zone is immutable.
+func CRD(group, fields string) string {
+	return Object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "disks."+group, "spec:\n  group: "+group+`
+  scope: Namespaced
+  names: {kind: Disk, plural: disks}
+  versions:
+    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {
+        zone: {type: string, x-kubernetes-validations: [{rule: self == oldSelf, message: zone is immutable}]}, `+fields+` } } } } } }`)
+}
