@@ -1,0 +1,117 @@
+package diffreport_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/diffreport"
+)
+
+const markup = "::error::x\n::error::y \x1b[2J ``` </details><img src=x> [a](b) @all"
+
+// sample has the text in every place that comes from a repository.
+func sample(text string, hazards, releases int) *compare.Diff {
+	d := &compare.Diff{}
+	for i := range hazards {
+		d.Hazards = append(d.Hazards, compare.Hazard{
+			Severity: "error", Code: "DataLoss", File: text, Line: i + 1, Resource: text, Message: text, Remedy: text + " keep it",
+		})
+	}
+	for i := range releases {
+		field := compare.Field{Path: text, Lines: slices.Repeat([]string{"  " + text, "+ " + text}, 20), Causes: []compare.Cause{{File: text, What: text}}}
+		d.Releases = append(d.Releases, compare.Release{
+			Name: text, Clusters: []string{fmt.Sprintf("cluster-%d", i)}, Restarts: []string{text}, Images: []compare.Image{{Workload: text, To: text}},
+			Objects: []compare.Object{{Change: "changed", Kind: "Service", Name: text, Fields: []compare.Field{field}}},
+		})
+	}
+	return d
+}
+
+func write(t *testing.T, format string, d *compare.Diff, options diffreport.Options) string {
+	t.Helper()
+	var out strings.Builder
+	if err := diffreport.Write(&out, format, d, options); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func TestUserTextStaysText(t *testing.T) {
+	d := sample(markup, 1, 1)
+	if out := write(t, "text", d, diffreport.Options{}); regexp.MustCompile(`(?m)^\s*::|\x1b`).MatchString(out) {
+		t.Errorf("text has a command or an escape:\n%s", out)
+	}
+	outside := regexp.MustCompile("(?s:````diff\n.*?\n````\n)|```` .*? ````").ReplaceAllString(write(t, "markdown", d, diffreport.Options{}), "")
+	if strings.ContainsAny(outside, "@[`") {
+		t.Errorf("Markdown has user text outside code:\n%s", outside)
+	}
+	var decoded compare.Diff
+	if err := json.Unmarshal([]byte(write(t, "json", d, diffreport.Options{})), &decoded); err != nil || !reflect.DeepEqual(&decoded, d) {
+		t.Errorf("JSON decodes as %+v, %v", decoded, err)
+	}
+}
+
+func TestColour(t *testing.T) {
+	if out := write(t, "text", sample("a", 0, 1), diffreport.Options{Colour: true}); !strings.Contains(out, "\x1b[32m+ a\x1b[0m") {
+		t.Errorf("an added line is not green: %q", out)
+	}
+}
+
+func TestMarkdownFitsAndCutsHazardsLast(t *testing.T) {
+	const hazards = 20
+	d := sample("größe", hazards, 200)
+	for budget := diffreport.MinBytes; budget < 200_000; budget += budget / 5 {
+		out := write(t, "markdown", d, diffreport.Options{MaxBytes: budget})
+		listed, whole := strings.Count(out, "DataLoss"), strings.Count(out, "keep it")
+		switch {
+		case len(out) > budget:
+			t.Errorf("%d bytes for a budget of %d", len(out), budget)
+		case whole < hazards && (budget > 2500 || strings.Contains(out, "cluster-")):
+			t.Errorf("%d: hazards are cut before the rest:\n%s", budget, out)
+		case listed < hazards && !strings.Contains(out, fmt.Sprintf("%d more hazard", hazards-listed)):
+			t.Errorf("%d: omitted hazards are not counted:\n%s", budget, out)
+		case strings.Contains(out, "Shortened") != (strings.Count(out, "+ größe") < 200*20):
+			t.Errorf("%d: the closing note is wrong", budget)
+		}
+	}
+}
+
+func TestPageFiltersInChromium(t *testing.T) {
+	browser, err := exec.LookPath("chromium")
+	if err != nil {
+		t.Skip("chromium is not on PATH")
+	}
+	const user = `<script>
+		const seen = ["", "CLUSTER-1 service", "dataloss", "nowhere", "<img", ""].map((words) => {
+			const box = document.querySelector("input");
+			box.value = words;
+			box.dispatchEvent(new Event("input"));
+			return [...document.querySelectorAll("h2, .item")].filter((e) => e.checkVisibility()).length;
+		});
+		document.title = seen + " images " + document.images.length + " requests " + performance.getEntriesByType("resource").length;
+	</script>`
+	file := filepath.Join(t.TempDir(), "diff.html")
+	if err := os.WriteFile(file, []byte(write(t, "html", sample(markup, 1, 2), diffreport.Options{})+user), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	args := []string{
+		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
+		"--disable-sync", "--host-resolver-rules=MAP * ~NOTFOUND", "--user-data-dir=" + t.TempDir(), "--dump-dom", "file://" + file,
+	}
+	if os.Geteuid() == 0 {
+		args = append(args, "--no-sandbox") // Chromium does not start as root with it.
+	}
+	out, err := exec.CommandContext(t.Context(), browser, args...).CombinedOutput()
+	if want := "<title>12,2,2,0,12,12 images 0 requests 0</title>"; err != nil || !strings.Contains(string(out), want) {
+		t.Errorf("%v; want %s in:\n%.2000s", err, want, out)
+	}
+}
