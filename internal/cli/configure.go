@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -83,6 +84,23 @@ func (c *command) withUsers(paths []string) ([]string, error) {
 	at := c.locate(paths)
 	paths, c.focus = c.config.Inputs(c.openRoot(at.Root), at, paths)
 	return paths, nil
+}
+
+// loadWithUsers loads the paths and, if they need it, the repository around them with the selection of their users.
+func (c *command) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, lint.Selection, error) {
+	wider, err := c.withUsers(paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	snapshot, err := c.load(ctx, wider)
+	if err != nil || c.focus == nil {
+		return snapshot, nil, err
+	}
+	selection := lint.Focus(snapshot, c.focus)
+	if selection == nil {
+		snapshot, err = c.load(ctx, paths)
+	}
+	return snapshot, selection, err
 }
 
 // applyConfig applies severities and ignores. Only a complete run can tell that an ignore is unused.

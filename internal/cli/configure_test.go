@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"bytes"
+	"errors"
 	"io/fs"
 	"maps"
 	"path"
@@ -12,7 +13,11 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/santhosh-tekuri/jsonschema/v6"
+
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // tree is a repository in memory.
@@ -81,18 +86,18 @@ func TestConfiguredIgnoresAndSeverities(t *testing.T) {
 	files := webChart().with(tree{"apps/a.yaml": argoApp("a", "web", "{valuesObject: {region: north}}")})
 	const ignored, unused = `\A1 passed, 0 failed, 0 warnings, 0 skipped, 1 ignored`, `(?s)^.portcullis.yaml:2:1: .*IgnoreUnused.*UnknownValue`
 	for config, want := range map[string]string{
-		"ignores: [{code: UnknownValue, reason: r}]":                       ignored,
-		"ignores: [{file: apps, reason: r}]":                               ignored,
-		"ignores: [{file: '**/a.*', key: reg*, reason: r}]":                ignored,
-		"ignores: [{resource: Application argocd/*, reason: r}]":           ignored,
+		"ignores: [{code: UnknownValue, reason: r}]":                        ignored,
+		"ignores: [{file: apps, reason: r}]":                                ignored,
+		"ignores: [{file: '**/a.*', key: reg*, reason: r}]":                 ignored,
+		"ignores: [{resource: Application argocd/*, reason: r}]":            ignored,
 		"ignores: [{resource: Application/a, key: spec.source, reason: r}]": ignored,
-		"severity: {UnknownValue: off}":                                    ignored,
-		"ignores: [{code: UnknownValue, file: '*.yaml', reason: r}]":       unused,
-		"ignores: [{key: reg, reason: r}]":                                 unused,
-		"ignores: [{resource: HelmRelease a, reason: r}]":                  unused,
-		"ignores: [{cluster: prod, reason: r}]":                            unused,
-		"ignores: [{code: DataLoss, reason: needs a base}]":                "!IgnoreUnused",
-		"exclude: [apps/**]":                                               "^0 passed, 0 failed, 0 warnings",
+		"severity: {UnknownValue: off}":                                     ignored,
+		"ignores: [{code: UnknownValue, file: '*.yaml', reason: r}]":        unused,
+		"ignores: [{key: reg, reason: r}]":                                  unused,
+		"ignores: [{resource: HelmRelease a, reason: r}]":                   unused,
+		"ignores: [{cluster: prod, reason: r}]":                             unused,
+		"ignores: [{code: DataLoss, reason: needs a base}]":                 "!IgnoreUnused",
+		"exclude: [apps/**]":                                                "^0 passed, 0 failed, 0 warnings",
 	} {
 		files.with(tree{".portcullis.yaml": "version: 1\n" + config}).expect(t, "validate .", 0, want)
 	}
@@ -128,13 +133,13 @@ func TestConfigurationErrorsNameTheirLine(t *testing.T) {
 func TestInlineIgnores(t *testing.T) {
 	files := webChart().with(tree{"a.yaml": argoApp("a", "web", "{valueFiles: [prod.yaml]}")})
 	for text, want := range map[string]string{
-		"region: a # portcullis:ignore UnknownValue a script reads it":              "0 warnings.*1 ignored",
+		"region: a # portcullis:ignore UnknownValue a script reads it":               "0 warnings.*1 ignored",
 		"# portcullis:ignore UnknownValue why\r\n# more\r\nregion: a\r\nzone: b\r\n": `(?s)\A[^\n]*zone.*1 warning,.*1 ignored`,
-		"region: a # portcullis:ignore UnknownValue":                                "(?s)UnknownValue.*needs a code and a reason",
-		"region: a # portcullis:ignore UnknownValues why":                           `did you mean "UnknownValue"`,
-		"region: 'a # portcullis:ignore UnknownValue why'":                          "!ignored",
-		"replicas: 2 # portcullis:ignore UnknownValue why":                          "prod.yaml:1:13: .*IgnoreUnused",
-		"replicas: x # portcullis:ignore SchemaViolation why":                       "not rendered because of an accepted error: Application argocd/a",
+		"region: a # portcullis:ignore UnknownValue":                                 "(?s)UnknownValue.*needs a code and a reason",
+		"region: a # portcullis:ignore UnknownValues why":                            `did you mean "UnknownValue"`,
+		"region: 'a # portcullis:ignore UnknownValue why'":                           "!ignored",
+		"replicas: 2 # portcullis:ignore UnknownValue why":                           "prod.yaml:1:13: .*IgnoreUnused",
+		"replicas: x # portcullis:ignore SchemaViolation why":                        "not rendered because of an accepted error: Application argocd/a",
 	} {
 		files.with(tree{"web/prod.yaml": text}).expect(t, "validate .", 0, want)
 	}
@@ -142,9 +147,10 @@ func TestInlineIgnores(t *testing.T) {
 
 func TestInitDeclaresTheEnvironmentsOfARootChart(t *testing.T) {
 	files := webChart().with(tree{
-		"root/Chart.yaml":         "apiVersion: v2\nname: root\nversion: 1.0.0\n",
-		"root/templates/web.yaml": argoApp("web", "web", "{valueFiles: ['values-{{ .Values.env }}.yaml']}"),
-		"root/values-dev.yaml":    "env: dev", "web/values-dev.yaml": "replicas: 1",
+		"root/Chart.yaml":          "apiVersion: v2\nname: root\nversion: 1.0.0\n",
+		"root/templates/web.yaml":  argoApp("web", "web", "{valueFiles: ['values-{{ .Values.env }}.yaml']}"),
+		"root/templates/NOTES.txt": `{{ .Files.Get "tempo-values.yaml" }}`, "root/tempo-values.yaml": "not: an environment",
+		"root/values-dev.yaml": "env: dev", "web/values-dev.yaml": "replicas: 1",
 		"root/values-prod.yaml": "env: prod", "web/values-prod.yaml": "replicas: many",
 	})
 	files.expect(t, "validate .", 2, "!: error:", "^root/values-prod.yaml:1:1: .*ValuesFileUnused", "^not checked: .*portcullis init")
@@ -216,4 +222,45 @@ func TestExplain(t *testing.T) {
 	tree{}.expect(t, "explain schemaviolation", 0, "values.schema.json", "^Fix: ")
 	tree{}.expect(t, "explain", 0, "^NotBuilt +A part")
 	tree{}.expect(t, "explain NotBuild", 2, `did you mean "NotBuilt"`)
+}
+
+func TestANamedFileBringsInNothingUnrelated(t *testing.T) {
+	const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web}\nspec:\n  interval: 5m\n" +
+		"  chart: {spec: {chart: web, sourceRef: {kind: GitRepository, name: fleet}}}\n  valuesFrom: [{kind: ConfigMap, name: web}]\n"
+	const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata:\n  values.yaml: |\n    replicas: "
+	files := webChart().with(tree{
+		"prod.yaml": release + "---\n" + settings + "2", "staging/release.yaml": release, "staging/settings.yaml": settings + "many",
+		"source.yaml": "apiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: fleet}\nspec: {interval: 1m, url: 'https://git.example.com/fleet'}",
+		"set.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: set}\nspec:\n" +
+			"  generators: [{git: {repoURL: 'https://git.example.com/fleet', revision: HEAD, files: [{path: '**/team.json'}]}}]\n" +
+			"  template: {metadata: {name: t}, spec: {project: default, destination: {name: in-cluster}, " +
+			"source: {repoURL: 'https://git.example.com/fleet', path: web, helm: {values: 'replicas: {{size}}'}}}}",
+		"a/team.json": `{"size": "large"}`, "renovate.json": "{}",
+	})
+	files.expect(t, "validate prod.yaml", 0, "^2 passed, 0 failed")
+	files.expect(t, "validate renovate.json", 0, "^0 passed, 0 failed")
+	files.expect(t, "validate staging/settings.yaml", 1, "^staging/settings.yaml:6:", "!set.yaml")
+	files.expect(t, "validate a/team.json", 1, "^set.yaml:.*replicas", "!staging")
+	webChart().expect(t, "validate .", 0, `charts that no known release installs: 1 \(web\)`)
+}
+
+func TestTheDocumentedConfigurationFitsParserAndSchema(t *testing.T) {
+	_, example, _ := strings.Cut(testfile.Text(t, "../../docs/configure.md"), "```yaml\n")
+	example, _, _ = strings.Cut(example, "```")
+	tree{
+		".portcullis.yaml": example, "../charts/.git/HEAD": "ref: refs/heads/main", "root/Chart.yaml": webChart()["web/Chart.yaml"],
+		"root/values-staging.yaml": "", "clusters/production/a.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}",
+		"root/templates/NOTES.txt": `{{ if ne (print .Values.region .Release.Name .Release.Namespace) "northappsargocd" }}{{ fail "not applied" }}{{ end }}`,
+	}.expect(t, "validate .", 0, "0 failed")
+	document, err := jsonschema.UnmarshalJSON(strings.NewReader(tree{}.expect(t, "schema config", 0)))
+	compiler := jsonschema.NewCompiler()
+	if err := errors.Join(err, compiler.AddResource("config.json", document)); err != nil {
+		t.Fatal(err)
+	}
+	for text, valid := range map[string]bool{example: true, example + "other: 1": false, strings.Replace(example, "UnknownValue:", "Unknown:", 1): false} {
+		content, _ := values.Decode([]byte(text))
+		if err := compiler.MustCompile("config.json").Validate(content); (err == nil) != valid {
+			t.Errorf("the schema says %v to:\n%s", err, text)
+		}
+	}
 }

@@ -17,7 +17,7 @@ const docs = "../../docs"
 // TestTheFaultsThatOtherDocumentsShowAreReal: an ellipsis cuts a long one.
 func TestTheFaultsThatOtherDocumentsShowAreReal(t *testing.T) {
 	printed, examples := realLines(t), 0
-	for _, file := range []string{docs + "/output.md", docs + "/releases.md"} {
+	for _, file := range []string{docs + "/output.md", docs + "/check.md"} {
 		for _, line := range regexp.MustCompile(`(?m)^\S+\.yaml:\d+:\d+: .*$`).FindAllString(testfile.Text(t, file), -1) {
 			examples++
 			start, cut := strings.CutSuffix(strings.ReplaceAll(line, "manifests/", "in/"), "…")

@@ -21,7 +21,9 @@ func (c *command) load(ctx context.Context, paths []string) (*repo.Snapshot, err
 		return nil, err
 	}
 	options := c.repoOptions(ctx, paths)
-	options.Outside, options.Logf = c.DirFS, c.logf
+	if options.Outside = c.DirFS; c.focus == nil { // What is skipped elsewhere does not concern named files.
+		options.Logf = c.logf
+	}
 	snapshot, err := repo.Load(ctx, c.openRoot(options.Root), paths, options)
 	for _, p := range paths {
 		if name, ok := options.Inside(p); err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {

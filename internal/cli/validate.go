@@ -51,11 +51,7 @@ func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error
 	if c.base != "" {
 		return c.lintChange(ctx, paths)
 	}
-	paths, err := c.withUsers(paths)
-	if err != nil {
-		return nil, err
-	}
-	snapshot, err := c.load(ctx, paths)
+	snapshot, selection, err := c.loadWithUsers(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +62,7 @@ func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error
 	progress := c.startProgress(len(snapshot.Documents))
 	defer progress.end()
 	options.Progress = func() { progress.done.Add(1) }
-	if options.Shard = lint.Shard(c.shard); c.focus != nil {
-		options.Select = lint.Focus(snapshot, c.focus)
-	}
+	options.Shard, options.Select = lint.Shard(c.shard), selection
 	result, err := lint.Run(ctx, snapshot, options)
 	if err == nil {
 		c.repeatable = result.Repeatable()

@@ -7,12 +7,9 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+	"sync"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -64,17 +61,28 @@ type focus struct {
 	paths    []string
 	// documents are written in the paths, or depend on one that is.
 	documents map[*repo.Document]bool
+	// data are the paths that are not manifests.
+	data []string
 	// manifestsOnly says that no path can be a chart or a values file.
 	manifestsOnly bool
+	// charts remembers the answers of inChart by folder.
+	charts sync.Map
 }
 
-// Focus returns the Selection of what uses the paths, which are names in the repository.
+// Focus returns the Selection of what uses the paths, which are names in the repository. It is nil if they are complete by
+// themselves: other files, such as those of another environment, would then only disturb their check.
 func Focus(snapshot *repo.Snapshot, paths []string) Selection {
 	f := &focus{snapshot: snapshot, paths: paths, documents: map[*repo.Document]bool{}, manifestsOnly: true}
 	for _, p := range paths {
 		text, _ := fs.ReadFile(snapshot.Files, p) // A folder has none.
 		f.manifestsOnly = f.manifestsOnly && isManifest(text) && !OfChart(snapshot.Files, p)
+		if !isManifest(text) {
+			f.data = append(f.data, p)
+		}
 		f.addWritten(p, text)
+	}
+	if f.manifestsOnly && f.standsAlone() {
+		return nil
 	}
 	f.addDependents()
 	return f
@@ -116,54 +124,6 @@ func isKustomization(name string) bool {
 	return strings.HasPrefix(strings.ToLower(path.Base(name)), "kustomization")
 }
 
-// addDependents adds what refers to a selected ConfigMap, Secret or source, or to a path, and what a selected resource applies.
-func (f *focus) addDependents() {
-	names, appliers := map[string]bool{}, map[object.Ref]bool{}
-	for d, selected := range f.documents {
-		if selected && (d.Data != nil || strings.HasPrefix(d.GetAPIVersion(), "source.toolkit.")) {
-			names[d.GetName()] = true
-		}
-	}
-	refers := func(at values.Path, leaf any) bool {
-		text, _ := leaf.(string)
-		if slices.Contains(at, "generators") && slices.Contains(at, "files") {
-			prefix, _, _ := strings.Cut(text, "*")
-			return text != "" && slices.ContainsFunc(f.paths, func(p string) bool { return strings.HasPrefix(p, prefix) })
-		}
-		return names[text] && len(at) > 1 && at[len(at)-1] == "name"
-	}
-	for _, d := range f.snapshot.Documents {
-		if f.documents[d] = f.documents[d] || anyLeaf(d.Object["spec"], nil, refers); f.documents[d] {
-			appliers[object.RefOf(&d.Unstructured)] = true
-		}
-	}
-	for _, d := range f.snapshot.Documents {
-		for by := d.AppliedBy(); by != nil && !f.documents[d]; by = by.AppliedBy {
-			f.documents[d] = appliers[object.RefOf(&unstructured.Unstructured{Object: by.Object})]
-		}
-	}
-}
-
-func anyLeaf(value any, at values.Path, found func(values.Path, any) bool) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		for key, below := range v {
-			if anyLeaf(below, append(slices.Clip(at), key), found) {
-				return true
-			}
-		}
-	case []any:
-		for i, below := range v {
-			if anyLeaf(below, append(slices.Clip(at), strconv.Itoa(i)), found) {
-				return true
-			}
-		}
-	default:
-		return found(at, value)
-	}
-	return false
-}
-
 func (f *focus) name(file string) string {
 	name, _ := f.snapshot.Inside(file)
 	return name
@@ -172,11 +132,10 @@ func (f *focus) name(file string) string {
 func (f *focus) Opens(d *repo.Document) bool { return f.documents[d] || !f.manifestsOnly }
 
 func (f *focus) Has(e *Entry) bool {
-	named := func(name string) bool { return Below(name, f.paths...) }
 	if f.documents[e.Document] || f.uses(e) || f.uses(e.Parent) {
 		return true
 	}
-	return slices.ContainsFunc(e.Findings, func(found Finding) bool { return named(f.name(found.File)) })
+	return slices.ContainsFunc(e.Findings, func(found Finding) bool { return f.named(f.name(found.File)) })
 }
 
 // uses reports whether the chart or the values of a release, or of one that renders it, come from the paths.
@@ -184,11 +143,22 @@ func (f *focus) uses(e *Entry) bool {
 	if e == nil || e.Release == nil || e.Release.GitOps == nil {
 		return false
 	}
-	if slices.ContainsFunc(e.Release.Effective.Files(), func(name string) bool { return Below(name, f.paths...) }) {
+	if slices.ContainsFunc(e.Release.Effective.Files(), f.named) {
 		return true
 	}
 	from := e.Release.GitOps.Chart
-	return from.Files != nil && from.Label == nil && f.inChart(from.Path, 0) || f.uses(e.Parent)
+	return from.Files != nil && from.Label == nil && (f.hasChart(from.Path) || slices.ContainsFunc(from.ValuesFiles, f.named)) || f.uses(e.Parent)
+}
+
+func (f *focus) named(name string) bool { return Below(path.Clean(name), f.paths...) }
+
+func (f *focus) hasChart(folder string) bool {
+	has, known := f.charts.Load(folder)
+	if !known {
+		has = f.inChart(folder, 0)
+		f.charts.Store(folder, has)
+	}
+	return has.(bool)
 }
 
 // inChart reports whether a path is a part of a chart folder or of a dependency beside it. The values file of an environment is not.

@@ -1,10 +1,13 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // notes returns those of all clusters, each once.
@@ -12,6 +15,9 @@ func (r *run) notes() []string {
 	var notes, withoutCRD []string
 	for _, c := range r.clusters {
 		notes, withoutCRD = append(notes, c.Notes...), append(withoutCRD, c.WithoutCRD...)
+	}
+	if len(r.selections) == 0 && r.Only == nil {
+		notes = slices.Concat(notes, listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()))
 	}
 	slices.Sort(notes)
 	return append(slices.Compact(notes), withoutCRDNote(withoutCRD)...)
@@ -34,4 +40,56 @@ func withoutCRDNote(kinds []string) []string {
 		list += fmt.Sprintf(" and %d more kinds", len(names)-listed)
 	}
 	return []string{fmt.Sprintf("custom resources not checked for lack of a CRD: %d (%s); pass the CRDs with --crds", len(kinds), list)}
+}
+
+func listNote(what string, names []string) []string {
+	const shown = 5
+	if len(names) == 0 {
+		return nil
+	}
+	list := strings.Join(names[:min(len(names), shown)], ", ")
+	if len(names) > shown {
+		list += ", ..."
+	}
+	return []string{fmt.Sprintf("%s: %d (%s); to check one, list it under rootCharts in .portcullis.yaml", what, len(names), list)}
+}
+
+// uninstalled returns the chart folders that are rendered neither by themselves, nor for a release, nor as a dependency.
+func (r *run) uninstalled() []string {
+	used := map[string]bool{}
+	for _, e := range slices.Concat(r.entries...) {
+		switch {
+		case e.Release == nil:
+		case e.Release.GitOps == nil:
+			return nil // The operator's charts may be among them.
+		default:
+			used[cmp.Or(e.Release.GitOps.Chart.Path, e.Release.GitOps.Chart.Name)] = true
+		}
+	}
+	charts := slices.DeleteFunc(slices.Clone(r.snapshot.Documents), func(d *repo.Document) bool { return d.ChartFolder == "" })
+	for _, d := range charts {
+		dependencies, _ := d.Object["dependencies"].([]any)
+		for _, dependency := range dependencies {
+			fields, _ := dependency.(map[string]any)
+			used[fmt.Sprint(fields["name"])] = true
+		}
+	}
+	var out []string
+	for _, d := range charts {
+		if !used[d.ChartFolder] && !used[fmt.Sprint(d.Object["name"])] && d.Object["type"] != "library" {
+			out = append(out, d.ChartFolder)
+		}
+	}
+	return out
+}
+
+// disabled returns the unread values files that have no finding, because the root charts are known and install none of their charts.
+func (r *run) disabled() []string {
+	var out []string
+	for _, unread := range r.unread {
+		if len(r.Roots) > 0 && !unread.AppOfApps {
+			out = append(out, slices.Sorted(maps.Values(unread.Files))...)
+		}
+	}
+	return out
 }

@@ -168,7 +168,11 @@ func (r *run) done(ctx context.Context, document int) error {
 	for _, i := range c.documents {
 		c.Entries = append(c.Entries, r.entries[i]...)
 	}
-	for _, step := range r.Steps {
+	steps := r.Steps
+	if !slices.ContainsFunc(c.Entries, r.selected) {
+		steps = nil
+	}
+	for _, step := range steps {
 		if err := step(ctx, &c.Cluster); err != nil {
 			return err
 		}

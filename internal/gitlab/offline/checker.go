@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
@@ -93,6 +94,7 @@ func outcome(review admit.Review, tools chartcheck.Tools) *lint.Outcome {
 		Check: chartcheck.Release{
 			Key: p.Release, Chart: p.Chart, Effective: p.Effective, Capabilities: p.Capabilities.Capabilities,
 			Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
+			Target: objectcheck.Target{VersionAssumed: p.Capabilities.VersionAssumed},
 		},
 	}}
 }

@@ -117,7 +117,7 @@ func (f *fileFacts) Instances(_ context.Context, namespace string) ([]v2alpha1.G
 
 // Capabilities returns the APIs that the cluster is assumed to serve.
 func (f *fileFacts) Capabilities(context.Context) (plan.Capabilities, error) {
-	return plan.Capabilities{Capabilities: f.request.Capabilities, Assumed: f.request.Assumed}, nil
+	return plan.Capabilities{Capabilities: f.request.Capabilities, Assumed: f.request.Assumed, VersionAssumed: f.request.KubeVersionAssumed}, nil
 }
 
 // Policies returns those of the resource's namespace.

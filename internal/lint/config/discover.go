@@ -27,8 +27,12 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	clusters := map[string]Cluster{}
 	for _, d := range snapshot.Documents {
 		if d.Cluster != "" && repo.GroupOf(d.GetAPIVersion()) == "kustomize.toolkit.fluxcd.io" {
-			// Only a bootstrapped folder is certain to be a cluster. Others are still discovered in each run.
-			if _, err := fs.Stat(snapshot.Files, path.Join(d.Cluster, "flux-system")); err == nil {
+			// Only Flux's own layout is certain to show a cluster. Others are still discovered in each run.
+			marker := path.Join(d.Cluster, "flux-system")
+			if path.Base(path.Dir(d.Cluster)) == "clusters" {
+				marker = d.Cluster
+			}
+			if _, err := fs.Stat(snapshot.Files, marker); err == nil {
 				clusters[d.Cluster] = Cluster{Name: d.Cluster, Paths: []string{d.Cluster}}
 			}
 		}

@@ -1,0 +1,108 @@
+package lint
+
+import (
+	"maps"
+	"path"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// standsAlone reports whether no build reads the paths, and they hold a user of each of their ConfigMaps, Secrets and sources that has any.
+func (f *focus) standsAlone() bool {
+	files, unused := map[string]bool{}, f.referable()
+	for d, selected := range f.documents {
+		if !selected {
+			continue
+		}
+		if d.Built != nil || d.Cluster != "" || !f.named(f.name(d.File)) {
+			return false
+		}
+		files[f.name(d.File)] = true
+		maps.DeleteFunc(unused, func(name string, _ bool) bool { return refersTo(d, map[string]bool{name: true}) })
+	}
+	return len(files) == len(f.paths) && !slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool { return refersTo(d, unused) })
+}
+
+// referable returns the names of the selected ConfigMaps, Secrets and sources.
+func (f *focus) referable() map[string]bool {
+	names := map[string]bool{}
+	for d, selected := range f.documents {
+		if selected && (d.Data != nil || strings.HasPrefix(d.GetAPIVersion(), "source.toolkit.")) {
+			names[d.GetName()] = true
+		}
+	}
+	return names
+}
+
+func refersTo(d *repo.Document, names map[string]bool) bool {
+	return len(names) > 0 && anyLeaf(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+		text, _ := leaf.(string)
+		return names[text] && slices.ContainsFunc(at, func(key string) bool {
+			return slices.Contains([]string{"valuesFrom", "substituteFrom", "sourceRef", "chartRef", "versionRef"}, key)
+		}) && at[len(at)-1] == "name"
+	})
+}
+
+// generatesFrom reports whether a files generator of an ApplicationSet may read one of the names.
+func generatesFrom(d *repo.Document, names []string) bool {
+	return d.GetKind() == "ApplicationSet" && anyLeaf(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+		text, _ := leaf.(string)
+		if text == "" || !slices.Contains(at, "generators") || !slices.Contains(at, "files") {
+			return false
+		}
+		parts := regexp.MustCompile(`\*\*/|[*?]|\{+[^}]*\}+|\[[^\]]*\]`).Split(path.Clean(text), -1)
+		for i, part := range parts {
+			parts[i] = regexp.QuoteMeta(part)
+		}
+		pattern, err := regexp.Compile("^" + strings.Join(parts, ".*") + "$")
+		return err != nil || slices.ContainsFunc(names, pattern.MatchString)
+	})
+}
+
+// addDependents adds what refers to a selected document or reads a path, and what a selected resource applies.
+func (f *focus) addDependents() {
+	names, appliers := f.referable(), map[object.Ref][]*repo.Document{}
+	for _, d := range f.snapshot.Documents {
+		if f.documents[d] = f.documents[d] || refersTo(d, names) || generatesFrom(d, f.data); f.documents[d] {
+			ref := object.RefOf(&d.Unstructured)
+			appliers[ref] = append(appliers[ref], d)
+		}
+	}
+	for _, d := range f.snapshot.Documents {
+		for by := d.AppliedBy(); by != nil && !f.documents[d]; by = by.AppliedBy {
+			// Clusters often have appliers of the same name.
+			f.documents[d] = slices.ContainsFunc(appliers[object.RefOf(&unstructured.Unstructured{Object: by.Object})], func(applier *repo.Document) bool {
+				return reflect.DeepEqual(applier.Object["spec"], by.Object["spec"])
+			})
+		}
+	}
+}
+
+func anyLeaf(value any, at values.Path, found func(values.Path, any) bool) bool {
+	switch v := value.(type) {
+	case map[string]any:
+		for key, below := range v {
+			if anyLeaf(below, append(slices.Clip(at), key), found) {
+				return true
+			}
+		}
+	case []any:
+		for i, below := range v {
+			if anyLeaf(below, append(slices.Clip(at), strconv.Itoa(i)), found) {
+				return true
+			}
+		}
+	default:
+		return found(at, value)
+	}
+	return false
+}
