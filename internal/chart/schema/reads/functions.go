@@ -102,11 +102,20 @@ func (r *reader) putAt(p *place, keys, v value) {
 	}
 }
 
+// set does not follow a part of a map that is put back into that map, and takes it for used: each pass would nest it once more.
 func (r *reader) set(args []value) value {
-	for _, p := range nth(args, 0).places {
-		r.putAt(p, nth(args, 1), nth(args, 2))
+	target, stored := nth(args, 0), value{texts: nth(args, 2).texts}
+	for _, p := range nth(args, 2).places {
+		if p.within(target.places) {
+			r.use(value{places: []*place{p}})
+		} else {
+			stored.places = append(stored.places, p)
+		}
 	}
-	return nth(args, 0)
+	for _, p := range target.places {
+		r.putAt(p, nth(args, 1), stored)
+	}
+	return target
 }
 
 func (r *reader) merge(args []value) value {

@@ -8,10 +8,15 @@ import (
 // maxDepth bounds how deep places are told apart; below, one stands for all. Templates that walk a tree would never end.
 const maxDepth = 10
 
+// Of an expression that may be more than maxPlaces places, those deeper than shallow are taken for used and not followed further.
+const maxPlaces, shallow = 32, 3
+
 // place is a map or another value that a template can hold: one in the chart's values, or one that the templates make.
 type place struct {
 	id    int
 	depth int
+	// parent is the map in the values that it lies in.
+	parent *place
 	// keys and each are the places below one in the values, made when a template looks there: by name, or at any.
 	keys map[string]*place
 	each *place
@@ -122,6 +127,10 @@ func (r *reader) follow(v value, step func(*place) value) value {
 	var visit func(value)
 	visit = func(v value) {
 		for _, p := range v.places {
+			if len(v.places) > maxPlaces && p.depth > shallow {
+				r.use(value{places: []*place{p}})
+				continue
+			}
 			// A step costs as much as there are places to join.
 			if r.steps += len(out.places); !seen[p] && r.steps <= maxSteps {
 				seen[p] = true
@@ -151,6 +160,7 @@ func (r *reader) child(p *place, key string) *place {
 			p.keys = map[string]*place{}
 		}
 		p.keys[key] = r.place(p.depth + 1)
+		p.keys[key].parent = p
 	}
 	return p.keys[key]
 }
@@ -162,6 +172,7 @@ func (r *reader) any(p *place) *place {
 	}
 	if p.each == nil {
 		p.each = r.place(p.depth + 1)
+		p.each.parent = p
 	}
 	return p.each
 }
@@ -169,6 +180,16 @@ func (r *reader) any(p *place) *place {
 func (r *reader) place(depth int) *place {
 	r.places++
 	return &place{id: r.places, depth: depth}
+}
+
+// within reports whether a place of the values is one of some others, or lies below one.
+func (p *place) within(others []*place) bool {
+	for ; p != nil && !p.made; p = p.parent {
+		if p.depth > 0 && slices.Contains(others, p) {
+			return true
+		}
+	}
+	return false
 }
 
 // put adds what a key of a map may hold.

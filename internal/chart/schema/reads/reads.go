@@ -13,7 +13,7 @@ import (
 
 // Tree knows which values of a chart its templates read. The zero value takes all for read.
 type Tree struct {
-	root  *read // nil where the templates were too much to follow
+	root  *read
 	words map[string]bool
 }
 
@@ -161,9 +161,7 @@ func Of(c *helmchart.Chart) *Tree {
 			break
 		}
 	}
-	if r.steps > maxSteps {
-		return &Tree{words: r.words}
-	}
+	root.whole = root.whole || r.steps > maxSteps // What was not followed may read anything.
 	return &Tree{root: summary{}.of(root), words: r.words}
 }
 

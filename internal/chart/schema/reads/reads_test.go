@@ -123,3 +123,13 @@ func TestATemplateThatNeverEndsIsTakenForReadingAll(t *testing.T) {
 		t.Error("a value was said to be read by nothing")
 	}
 }
+
+// GitLab's chart copies its database settings into themselves, once for each database.
+func TestAMapThatIsPutIntoItselfLeavesTheRestKnown(t *testing.T) {
+	text := `{{ $db := merge .Values.db .Values.db.main .Values.db.ci }}{{ $_ := set $db "main" $db }}{{ $_ := set $db "ci" $db }}` +
+		strings.Repeat(`{{ $db = merge $db.main $db.ci (get $db .Values.name) }}{{ $db.host }}`, 12)
+	tree := Of(chartWith(text))
+	if host, other := tree.Of([]string{"db", "main", "host"}), tree.Of([]string{"other"}); host != ByName || other != Never {
+		t.Errorf("db.main.host is read as %d, and other as %d", host, other)
+	}
+}
