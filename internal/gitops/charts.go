@@ -32,6 +32,8 @@ type UnreadError struct {
 	Reason string
 	// Remote says that a chart repository has the chart.
 	Remote bool
+	// Failed says that its download was tried.
+	Failed bool
 }
 
 func (e *UnreadError) Error() string { return e.Reason }
@@ -45,6 +47,8 @@ func (r Release) Unchecked(err error) []finding.Fault {
 	}
 	if missing, ok := errors.AsType[*UnreadError](err); ok && missing.Remote {
 		why.Remedy = "use --pull, or put it into the directory of --charts"
+	} else if ok && missing.Failed {
+		why.Remedy = "check the connection and Helm's credentials, or put it into the directory of --charts"
 	}
 	if r.Chart.Unresolved != "" {
 		why.Unchecked, why.Remedy = cmp.Or(r.Chart.Cause, why.Unchecked), cmp.Or(r.Chart.Remedy, why.Remedy)
@@ -173,7 +177,7 @@ func asPulled(q chart.Query, err error) error {
 	if errors.Is(err, chart.ErrUnavailable) {
 		return impossible("%v (repository %s)", err, repository)
 	}
-	return unread("chart %s cannot be pulled from %s: %v", q, repository, err)
+	return &UnreadError{Reason: fmt.Sprintf("chart %s cannot be pulled from %s: %v", q, repository, err), Failed: true}
 }
 
 // Query returns what the repository of the chart is asked for.

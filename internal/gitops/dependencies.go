@@ -19,7 +19,7 @@ import (
 // sets for them is taken out: see Source.ofSubcharts.
 func (c Charts) withDependencies(ctx context.Context, from Source, opened *chart.Chart) (*chart.Chart, error) {
 	loaded, err := opened.Shared()
-	if err != nil || len(loaded.Metadata.Dependencies) == 0 {
+	if err != nil || len(loaded.Metadata.Dependencies)+len(loaded.Dependencies()) == 0 {
 		return opened, err
 	}
 	files := opened.Files()
@@ -52,7 +52,7 @@ func (c Charts) withDependencies(ctx context.Context, from Source, opened *chart
 
 func asDependency(err error, dependency, parent string) error {
 	if missing, ok := errors.AsType[*UnreadError](err); ok {
-		return &UnreadError{Reason: fmt.Sprintf("dependency %s of chart %s: %s", dependency, parent, missing.Reason), Remote: missing.Remote}
+		return &UnreadError{Reason: fmt.Sprintf("dependency %s of chart %s: %s", dependency, parent, missing.Reason), Remote: missing.Remote, Failed: missing.Failed}
 	}
 	return fmt.Errorf("dependency %s of chart %s: %w", dependency, parent, err)
 }

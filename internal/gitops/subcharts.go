@@ -48,11 +48,19 @@ func (s Source) ofSubcharts(above []values.Layer) (map[string]any, error) {
 
 // subcharts returns the names by which a chart folder knows its dependencies.
 func (s Source) subcharts() []string {
-	return subcharts(func(name string) ([]byte, error) { return fs.ReadFile(s.Files, path.Join(s.Path, name)) })
+	folder, err := fs.Sub(s.Files, s.Path)
+	if err != nil {
+		return nil
+	}
+	vendored, _ := fs.Glob(folder, vendoredCharts) // The pattern is valid.
+	return subcharts(func(name string) ([]byte, error) { return fs.ReadFile(folder, name) }, vendored)
 }
 
-func subcharts(read func(name string) ([]byte, error)) []string {
-	var out []string
+// vendoredCharts are subcharts whether or not Chart.yaml names them.
+const vendoredCharts = "charts/[^._]*/Chart.yaml"
+
+func subcharts(read func(name string) ([]byte, error), vendored []string) []string {
+	var out, declared []string
 	for _, name := range []string{"Chart.yaml", "requirements.yaml"} {
 		text, err := read(name)
 		if err != nil {
@@ -60,7 +68,14 @@ func subcharts(read func(name string) ([]byte, error)) []string {
 		}
 		tree, _ := values.Decode(text) // What cannot be read names none.
 		for _, d := range fields(tree).maps("dependencies") {
-			out = append(out, cmp.Or(d.text("alias"), d.text("name")))
+			out, declared = append(out, cmp.Or(d.text("alias"), d.text("name"))), append(declared, d.text("name"))
+		}
+	}
+	for _, file := range vendored {
+		text, _ := read(file)
+		tree, _ := values.Decode(text)
+		if name := fields(tree).text("name"); name != "" && tree["type"] != "library" && !slices.Contains(declared, name) {
+			out, declared = append(out, name), append(declared, name)
 		}
 	}
 	return out
@@ -117,7 +132,7 @@ func withoutSubcharts(files []chart.File) []chart.File {
 	if i < 0 {
 		return files
 	}
-	if of, own, err := split(files[i].Data, subcharts(chartFiles(files).read)); err == nil && len(of) > 0 {
+	if of, own, err := split(files[i].Data, subcharts(chartFiles(files).read, chartFiles(files).match(vendoredCharts))); err == nil && len(of) > 0 {
 		if text, err := yaml.Marshal(own); err == nil {
 			files[i].Data = text
 		}
@@ -132,7 +147,7 @@ func split(text []byte, names []string) (ofSubcharts, own map[string]any, err er
 	}
 	ofSubcharts = map[string]any{}
 	for _, name := range names {
-		if value, ok := own[name].(map[string]any); ok {
+		if value, ok := own[name].(map[string]any); ok && ofSubcharts[name] == nil {
 			ofSubcharts[name] = value
 			own[name] = map[string]any{} // A release may take it away with null.
 		}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"sync"
 
 	"github.com/docker/cli/cli/config/configfile"
 	"github.com/google/go-containerregistry/pkg/authn"
@@ -24,7 +25,8 @@ type Logins struct {
 	// Logf reports what is skipped.
 	Logf func(format string, args ...any)
 
-	found memo[string, authn.Authenticator]
+	found    memo[string, authn.Authenticator]
+	reported sync.Map // errors, by their text
 }
 
 // Resolve returns the credentials for a repository of a registry.
@@ -34,7 +36,9 @@ func (l *Logins) Resolve(target authn.Resource) (authn.Authenticator, error) {
 			for _, alias := range aliasesOf(target) {
 				login, err := resolve(alias)
 				if err != nil {
-					l.Logf("warning: skipped the stored credentials for %s: %v", target.RegistryStr(), err)
+					if _, again := l.reported.LoadOrStore(err.Error(), true); !again {
+						l.Logf("warning: skipped the stored credentials for %s: %v", target.RegistryStr(), err)
+					}
 					break
 				}
 				if login != authn.Anonymous {

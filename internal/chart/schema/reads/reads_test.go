@@ -129,7 +129,7 @@ func TestAMapThatIsPutIntoItselfLeavesTheRestKnown(t *testing.T) {
 	text := `{{ $db := merge .Values.db .Values.db.main .Values.db.ci }}{{ $_ := set $db "main" $db }}{{ $_ := set $db "ci" $db }}` +
 		strings.Repeat(`{{ $db = merge $db.main $db.ci (get $db .Values.name) }}{{ $db.host }}`, 12)
 	tree := Of(chartWith(text))
-	if host, other := tree.Of([]string{"db", "main", "host"}), tree.Of([]string{"other"}); host != ByName || other != Never {
-		t.Errorf("db.main.host is read as %d, and other as %d", host, other)
+	if host, other := tree.Of([]string{"db", "main", "host"}), tree.Of([]string{"absent"}); host != ByName || other != Never {
+		t.Errorf("db.main.host is read as %d, and another key as %d", host, other)
 	}
 }

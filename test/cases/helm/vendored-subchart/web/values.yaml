@@ -1,0 +1,2 @@
+sub:
+  replica: 2
