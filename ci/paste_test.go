@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,7 +75,9 @@ func (r repository) sh(t *testing.T, line string, env ...string) (output string,
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "bash", "-c", line)
 	cmd.Dir = r.dir
-	cmd.Env = append(os.Environ(), "PATH="+filepath.Join(r.root, "bin")+":"+os.Getenv("PATH"), "GOFLAGS=")
+	// The variables of the pipeline that runs this test must not reach the scripts.
+	cmd.Env = slices.DeleteFunc(os.Environ(), regexp.MustCompile(`^(CI|GITHUB|PORTCULLIS)_`).MatchString)
+	cmd.Env = append(cmd.Env, "PATH="+filepath.Join(r.root, "bin")+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+os.DevNull)
 	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	return string(out), err != nil
@@ -99,63 +102,23 @@ func (r repository) preCommit(t *testing.T) {
 }
 
 func (r repository) githubAction(t *testing.T) {
-	var action struct {
-		Inputs map[string]struct{ Default string }
-		Runs   struct {
-			Steps []struct {
-				Run string
-				Env map[string]string
-			}
-		}
+	out, failed := r.action(t, t.TempDir(), nil)
+	if want := "::error file=manifests/gitlab.yaml,line=10,col=3,title=FieldInvalid::"; !failed || !strings.Contains(out, want) {
+		t.Errorf("failed %v, want %q in:\n%s", failed, want, out)
 	}
-	decode(t, testfile.Text(t, "../action.yml"), &action)
-	env := []string{"GITHUB_ACTION_PATH=" + r.root, "RUNNER_TEMP=" + t.TempDir()}
-	steps := action.Runs.Steps
-	if out, failed := r.sh(t, steps[1].Run, env...); failed {
-		t.Fatal(out)
-	}
-	for name, value := range steps[2].Env {
-		for input, of := range action.Inputs {
-			value = strings.ReplaceAll(value, "${{ inputs."+input+" }}", of.Default)
-		}
-		env = append(env, name+"="+value)
-	}
-	r.finds(t, steps[2].Run, "::error file=manifests/gitlab.yaml,line=10,col=3,title=FieldInvalid::", env...)
 }
 
 func (r repository) gitlabComponent(t *testing.T) {
-	head, body, _ := strings.Cut(testfile.Text(t, "../templates/validate.yml"), "\n---\n")
-	var component struct {
-		Spec struct {
-			Inputs map[string]struct{ Default string }
-		}
+	if out, failed := r.component(t, r.mirror(t), nil); !failed || !strings.Contains(out, wantLine) {
+		t.Errorf("failed %v, want %q in:\n%s", failed, wantLine, out)
 	}
-	decode(t, head, &component)
-	for input, of := range component.Spec.Inputs {
-		body = strings.ReplaceAll(body, "$[[ inputs."+input+" ]]", of.Default)
-	}
-	if strings.Contains(body, "$[[") {
-		t.Errorf("the job has an input without a default:\n%s", body)
-	}
-	var jobs map[string]struct {
-		Script    []string
-		Artifacts struct {
-			Reports struct{ CodeQuality string }
-		}
-	}
-	decode(t, body, &jobs)
-	job := jobs["portcullis-validate"]
-	if want := "go install -tags bridge github.com/portcullis-operator/portcullis/cmd/portcullis@latest"; job.Script[0] != want {
-		t.Errorf("installs with %q, want %q", job.Script[0], want)
-	}
-	r.finds(t, job.Script[1], wantLine)
 	var report []struct {
 		Location struct {
 			Path  string
 			Lines struct{ Begin int }
 		}
 	}
-	decode(t, testfile.Text(t, filepath.Join(r.dir, job.Artifacts.Reports.CodeQuality)), &report)
+	decode(t, testfile.Text(t, filepath.Join(r.dir, "gl-code-quality-report.json")), &report)
 	if len(report) == 0 || report[0].Location.Path != "manifests/gitlab.yaml" || report[0].Location.Lines.Begin == 0 {
 		t.Errorf("the report is %+v", report)
 	}

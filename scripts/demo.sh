@@ -2,6 +2,7 @@
 # The main job, end to end: a cluster from nothing, the operator, refused applies, an accepted one becoming Ready with its
 # Secrets made first, drift put right, a component pruned, a lost Secret reported, a Siphon and an Orbit beside it, and the
 # end. Every command is shown with what it really prints. The demo fails where a command does not end as it must.
+# "demo.sh offline" runs only the stages that need no cluster, and "demo.sh down" stops the cluster.
 set -euo pipefail
 # shellcheck disable=SC2034 # read by lib.sh
 cluster_name=portcullis
@@ -80,12 +81,13 @@ ended() {
   fi
   exit "$status"
 }
-trap ended EXIT
+[[ ${1:-} == offline ]] || trap ended EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-title "A verdict on a file, without a cluster: every fault at its field"
+title "Check a file without a cluster: each finding at its line"
 build_command
+PATH="$PWD/bin:$PATH"
 show cat scripts/demo/refused.yaml
 refused '[SchemaViolation]' bin/portcullis validate --charts "${charts:?}" scripts/demo/refused.yaml
 
@@ -94,10 +96,26 @@ rm -rf "$state/fleet"
 cp -r scripts/demo/fleet "$state/fleet"
 git init --quiet "$state/fleet"
 (
-  PATH="$PWD/bin:$PATH"
   cd "$state/fleet"
   refused '[SchemaViolation]' portcullis validate apps clusters
 )
+
+title "One valid line that would delete a volume, caught before the merge"
+rm -rf "$state/shop"
+cp -r scripts/demo/shop "$state/shop"
+(
+  cd "$state/shop"
+  git init --quiet --initial-branch main
+  git add .
+  git -c user.name=demo -c user.email=demo@example.com -c commit.gpgsign=false commit --quiet --message "Deploy the shop"
+  echo '    existingClaim: shop-data' >>apps/shop.yaml
+  show git --no-pager diff --unified=2
+  show portcullis validate .
+  refused '[DataLoss]' portcullis validate --base main .
+  show portcullis diff --base main
+)
+
+[[ ${1:-} != offline ]] || exit 0
 
 title "A cluster from nothing (the first time downloads Kubernetes or builds it; read the README meanwhile)"
 cluster up
@@ -107,7 +125,7 @@ build_manager
 webhook_port=$(free_port 19443)
 health_port=$(free_port 19843)
 
-title "The operator: definitions, webhooks, manager"
+title "The operator: CRDs, webhooks, manager"
 install_definitions
 install_webhooks "$webhook_port"
 charts_port=$(free_port 18285)
@@ -117,7 +135,7 @@ kubectl -n gitlab delete orbits,siphons,gitlabcores --all --timeout=120s >/dev/n
 kubectl -n gitlab delete secrets --all >/dev/null
 echo "the manager runs (process ${manager_pid:?}, log $state/manager.log)"
 
-title "The same verdict from kubectl apply: one answer"
+title "The same findings from kubectl apply"
 refused '[SchemaViolation]' kubectl apply -f scripts/demo/refused.yaml
 
 title "And from a server-side dry run"
@@ -142,7 +160,7 @@ refused '[SchemaViolation]' kubectl -n web patch helmrelease web --type merge -p
 kubectl delete namespace web --wait=false >/dev/null
 kill "$charts_pid"
 
-title "A right one: rendered, applied, ready"
+title "A valid GitLabCore: rendered, applied, ready"
 show kubectl apply -f scripts/demo/gitlab.yaml
 show kubectl -n gitlab get gitlabcore demo
 show kubectl -n gitlab wait --for=condition=Ready gitlabcore/demo --timeout=180s
@@ -153,7 +171,7 @@ title "Its Secrets were there before its first pod: the Operator made them, with
 show kubectl -n gitlab get gitlabsecrets demo
 show kubectl -n gitlab get secrets,pods --sort-by=.metadata.creationTimestamp -o custom-columns=KIND:.kind,NAME:.metadata.name,CREATED:.metadata.creationTimestamp
 
-title "A rule of the administrators, over a value that only the chart sets: offline, for what runs, and for a change"
+title "A ReleasePolicy on a value that only the chart sets: offline, for what runs, and for a change"
 refused '[PolicyViolated]' bin/portcullis validate --charts "${charts:?}" --policies scripts/demo/policy.yaml scripts/demo/gitlab.yaml
 show kubectl apply -f scripts/demo/policy.yaml
 breaks_policy() { [[ $(kubectl -n gitlab get gitlabcore demo -o 'jsonpath={.status.policies.broken}') == *production* ]]; }
@@ -185,14 +203,14 @@ show kubectl -n gitlab patch gitlabcore demo --type merge -p '{"spec":{"chart":{
 wait_until 90 "the Deployment to be pruned" none deployment demo-gitlab-shell
 show kubectl -n gitlab get deployments
 
-title "A Secret that holds data, deleted by hand: reported, not made again"
+title "A Secret that holds data, deleted by hand: reported, not regenerated"
 ready_is() { [[ $(kubectl -n gitlab get gitlabsecrets demo -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}') == "$1" ]]; }
 show kubectl -n gitlab delete secret demo-rails-secret
 wait_until 60 "the report" ready_is False
 show kubectl -n gitlab get gitlabsecrets demo
 show kubectl -n gitlab get gitlabcore demo -o 'jsonpath={.status.phase}: {.status.conditions[?(@.type=="Initialized")].message}{"\n"}'
 
-title "What would be made, and what is left to a person, offline"
+title "Plan offline which Secrets are generated and which need you"
 kubectl -n gitlab get gitlabsecrets demo -o yaml >"$state/gitlabsecrets.yaml"
 # The Secrets go through a pipe: their values are written nowhere.
 command_line kubectl -n gitlab get secrets -o yaml

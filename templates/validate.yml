@@ -1,34 +1,64 @@
-# A GitLab CI component: faults are shown in the merge request, at their lines.
+# A GitLab CI component: shows findings at their lines in the merge request, and what the merge request changes.
 spec:
   inputs:
     paths:
-      description: Files and directories to validate, separated by blanks
+      description: Files and directories to check, separated by spaces
       default: .
     charts:
-      description: Directory with the charts that the resources use; without it, that is the directory charts if there is one
+      description: Directory with the charts that the resources use; by default the directory charts, if there is one
       default: ""
     flags:
-      description: Further flags, such as --pull for the releases of Flux and Argo CD
+      description: Further flags for validate and diff, such as --pull
       default: ""
+    base:
+      description: Revision to compare with; by default the target of the merge request. "none" checks everything
+      default: ""
+    comment:
+      description: Keep the diff in one comment; needs a token with the api scope in the variable PORTCULLIS_TOKEN
+      type: boolean
+      default: false
     stage:
       description: Stage of the job
       default: test
+    repository:
+      description: Git URL of Portcullis
+      default: $CI_SERVER_PROTOCOL://gitlab-ci-token:$CI_JOB_TOKEN@$CI_SERVER_FQDN/portcullis-operator/portcullis.git
     version:
-      description: Version of portcullis
+      description: Branch, tag or commit of Portcullis; "latest" is its default branch
       default: latest
     image:
-      description: Image of the job; it needs Go
+      description: Image of the job; it needs Go, Git and Bash
       default: golang:1.26
 ---
 portcullis-validate:
   stage: $[[ inputs.stage ]]
   image: $[[ inputs.image ]]
+  variables:
+    GIT_DEPTH: "0"
+  cache:
+    key: portcullis
+    paths: [.portcullis-cache]
+    when: always
   script:
-    - go install -tags bridge github.com/portcullis-operator/portcullis/cmd/portcullis@$[[ inputs.version ]]
-    # The second run prints the faults to the log of the job, and fails it.
-    - portcullis validate $[[ inputs.flags ]] --charts "$[[ inputs.charts ]]" -o codequality $[[ inputs.paths ]] > gl-code-quality-report.json ||
-      portcullis validate $[[ inputs.flags ]] --charts "$[[ inputs.charts ]]" $[[ inputs.paths ]]
+    - |
+      clone=$(mktemp -d) version="$[[ inputs.version ]]"
+      if [ "$version" = latest ]; then version=HEAD; fi
+      git init -q "$clone"
+      git -C "$clone" fetch -q --depth 1 "$[[ inputs.repository ]]" "$version"
+      git -C "$clone" checkout -q FETCH_HEAD
+      cache="$PWD/.portcullis-cache"
+      # Files that a merge request commits there must not pass for cached ones.
+      if [ -n "$(git ls-files .portcullis-cache)" ]; then rm -rf "$cache"; fi
+      bin="$cache/bin/$(git -C "$clone" rev-parse HEAD)-$(uname -m)"
+      if [ ! -x "$bin/portcullis" ]; then
+        rm -rf "$cache/bin"
+        go build -C "$clone" -tags bridge -o "$bin/" ./cmd/portcullis ./cmd/portcullis-comment
+      fi
+    - >-
+      PATH="$bin:$PATH" XDG_CACHE_HOME="$cache" PATHS="$[[ inputs.paths ]]" CHARTS="$[[ inputs.charts ]]" FLAGS="$[[ inputs.flags ]]"
+      BASE="$[[ inputs.base ]]" COMMENT="$[[ inputs.comment ]]" bash "$clone/ci/review.sh" gitlab
   artifacts:
     when: always
+    paths: [portcullis-diff.html, portcullis-diff.md]
     reports:
       codequality: gl-code-quality-report.json

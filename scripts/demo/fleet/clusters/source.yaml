@@ -4,4 +4,5 @@ metadata:
   name: flux-system
   namespace: flux-system
 spec:
+  interval: 1m
   url: https://git.example.com/acme/fleet

@@ -1,0 +1,61 @@
+#!/usr/bin/env bash
+# Runs validate and diff for the GitHub action or the GitLab component, and exits as validate does.
+# Usage: review.sh github|gitlab, with their inputs in PATHS, CHARTS, FLAGS, BASE and COMMENT.
+set -uo pipefail
+
+platform=$1
+token=${PORTCULLIS_TOKEN:-}
+unset PORTCULLIS_TOKEN
+
+if [[ $platform == github ]]; then
+  target=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF} reports=$RUNNER_TEMP max_bytes=65536
+  request=${PORTCULLIS_PULL_REQUEST:-}
+else
+  # A merged results pipeline has the tip of the target branch in HEAD, and only it sets the first variable.
+  target=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-}} reports=. max_bytes=1000000
+  request=${CI_MERGE_REQUEST_IID:-}
+fi
+
+warn() {
+  if [[ $platform == github ]]; then echo "::warning::$1"; else echo "warning: $1"; fi
+}
+
+base=${BASE:-${target:-none}}
+if [[ -z ${BASE:-} && $base != none ]] && ! git merge-base "$base" HEAD >/dev/null 2>&1; then
+  warn "The checkout has no merge base, so the change is not compared and everything is checked. Set fetch-depth: 0 or GIT_DEPTH: 0."
+  base=none
+fi
+
+# shellcheck disable=SC2206 # FLAGS and PATHS are lists of words and patterns
+arguments=(${CHARTS:+--charts "$CHARTS"} ${FLAGS:-} ${PATHS:-.})
+if [[ $base != none && " ${FLAGS:-} " != *" --no-render "* ]]; then
+  arguments+=(--base "$base")
+else
+  base=none
+fi
+
+status=0
+if [[ $platform == github ]]; then
+  portcullis validate -o github "${arguments[@]}" || status=$?
+else
+  portcullis validate "${arguments[@]}" || status=$?
+  report=$(portcullis validate -o codequality "${arguments[@]}" 2>/dev/null)
+  echo "${report:-[]}" >gl-code-quality-report.json
+fi
+[[ $base != none ]] || exit "$status"
+
+markdown=$reports/portcullis-diff.md
+comment=(--id "${PATHS:-.}")
+if portcullis diff -o markdown --max-bytes "$max_bytes" "${arguments[@]}" >"$markdown" && grep -q '^No changes' "$markdown"; then
+  comment+=(--update-only)
+fi
+# The diff of an earlier commit must not stay in the comment.
+[[ -s $markdown ]] || echo "Portcullis could not compare this commit. See the job log." >"$markdown"
+portcullis diff -o html "${arguments[@]}" >"$reports/portcullis-diff.html" 2>/dev/null
+[[ $platform != github ]] || cat "$markdown" >>"$GITHUB_STEP_SUMMARY"
+
+if [[ ${COMMENT:-} == true && -n $request ]]; then
+  # Pull requests from forks get a read-only token, which must not fail the check.
+  PORTCULLIS_TOKEN=$token portcullis-comment "${comment[@]}" <"$markdown" || warn "The comment was not updated."
+fi
+exit "$status"

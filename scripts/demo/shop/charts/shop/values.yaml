@@ -1,0 +1,3 @@
+tag: v1
+replicas: 1
+existingClaim: ""
