@@ -95,6 +95,21 @@ rules:
     verbs:
     - get
   - apiGroups:
+    - ""
+    resources:
+    - persistentvolumeclaims
+    - services
+    verbs:
+    - list
+  - apiGroups:
+    - apps
+    resources:
+    - daemonsets
+    - deployments
+    - statefulsets
+    verbs:
+    - list
+  - apiGroups:
     - apps.gitlab.com
     resources:
     - gitlabcores
@@ -104,6 +119,12 @@ rules:
     - get
     - list
     - watch
+  - apiGroups:
+    - batch
+    resources:
+    - jobs
+    verbs:
+    - list
   - apiGroups:
     - cert-manager.io
     resources:

@@ -12,6 +12,21 @@ rules:
   verbs:
   - get
 - apiGroups:
+  - ""
+  resources:
+  - persistentvolumeclaims
+  - services
+  verbs:
+  - list
+- apiGroups:
+  - apps
+  resources:
+  - daemonsets
+  - deployments
+  - statefulsets
+  verbs:
+  - list
+- apiGroups:
   - apps.gitlab.com
   resources:
   - gitlabcores
@@ -21,6 +36,12 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - list
 - apiGroups:
   - cert-manager.io
   resources:

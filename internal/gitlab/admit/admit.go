@@ -24,6 +24,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/policy"
 )
 
 // MaxFaults is how many faults one verdict lists; the rest is counted.
@@ -110,9 +111,10 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 	if req.Old != nil && refused(next.judged) {
 		if old, err := rendered(); err == nil {
 			old.judge(ctx, r.Tools)
-			next.judged = ratchet(old.judged, next.judged)
+			next.judged = policy.Ratchet(old.judged, next.judged)
 		}
 	}
+	r.checkHazards(ctx, &next, rendered)
 	next.checkPath(ctx, r.Tools, rendered)
 	if req.Old != nil {
 		known, _, _ := unstructured.NestedString(req.Old.Object, "status", "skippedObjectsDigest")

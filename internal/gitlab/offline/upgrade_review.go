@@ -45,16 +45,16 @@ func (k *Checker) upgrade(ctx context.Context, req lint.Request, from, to string
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
 	if running.Chart != nil {
-		if out.running, err = atHop(ctx, reviewer, running); err != nil {
+		if out.running, err = atHop(ctx, reviewer, running, nil); err != nil {
 			return nil, err
 		}
 	}
+	previous := out.running
 	for _, hop := range in.Path {
-		result, err := atHop(ctx, reviewer, in.AtHop(hop))
-		if err != nil {
+		if previous, err = atHop(ctx, reviewer, in.AtHop(hop), previous); err != nil {
 			return nil, err
 		}
-		out.hops = append(out.hops, hopReview{hop.Version, result})
+		out.hops = append(out.hops, hopReview{hop.Version, previous})
 	}
 	return out, nil
 }
@@ -86,13 +86,16 @@ func upgrading(u *unstructured.Unstructured, from, to string) (*v2alpha1.GitLabC
 }
 
 // atHop reviews a resource with one chart. A chart that refuses the values is rendered all the same, so that its objects can be compared.
-func atHop(ctx context.Context, reviewer *admit.Reviewer, in plan.Inputs) (*lint.Outcome, error) {
+func atHop(ctx context.Context, reviewer *admit.Reviewer, in plan.Inputs, previous *lint.Outcome) (*lint.Outcome, error) {
 	review, err := reviewer.Plan(ctx, in)
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
 	if review.Plan.Rendered == nil && review.Plan.RenderErr == nil {
 		review.Plan.Render(ctx, reviewer.Tools)
+	}
+	if previous != nil && previous.Release.Rendered != nil {
+		review.Verdict.Add(review.Plan.Hazards(ctx, reviewer.Tools, plan.Applied{Objects: previous.Release.Rendered.Objects})...)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("interrupted: %w", err)

@@ -1,0 +1,156 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Applied is what a plan would be applied over.
+type Applied struct {
+	// Objects are live objects of the namespace, or the render of the running chart. Only those of the release are compared.
+	Objects []*unstructured.Unstructured
+	// Stored, if set, returns the render of the stored spec. A hazard that it has too is a warning, so that other edits stay possible.
+	Stored func() *render.Result
+}
+
+// suspicion is a hazard before it is traced to a value.
+type suspicion struct {
+	finding.Fault
+	symptom chartcheck.Symptom
+}
+
+// Hazards returns the updates of a rendered plan that the API server would refuse, and the StatefulSets that would lose their volumes.
+// The messages quote no value of a live object.
+func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Applied) []finding.Fault {
+	if p.Rendered == nil {
+		return nil
+	}
+	var found []suspicion
+	for _, old := range applied.Objects {
+		owner, _ := object.ReleaseOf(old)
+		if _, never := object.NeverApplied(old); never || owner != p.Release || old.GetDeletionTimestamp() != nil {
+			continue
+		}
+		if next := counterpart(p.Rendered.Objects, old); next != nil {
+			found = append(found, p.refusals(ctx, old, next, applied)...)
+		} else {
+			found = append(found, p.emptyVolumes(old, applied)...)
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	symptoms, faults := make([]chartcheck.Symptom, len(found)), make([]finding.Fault, len(found))
+	for i, s := range found {
+		symptoms[i] = s.symptom
+	}
+	for i, path := range p.release().Locate(ctx, tools, symptoms) {
+		faults[i] = p.placeHazard(found[i].Fault, path)
+	}
+	return faults
+}
+
+// placeHazard puts a finding at its value. Without one of the resource's own, values that were not read may avert it.
+func (p *Plan) placeHazard(f finding.Fault, path values.Path) finding.Fault {
+	f.Field, f.Transition = "spec", true
+	origin := p.Effective.Origin(path)
+	switch {
+	case path == nil || origin.Field == "":
+	case origin.Kind == values.Reference && p.Audience == AnyCaller:
+		f.Field = origin.In.Reference
+	default:
+		f = f.At(origin)
+	}
+	if p.Incomplete() && (path == nil || origin.Kind != values.FreeForm) {
+		f.Severity, f.Message = finding.Warning, f.Message+p.provisional()
+	}
+	if p.Audience == FileOwner {
+		secrets := p.Effective.Secrets(p.Release.Name, p.Release.Namespace)
+		f.Message, f.Remedy = secrets.Clean(f.Message), secrets.Clean(f.Remedy)
+	}
+	return f
+}
+
+func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructured, applied Applied) []suspicion {
+	named := next.DeepCopy()
+	named.SetNamespace(p.Release.Namespace)
+	var out []suspicion
+	for _, r := range hazard.Refusals(ctx, old, next, true) {
+		f := finding.Fault{Code: finding.UpdateRefused}
+		if edited := applied.edited(next, r); len(edited) > 0 {
+			r.Changed = edited
+		} else if f.Severity = finding.Warning; len(r.Changed) == 0 || next.GetKind() == "Job" {
+			continue // Admission webhooks add to the pods of Jobs, and server-side apply keeps that.
+		}
+		f.Message = r.Message(object.RefOf(named).String())
+		f.Remedy = cmp.Or(r.Remedy, "revert the change, or set spec.suspend: true, "+hazard.Procedure(named, r)+", then apply the change and resume")
+		if r.Unless != "" {
+			f.Severity, f.Message = finding.Warning, f.Message+", unless "+r.Unless
+		}
+		out = append(out, suspicion{f, chartcheck.Symptom{Object: next, Field: r.Changed[0].Path}})
+	}
+	return out
+}
+
+// edited returns the fields behind a refusal that also differ from the stored spec.
+func (a Applied) edited(next *unstructured.Unstructured, r hazard.Refusal) []diff.Field {
+	stored := a.stored(next)
+	if stored == nil {
+		return r.Changed
+	}
+	edits := hazard.Changed(stored, next, r.Field)
+	return slices.DeleteFunc(slices.Clone(r.Changed), func(f diff.Field) bool { return !diff.Touches(edits, f.Name) })
+}
+
+func (a Applied) stored(like *unstructured.Unstructured) *unstructured.Unstructured {
+	if a.Stored == nil {
+		return nil
+	}
+	if rendered := a.Stored(); rendered != nil {
+		return counterpart(rendered.Objects, like)
+	}
+	return nil
+}
+
+// emptyVolumes looks for the successor of a StatefulSet that is no longer rendered. One whose claims exist has its data.
+func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []suspicion {
+	for _, next := range p.Rendered.Objects {
+		if hazard.EmptyVolumes(old, next) == "" || counterpart(applied.Objects, next) != nil ||
+			slices.ContainsFunc(applied.Objects, func(claim *unstructured.Unstructured) bool { return hazard.Uses(next, claim) }) {
+			continue
+		}
+		// The new name is left out: a chart can make it of referenced values.
+		f := finding.Fault{
+			Code:    finding.DataLoss,
+			Message: "StatefulSet " + old.GetName() + " is replaced by one with another name, which starts on empty volumes",
+			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, set spec.suspend: true together with the change, then resume",
+		}
+		if applied.stored(next) != nil {
+			f.Severity = finding.Warning
+		}
+		persists := func(other render.Result) bool { return counterpart(other.Objects, next) != nil }
+		return []suspicion{{f, chartcheck.Symptom{Object: next, Field: values.Path{"metadata", "name"}, Persists: persists}}}
+	}
+	return nil
+}
+
+// counterpart ignores namespaces: a release has only one, and its chart need not write it.
+func counterpart(objects []*unstructured.Unstructured, like *unstructured.Unstructured) *unstructured.Unstructured {
+	for _, u := range objects {
+		if u.GetName() == like.GetName() && u.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind() {
+			return u
+		}
+	}
+	return nil
+}
