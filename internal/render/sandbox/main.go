@@ -98,11 +98,7 @@ func (c *cache) answer(q question) reply {
 		return replyTo(render.Result{}, err)
 	}
 	//nolint:forbidigo // a render process has no caller whose context it could take; who wants it to stop kills it
-	rendered, err := prepared.Render(context.Background(), req)
-	if q.Outline {
-		rendered = outline(rendered, q.Release)
-	}
-	return replyTo(rendered, err)
+	return replyTo(prepared.Render(context.Background(), req))
 }
 
 // find returns the chart of a question, parsed, and nil if it has to be sent first.

@@ -34,8 +34,6 @@ type question struct {
 	Capabilities render.Capabilities
 	Found        []foundObject
 	Limits       render.Limits
-	// Outline asks for the identity of the objects only.
-	Outline bool
 	// Files is the chart itself. It is sent when the process asks for it.
 	Files []chart.File
 }

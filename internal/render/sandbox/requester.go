@@ -17,8 +17,6 @@ type requester struct {
 	patience time.Duration
 	// secondPatience is its patience once it is known that the render takes long.
 	secondPatience time.Duration
-	// outline leaves out what is in the objects.
-	outline bool
 }
 
 // Reconciles renders for those who apply the result. They wait for up to a minute, behind the reviews.
@@ -32,16 +30,15 @@ func (r Reconciles) Render(ctx context.Context, req render.Request) (render.Resu
 	return r.pool.render(ctx, req, requester{class: turns.Normal, patience: patience, secondPatience: secondPatience})
 }
 
-// Reviews renders for those who only ask which objects there are: a review holds no release in memory, however large.
+// Reviews renders for admission requests, which go before reconciles and wait only briefly.
 type Reviews struct{ pool *Pool }
 
-// ForReviews returns the renderer for those who only ask which objects there are.
+// ForReviews returns the renderer for admission requests.
 func (p *Pool) ForReviews() Reviews { return Reviews{p} }
 
-// Render renders as Pool.Render does. Of the objects and hooks it returns the identity and the release labels alone, and
-// of the rest of the release nothing but the version and the warnings.
+// Render renders as Pool.Render does.
 func (r Reviews) Render(ctx context.Context, req render.Request) (render.Result, error) {
-	return r.pool.render(ctx, req, requester{class: turns.Urgent, patience: r.pool.config.QueueLimit, secondPatience: r.pool.config.QueueLimit, outline: true})
+	return r.pool.Render(ctx, req)
 }
 
 // Render renders as render.Render does. The error is a *render.Error, ErrBusy, ErrTimeout or ErrClosed. A render that
@@ -64,8 +61,7 @@ func (p *Pool) render(ctx context.Context, req render.Request, by requester) (re
 	if err != nil {
 		return render.Result{}, err
 	}
-	q.Outline = by.outline
-	f, err := p.join(ctx, flightKey{digest, by.outline}, func(ctx context.Context) (render.Result, error) { return p.run(ctx, q, req, by) })
+	f, err := p.join(ctx, digest, func(ctx context.Context) (render.Result, error) { return p.run(ctx, q, req, by) })
 	if err != nil {
 		return render.Result{}, err
 	}

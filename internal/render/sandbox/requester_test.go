@@ -73,7 +73,7 @@ func TestAReconcileWaitsWhereAReviewGivesUp(t *testing.T) {
 	waiting.Wait()
 }
 
-func TestAReviewGetsTheIdentityOfTheObjectsAndNothingElse(t *testing.T) {
+func TestAReviewGetsWholeObjects(t *testing.T) {
 	pool := poolOf(t, roleWorker, Config{Workers: 1})
 	full, err := pool.ForReconciles().Render(t.Context(), rich(t))
 	if err != nil {
@@ -83,17 +83,8 @@ func TestAReviewGetsTheIdentityOfTheObjectsAndNothingElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := outline(full, rich(t).Release)
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(full, got); diff != "" {
 		t.Errorf("want (-), got (+):\n%s", diff)
-	}
-	if len(got.Objects) != len(full.Objects) || len(got.Hooks) != len(full.Hooks) {
-		t.Fatalf("%d objects and %d hooks, want %d and %d", len(got.Objects), len(got.Hooks), len(full.Objects), len(full.Hooks))
-	}
-	for _, o := range got.Objects {
-		if len(o.Object) != 3 {
-			t.Errorf("%s has more than its identity: %v", o.GetName(), o.Object)
-		}
 	}
 }
 

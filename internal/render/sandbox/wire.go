@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -67,28 +66,6 @@ func (r reply) send(w io.Writer) error {
 		}
 	}
 	return nil
-}
-
-// outline keeps the identity of the objects and hooks of a release, and who they belong to.
-func outline(r render.Result, owner object.ReleaseKey) render.Result {
-	out := render.Result{AppVersion: r.AppVersion, Warnings: r.Warnings, Templates: r.Templates}
-	for _, u := range r.Objects {
-		out.Objects = append(out.Objects, identity(u, owner))
-	}
-	for _, hook := range r.Hooks {
-		hook.Object = identity(hook.Object, owner)
-		out.Hooks = append(out.Hooks, hook)
-	}
-	return out
-}
-
-func identity(u *unstructured.Unstructured, owner object.ReleaseKey) *unstructured.Unstructured {
-	out := &unstructured.Unstructured{Object: map[string]any{}}
-	out.SetGroupVersionKind(u.GroupVersionKind())
-	out.SetNamespace(u.GetNamespace())
-	out.SetName(u.GetName())
-	object.StampRelease(out, owner)
-	return out
 }
 
 // pack refuses a release that is too large to be sent, which one within its limits can be only by its texts.
