@@ -163,8 +163,11 @@ func (c *Client) Delete(ctx context.Context, at string) error {
 
 // Ping asks whether Harbor answers at all.
 func (c *Client) Ping(ctx context.Context) error {
-	var pong string
-	return c.Get(ctx, "/ping", &pong)
+	pong, err := c.GetText(ctx, "/ping")
+	if err == nil && strings.Trim(pong, "\"\n") != "Pong" {
+		return c.notHarbor(ctx, "/ping")
+	}
+	return err
 }
 
 // read sends a request that changes nothing, so that it may be sent again.

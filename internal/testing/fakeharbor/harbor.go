@@ -262,6 +262,6 @@ func (h *Harbor) taken(sort string, o Object, but int64, fields ...string) bool 
 
 // system answers what concerns all of Harbor.
 func (h *Harbor) system() {
-	h.open("GET /ping", func(w http.ResponseWriter, _ *http.Request) { send(w, "Pong") })
+	h.open("GET /ping", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("Pong")) })
 	h.open("GET /users/current/permissions", h.checkLogin)
 }
