@@ -84,6 +84,11 @@ func Focus(snapshot *repo.Snapshot, paths []string) Selection {
 	if f.manifestsOnly && f.standsAlone() {
 		return nil
 	}
+	for _, d := range snapshot.Documents {
+		if f.documents[d] {
+			snapshot.Prefer(d)
+		}
+	}
 	f.addDependents()
 	return f
 }
