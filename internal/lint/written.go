@@ -3,12 +3,15 @@ package lint
 import (
 	"context"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -52,6 +55,10 @@ func (w written) hasPurpose(e *Entry, f Finding, path values.Path) bool {
 	if holdsAnchor(lines, f.Column) {
 		return true
 	}
+	if len(path) == 1 && e.Parent == nil && len(w.children[e]) > 0 && e.Release.Applier == chartcheck.Helm {
+		// The values of a root app of apps describe the environment, also to the tool that installs it. Only a near miss is a mistake.
+		return schema.Nearest(path[0], e.Release.topKeys()) == ""
+	}
 	if path == nil || e.Parent == nil || f.reported.Source.Name != "" {
 		return false
 	}
@@ -61,6 +68,14 @@ func (w written) hasPurpose(e *Entry, f Finding, path values.Path) bool {
 	return inherited && parentReads || (inherited || !spelled) && slices.ContainsFunc(w.children[e.Parent], func(sibling *Entry) bool {
 		return sibling.Release.GitOps.Chart.Name != e.Release.GitOps.Chart.Name && w.mayUse(sibling, path)
 	})
+}
+
+// topKeys returns the top-level keys of the chart's defaults.
+func (r *Release) topKeys() []string {
+	if r.Chart == nil || r.Tools.Schemas == nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(r.Tools.Schemas.Known(r.Chart)))
 }
 
 // hasKey reports whether a release has a value or a default at a path, and whether its templates ask for it by name.

@@ -1,0 +1,3 @@
+version: 1
+clusters:
+- {name: prod, rootCharts: [{path: root, valuesFiles: [root/values-prod.yaml]}]}

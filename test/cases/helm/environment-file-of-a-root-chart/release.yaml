@@ -1,0 +1,10 @@
+apiVersion: argoproj.io/v1alpha1
+kind: Application
+metadata: {name: other, namespace: argocd}
+spec:
+  project: default
+  destination: {name: in-cluster, namespace: web}
+  source:
+    repoURL: https://git.example.com/team/fleet.git
+    path: other
+    helm: {}

@@ -1,0 +1,2 @@
+billing: team
+domian: b
