@@ -38,7 +38,9 @@ func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []
 	l := locator{release: r, tools: tools, symptoms: symptoms, written: writtenValues(r.Effective), trials: map[string][]outcome{}}
 	out := make([]values.Path, len(symptoms))
 	for i := range symptoms {
-		out[i] = l.locate(ctx, i)
+		if ctx.Err() == nil || i < maxTrials { // Out of time, the first ones still get their likeliest value.
+			out[i] = l.locate(ctx, i)
+		}
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -87,16 +88,17 @@ func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.
 	problems = problems[:min(len(problems), maxProblems)]
 	var out []finding.Fault
 	var others []int
-	seen := map[[2]string]int{}
+	fromSecrets := len(problems) > 0 && slices.ContainsFunc(r.Effective.Leaves(), func(l values.Leaf) bool { return l.Origin.Sensitive })
+	seen := map[string]int{}
 	for i, cause := range r.Locate(ctx, tools, symptomsOf(problems, check)) {
 		p := problems[i]
-		key := [2]string{cmp.Or(cause.String(), p.template+p.Identity(p.object)), p.Severity.String()}
+		key := p.group(cause)
 		if first, repeated := seen[key]; repeated {
 			others[first]++
 			continue
 		}
 		seen[key] = len(out)
-		out, others = append(out, r.objectFault(p, cause, rendered)), append(others, 0)
+		out, others = append(out, r.objectFault(p, cause, rendered, fromSecrets)), append(others, 0)
 	}
 	for i, n := range others {
 		if n > 0 {
@@ -107,6 +109,14 @@ func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.
 		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec, fmt.Sprintf("%d more findings in rendered objects are not listed", rest)))
 	}
 	return out
+}
+
+// group is equal for the problems that one finding stands for. Warnings are folded further: one flaw of a chart can cause dozens.
+func (p objectProblem) group(cause values.Path) string {
+	if p.Severity == finding.Warning {
+		return fmt.Sprint(len(cause), cause[:max(0, len(cause)-1)], p.Rule)
+	}
+	return cmp.Or(cause.String(), p.template+p.Identity(p.object))
 }
 
 func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
@@ -135,7 +145,7 @@ func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
 	return out
 }
 
-func (r Release) objectFault(p objectProblem, cause values.Path, rendered render.Result) finding.Fault {
+func (r Release) objectFault(p objectProblem, cause values.Path, rendered render.Result, fromSecrets bool) finding.Fault {
 	value, _ := objectcheck.Nearest(p.object.Object, p.Path)
 	written, _ := r.Effective.Lookup(cause)
 	origin := values.Origin{Field: r.Fields.Spec}
@@ -144,7 +154,7 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 	}
 	copied := cause != nil && alike(written, value)
 	// A template can change a secret so that no mask finds it.
-	if origin.Sensitive || (cause != nil && !copied && values.Printable(cause, "x", origin) != `"x"`) {
+	if values.Printable(cause, "x", origin) != `"x"` || (!copied && fromSecrets) {
 		p.Found = ""
 	}
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
@@ -158,6 +168,8 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 	value, _ := objectcheck.Nearest(p.object.Object, p.Path)
 	empty := p.Missing || value == ""
 	switch {
+	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(h.Events, deploys) }):
+		return p.Warn("the hook runs only on deletion or rollback")
 	case copied && !p.Missing:
 	case r.Applier == Helm && (!traced || empty):
 		return p.Warn("the chart may be installed with further values")
@@ -169,6 +181,10 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
 	}
 	return p.Problem
+}
+
+func deploys(event string) bool {
+	return strings.HasSuffix(event, "-install") || strings.HasSuffix(event, "-upgrade")
 }
 
 // FaultOf returns a problem of a rendered object as a finding of the release as a whole.

@@ -14,7 +14,7 @@ import (
 
 // writtenValue is a value, or a part of one, that a person wrote.
 type writtenValue struct {
-	// unit is what a trial removes: the value, or the list that it is in.
+	// unit is what a trial removes: the value or the list that it is in, with the maps that hold nothing else.
 	path, unit    values.Path
 	value, parent any
 	// group marks a map outside lists. Its entries are values of their own.
@@ -23,12 +23,14 @@ type writtenValue struct {
 
 func writtenValues(effective values.Effective) []writtenValue {
 	var out []writtenValue
-	var visit func(w writtenValue)
-	visit = func(w writtenValue) {
+	var visit func(w writtenValue, inList bool)
+	visit = func(w writtenValue, inList bool) {
 		table, _ := w.value.(map[string]any)
 		list, _ := w.value.([]any)
-		if w.unit == nil {
-			w.unit, w.group = w.path, len(table) > 0
+		if !inList {
+			if w.group = len(table) > 0; w.unit == nil {
+				w.unit = w.path
+			}
 			if !w.group && effective.Origin(w.path).Field == "" {
 				return
 			}
@@ -36,17 +38,17 @@ func writtenValues(effective values.Effective) []writtenValue {
 		if len(w.path) > 0 && (!w.group || effective.Origin(w.path).Field != "") {
 			out = append(out, w)
 		}
-		if w.group {
+		if w.group && len(table) > 1 {
 			w.unit = nil
 		}
 		for _, key := range slices.Sorted(maps.Keys(table)) {
-			visit(writtenValue{path: append(slices.Clip(w.path), key), unit: w.unit, value: table[key], parent: w.value})
+			visit(writtenValue{path: append(slices.Clip(w.path), key), unit: w.unit, value: table[key], parent: w.value}, inList)
 		}
 		for i, item := range list {
-			visit(writtenValue{path: append(slices.Clip(w.path), strconv.Itoa(i)), unit: w.unit, value: item, parent: w.value})
+			visit(writtenValue{path: append(slices.Clip(w.path), strconv.Itoa(i)), unit: w.unit, value: item, parent: w.value}, true)
 		}
 	}
-	visit(writtenValue{value: effective.Values()})
+	visit(writtenValue{value: effective.Values()}, false)
 	return out
 }
 
@@ -103,8 +105,8 @@ func (e evidence) weigh(w writtenValue) suspect {
 	switch {
 	case alike(w.value, e.value) && (!isSwitch || shared > 1 || key != "enabled"):
 		s.score, s.copied = 40, true
-		s.distinctive = (isString && len(text) > 3 && !strings.ContainsAny(text[:1], "0123456789")) || (shared > 0 && !w.group && filled(w.value))
-		if alike(w.parent, e.parent) {
+		s.distinctive = (isString && len(text) > 3 && !strings.ContainsAny(text[:1], "0123456789")) || (shared > 0 && !w.group && entries(w.value) > 0)
+		if entries(w.parent) <= maxSiblings && alike(w.parent, e.parent) {
 			s.score += 10
 		}
 	case len(text) > 2 && !isSwitch && strings.Contains(rendered, text):
@@ -161,15 +163,21 @@ func scalarText(value any) string {
 	return fmt.Sprint(value)
 }
 
-func filled(value any) bool {
+// maxSiblings bounds the maps and lists that are searched once for each written value.
+const maxSiblings = 64
+
+func entries(value any) int {
 	table, _ := value.(map[string]any)
 	list, _ := value.([]any)
-	return len(table)+len(list) > 0
+	return len(table) + len(list)
 }
 
 // holds reports whether a map has an entry with the given text.
 func holds(value any, text string) bool {
 	table, _ := value.(map[string]any)
+	if len(table) > maxSiblings {
+		return false
+	}
 	for _, entry := range table {
 		if scalarText(entry) == text {
 			return true

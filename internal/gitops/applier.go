@@ -18,7 +18,7 @@ func TargetOf(u *unstructured.Unstructured) objectcheck.Target {
 	case "HelmRelease.helm.toolkit.fluxcd.io":
 		return objectcheck.Target{Method: helmMethod(spec)}
 	case "Kustomization.kustomize.toolkit.fluxcd.io", "ResourceSet.fluxcd.controlplane.io":
-		return objectcheck.Target{Method: objectcheck.ServerSide}
+		return objectcheck.Target{Method: objectcheck.ServerSide, Normalizes: true}
 	}
 	return objectcheck.Target{Method: objectcheck.Undetermined}
 }

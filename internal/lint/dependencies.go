@@ -13,7 +13,7 @@ import (
 )
 
 // fluxNode is a HelmRelease or a Flux Kustomization. Each depends only on its own kind.
-type fluxNode struct{ neighbourhood, kind, namespace, name string }
+type fluxNode struct{ scope, kind, namespace, name string }
 
 func (n fluxNode) String() string { return n.namespace + "/" + n.name }
 
@@ -25,12 +25,12 @@ func nodeOf(o applied) (node fluxNode, needs []fluxNode, ok bool) {
 	if !isGitOps(o.Unstructured) || (o.GetKind() != "HelmRelease" && o.GetKind() != "Kustomization") {
 		return fluxNode{}, nil, false
 	}
-	node = fluxNode{neighbourhood(o.entry), o.GetKind(), namespaceOf(o.Unstructured, ""), o.GetName()}
+	node = fluxNode{scope(o.entry), o.GetKind(), namespaceOf(o.Unstructured, ""), o.GetName()}
 	if o.rendered {
 		node.namespace = namespaceOf(o.Unstructured, o.entry.Release.Key.Namespace)
 	}
 	for _, ref := range mapsAt(o.Object, "spec", "dependsOn") {
-		needed := fluxNode{node.neighbourhood, node.kind, cmp.Or(textAt(ref, "namespace"), node.namespace), textAt(ref, "name")}
+		needed := fluxNode{node.scope, node.kind, cmp.Or(textAt(ref, "namespace"), node.namespace), textAt(ref, "name")}
 		if ref["readyExpr"] != nil || ref["kind"] != nil { // It does not wait for Ready, or not for this kind.
 			needed.name = ""
 		}
@@ -98,7 +98,7 @@ func (g dependencyGraph) problem(node, needed fluxNode, complete bool) (objectch
 	}
 	for other := range g {
 		switch {
-		case other.name != needed.name || other.neighbourhood != needed.neighbourhood || other == node:
+		case other.name != needed.name || other.scope != needed.scope || other == node:
 		case other.kind == needed.kind:
 			p.Note = max(p.Note, "there is one in namespace "+other.namespace)
 		case complete:

@@ -126,10 +126,11 @@ func (inv *inventory) namespaced(u *unstructured.Unstructured, at *site) (namesp
 // applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other
 // files are examples, fixtures and leftovers.
 func (inv *inventory) applies(e *Entry) bool {
-	d := e.Document
+	d, annotations := e.Document, e.Document.GetAnnotations()
 	switch group := d.GroupVersionKind().Group; {
 	case e.Parent != nil, d.Problem != nil, d.ChartFolder != "", d.GetKind() == "", d.GetAPIVersion() == "", strings.HasSuffix(group, "config.k8s.io"),
-		d.GetAnnotations()["config.kubernetes.io/local-config"] == "true":
+		annotations["config.kubernetes.io/local-config"] == "true", strings.EqualFold(annotations["kustomize.toolkit.fluxcd.io/ssa"], "ignore"),
+		annotations["argocd.argoproj.io/hook"] == "Skip":
 		return false
 	case d.Built != nil, applierOf(d) != nil, isGitOps(&d.Unstructured):
 		return true
@@ -214,9 +215,9 @@ func documentSite(e *Entry) string {
 
 func releaseSite(e *Entry) string { return cmp.Or(remote(resourceOf(e)), documentSite(e)) }
 
-// neighbourhood is equal for entries that are applied together. Files outside any cluster are so only within one folder:
+// scope is equal for entries that are applied together. Files outside any cluster are so only within one folder:
 // the folders may be environments.
-func neighbourhood(e *Entry) string {
+func scope(e *Entry) string {
 	if e.Cluster != "" {
 		return ""
 	}

@@ -14,14 +14,14 @@ import (
 
 // checkOwners reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
 func (inv *inventory) checkOwners() {
-	type identity struct{ site, neighbourhood, kind, namespace, name string }
+	type identity struct{ site, scope, kind, namespace, name string }
 	owners := map[identity]*Entry{}
 	for _, e := range inv.Entries {
 		r := e.Release
 		if r == nil || r.Rendered == nil || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
 			continue
 		}
-		at, near, reported := releaseSite(e), neighbourhood(e), map[*Entry]finding.Severity{}
+		at, near, reported := releaseSite(e), scope(e), map[*Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
 			id := identity{at, near, u.GroupVersionKind().GroupKind().String(), "", u.GetName()}
 			if namespaced, _ := inv.namespaced(u, inv.sites[at]); namespaced {

@@ -5,6 +5,7 @@
 package objectcheck
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -28,10 +29,21 @@ import (
 // takes longer than the rest of a run.
 const maxSchema = 8 << 10
 
+// maxViolations is how many validation errors of one object are looked up in it. Each can take a pass over a map.
+const maxViolations = 100
+
 // Check returns what can be said without a CRD: everything about a built-in object, and the metadata of any other.
 func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Problem {
-	t, u = t.of(u), withoutSOPS(u)
+	t, u = t.of(u), t.asSent(u)
 	result := validate(ctx, u)
+	if len(result.Violations) > maxViolations {
+		slices.SortFunc(result.Violations, func(a, b apiserver.Violation) int {
+			first, _ := a.Err.BadValue.(string)
+			second, _ := b.Err.BadValue.(string)
+			return cmp.Or(cmp.Compare(a.Reach, b.Reach), cmp.Compare(a.Err.Field, b.Err.Field), cmp.Compare(first, second))
+		})
+		result.Violations = result.Violations[:maxViolations]
+	}
 	var out []Problem
 	for _, m := range result.Malformed {
 		out = append(out, t.malformed(u, m))
@@ -41,7 +53,8 @@ func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Proble
 			out = append(out, t.byReach(p, v))
 		}
 	}
-	for _, path := range apiserver.DuplicateKeys(u) {
+	duplicates := apiserver.DuplicateKeys(u)
+	for _, path := range duplicates[:min(len(duplicates), maxViolations)] {
 		p := Problem{Code: finding.FieldInvalid, Path: path, Rule: "occurs twice in its list", Found: printable(u, path)}
 		if !slices.ContainsFunc(out, func(other Problem) bool { return len(other.Path) > 0 && within(path, other.Path) }) {
 			out = append(out, t.underServerSide(p, "a later patch can lose one or both entries"))
@@ -64,13 +77,15 @@ func validate(ctx context.Context, u *unstructured.Unstructured) apiserver.Resul
 	return result
 }
 
-// withoutSOPS drops the key that decryption removes.
-func withoutSOPS(u *unstructured.Unstructured) *unstructured.Unstructured {
-	if _, encrypted := u.Object["sops"]; !encrypted || u.GetKind() == "SopsSecret" {
-		return u
-	}
+// asSent drops what decryption and the applier remove.
+func (t Target) asSent(u *unstructured.Unstructured) *unstructured.Unstructured {
 	content := maps.Clone(u.Object)
-	delete(content, "sops")
+	if u.GetKind() != "SopsSecret" { // Its operator decrypts it in the cluster.
+		delete(content, "sops")
+	}
+	if t.Normalizes {
+		delete(content, "status")
+	}
 	return &unstructured.Unstructured{Object: content}
 }
 
@@ -104,6 +119,9 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 		}
 		if t.minor() > builtin.Release {
 			return p.Warn(fmt.Sprintf("it may be newer than Kubernetes 1.%d", builtin.Release))
+		}
+		if t.Normalizes && BuiltIn(u.GroupVersionKind()) && !slices.Contains([]string{"Role", "ClusterRole", "CustomResourceDefinition", "APIService"}, u.GetKind()) {
+			return p.Warn("Flux drops it")
 		}
 		return t.underServerSide(p, "the API server drops it")
 	case typeName(value) == "a string" && containsAny(m.Expected, "quantity", "base64", "time"),

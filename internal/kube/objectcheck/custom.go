@@ -25,7 +25,7 @@ type Schema struct {
 
 // CheckCustom checks a custom resource against the schema and CEL rules of its CRD. It repeats nothing that Check reports.
 func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t Target) []Problem {
-	t, u = t.of(u), withoutSOPS(u)
+	t, u = t.of(u), t.asSent(u)
 	var best []Problem
 	var served []string
 	for _, crd := range s.CRDs {
@@ -78,6 +78,9 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, version
 	var out []Problem
 	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {
 		p := Problem{Code: f.Code, Path: resolve(u.Object, f.Field), Rule: f.Message, Missing: f.Value == finding.Absent}
+		if rule, _, quotes := strings.Cut(p.Rule, " (found "); quotes {
+			p.Rule, p.Found = rule, printable(u, p.Path)
+		}
 		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
 		if !s.ignores(u, p, t) {
 			out = append(out, s.severity(p, t))

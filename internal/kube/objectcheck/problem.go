@@ -76,6 +76,9 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 	if e.BadValue == any(u.GetName()) && u.GetKind() == "Job" && strings.Contains(e.Field, "labels") {
 		p.Path = values.Path{"metadata", "name"} // The server copies it into a label.
 	}
+	if e.Type == field.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "trategy") {
+		p.Path = append(p.Path, "type") // Workloads report an unknown type at the strategy.
+	}
 	_, depth := Nearest(u.Object, p.Path)
 	p.Missing, p.Found = depth < len(p.Path) || e.Type == field.ErrorTypeRequired, printable(u, p.Path)
 	verdict := "is invalid"

@@ -32,6 +32,9 @@ type Target struct {
 	Method         Method
 	// SyncOptions says that Argo CD applies the objects, whose annotations may then choose another method.
 	SyncOptions bool
+	// Normalizes says that the applier drops every status, and passes most built-in objects through their Go types, which drops
+	// unknown fields. Flux does so for plain manifests.
+	Normalizes bool
 	// Literal says that nothing replaces ${variables} before the API server sees them.
 	Literal bool
 	// Fragment says that an object may be a patch, or a part of one that exists, so that nothing can be missing from it.

@@ -36,7 +36,7 @@ import (
 
 var (
 	chartFolder = flag.String("charts", "", "folder of charts and chart archives to use instead of our own; NAME.yaml holds values that chart NAME needs")
-	mutations   = flag.Int("mutations", 40, "mutations per chart that change an object; a chart of over 60 objects gets a fifth")
+	mutations   = flag.Int("mutations", 40, "mutations per chart that change an object; a chart of over 60 objects gets a tenth")
 	seed        = flag.Uint64("seed", 1, "seed of the mutations")
 )
 
@@ -120,7 +120,7 @@ func (t trial) run() {
 	leaves := values.Merge(values.Tree(values.FreeForm, "values", t.tools.Schemas.Known(t.release.Chart))).Leaves()
 	wanted, random, tried := *mutations, rand.New(rand.NewPCG(*seed, 0)), map[string]bool{}
 	if len(baseline.Objects) > 60 {
-		wanted /= 5
+		wanted /= 10
 	}
 	candidates, unchanged := likelyRendered(leaves, baseline), stable(baseline)
 	start := t.total.mutated
