@@ -21,9 +21,8 @@ import (
 type inventory struct {
 	*Cluster
 	// sites are the API servers that the objects go to: Argo CD and Flux can apply to other clusters than their own.
-	sites map[string]*site
-	// managed reports whether the repository says of any document what applies it.
-	managed func() bool
+	sites  map[string]*site
+	layout func() layout
 	// checked holds the problems of each document, which may have many entries.
 	checked sync.Map
 }
@@ -47,9 +46,7 @@ type applied struct {
 
 func newInventory(c *Cluster) *inventory {
 	inv := &inventory{Cluster: c, sites: map[string]*site{}}
-	inv.managed = sync.OnceValue(func() bool {
-		return slices.ContainsFunc(c.Entries[0].snapshot.Documents, func(d *repo.Document) bool { return applierOf(d) != nil })
-	})
+	inv.layout = sync.OnceValue(func() layout { return layoutOf(c.Entries[0].snapshot.Documents) })
 	seen := map[*repo.Document]bool{}
 	for _, e := range c.Entries {
 		if !seen[e.Document] && inv.applies(e) {
@@ -121,21 +118,6 @@ func (inv *inventory) namespaced(u *unstructured.Unstructured, at *site) (namesp
 		return crds[0].Namespaced, true
 	}
 	return inv.Capabilities.Namespaced(kind), objectcheck.BuiltIn(u.GroupVersionKind()) && kind.Kind != "PodSecurityPolicy"
-}
-
-// applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other
-// files are examples, fixtures and leftovers.
-func (inv *inventory) applies(e *Entry) bool {
-	d, annotations := e.Document, e.Document.GetAnnotations()
-	switch group := d.GroupVersionKind().Group; {
-	case e.Parent != nil, d.Problem != nil, d.ChartFolder != "", d.GetKind() == "", d.GetAPIVersion() == "", strings.HasSuffix(group, "config.k8s.io"),
-		annotations["config.kubernetes.io/local-config"] == "true", strings.EqualFold(annotations["kustomize.toolkit.fluxcd.io/ssa"], "ignore"),
-		annotations["argocd.argoproj.io/hook"] == "Skip":
-		return false
-	case d.Built != nil, applierOf(d) != nil, isGitOps(&d.Unstructured):
-		return true
-	}
-	return d.Object["metadata"] != nil && !inv.managed()
 }
 
 func (inv *inventory) once(d *repo.Document, check func() []objectcheck.Problem) []objectcheck.Problem {

@@ -162,25 +162,3 @@ func (c *entryCheck) manifest(ctx context.Context) {
 		}
 	}
 }
-
-// withoutGuesses turns errors into warnings where nothing is known to apply a document as it is.
-func (inv *inventory) withoutGuesses(d *repo.Document, problems []objectcheck.Problem) []objectcheck.Problem {
-	if applierOf(d) != nil {
-		return problems
-	}
-	if i := slices.IndexFunc(problems, func(p objectcheck.Problem) bool { return p.Missing }); i >= 0 { // It may be a patch.
-		first := problems[i]
-		problems = append(slices.DeleteFunc(problems, func(p objectcheck.Problem) bool {
-			return p.Missing || (!p.Local && p.Code == finding.FieldInvalid)
-		}), first)
-	}
-	for i, p := range problems {
-		value, _ := objectcheck.Nearest(d.Object, p.Path)
-		text, _ := value.(string)
-		placeholder := strings.ContainsAny(text, "${<") || (strings.Contains(text, "_") && text == strings.ToUpper(text))
-		if placeholder || p.Missing || (inv.managed() && !isGitOps(&d.Unstructured)) {
-			problems[i] = p.Warn("this holds if the file is applied as it is")
-		}
-	}
-	return problems
-}
