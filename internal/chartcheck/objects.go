@@ -92,6 +92,9 @@ func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.
 	seen := map[string]int{}
 	for i, cause := range r.Locate(ctx, tools, symptomsOf(problems, check)) {
 		p := problems[i]
+		if cause == nil && r.Applier == Helm && p.Code == finding.FieldInvalid {
+			continue // Nothing says that the chart is installed with its bare defaults.
+		}
 		key := p.group(cause)
 		if first, repeated := seen[key]; repeated {
 			others[first]++

@@ -151,11 +151,13 @@ func (t trial) run() {
 	t.Logf("%s: %d mutations", t.release.Chart.Ref, t.total.mutated-start)
 }
 
-// likelyRendered saves a large chart the renders for values whose key is nowhere in its objects.
+// likelyRendered saves a large chart the renders for values that no object holds under the same key.
 func likelyRendered(leaves []values.Leaf, baseline *render.Result) []values.Leaf {
-	text := strings.ToLower(string(must(json.Marshal(baseline.Objects))))
+	text := string(must(json.Marshal(baseline.Objects)))
 	return slices.DeleteFunc(slices.Clone(leaves), func(leaf values.Leaf) bool {
-		return len(baseline.Objects) > 60 && !strings.Contains(text, strings.ToLower(leaf.Path[len(leaf.Path)-1])+`":`)
+		value := must(json.Marshal(leaf.Value))
+		trivial := slices.Contains([]string{"{}", "[]", `""`, "true", "false"}, string(value))
+		return len(baseline.Objects) > 60 && (trivial || !strings.Contains(text, fmt.Sprintf("%q:%s", leaf.Path[len(leaf.Path)-1], value)))
 	})
 }
 
