@@ -69,6 +69,9 @@ func generatedApplications(expanded applicationset.Expansion, common application
 			out = append(out, app.perValueFile()...)
 		}
 	}
+	if len(out) == 0 && len(unlikely) == 1 {
+		unlikely[0].assumed = false // Whatever the set generates fails.
+	}
 	if len(out) == 0 {
 		return unlikely[max(0, len(unlikely)-1):]
 	}

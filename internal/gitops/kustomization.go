@@ -58,7 +58,7 @@ func (k kustomizedChart) release(u *unstructured.Unstructured, namespace, home s
 		ValuesField: k.field + ".valuesInline",
 		Applier:     chartcheck.Kustomize,
 		Resource:    u,
-		PostRender:  kustomizePostRender(u.Object),
+		PostRender:  kustomizePostRender(u.Object, entry),
 		layers:      k.layers,
 	}
 }

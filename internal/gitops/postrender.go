@@ -46,8 +46,9 @@ func fluxPostRender(spec fields) PostRender {
 	return out
 }
 
-func kustomizePostRender(file fields) PostRender {
+func kustomizePostRender(file, entry fields) PostRender {
 	out := PostRender{Partial: file["components"] != nil || file["patchesStrategicMerge"] != nil || file["patchesJson6902"] != nil}
+	out.SkipsHooks = entry.is("skipHooks")
 	out.add("patches", fields{"patches": file["patches"], "images": file["images"]})
 	return out
 }
@@ -118,7 +119,9 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 	if err != nil {
 		return rendered, err
 	}
-	rendered, failure := p.steps.apply(rendered)
+	steps := p.steps
+	steps.SkipsHooks = steps.SkipsHooks || sharesNames(rendered)
+	rendered, failure := steps.apply(rendered)
 	for _, u := range rendered.Objects {
 		object.DropNulls(u)
 	}
@@ -127,6 +130,22 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 	}
 	p.first.Do(func() { p.failure = failure })
 	return rendered, nil
+}
+
+// sharesNames reports whether a hook has no name of its own. Kustomize refuses that, so the release works only where hooks are kept apart.
+func sharesNames(rendered render.Result) bool {
+	seen := map[object.Ref]bool{}
+	for _, u := range rendered.Objects {
+		seen[object.RefOf(u)] = true
+	}
+	for _, hook := range rendered.Hooks {
+		ref := object.RefOf(hook.Object)
+		if seen[ref] || hook.Object.GetName() == "" {
+			return true
+		}
+		seen[ref] = true
+	}
+	return false
 }
 
 // checkPostRendered is Check with the steps of PostRender.

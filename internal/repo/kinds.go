@@ -20,7 +20,7 @@ func gitOpsAPIs() []api {
 		{"kustomize.toolkit.fluxcd.io", "Kustomization", "v1 v1beta2 v1beta1"},
 		{groupSource, "GitRepository HelmRepository HelmChart OCIRepository Bucket ExternalArtifact", "v1 v1beta2 v1beta1"},
 		{groupArgo, "Application ApplicationSet AppProject", "v1alpha1"},
-		{"fluxcd.controlplane.io", "ResourceSet ResourceSetInputProvider FluxInstance", "v1"},
+		{"fluxcd.controlplane.io", "ResourceSet ResourceSetInputProvider FluxInstance FluxReport", "v1"},
 	}
 }
 
@@ -51,7 +51,7 @@ func (r *Snapshot) inspect(built *build.Result) {
 }
 
 // mistakenType returns a finding for an apiVersion and kind that are nearly those of Flux or Argo CD.
-func mistakenType(apiVersion, kind string) finding.Fault {
+func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 	group := GroupOf(apiVersion)
 	for _, known := range gitOpsAPIs() {
 		kinds, versions := strings.Fields(known.kinds), strings.Fields(known.versions)
@@ -64,6 +64,10 @@ func mistakenType(apiVersion, kind string) finding.Fault {
 		switch {
 		case served && kind == "":
 			f.Message = "must be set"
+		case served && near < 0 && group != groupArgo: // A newer Flux may have it. Several projects share the group of Argo CD.
+			f.Severity, f.Unchecked = finding.Warning, "unknown kind of Flux"
+			unknown = f
+			continue
 		case near < 0 || !meant || served && kinds[near] == kind:
 			continue
 		case kinds[near] != kind:
@@ -75,7 +79,7 @@ func mistakenType(apiVersion, kind string) finding.Fault {
 		}
 		return f
 	}
-	return finding.Fault{}
+	return unknown
 }
 
 // oneTypoApart reports whether two names differ at most in case and in one added, dropped or changed letter, or two swapped ones.

@@ -12,6 +12,7 @@ func TestMistakenTypes(t *testing.T) {
 		{"helm.toolkit.fluxcd.io", "HelmRelease", "apiVersion"},
 		{"helm.toolkit.fluxcd.io/v2", "HelmRepository", "apiVersion"},
 		{"helm.tolkit.fluxcd.io/v2", "HelmRelease", "apiVersion"},
+		{"helm.toolkit.fluxcd.io/v2", "Release", "kind"},
 		{"", "HelmRelease", "apiVersion"},
 		{"argoproj.io/v1", "Application", "apiVersion"},
 		{"argoproj.io/v1alpha1", "Applicationset", "kind"},

@@ -178,7 +178,9 @@ func dropGenerator(folders []*folder, err error) (dropped bool) {
 				return false
 			}
 			dropped = true
-			f.skipped = append(f.skipped, Skipped{File: f.file, Line: 1, Name: name, Reason: "what it changes is not part of the build", Cause: causeIncomplete})
+			f.skipped = append(f.skipped, Skipped{
+				File: f.file, Line: 1, Name: name, Reason: "it merges into an object of a remote base, chart or plugin that is not built", Cause: causeIncomplete,
+			})
 			return true
 		}
 		k := &f.kustomization
