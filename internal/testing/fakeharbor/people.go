@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -118,6 +119,10 @@ func refuseProfile(w http.ResponseWriter, o Object) bool {
 }
 
 func (h *Harbor) groups() {
+	h.handle("GET /usergroups/search", func(w http.ResponseWriter, r *http.Request) {
+		other := func(o Object) bool { return !strings.Contains(text(o, "group_name"), r.URL.Query().Get("groupname")) }
+		send(w, slices.DeleteFunc(h.sorted("groups"), other))
+	})
 	h.handle("GET /usergroups", func(w http.ResponseWriter, r *http.Request) {
 		name := strings.ToLower(r.URL.Query().Get("group_name"))
 		list(w, r, h.sorted("groups"), func(o Object) bool { return strings.Contains(strings.ToLower(text(o, "group_name")), name) })
