@@ -39,7 +39,7 @@ func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ct
 func (p *pass) says(o outcome.Outcome) release.Report {
 	says := release.Report{
 		Ready:       fmt.Sprintf("GitLab %s (chart %s) runs", p.NewStatus.GitLabVersion, p.NewStatus.Version),
-		Initialized: fmt.Sprintf("chart %s is rendered and its hooks are done", p.NewStatus.TargetVersion),
+		Initialized: fmt.Sprintf("chart %s is rendered and its hooks are done", p.Version),
 		Available:   "every Deployment and StatefulSet of the release is rolled out",
 	}
 	if p.upgradeable != nil {

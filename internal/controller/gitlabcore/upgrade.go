@@ -80,6 +80,9 @@ func (r *Reconciler) applyStep(ctx context.Context, p *pass, rendering release.R
 // removeDisabled prunes the workloads. Where webservice is renamed, the old Deployments stay until a new one has a pod, which is
 // before the migrations that old code cannot run with.
 func (r *Reconciler) removeDisabled(ctx context.Context, p *pass, rendering release.Rendering) outcome.Outcome {
+	if err := r.adoptDisabled(ctx, p); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
 	keep := release.RefsOf(rendering.Objects)
 	for _, hook := range rendering.Hooks {
 		keep = append(keep, object.RefOf(hook.Object))
@@ -99,6 +102,30 @@ func (r *Reconciler) removeDisabled(ctx context.Context, p *pass, rendering rele
 		keep = append(keep, release.RefsOf(live)...)
 	}
 	return r.Engine.PruneWorkloads(ctx, p.Pass, keep)
+}
+
+// adoptDisabled takes over the webservice and Sidekiq Deployments that are still Helm's because they were never rendered, so
+// that they are pruned before their database is migrated. Other leftovers of Helm, such as an ingress controller, keep running.
+func (r *Reconciler) adoptDisabled(ctx context.Context, p *pass) error {
+	if !p.Owner.AdoptHelm {
+		return nil
+	}
+	c, err := r.Engine.ClientFor(p.core.Namespace)
+	if err != nil {
+		return err
+	}
+	live, err := r.list(ctx, p, appsv1.SchemeGroupVersion.WithKind("DeploymentList"), nil)
+	for _, d := range upgrade.Split(live).Workloads {
+		if !apply.HelmOwns(p.Owner.Release, d) {
+			continue
+		}
+		patch := client.MergeFromWithOptions(d.DeepCopy(), client.MergeFromWithOptimisticLock{})
+		object.StampRelease(d, p.Owner.Release)
+		if err := c.Patch(ctx, d, patch, client.FieldOwner(Manager)); err != nil {
+			return fmt.Errorf("adopt Deployment %s: %w", d.GetName(), err)
+		}
+	}
+	return err
 }
 
 // checkStep waits for the end of the step under way and then goes on to the next one, which the next pass applies: first it is on

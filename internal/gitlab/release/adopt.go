@@ -31,6 +31,8 @@ func (e *Engine) checkHelm(ctx context.Context, p *Pass, pl plan.Plan) outcome.O
 	var problem string
 	var err error
 	switch {
+	case p.Owner.AdoptHelm && p.Owner.Release.Kind == plan.ReleaseKindOrbit:
+		p.Owner.AdoptChart = plan.ChartOf(pl.Resource) // An Orbit reads no Secret, so each object has to name its chart.
 	case p.Owner.AdoptHelm:
 		problem, err = e.otherChart(ctx, p.Owner.Release, plan.ChartOf(pl.Resource))
 	case !p.Ran():

@@ -97,7 +97,7 @@ func (e *Engine) run(owner apply.Owner, token string, retry bool, now time.Time)
 	return hookexec.Run{
 		Release:   owner.Release,
 		Owner:     *metav1.NewControllerRef(owner.Object, owner.GVK),
-		AdoptHelm: owner.AdoptHelm,
+		AdoptHelm: owner.AdoptHelm && owner.AdoptChart == "",
 		Manager:   e.Manager,
 		Event:     "pre-install",
 		Token:     token,

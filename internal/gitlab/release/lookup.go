@@ -146,8 +146,7 @@ func (e *Engine) ownSecret(ctx context.Context, owner apply.Owner, key render.Lo
 	if err != nil {
 		return nil, fmt.Errorf("read Secret %s/%s, which the chart looks up: %w", namespace, key.Name, err)
 	}
-	adopted := owner.AdoptHelm && apply.HelmOwns(owner.Release, secret)
-	if of, _ := object.ReleaseOf(secret); of != owner.Release && !adopted {
+	if of, _ := object.ReleaseOf(secret); of != owner.Release && !owner.Adopts(secret) {
 		return nil, nil
 	}
 	return secret.Object, nil

@@ -36,6 +36,8 @@ type Owner struct {
 	GVK schema.GroupVersionKind
 	// AdoptHelm lets the owner take over the objects of the Helm release that has its name and namespace.
 	AdoptHelm bool
+	// AdoptChart, if set, limits that to objects whose label helm.sh/chart names this chart.
+	AdoptChart string
 }
 
 // check refuses an owner whose labels or UID would match more than its own objects.

@@ -64,7 +64,7 @@ func otherOwner(owner Owner, manager string, live metav1.Object) (other, hint st
 		}
 		return "", ""
 	}
-	if appliedBy(live, manager) || owner.AdoptHelm && HelmOwns(owner.Release, live) {
+	if appliedBy(live, manager) || owner.Adopts(live) {
 		return "", ""
 	}
 	return maker(live), hintTakeOver
@@ -126,4 +126,9 @@ func HelmOwns(release object.ReleaseKey, live metav1.Object) bool {
 	annotations := live.GetAnnotations()
 	return !labelled && live.GetNamespace() == release.Namespace &&
 		annotations[helmReleaseName] == release.Name && annotations[helmReleaseNamespace] == release.Namespace
+}
+
+// Adopts reports whether the owner takes an object over from Helm.
+func (o Owner) Adopts(live metav1.Object) bool {
+	return o.AdoptHelm && HelmOwns(o.Release, live) && (o.AdoptChart == "" || strings.HasPrefix(live.GetLabels()["helm.sh/chart"], o.AdoptChart+"-"))
 }

@@ -31,7 +31,8 @@ var errSecret = errors.New("no Secret may be read here")
 // closed returns a client that reads no Secret.
 func (s *secrets) closed(c client.WithWatch) client.WithWatch {
 	return world.Through(c, func(_ context.Context, call world.Call, send func() error) error {
-		if _, metadata := call.Object.(*metav1.PartialObjectMetadata); metadata || !call.Reads() || s.open.Load() {
+		_, list := call.Object.(*metav1.PartialObjectMetadataList)
+		if _, metadata := call.Object.(*metav1.PartialObjectMetadata); metadata || list || !call.Reads() || s.open.Load() {
 			return send()
 		}
 		gvk, err := apiutil.GVKForObject(call.Object.(runtime.Object), c.Scheme())

@@ -18,6 +18,7 @@ import (
 	"github.com/ProtonMail/go-crypto/openpgp"
 	"github.com/ProtonMail/go-crypto/openpgp/packet"
 	"helm.sh/helm/v3/pkg/provenance"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -33,13 +34,25 @@ func TestMain(m *testing.M) { world.Main(m) }
 // older one only, and from then on the webhook checks values against it.
 func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 	address, keyring := repository(t, "10.5.0")
+	must(t, os.Rename(keyring, keyring+".later"))
 	installed := world.Install(t, build.Archives(t, charts.GitLab(), "10.4.1"), func(o *operator.Options) {
 		o.ChartPull = operator.ChartPull{Repository: address, AllowHTTP: true, Keyring: keyring, CacheFolder: t.TempDir(), CacheTTL: time.Hour}
 	})
 	ctx := t.Context()
 	core := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
 		c.Namespace, c.Spec.Version = installed.Namespace(ctx, t), v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
+		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
 	})
+	var warnings strings.Builder
+	config := rest.CopyConfig(installed.Config)
+	config.WarningHandler, config.WarningHandlerWithContext = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{}), nil
+	warned, err := client.New(config, client.Options{Scheme: installed.Live.Scheme()})
+	must(t, err)
+	await(t, core, func() bool { // Without a signing key, the apply names the setting.
+		return warned.Create(ctx, core.DeepCopy(), client.DryRunAll) == nil && strings.Contains(warnings.String(), "set DYNAMIC_CHART_KEYRING")
+	})
+	must(t, os.Rename(keyring+".later", keyring))
+
 	await(t, core, func() bool { return installed.Live.Create(ctx, core) == nil })
 	await(t, core, func() bool {
 		return installed.Live.Get(ctx, client.ObjectKeyFromObject(core), core) == nil && core.Status.Version == "10.5.0"

@@ -211,6 +211,10 @@ var _ = Describe("An existing instance", func() {
 		Expect(w.Live.Delete(ctx, other)).To(Succeed())
 
 		record := i.helmRecord(ctx, "gitlab")
+		i.setValues(ctx, `{"gitlab":{"sidekiq":{"enabled":false},"gitlab-shell":{"enabled":false}}}`)
+		i.pass(ctx)
+		Expect(i.counts.Log()).To(ContainElement(HavePrefix("delete instance-sidekiq")), "it would run old code")
+		Expect(i.exists(ctx, &appsv1.Deployment{}, shell)).To(BeTrue(), "other leftovers of Helm stay")
 		Expect(i.migrated(ctx)).To(Equal(bothHops))
 		Expect(says(i.pass(ctx), v2alpha1.ConditionAdopted, metav1.ConditionFalse, v2alpha1.ReasonHelmRecordRemains)).To(ContainSubstring("helm uninstall"))
 		Expect(w.Live.Delete(ctx, record)).To(Succeed())
