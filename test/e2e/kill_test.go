@@ -58,8 +58,12 @@ var _ = BeforeSuite(func(ctx context.Context) {
 // manager starts the manager without webhooks, and with settings over those of the environment. It is killed, not asked to stop.
 func manager(env ...string) *exec.Cmd {
 	GinkgoHelper()
-	cmd := exec.Command(os.Getenv("MANAGER"), "--webhook-port", "0", "--metrics-bind-address", "0",
-		"--health-probe-bind-address", freeAddress())
+	return managerWith([]string{"--webhook-port", "0"}, env...)
+}
+
+func managerWith(flags []string, env ...string) *exec.Cmd {
+	GinkgoHelper()
+	cmd := exec.Command(os.Getenv("MANAGER"), append(flags, "--metrics-bind-address", "0", "--health-probe-bind-address", freeAddress())...)
 	cmd.Env = append(append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false"), env...)
 	cmd.Stdout, cmd.Stderr = GinkgoWriter, GinkgoWriter
 	cmd.WaitDelay = 5 * time.Second
