@@ -79,7 +79,7 @@ var _ = Describe("A policy", func() {
 		worse := &v2alpha1.GitLabCore{}
 		Expect(w.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "gitlab"}, worse)).To(Succeed())
 		worse.Spec.Chart = instance(namespace, "0").Spec.Chart
-		Expect(causes(w.Live.Update(ctx, worse, client.DryRunAll))).To(ConsistOf(ContainSubstring("found 0")))
+		Expect(causes(w.Live.Update(ctx, worse, client.DryRunAll))).To(ContainElement(ContainSubstring("found 0, ReleasePolicy later")))
 	})
 
 	It("tells who may not read a ConfigMap its message, and nothing of the value", func(ctx context.Context) {
