@@ -3,19 +3,19 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-echo "== row 1: warm schema check against the Helm SDK's own"
+echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
-echo "== row 2: a full admission without render against an empty handler in the same server, 50 at once"
+echo "== a full admission without render against an empty handler in the same server, 50 at once"
 go test -tags bridge ./webhooks -run '^$' -bench 'Admission$' -benchtime 20x
-echo "== row 3: a full admission with its render against what helm template does inside; CHART names a published archive to add"
+echo "== a full admission with its render against what helm template does inside; CHART names a published archive to add"
 go test -tags bridge ./webhooks -run '^$' -bench WithRender -benchtime 5x -args ${CHART:+-real-chart "$CHART"}
-echo "== row 4: an unchanged pass against the first pass of the same resource"
+echo "== an unchanged pass against the first pass of the same resource"
 KUBEBUILDER_ASSETS="$(go run -C test/cluster . assets)"
 export KUBEBUILDER_ASSETS
 go test -tags bridge ./test/envtest/gitlabcore -run '^$' -bench UnchangedPass -benchtime 20x
 echo "== what 1,000 resources on one connection ask of Harbor, each"
 go test -tags bridge ./test/envtest/harbor -run '^$' -bench Requests -benchtime 1x
-echo "== row 7: portcullis validate on all cores against one, and against kubectl-validate and kubeconform, which check less"
+echo "== portcullis validate on all cores against one, and against kubectl-validate and kubeconform, which check less"
 for peer in sigs.k8s.io/kubectl-validate@v0.0.4 github.com/yannh/kubeconform/cmd/kubeconform@v0.8.0; do
   GOBIN=$PWD/bin/peers timeout 10m go install "$peer" || echo "not measured: $peer"
 done
