@@ -11,7 +11,7 @@ cp tools/flux-apis/* "$work"
   go mod vendor
   # Clusters still run the beta versions that the newest Flux leaves out of its CRDs.
   grep -rl kubebuilder:skipversion vendor/github.com/fluxcd | xargs sed -i.bak /kubebuilder:skipversion/d
-  "$generator" crd:maxDescLen=0 "paths={$(go list -f '{{join .Imports ","}}' .)}" output:dir=crds
+  "$generator" crd:maxDescLen=0 "paths={$(go list -tags tools -f '{{join .Imports ","}}' .)}" output:dir=crds
 )
 argocd=$(go mod download -C test/applicationsets -json github.com/argoproj/argo-cd/v3 | sed -n 's|.*"Dir": "\(.*\)".*|\1|p')
 go run -C internal/kube/gitopscrds generate.go "$work"/crds/*.yaml "$argocd"/manifests/crds/*-crd.yaml

@@ -28,7 +28,7 @@ module_of() {
   git diff --find-renames=40% -l0 --diff-filter=A --name-only "$baseline" -- '*.go'
   git ls-files --others --exclude-standard -- '*.go'
 } | while read -r file; do
-  if [[ $file != */testdata/* ]] && ! grep -q '^//go:build ignore' "$file"; then
+  if [[ $file != */testdata/* ]] && ! grep -qE '^//go:build (ignore|tools)$' "$file"; then
     module=$(module_of "$file")
     echo "$module ${file#"$module"/}"
   fi

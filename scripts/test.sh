@@ -38,13 +38,14 @@ demo() {
   bash scripts/demo.sh down
 }
 
-# The packages with goroutines or locks of their own whose tests need no cluster. The skipped test gives a render process
-# less memory than the detector needs.
+# The packages with goroutines of their own whose tests need no cluster. The skipped test gives a render process less memory
+# than the detector needs. Kubernetes' packages compile much faster without optimisation.
 race() {
   echo "== race detector"
-  CGO_ENABLED=1 go test -race -tags bridge -timeout 30m -skip TestNothingATemplateDoesTakesTheParentDown \
-    ./internal/chart/... ./internal/controller/... ./internal/gitlab/{facts,release,tables} ./internal/harborclient \
-    ./internal/operator ./internal/render/sandbox ./internal/runtime/{certs,turns} ./webhooks
+  CGO_ENABLED=1 go test -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' -timeout 30m \
+    -skip TestNothingATemplateDoesTakesTheParentDown \
+    ./internal/chart/pull/... ./internal/controller/gitlabsecrets ./internal/gitlab/tables ./internal/harbor/importer \
+    ./internal/harborclient ./internal/lint/{diskcache,replay} ./internal/render/sandbox ./internal/repo ./internal/runtime/{certs,turns}
 }
 
 case ${1:-all} in

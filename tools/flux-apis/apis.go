@@ -1,3 +1,5 @@
+//go:build tools
+
 // Package fluxapis names the API versions of Flux whose schemas Portcullis carries.
 package fluxapis
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 
 	"golang.org/x/sys/unix"
 )
@@ -33,8 +34,8 @@ func resourceLimits(proc fs.FS, goos string, memory int64) ([]resourceLimit, err
 	if _, err := fmt.Sscan(string(statm), &pages); err != nil {
 		return nil, fmt.Errorf("measuring the address space in /proc: %w", err)
 	}
-	return append(limits,
-		resourceLimit{"memory", unix.RLIMIT_DATA, memory},
-		resourceLimit{"address space", unix.RLIMIT_AS, pages*int64(os.Getpagesize()) + memory + addressSlack},
-	), nil
+	return slices.Concat(limits, []resourceLimit{
+		{"memory", unix.RLIMIT_DATA, memory},
+		{"address space", unix.RLIMIT_AS, pages*int64(os.Getpagesize()) + memory + addressSlack},
+	}), nil
 }

@@ -162,7 +162,7 @@ func (r *run) execute(t *template.Template, data any) (string, error) {
 	err := t.Execute(&out, data)
 	r.depth[t.Name()]--
 	r.held -= out.text.Len()
-	return out.text.String(), err //nolint:wrapcheck // it is a chain of template positions, which the caller takes apart
+	return out.text.String(), err
 }
 
 func withoutNoValue(text string) string { return strings.ReplaceAll(text, "<no value>", "") }

@@ -133,6 +133,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 
 		{path: "cmd/manager", floor: 11, nature: mixed},
 		{path: "cmd/portcullis", floor: 11, nature: door},
+		{path: "cmd/portcullis-comment", floor: 11, nature: door},
 		{path: "config/generate", floor: 11, nature: mixed},
 		{path: "scripts/*", floor: 11, nature: mixed},
 		{path: "webhooks/generate", floor: 11, nature: door},
