@@ -9,7 +9,7 @@ import (
 
 // flight is a render under way and those who wait for it. It goes on as long as one of them does.
 type flight struct {
-	key     string
+	key     flightKey
 	waiting int
 	// shared says that several callers get the release.
 	shared bool
@@ -20,11 +20,18 @@ type flight struct {
 	err     error
 }
 
+// flightKey tells requests apart that cannot share a render.
+type flightKey struct {
+	digest string
+	// by keeps a reconcile from inheriting the short wait of an admission request, and the reverse.
+	by requester
+}
+
 // errDeserted ends a flight that nobody waits for any more.
 var errDeserted = errors.New("nobody waits for this render")
 
 // join returns the flight of a request, starting it with run if there is none. Whoever joins has to leave.
-func (p *Pool) join(ctx context.Context, key string, run func(context.Context) (render.Result, error)) (*flight, error) {
+func (p *Pool) join(ctx context.Context, key flightKey, run func(context.Context) (render.Result, error)) (*flight, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
@@ -35,7 +42,7 @@ func (p *Pool) join(ctx context.Context, key string, run func(context.Context) (
 		f.shared = true
 		return f, nil
 	}
-	if err := p.exceeded.recall(key, p.config.Now()); err != nil {
+	if err := p.exceeded.recall(key.digest, p.config.Now()); err != nil {
 		return nil, err
 	}
 	// The render outlives the caller who happened to come first.
@@ -56,7 +63,7 @@ func (p *Pool) finish(f *flight) {
 	defer p.mu.Unlock()
 	p.forget(f)
 	if failed, ok := errors.AsType[*render.Error](f.err); ok && failed.Kind == render.Limit {
-		p.exceeded.remember(f.key, failed, p.config.Now())
+		p.exceeded.remember(f.key.digest, failed, p.config.Now())
 	}
 }
 

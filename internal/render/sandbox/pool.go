@@ -86,7 +86,7 @@ type Pool struct {
 
 	mu       sync.Mutex
 	idle     []*worker
-	flights  map[string]*flight
+	flights  map[flightKey]*flight
 	exceeded exceeded
 	closed   bool
 }
@@ -97,7 +97,7 @@ func New(config Config) *Pool {
 	accounts := turns.NewAccounts(allowance, config.Now)
 	p := &Pool{
 		Accounts: accounts, config: config, turns: turns.NewQueue(turns.Limits{Slots: config.Workers}, accounts),
-		flights: map[string]*flight{}, exceeded: exceeded{},
+		flights: map[flightKey]*flight{}, exceeded: exceeded{},
 	}
 	for i := range config.Workers {
 		// All but the first give way to the manager and to the first.

@@ -61,7 +61,7 @@ func (p *Pool) render(ctx context.Context, req render.Request, by requester) (re
 	if err != nil {
 		return render.Result{}, err
 	}
-	f, err := p.join(ctx, digest, func(ctx context.Context) (render.Result, error) { return p.run(ctx, q, req, by) })
+	f, err := p.join(ctx, flightKey{digest, by}, func(ctx context.Context) (render.Result, error) { return p.run(ctx, q, req, by) })
 	if err != nil {
 		return render.Result{}, err
 	}
