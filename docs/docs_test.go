@@ -7,7 +7,7 @@ import (
 )
 
 func TestACodeIsExplainedWithoutItsExamples(t *testing.T) {
-	if got, want := docs.Code("VersionInvalid"), "The version is no semantic version."; got != want {
+	if got, want := docs.Code("VersionInvalid"), "The version is not a semantic version.\n\nFix: write a chart version such as `10.4.1`."; got != want {
 		t.Errorf("says %q, want %q", got, want)
 	}
 	if got := docs.Code("NoSuchCode"); got != "" {

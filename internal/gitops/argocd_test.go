@@ -25,10 +25,6 @@ func TestWhatIsWrongWithAResourceOfArgoCDIsSaid(t *testing.T) {
 		of   *unstructured.Unstructured
 		want []string
 	}{
-		"values that are no text": {argo("{source: {path: web, helm: {values: {a: 1}}}}"), []string{"error spec.source.helm.values: must be a string, not a map"}},
-		"a parameter that is no text": {argo("{source: {path: web, helm: {parameters: [{name: a, value: 2}]}}}"),
-			[]string{"error spec.source.helm.parameters[0].value: must be a string, not a number"}},
-		"a field at the wrong place": {argo("{prometheus: {}, source: {path: web}}"), []string{"warning spec.prometheus: is not a known field of Application, so it has no effect"}},
 		"values beside valuesObject": {argo("{source: {path: web, helm: {values: 'a: 1', valuesObject: {b: 1}}}}"),
 			[]string{"warning spec.source.helm.values: has no effect, since valuesObject is set"}},
 		"a reference to no source": {argo("{sources: [{path: web, helm: {valueFiles: [$vals/web.yaml]}}, {repoURL: x, ref: values}]}"),

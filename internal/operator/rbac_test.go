@@ -122,6 +122,10 @@ func TestThePodsThatAnyoneReachesReadNoSecret(t *testing.T) {
 		"admissionregistration.k8s.io/mutatingwebhookconfigurations=portcullis":   "get patch",
 		"admissionregistration.k8s.io/validatingwebhookconfigurations=portcullis": "get patch",
 
+		// An update is compared with the live objects that have immutable fields.
+		"apps/daemonsets": "list", "apps/deployments": "list", "apps/statefulsets": "list", "batch/jobs": "list",
+		"persistentvolumeclaims": "list", "services": "list",
+
 		"portcullis-system:secrets":                       "create",
 		"portcullis-system:secrets=portcullis-webhook-ca": "get list update watch",
 	}
