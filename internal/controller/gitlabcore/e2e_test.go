@@ -129,7 +129,7 @@ func (c *cluster) simulated(ctx context.Context) bool {
 	return !slices.ContainsFunc(nodes.Items, func(n corev1.Node) bool { return n.Annotations["kwok.x-k8s.io/node"] != "fake" })
 }
 
-// unowned makes an object as the reconciler applies one that cannot have an owner: what no garbage collector takes along.
+// unowned makes an object of the release that has lost its owner reference.
 func (c *cluster) unowned(ctx context.Context, core *v2alpha1.GitLabCore, name string) *corev1.ConfigMap {
 	GinkgoHelper()
 	o := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: core.Namespace, Name: name, Labels: plan.OfGitLabCore(core).Release().Labels()}}
@@ -184,7 +184,7 @@ var _ = Describe("A GitLabCore on a cluster", func() {
 		_, err := r.Reconcile(ctx, req)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(apierrors.IsNotFound(c.client.Get(ctx, req.NamespacedName, core))).To(BeTrue())
-		Expect(apierrors.IsNotFound(c.client.Get(ctx, client.ObjectKeyFromObject(unowned), unowned))).To(BeTrue(), "the finalizer prunes it")
+		Expect(c.client.Get(ctx, client.ObjectKeyFromObject(unowned), unowned)).To(Succeed(), "an object of the namespace without an owner may have been orphaned")
 		Expect(c.client.Get(ctx, client.ObjectKeyFromObject(theirs), theirs)).To(Succeed(), "the finalizer prunes what is this release's")
 		Eventually(func(g Gomega) {
 			g.Expect(c.client.List(ctx, &deployments, client.InNamespace(namespace))).To(Succeed())

@@ -88,11 +88,11 @@ var _ = Describe("A release that names another namespace", func() {
 var _ = Describe("An object that was there before a release", func() {
 	It("is neither overwritten nor deleted, and both owners are named", func(ctx context.Context) {
 		t := newTenant(ctx, "gitlabcores")
-		policy := &corev1.ConfigMap{ObjectMeta: t.meta("gitlab-gitlab-chart-info"), Data: map[string]string{"of": "the administrator"}}
+		policy := &corev1.ConfigMap{ObjectMeta: t.meta("gitlab-hosts"), Data: map[string]string{"of": "the administrator"}}
 		Expect(w.Live.Create(ctx, policy)).To(Succeed())
 		Expect(t.create(ctx, t.instance("gitlab", `{}`))).To(Succeed())
 		message := t.becomes(ctx, "gitlab", v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
-		Expect(message).To(And(ContainSubstring("ConfigMap "+t.namespace+"/gitlab-gitlab-chart-info belongs to no release"), ContainSubstring("not to GitLabCore "+t.namespace+"/gitlab")))
+		Expect(message).To(And(ContainSubstring("ConfigMap "+t.namespace+"/gitlab-hosts belongs to no release"), ContainSubstring("not to GitLabCore "+t.namespace+"/gitlab")))
 		Expect(t.Delete(ctx, t.instance("gitlab", `{}`))).To(Succeed())
 		Eventually(func() bool {
 			return apierrors.IsNotFound(t.Get(ctx, client.ObjectKey{Namespace: t.namespace, Name: "gitlab"}, &v2alpha1.GitLabCore{}))

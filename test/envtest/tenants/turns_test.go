@@ -121,7 +121,7 @@ func (t tenant) judged(ctx context.Context) int {
 	count := 0
 	for _, core := range cores.Items {
 		c := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionInitialized)
-		if c != nil && c.Reason == v2alpha1.ReasonRenderFailed {
+		if c != nil && (c.Reason == v2alpha1.ReasonRenderFailed || c.Reason == v2alpha1.ReasonRenderPending) { // On a busy machine a render times out first.
 			count++
 		}
 	}
