@@ -23,7 +23,8 @@ envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  go test -tags bridge -count=1 -p 2 -timeout 30m ./test/envtest/...
+  # The API servers spend much of their time collecting garbage at the default.
+  GOGC=400 go test -tags bridge -count=1 -p 2 -timeout 30m ./test/envtest/...
 }
 
 e2e() {
@@ -38,14 +39,16 @@ demo() {
   bash scripts/demo.sh down
 }
 
-# The packages with goroutines of their own whose tests need no cluster. The skipped test gives a render process less memory
-# than the detector needs. Kubernetes' packages compile much faster without optimisation.
+# The concurrent packages whose tests need no cluster. Those that link Kubernetes' clients or validation take many more minutes
+# to compile, and run with RACE_ALL=1. The skipped test gives a render process less memory than the detector needs.
 race() {
   echo "== race detector"
+  local packages=(./internal/{chart/pull/...,harborclient,lint/diskcache,repo,runtime/turns})
+  if [[ -n ${RACE_ALL:-} ]]; then
+    packages+=(./internal/{chart/schema,cli,controller/...,lint,operator,render/sandbox,runtime/certs} ./internal/gitlab/{facts,release,tables} ./webhooks)
+  fi
   CGO_ENABLED=1 go test -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' -timeout 30m \
-    -skip TestNothingATemplateDoesTakesTheParentDown \
-    ./internal/chart/pull/... ./internal/controller/gitlabsecrets ./internal/gitlab/tables ./internal/harbor/importer \
-    ./internal/harborclient ./internal/lint/{diskcache,replay} ./internal/render/sandbox ./internal/repo ./internal/runtime/{certs,turns}
+    -skip TestNothingATemplateDoesTakesTheParentDown "${packages[@]}"
 }
 
 case ${1:-all} in
