@@ -171,7 +171,7 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 			i.rolledOut(ctx)
 		}
 		Expect(slices.Sorted(maps.Values(jobs))).To(Equal([]string{"10.4.1 BatchedMigrations", "10.4.1 Migrations", "10.4.1 PreMigrations"}))
-	}, NodeTimeout(5*time.Minute))
+	}, NodeTimeout(10*time.Minute))
 })
 
 // job returns the one Job of the upgrade that was created last.

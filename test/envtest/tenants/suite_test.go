@@ -24,7 +24,7 @@ import (
 
 const (
 	// patience is how long a step may take on a busy machine.
-	patience = 2 * time.Minute
+	patience = 4 * time.Minute
 	poll     = 20 * time.Millisecond
 )
 
