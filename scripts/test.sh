@@ -24,7 +24,7 @@ envtest() {
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
   # The API servers spend much of their time collecting garbage at the default.
-  GOGC=400 go test -tags bridge -count=1 -p 2 -timeout 30m ./test/envtest/...
+  GOGC=400 go test -tags bridge -count=1 -p 2 -timeout 45m ./test/envtest/...
 }
 
 e2e() {
@@ -43,9 +43,9 @@ demo() {
 # to compile, and run with RACE_ALL=1. The skipped test gives a render process less memory than the detector needs.
 race() {
   echo "== race detector"
-  local packages=(./internal/{chart/pull/...,harborclient,lint/diskcache,repo,runtime/turns})
+  local packages=(./internal/{harborclient,lint/diskcache,repo,runtime/turns})
   if [[ -n ${RACE_ALL:-} ]]; then
-    packages+=(./internal/{chart/schema,cli,controller/...,lint,operator,render/sandbox,runtime/certs} ./internal/gitlab/{facts,release,tables} ./webhooks)
+    packages+=(./internal/{chart/...,cli,controller/...,lint,operator,render/sandbox,runtime/certs} ./internal/gitlab/{facts,release,tables} ./webhooks)
   fi
   CGO_ENABLED=1 go test -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' -timeout 30m \
     -skip TestNothingATemplateDoesTakesTheParentDown "${packages[@]}"

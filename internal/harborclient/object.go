@@ -1,7 +1,6 @@
 package harborclient
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -39,7 +38,10 @@ func (c *Client) GetProject(ctx context.Context, name string, out any) error {
 		return err
 	}
 	// An answer to HEAD has no body that shows who sent it, so it counts only between two answers of Harbor.
-	return cmp.Or(c.CheckLogin(ctx), Missing(at))
+	if err := c.CheckLogin(ctx); err != nil {
+		return err
+	}
+	return Missing(at)
 }
 
 // GetText reads a plain-text answer, such as the log of a job.

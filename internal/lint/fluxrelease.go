@@ -32,9 +32,11 @@ type storedChart struct {
 func (o *ObjectChecks) releaseSize(r *Release) []finding.Fault {
 	first, _ := o.chartSizes.LoadOrStore(r.Chart.Digest, sync.OnceValue(func() storedChart { return measure(r.Chart) }))
 	stored := first.(func() storedChart)()
-	content := []any{r.Effective.Values()}
-	for _, u := range chartcheck.WithHooks(*r.Rendered) {
-		content = append(content, u.Object)
+	objects := chartcheck.WithHooks(*r.Rendered)
+	content := make([]any, 1+len(objects))
+	content[0] = r.Effective.Values()
+	for i, u := range objects {
+		content[i+1] = u.Object
 	}
 	data, err := json.Marshal(content)
 	if err != nil || stored.size+len(data) < maxSecret*2/3 {

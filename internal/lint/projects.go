@@ -80,11 +80,11 @@ func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.
 		func(p appproject.Project) bool { return p.PermitsDestination(d) }); denied {
 		out = append(out, p)
 	}
-	var sources []values.Path
-	for i := range mapsAt(u.Object, "spec", "sources") {
-		sources = append(sources, values.Path{"spec", "sources", strconv.Itoa(i), "repoURL"})
+	sources := make([]values.Path, len(mapsAt(u.Object, "spec", "sources")))
+	for i := range sources {
+		sources[i] = values.Path{"spec", "sources", strconv.Itoa(i), "repoURL"}
 	}
-	if sources == nil {
+	if len(sources) == 0 {
 		sources = []values.Path{{"spec", "source", "repoURL"}}
 	}
 	for _, at := range sources {

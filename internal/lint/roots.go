@@ -33,7 +33,7 @@ type UnreadValues struct {
 
 const (
 	rootValuesUnknown finding.Cause = "values of a root chart not known"
-	declareRoot                     = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), or exclude it`
+	declareRoot       string        = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), or exclude it`
 )
 
 // rootDocument returns the resource of a root chart, nil where the snapshot does not have the chart.

@@ -32,9 +32,9 @@ type comments struct {
 func readComments(snapshot *repo.Snapshot, result *lint.Result, paths []string, excluded func(string) bool) *comments {
 	c := &comments{byLine: map[repo.Position][]*rule{}, scanned: map[string]bool{}}
 	for _, p := range paths {
-		_ = fs.WalkDir(snapshot.Files, p, func(name string, entry fs.DirEntry, err error) error {
+		_ = fs.WalkDir(snapshot.Files, p, func(name string, entry fs.DirEntry, _ error) error {
 			switch {
-			case err != nil: // Loading has reported it.
+			case entry == nil: // Loading has reported what cannot be read.
 			case entry.IsDir() && name != p && (strings.HasPrefix(entry.Name(), ".") || excluded(name)):
 				return fs.SkipDir
 			case entry.Type().IsRegular() && (path.Ext(name) == ".yaml" || path.Ext(name) == ".yml") && !excluded(name):

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -150,7 +151,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		unknown := decrypt(object)
 		k.addMetadata(object)
 		replaced, out := variables.replace(object), common
-		out.Object, out.Unknown, out.origins = replaced.object, append(unknown, replaced.unknown...), resource.origins
+		out.Object, out.Unknown, out.origins = replaced.object, slices.Concat(unknown, replaced.unknown), resource.origins
 		r.report(out, object, replaced)
 		r.add(out)
 	}

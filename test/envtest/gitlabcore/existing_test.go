@@ -29,7 +29,7 @@ const versionRecord = "instance-version-record"
 // restore replaces the resource and its objects with copies from a backup.
 func (i *instance) restore(ctx context.Context, edit func(*unstructured.Unstructured) bool) {
 	GinkgoHelper()
-	all := append(i.read(ctx).Status.RenderedKinds, "apps.gitlab.com/v2alpha1/GitLabCore")
+	all := slices.Concat(i.read(ctx).Status.RenderedKinds, []string{"apps.gitlab.com/v2alpha1/GitLabCore"})
 	Expect(world.Restore(ctx, w.Live, i.namespace, all, edit)).To(Succeed())
 	i.restart()
 }

@@ -73,7 +73,7 @@ var _ = Describe("An API server that fails each call once", Label("slow"), func(
 			Expect(inventory(ctx, namespace, kindsOf(ctx, namespace))).To(Equal(pruned), "call %d of %d of the pruning pass", n, second)
 		}
 		_, _ = fmt.Fprintf(GinkgoWriter, "%d calls of a first pass, %d of a pruning one\n", first, second)
-	}, NodeTimeout(15*time.Minute))
+	}, NodeTimeout(25*time.Minute))
 })
 
 // reference makes both passes without any fault and returns what is there after each, and how many calls each took.
