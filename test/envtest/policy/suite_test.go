@@ -120,10 +120,18 @@ func unwatched(ctx context.Context, do func()) {
 		Expect(w.Live.Get(ctx, client.ObjectKey{Name: webhooks.ConfigurationName}, c)).To(Succeed())
 		Expect(w.Live.Delete(ctx, c)).To(Succeed())
 	}
+	// The API server learns of each configuration a moment after it is written.
+	invalid := policy("probe")
+	invalid.Spec.Validations[0].Expression = "("
+	probe := func() error { return w.Live.Create(ctx, invalid.DeepCopy(), client.DryRunAll) }
+	defer func() {
+		for _, c := range []client.Object{mutating, validating} {
+			c.SetResourceVersion("")
+			c.SetUID("")
+			Expect(w.Live.Create(ctx, c)).To(Succeed())
+		}
+		Eventually(probe, patience, poll).Should(MatchError(ContainSubstring("ExpressionInvalid")))
+	}()
+	Eventually(probe, patience, poll).Should(Succeed())
 	do()
-	for _, c := range []client.Object{mutating, validating} {
-		c.SetResourceVersion("")
-		c.SetUID("")
-		Expect(w.Live.Create(ctx, c)).To(Succeed())
-	}
 }
