@@ -132,7 +132,9 @@ charts_port=$(free_port 18285)
 start_manager "$webhook_port" "$health_port" "$state/manager.log" "$state/manager.pid" --release-webhook --release-chart-hosts "127.0.0.1:$charts_port"
 prepare_namespace gitlab
 kubectl -n gitlab delete orbits,siphons,gitlabcores --all --timeout=120s >/dev/null
-kubectl -n gitlab delete secrets --all >/dev/null
+# Version records outlive their instances, and would refuse the older charts of a second run.
+kubectl -n gitlab delete secrets,configmaps,statefulsets,deployments,jobs --all >/dev/null
+kubectl delete --ignore-not-found -f scripts/demo/policy.yaml >/dev/null
 echo "the manager runs (process ${manager_pid:?}, log $state/manager.log)"
 
 title "The same findings from kubectl apply"
