@@ -68,7 +68,7 @@ func TestARefusalListsEveryFaultAtItsField(t *testing.T) {
 		Status: metav1.StatusFailure, Code: http.StatusUnprocessableEntity, Reason: metav1.StatusReasonInvalid,
 		Details: &metav1.StatusDetails{Group: "apps.gitlab.com", Kind: "GitLabCore", Name: "gitlab"},
 	}
-	lines := []string{`GitLabCore "gitlab" is refused, with 3 faults:`}
+	lines := []string{`GitLabCore "gitlab" is refused, with 3 findings:`}
 	for _, f := range []struct{ field, code, text string }{
 		{"spec.chart.values.global.hosts.https", "SchemaViolation", "must be a boolean or null, not a string (chart gitlab 10.4.1, values.schema.json /$defs/gitlab.values.v1.Global.Hosts/properties/https)"},
 		{"spec.hostname", "FieldInvalid", "must be a string, not a whole number: write it in quotes"},
@@ -119,7 +119,7 @@ func TestAGeneratedNameIsCheckedAsIfItWereThereAndPrintedAsItWasWritten(t *testi
 	u.SetName("")
 	u.SetGenerateName("gitlab-")
 	got := h.Handle(t.Context(), request(t, u, nil))
-	if got.Allowed || !strings.HasPrefix(got.Result.Message, `GitLabCore "gitlab-*" is refused, with one fault:`) || got.Result.Details.Name != "gitlab-*" {
+	if got.Allowed || !strings.HasPrefix(got.Result.Message, `GitLabCore "gitlab-*" is refused, with one finding:`) || got.Result.Details.Name != "gitlab-*" {
 		t.Errorf("answered with %+v", got.Result)
 	}
 }

@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 
 // BenchmarkAdmissionWithRender is row 3 of the speed table: the whole check of a GitLabCore, its render in a warm process
 // of its own included, against what `helm template` does inside for the same chart and the same values: load the archive
-// and render it without a cluster. Every check is about another object, so nothing is answered from memory.
+// and render it without a cluster. Every round checks another object, and then the same one again.
 func BenchmarkAdmissionWithRender(b *testing.B) {
 	ours, err := charts.Archive("10.4.1")
 	if err != nil {
@@ -61,10 +61,9 @@ func againstHelm(b *testing.B, archive []byte) {
 	pool := sandbox.New(sandbox.Config{Command: []string{os.Args[0], renderWorker}, Workers: 1, MemoryLimit: 768 << 20, Timeout: time.Minute, Now: time.Now})
 	defer pool.Close()
 	catalogue := build.Catalogue(b, fstest.MapFS{"gitlab.tgz": &fstest.MapFile{Data: archive}})
-	reviewer := build.Reviewer(b, build.Facts{Charts: catalogue}, pool.Render)
+	reviewer := build.Reviewer(b, build.Facts{Charts: catalogue}, pool.ForReviews().Render)
 	n := 0
 	check := func() admit.Review {
-		n++
 		core := changed(b, map[string]any{
 			"hostname":      fmt.Sprintf("gitlab-%d.example.com", n),
 			"version":       map[string]any{"type": "Static", "version": loaded.Metadata.Version},
@@ -92,11 +91,15 @@ func againstHelm(b *testing.B, archive []byte) {
 		}
 	}
 	helms()
-	var took, helm time.Duration
+	var took, again, helm time.Duration
 	for b.Loop() {
+		n++
 		start := time.Now()
 		check()
 		took += time.Since(start)
+		start = time.Now()
+		check()
+		again += time.Since(start)
 		start = time.Now()
 		helms()
 		helm += time.Since(start)
@@ -104,6 +107,7 @@ func againstHelm(b *testing.B, archive []byte) {
 	b.ReportMetric(took.Seconds()*1000/float64(b.N), "ms/check")
 	b.ReportMetric(helm.Seconds()*1000/float64(b.N), "ms/helm")
 	b.ReportMetric(float64(took)/float64(helm), "of-helm")
+	b.ReportMetric(float64(again)/float64(helm), "of-helm-repeated")
 	b.ReportMetric(0, "ns/op")
 }
 

@@ -71,16 +71,16 @@ func TestWarningsNeverPassWhatTheAPIServerTakes(t *testing.T) {
 
 func TestTheLinesOfAFaultStayTogether(t *testing.T) {
 	got := refusal(object(t, good), finding.Verdict{Faults: []finding.Fault{{Code: finding.RenderFailed, Field: "spec", Message: "the chart says:\none\ntwo"}}})
-	want := "GitLabCore \"gitlab\" is refused, with one fault:\n* spec: the chart says:\n  one\n  two [RenderFailed]"
+	want := "GitLabCore \"gitlab\" is refused, with one finding:\n* spec: the chart says:\n  one\n  two [RenderFailed]"
 	if diff := cmp.Diff(want, got.Result.Message); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
 	}
 }
 
 func TestAListThatWasCutSaysSo(t *testing.T) {
-	faults := []finding.Fault{{Code: finding.FieldInvalid, Field: "spec.a", Message: "is wrong"}, {Code: finding.FieldInvalid, Field: "spec.b", Message: "is wrong"}, {Code: finding.TooManyFaults, Message: "7 more faults are not listed"}}
+	faults := []finding.Fault{{Code: finding.FieldInvalid, Field: "spec.a", Message: "is wrong"}, {Code: finding.FieldInvalid, Field: "spec.b", Message: "is wrong"}, {Code: finding.TooManyFaults, Message: "7 more findings are not listed"}}
 	got := refusal(object(t, good), finding.Verdict{Faults: faults})
-	want := "GitLabCore \"gitlab\" is refused, with more than 2 faults:\n* spec.a: is wrong [FieldInvalid]\n* spec.b: is wrong [FieldInvalid]\n* 7 more faults are not listed [TooManyFaults]"
+	want := "GitLabCore \"gitlab\" is refused, with more than 2 findings:\n* spec.a: is wrong [FieldInvalid]\n* spec.b: is wrong [FieldInvalid]\n* 7 more findings are not listed [TooManyFaults]"
 	if diff := cmp.Diff(want, got.Result.Message); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
 	}

@@ -46,7 +46,7 @@ func (c Capabilities) helm() (*chartutil.Capabilities, error) {
 	}
 	version, err := chartutil.ParseKubeVersion(c.KubeVersion)
 	if err != nil {
-		return nil, &Error{Kind: Input, Text: "the Kubernetes version " + c.KubeVersion + " is no version such as v1.37.2", Cause: err}
+		return nil, &Error{Kind: Input, Text: "the Kubernetes version " + c.KubeVersion + " is not a version such as v1.37.2", Cause: err}
 	}
 	if strings.HasPrefix(c.KubeVersion, "v") {
 		// As Helm does against a cluster: a vendor's suffix stays visible to the chart.

@@ -130,7 +130,7 @@ func (p *Prepared) definitions(c *helmchart.Chart, files map[object.Ref]string, 
 			out, files[object.RefOf(u)] = append(out, u), file.Filename
 		}
 		if len(out) > limit {
-			return nil, &Error{Kind: Limit, Template: file.Filename, Text: fmt.Sprintf("the chart carries more than %d definitions", limit)}
+			return nil, &Error{Kind: Limit, Template: file.Filename, Text: fmt.Sprintf("the chart carries more than %d CRDs", limit)}
 		}
 	}
 	object.SortInstall(out)

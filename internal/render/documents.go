@@ -132,7 +132,7 @@ func flatten(content map[string]any) ([]map[string]any, error) {
 	for i, item := range items {
 		object, ok := item.(map[string]any)
 		if !ok {
-			return nil, fmt.Errorf("item %d of the %s is no object", i+1, kind)
+			return nil, fmt.Errorf("item %d of the %s is not an object", i+1, kind)
 		}
 		// The items of a typed list may leave out what the list says.
 		if _, ok := object["kind"]; !ok && kind != "List" {
@@ -156,7 +156,7 @@ func complete(content map[string]any) error {
 	}
 	if metadata, ok := content["metadata"]; ok && metadata != nil {
 		if _, ok := metadata.(map[string]any); !ok {
-			return fmt.Errorf("a %s whose metadata is no map", content["kind"])
+			return fmt.Errorf("a %s whose metadata is not a map", content["kind"])
 		}
 	}
 	return nil

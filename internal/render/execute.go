@@ -1,12 +1,13 @@
 package render
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
@@ -34,39 +35,63 @@ func check(req Request) error {
 	return nil
 }
 
-// execute runs the template engine of Helm 3. Dependency processing and the templates both change what they work on; the chart
-// and the values of the request are spent afterwards.
-func execute(req Request, c *helmchart.Chart) (output, error) {
-	if err := check(req); err != nil {
-		return output{}, err
+// execute runs the templates as the Helm version of the request does. They change its values.
+func (p *Prepared) execute(ctx context.Context, req Request) (output, error) {
+	if req.Helm4 {
+		return p.executeHelm4(ctx, req)
 	}
-	caps, err := req.Capabilities.helm()
+	c, values, err := p.helm3Data(req)
 	if err != nil {
 		return output{}, err
 	}
-	if err := installable(c, caps.KubeVersion.Version); err != nil {
-		return output{}, err
+	out, err := p.runTemplates(ctx, req, templates.Helm3(c, values), c)
+	out.LookedUp = nil // The operator answers lookups, so nothing depends on a guess about them.
+	if err == nil && len(out.lookups) > req.Limits.Lookups {
+		return output{}, &Error{Kind: Limit, Text: fmt.Sprintf("the templates look up %d objects, and at most %d are allowed", len(out.lookups), req.Limits.Lookups)}
 	}
-	if err := chartutil.ProcessDependenciesWithMerge(c, req.Values); err != nil {
-		return output{}, explainValues(c, err)
+	return out, err
+}
+
+// helm3Data returns the chart with its enabled subcharts, and what its templates see.
+func (p *Prepared) helm3Data(req Request) (*helmchart.Chart, chartutil.Values, error) {
+	if err := check(req); err != nil {
+		return nil, nil, err
+	}
+	caps, err := req.Capabilities.helm()
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := installable(p.pristine, caps.KubeVersion.Version); err != nil {
+		return nil, nil, err
+	}
+	c, err := p.processed3.get(p.switches, req.Values, func() (*helmchart.Chart, error) {
+		c := p.copy()
+		return c, chartutil.ProcessDependenciesWithMerge(c, req.Values)
+	})
+	if err != nil {
+		return nil, nil, explainValues(c, err)
 	}
 	options := chartutil.ReleaseOptions{Name: req.Release.Name, Namespace: req.Release.Namespace, Revision: 1, IsInstall: true}
 	values, err := chartutil.ToRenderValuesWithSchemaValidation(c, req.Values, options, caps, true)
 	if err != nil {
-		return output{}, explainValues(c, err)
+		return nil, nil, explainValues(c, err)
 	}
+	return c, values, nil
+}
+
+func (p *Prepared) runTemplates(ctx context.Context, req Request, release *templates.Release, c *helmchart.Chart) (output, error) {
 	lookups := newRecorder(req.Found)
-	files, err := engine.RenderWithClientProvider(c, values, lookups)
-	if err != nil {
-		return output{}, withPaths(explain(err), err, c)
+	ran, err := p.engine.Render(ctx, release, templates.Options{Limit: req.Limits.Output, Lookup: lookups.lookup, Comparable: req.probe})
+	out := output{Output: ran, chart: c, lookups: lookups.keys()}
+	switch {
+	case ctx.Err() != nil:
+		return output{}, canceled()
+	case errors.Is(err, templates.ErrLimit):
+		return output{}, &Error{Kind: Limit, Text: "the templates produce more than " + mebibytes(req.Limits.Output) + " of output"}
+	case err != nil:
+		return out, withPaths(explain(err), err, c)
 	}
-	if err := withinOutput(files, req.Limits.Output); err != nil {
-		return output{}, err
-	}
-	if len(lookups.asked) > req.Limits.Lookups {
-		return output{}, &Error{Kind: Limit, Text: fmt.Sprintf("the templates look up %d objects, and at most %d are allowed", len(lookups.asked), req.Limits.Lookups)}
-	}
-	return output{Output: templates.Output{Files: files}, chart: c, lookups: lookups.keys()}, nil
+	return out, nil
 }
 
 // installable refuses a chart that Helm would not install.
@@ -77,17 +102,6 @@ func installable(c *helmchart.Chart, kubeVersion string) error {
 	if want := c.Metadata.KubeVersion; want != "" && !chartutil.IsCompatibleRange(want, kubeVersion) {
 		return &Error{Kind: Chart, Text: fmt.Sprintf("the chart %s %s needs Kubernetes %s, and the cluster runs %s",
 			c.Name(), c.Metadata.Version, want, kubeVersion), KubeVersions: want}
-	}
-	return nil
-}
-
-func withinOutput(files map[string]string, limit int) error {
-	size := 0
-	for _, text := range files {
-		size += len(text)
-	}
-	if size > limit {
-		return &Error{Kind: Limit, Text: fmt.Sprintf("the chart renders %d bytes, and at most %d are accepted", size, limit)}
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func where(outer, inner frame) string {
 	switch inner.file {
 	case outer.file:
 	case engineName:
-		out.WriteString("in a text that tpl evaluates, ")
+		out.WriteString("in a string that tpl evaluates, ")
 	default:
 		out.WriteString("in " + inner.file + " ")
 	}
@@ -177,7 +177,7 @@ func explainYAML(err error) error {
 		return errors.New("a key that is neither text nor a number")
 	}
 	if ok && !strings.ContainsAny(syntax, "`\n") {
-		return fmt.Errorf("no valid YAML: %s", syntax)
+		return fmt.Errorf("invalid YAML: %s", syntax)
 	}
 	if strings.HasPrefix(text, "json: unsupported value") {
 		return errors.New("a number that is infinite or NaN")

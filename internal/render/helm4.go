@@ -3,7 +3,6 @@ package render
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -23,40 +22,32 @@ func (p *Prepared) executeHelm4(ctx context.Context, req Request) (output, error
 	if err != nil {
 		return output{}, &Error{Kind: Internal, Text: err.Error(), Cause: err}
 	}
-	c := copyChart4(pristine)
-	data, err := p.templateData(req, c)
+	c, data, err := p.helm4Data(req, pristine)
 	if err != nil {
 		return output{}, err
 	}
-	lookups := newRecorder(req.Found)
-	ran, err := p.engine.Render(ctx, c, data, templates.Options{Limit: req.Limits.Output, Lookup: lookups.lookup, Comparable: req.probe})
-	out := output{Output: ran, chart: asHelm3(c), lookups: lookups.keys()}
-	switch {
-	case ctx.Err() != nil:
-		return output{}, canceled()
-	case errors.Is(err, templates.ErrLimit):
-		return output{}, &Error{Kind: Limit, Text: "the templates produce more than " + mebibytes(req.Limits.Output) + " of output"}
-	case err != nil:
-		return out, withPaths(explain(err), err, out.chart)
-	}
-	return out, nil
+	return p.runTemplates(ctx, req, templates.Helm4(ctx, c, data), asHelm3(c))
 }
 
-// templateData processes the dependencies of a chart and returns what its templates see.
-func (p *Prepared) templateData(req Request, c *chart4.Chart) (common.Values, error) {
+// helm4Data returns the chart with its enabled subcharts, and what its templates see.
+func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart, common.Values, error) {
 	if chartutil4.ValidateReleaseName(req.Release.Name) != nil {
-		return nil, &Error{Kind: Input, Text: fmt.Sprintf(
+		return nil, nil, &Error{Kind: Input, Text: fmt.Sprintf(
 			`invalid release name %q (%d characters): Helm allows at most 53 lowercase letters, digits, "-" and "."`, req.Release.Name, len(req.Release.Name))}
 	}
 	version, err := common.ParseKubeVersion(req.Capabilities.KubeVersion)
 	if err != nil {
-		return nil, &Error{Kind: Input, Text: fmt.Sprintf("invalid Kubernetes version %q", req.Capabilities.KubeVersion), Cause: err}
+		return nil, nil, &Error{Kind: Input, Text: fmt.Sprintf("invalid Kubernetes version %q", req.Capabilities.KubeVersion), Cause: err}
 	}
 	if err := installable(p.pristine, version.String()); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if err := chartutil4.ProcessDependencies(c, req.Values); err != nil {
-		return nil, explainValues(asHelm3(c), err)
+	c, err := p.processed4.get(p.switches, req.Values, func() (*chart4.Chart, error) {
+		c := copyChart4(pristine)
+		return c, chartutil4.ProcessDependencies(c, req.Values)
+	})
+	if err != nil {
+		return nil, nil, explainValues(asHelm3(c), err)
 	}
 	capabilities := common.DefaultCapabilities.Copy()
 	capabilities.KubeVersion, capabilities.APIVersions = *version, req.Capabilities.APIVersions
@@ -65,9 +56,9 @@ func (p *Prepared) templateData(req Request, c *chart4.Chart) (common.Values, er
 	options := common.ReleaseOptions{Name: req.Release.Name, Namespace: req.Release.Namespace, Revision: 1, IsInstall: true}
 	data, err := commonutil.ToRenderValuesWithSchemaValidation(c, req.Values, options, capabilities, true)
 	if err != nil {
-		return nil, explainValues(asHelm3(c), err)
+		return nil, nil, explainValues(asHelm3(c), err)
 	}
-	return data, nil
+	return c, data, nil
 }
 
 // asHelm4 converts a loaded chart, which saves parsing it a second time.

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	engine3 "helm.sh/helm/v3/pkg/engine"
 	"helm.sh/helm/v4/pkg/chart/loader/archive"
 	loader4 "helm.sh/helm/v4/pkg/chart/v2/loader"
 	engine4 "helm.sh/helm/v4/pkg/engine"
@@ -45,7 +46,7 @@ func agreesWithHelm4(t *testing.T, req Request) error {
 		t.Fatal(err)
 	}
 	p := mustPrepare(t, req.Chart)
-	data, err := p.templateData(isolate(req), loaded)
+	loaded, data, err := mustPrepare(t, req.Chart).helm4Data(isolate(req), loaded)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,8 +66,27 @@ func agreesWithHelm4(t *testing.T, req Request) error {
 	return wantErr
 }
 
-func TestTemplatesAgreeWithHelm4(t *testing.T) {
+// agreesWithHelm3 compares the operator's render with that of Helm 3's engine.
+func agreesWithHelm3(t *testing.T, req Request) {
+	t.Helper()
+	p := mustPrepare(t, req.Chart)
+	c, data, err := mustPrepare(t, req.Chart).helm3Data(isolate(req))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, wantErr := engine3.Render(c, data)
+	for range 2 {
+		got, err := p.execute(t.Context(), isolate(req))
+		if diff := cmp.Diff(want, got.Files); (err != nil) != (wantErr != nil) || err == nil && diff != "" {
+			t.Fatalf("got error %v, Helm 3 has %v (-helm +ours):\n%s", err, wantErr, diff)
+		}
+	}
+}
+
+func TestTemplatesAgreeWithHelm(t *testing.T) {
 	valid := []string{
+		`{{ toYaml .Values }}{{ toYamlPretty .Values.m }}{{ toToml .Values.m }}{{ toJson .Chart }}{{ toJson .Release }}{{ typeOf .Template }}`,
+		`{{ fromYamlArray "- a" }}{{ fromJsonArray "[1]" }}{{ fromToml "a = 1" }}{{ $_ := set (fromYaml "a: 1") "a" 2 }}{{ fromYaml "a: 1" }}`,
 		``, `{{ toYaml .Values }}{{ mustToYaml .Values }}{{ toYamlPretty .Values }}{{ toToml .Values.m }}{{ toJson .Chart }}{{ .Chart.nothing }}`,
 		`{{ fromYaml "a: [" }}{{ fromYaml "" }}{{ fromYaml "- a" }}{{ (fromYaml "a: 1").a }}{{ fromJson "x" }}{{ fromJson "{\"a\":1}" }}{{ kindOf (fromYaml "") }}`,
 		`{{ fromYamlArray "- a" }}{{ fromJsonArray "[1]" }}{{ fromToml "a = 1" }}{{ durationSeconds "1m" }}{{ durationRoundTo "61s" "1m" }}{{ mustToYaml .Values.no }}`,
@@ -94,6 +114,7 @@ func TestTemplatesAgreeWithHelm4(t *testing.T) {
 				"charts/lib/Chart.yaml":       "{apiVersion: v2, name: lib, version: 1.0.0, type: library}",
 				"charts/lib/templates/_l.tpl": `{{ define "lib" }}lib{{ end }}`, "charts/lib/templates/no.yaml": `{{ broken`,
 			})
+			agreesWithHelm3(t, requestFor(c, nil))
 			if err := agreesWithHelm4(t, helm4Request(c, nil)); (err != nil) != slices.Contains(invalid, text) {
 				t.Errorf("Helm's error is %v", err)
 			}

@@ -76,7 +76,7 @@ func helmRender(tb testing.TB, req Request, c *helmchart.Chart) ([]releaseutil.M
 	if err != nil {
 		tb.Fatal(err)
 	}
-	files, err := engine.RenderWithClientProvider(c, values, newRecorder(req.Found))
+	files, err := engine.RenderWithClientProvider(c, values, foundClient{found: req.Found})
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
-// renderLimit is how long one render may take. The templates of Helm 3 cannot be interrupted: they run on until the program ends.
+// renderLimit is how long one render may take.
 const renderLimit = 30 * time.Second
 
 // InProcess renders in this process. It parses each chart once.

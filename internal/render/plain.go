@@ -24,7 +24,7 @@ func known(cause string) (string, bool) {
 		return field(cause) + " is read from a value that is not set", true
 	case strings.HasPrefix(cause, "can't evaluate field "):
 		name, _, _ := strings.Cut(strings.TrimPrefix(cause, "can't evaluate field "), " in type ")
-		return "looks for " + name + " in a value that is no map", true
+		return "looks for " + name + " in a value that is not a map", true
 	case strings.HasPrefix(cause, "wrong type for value; expected "):
 		want, got, _ := strings.Cut(strings.TrimPrefix(cause, "wrong type for value; expected "), "; got ")
 		return "expected " + typeInWords(want) + ", found " + typeInWords(got), true

@@ -18,9 +18,12 @@ import (
 // good part of its render. Any number of goroutines may share one.
 type Prepared struct {
 	// pristine is never handed to Helm: a render spends the chart it is given.
-	pristine *helmchart.Chart
-	helm4    func() (*chart4.Chart, error)
-	engine   templates.Engine
+	pristine   *helmchart.Chart
+	helm4      func() (*chart4.Chart, error)
+	engine     templates.Engine
+	switches   switchKeys
+	processed3 processed[*helmchart.Chart]
+	processed4 processed[*chart4.Chart]
 	// crds has the decoded documents of each file in a crds folder, by its path.
 	crds sync.Map
 }
@@ -35,7 +38,7 @@ func Prepare(c *chart.Chart) (*Prepared, error) {
 		return nil, &Error{Kind: Chart, Text: err.Error(), Cause: err}
 	}
 	helm4 := sync.OnceValues(func() (*chart4.Chart, error) { return asHelm4(parsed) })
-	return &Prepared{pristine: parsed, helm4: helm4}, nil
+	return &Prepared{pristine: parsed, helm4: helm4, switches: switchKeysOf(parsed)}, nil
 }
 
 // Render renders the prepared chart; the chart of the request is not looked at. It behaves as the function Render does.
@@ -69,12 +72,7 @@ func interruptible[T any](ctx context.Context, work func() (T, error)) (T, error
 
 // render composes the release of a request that nobody else holds.
 func (p *Prepared) render(ctx context.Context, req Request) (result Result, err error) {
-	var out output
-	if req.Helm4 {
-		out, err = p.executeHelm4(ctx, req)
-	} else {
-		out, err = execute(req, p.copy())
-	}
+	out, err := p.execute(ctx, req)
 	if err == nil {
 		result, err = p.compose(req, out)
 	}

@@ -9,13 +9,13 @@ import (
 	"slices"
 )
 
-// Probe returns a digest of what Helm 4 renders for a request, with random values, the time and checksums held constant. Two requests
+// Probe returns a digest of what the templates write for a request, with random values, the time and checksums held constant. Two requests
 // have the same digest if the values in which they differ have no effect. It is cheaper than Render, since nothing is decoded.
 func (p *Prepared) Probe(ctx context.Context, req Request) (string, error) {
 	req = isolate(req)
 	req.probe = true
 	return interruptible(ctx, func() (string, error) {
-		out, err := p.executeHelm4(ctx, req)
+		out, err := p.execute(ctx, req)
 		if err != nil {
 			return "", err
 		}

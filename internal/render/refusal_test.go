@@ -61,7 +61,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a value below text": {
 			template("b: {{ .Values.tls.secret }}"), map[string]any{"tls": "on"},
-			Error{Kind: Template, Template: at, Text: "line 1, at tls.secret: looks for secret in a value that is no map"},
+			Error{Kind: Template, Template: at, Text: "line 1, at tls.secret: looks for secret in a value that is not a map"},
 		},
 		"a function that wants something else": {
 			template("b: {{ upper .Values.tls }}"), map[string]any{"tls": map[string]any{}},
@@ -80,7 +80,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a fault in a text given to tpl does not print the text": {
 			template("a: {{ tpl .Values.text . }}"), map[string]any{"text": "s3cret {{ .Values.x.y }}"},
-			Error{Kind: Template, Template: at, Text: "in a text that tpl evaluates, line 1, at x.y: y is read from a value that is not set"},
+			Error{Kind: Template, Template: at, Text: "in a string that tpl evaluates, line 1, at x.y: y is read from a value that is not set"},
 		},
 		"a template without an end": {
 			template(`{{ define "x" }}{{ include "x" . }}{{ end }}{{ include "x" . }}`), nil,
@@ -92,7 +92,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a document that is no YAML": {
 			template(configMap + "  data: [\n"), nil,
-			Error{Kind: Template, Template: at, Text: "no valid YAML: line 5: did not find expected node content"},
+			Error{Kind: Template, Template: at, Text: "invalid YAML: line 5: did not find expected node content"},
 		},
 		"a document that aliases make huge": {
 			template(configMap + "a: &a " + strings.Repeat("s3cret", 10_000) + "\nb: [" + strings.Repeat("*a,", 1_000) + "]\n"), nil,
@@ -112,7 +112,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"an object whose metadata is text": {
 			template("apiVersion: v1\nkind: ConfigMap\nmetadata: s3cret"), nil,
-			Error{Kind: Template, Template: at, Text: "a ConfigMap whose metadata is no map"},
+			Error{Kind: Template, Template: at, Text: "a ConfigMap whose metadata is not a map"},
 		},
 		"an object without a name": {
 			template("apiVersion: v1\nkind: ConfigMap\n"), nil,
@@ -122,9 +122,9 @@ func TestRefusals(t *testing.T) {
 			template("apiVersion: v1\nkind: ConfigMap\nmetadata: {generateName: c-}"), nil,
 			Error{Kind: Template, Template: at, Text: "a ConfigMap has generateName and no name; only an object with a name of its own can be applied again"},
 		},
-		"a list with something in it that is no object": {
+		"a list with something in it that is not an object": {
 			template("apiVersion: v1\nkind: List\nitems: [{apiVersion: v1, kind: Pod, metadata: {name: p}}, s3cret]"), nil,
-			Error{Kind: Template, Template: at, Text: "item 2 of the List is no object"},
+			Error{Kind: Template, Template: at, Text: "item 2 of the List is not an object"},
 		},
 		"a library": {
 			chartOf(t, map[string]string{"Chart.yaml": "apiVersion: v2\nname: l\nversion: 1.0.0\ntype: library\n"}), nil,

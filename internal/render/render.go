@@ -98,7 +98,7 @@ type Result struct {
 	Lookups []LookupKey
 	// Templates has the file that each object, hook and definition comes from, from the chart's name on. It must not be changed.
 	Templates map[object.Ref]string
-	// LookedUp names the templates that called lookup, and Volatile says that one used randomness or the clock. Both are known for Helm 4 only.
+	// LookedUp names the templates that called lookup, for Helm 4 only. Volatile says that one used randomness or the clock.
 	LookedUp []string
 	Volatile bool
 }
@@ -140,7 +140,7 @@ type Warning struct {
 // Render renders a chart once; who renders the same chart again keeps a Prepared. Values are not checked against the
 // chart's schema here. A failure is an *Error.
 //
-// When ctx ends first, Render returns an Error of kind Canceled at once, but the engine of Helm 3 knows no way to stop:
+// When ctx ends first, Render returns an Error of kind Canceled at once, but a loop that writes nothing cannot be stopped:
 // it goes on in a goroutine of its own, on copies nobody else sees, until its templates are through. A program that ends
 // soon can bear that; a server renders through package sandbox.
 func Render(ctx context.Context, req Request) (Result, error) {

@@ -28,6 +28,21 @@ func (r Result) withinSize(limit int) error {
 		mebibytes(total), mebibytes(limit), name, mebibytes(largest))}
 }
 
+// Size estimates how many bytes of memory the objects, hooks and texts of a result take.
+func (r Result) Size() int {
+	size := len(r.Notes)
+	for _, u := range r.all() {
+		size += sizeOf(u.Object)
+	}
+	for _, w := range r.Warnings {
+		size += valueSize + len(w.Text)
+	}
+	for _, key := range r.Lookups {
+		size += valueSize + len(key.APIVersion) + len(key.Kind) + len(key.Namespace) + len(key.Name)
+	}
+	return size
+}
+
 func mebibytes(n int) string { return fmt.Sprintf("%.1f MiB", float64(n)/(1<<20)) }
 
 // sizeOf estimates how much memory a tree of values takes.

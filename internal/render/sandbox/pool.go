@@ -23,7 +23,7 @@ var (
 )
 
 // errSpent ends a render that used up its processor time.
-var errSpent = errors.New("the processor time is used up")
+var errSpent = errors.New("the CPU time is used up")
 
 // shortRender is how much processor time a render may use in the process that is kept for short ones. GitLab takes less than
 // half of it.
@@ -83,6 +83,7 @@ type Pool struct {
 	config Config
 	turns  *turns.Queue
 	tasks  sync.WaitGroup
+	recent recent
 
 	mu       sync.Mutex
 	idle     []*worker
@@ -136,7 +137,7 @@ func (p *Pool) run(ctx context.Context, q question, req render.Request, by reque
 	}
 	if errors.Is(err, errSpent) {
 		return render.Result{}, &render.Error{Kind: render.Limit, Text: fmt.Sprintf(
-			"the templates need more than the %s of processor time a render may use", p.config.ProcessorTime)}
+			"the templates need more than the %s of CPU time a render may use", p.config.ProcessorTime)}
 	}
 	return rendered, err
 }

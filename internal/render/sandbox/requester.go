@@ -17,6 +17,8 @@ type requester struct {
 	patience time.Duration
 	// secondPatience is its patience once it is known that the render takes long.
 	secondPatience time.Duration
+	// reuses says that an earlier render of the same request will do.
+	reuses bool
 }
 
 // Reconciles renders for those who apply the result. They wait for up to a minute, behind the reviews.
@@ -36,9 +38,10 @@ type Reviews struct{ pool *Pool }
 // ForReviews returns the renderer for admission requests.
 func (p *Pool) ForReviews() Reviews { return Reviews{p} }
 
-// Render renders as Pool.Render does.
+// Render renders as Pool.Render does, or repeats a recent render of the same request.
 func (r Reviews) Render(ctx context.Context, req render.Request) (render.Result, error) {
-	return r.pool.Render(ctx, req)
+	wait := r.pool.config.QueueLimit
+	return r.pool.render(ctx, req, requester{class: turns.Urgent, patience: wait, secondPatience: wait, reuses: true})
 }
 
 // Render renders as render.Render does. The error is a *render.Error, ErrBusy, ErrTimeout or ErrClosed. A render that
@@ -61,7 +64,18 @@ func (p *Pool) render(ctx context.Context, req render.Request, by requester) (re
 	if err != nil {
 		return render.Result{}, err
 	}
-	f, err := p.join(ctx, flightKey{digest, by}, func(ctx context.Context) (render.Result, error) { return p.run(ctx, q, req, by) })
+	if by.reuses {
+		if kept, ok := p.recent.get(digest); ok {
+			return kept, nil
+		}
+	}
+	f, err := p.join(ctx, flightKey{digest, by}, func(ctx context.Context) (render.Result, error) {
+		rendered, err := p.run(ctx, q, req, by)
+		if err == nil && by.reuses {
+			p.recent.put(digest, rendered)
+		}
+		return rendered, err
+	})
 	if err != nil {
 		return render.Result{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"reflect"
 
+	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v4/pkg/chart/common"
 )
 
@@ -23,13 +24,16 @@ func (c copier) deepCopy(value any) (any, error) {
 
 func (c copier) value(value any, depth int) (any, error) {
 	switch v := value.(type) {
-	case nil, string, bool, float64, int, int64, *common.Capabilities:
+	case nil, string, bool, float64, int, int64, *common.Capabilities, *chartutil.Capabilities:
 		return v, nil
 	case map[string]any:
 		return c.table(v, depth)
 	case common.Values:
 		table, err := c.table(v, depth)
 		return common.Values(table), err
+	case chartutil.Values:
+		table, err := c.table(v, depth)
+		return chartutil.Values(table), err
 	case []any:
 		return c.list(v, depth)
 	}

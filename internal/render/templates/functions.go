@@ -1,7 +1,6 @@
 package templates
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,23 +16,23 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// allFunctions returns the template functions of Helm 4, bound to the run.
-func (r *run) allFunctions(ctx context.Context) template.FuncMap {
+// allFunctions returns the template functions of Helm, bound to the run.
+func (r *run) allFunctions(e *Engine) template.FuncMap {
 	all := sprig.TxtFuncMap()
 	delete(all, "env")
 	delete(all, "expandenv")
-	for name := range strings.FieldsSeq(helmFunctions) {
-		all[name] = func(arguments ...any) (any, error) { return callHelm(ctx, name, arguments...) }
+	for name := range strings.FieldsSeq(r.release.functions) {
+		all[name] = func(arguments ...any) (any, error) { return r.release.call(name, arguments...) }
 	}
 	has, _ := all["has"].(func(any, any) bool)
 	deepCopy, _ := all["mustDeepCopy"].(func(any) (any, error))
 	maps.Copy(all, template.FuncMap{
-		"include": r.include, "tpl": r.tpl, "lookup": r.lookup, noteAPI: r.noteAPI, "required": required, "toYaml": toYAML,
+		"include": r.include, "tpl": r.tpl, "lookup": r.lookup, noteAPI: r.noteAPI, "required": required, "toYaml": e.yaml,
 		"keys": sortedKeys, "values": sortedValues, "deepCopy": copier{deepCopy}.deepCopy, "mustDeepCopy": copier{deepCopy}.deepCopy,
 		"fail":          func(message string) (string, error) { return "", refusalError(message) },
 		"getHostByName": func(string) string { return "" },
-		"fromYaml":      decoder(ctx, "fromYaml", values.YAMLToJSON),
-		"fromJson":      decoder(ctx, "fromJson", func(text []byte) ([]byte, error) { return text, nil }),
+		"fromYaml":      r.decoder("fromYaml", func(text []byte) ([]byte, error) { return e.fromYAML.convert(text, values.YAMLToJSON) }),
+		"fromJson":      r.decoder("fromJson", func(text []byte) ([]byte, error) { return text, nil }),
 		"has": func(needle, list any) bool {
 			if _, ok := list.(common.VersionSet); ok {
 				r.noteAPI(fmt.Sprint(needle))
@@ -44,7 +43,7 @@ func (r *run) allFunctions(ctx context.Context) template.FuncMap {
 	r.watchVolatile(all)
 	r.bound(all)
 	if r.options.Comparable {
-		makeComparable(all)
+		makeComparable(all, e.yaml)
 	}
 	return all
 }
@@ -108,14 +107,18 @@ func required(message string, value any) (any, error) {
 	return value, nil
 }
 
-// toYAML gives an empty string for what has no YAML form, as in Helm.
-func toYAML(value any) string {
-	text, _ := yaml.Marshal(value)
+// yaml is toYaml. It gives an empty string for what has no YAML form, as in Helm.
+func (e *Engine) yaml(value any) string {
+	data, err := json.Marshal(value)
+	if err != nil {
+		return ""
+	}
+	text, _ := e.toYAML.convert(data, yaml.JSONToYAML)
 	return strings.TrimSuffix(string(text), "\n")
 }
 
 // decoder returns fromYaml or fromJson. Helm puts its error message into the result, so bad input is left to it.
-func decoder(ctx context.Context, name string, toJSON func([]byte) ([]byte, error)) func(string) (any, error) {
+func (r *run) decoder(name string, toJSON func([]byte) ([]byte, error)) func(string) (any, error) {
 	return func(text string) (any, error) {
 		data, err := toJSON([]byte(text))
 		if _, ok := errors.AsType[*values.ExpansionError](err); ok {
@@ -123,7 +126,7 @@ func decoder(ctx context.Context, name string, toJSON func([]byte) ([]byte, erro
 		}
 		out := map[string]any{}
 		if err != nil || json.Unmarshal(data, &out) != nil {
-			return callHelm(ctx, name, text)
+			return r.release.call(name, text)
 		}
 		return out, nil
 	}

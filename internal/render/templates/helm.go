@@ -1,61 +1,60 @@
 package templates
 
 import (
-	"context"
 	"errors"
 	"fmt"
+	"path"
 	"strconv"
 	"strings"
-	"text/template"
-
-	"helm.sh/helm/v4/pkg/chart/common"
-	chart "helm.sh/helm/v4/pkg/chart/v2"
-	"helm.sh/helm/v4/pkg/engine"
 )
 
-// scopesOf has Helm build the dot of the chart and of each subchart, and returns them by .Template.BasePath.
-func scopesOf(ctx context.Context, c *chart.Chart, values common.Values) (map[string]common.Values, error) {
-	scopes := map[string]common.Values{}
-	helm := engine.Engine{CustomTemplateFuncs: template.FuncMap{"keep": func(basePath string, dot common.Values) string {
-		scopes[basePath] = dot
-		return ""
-	}}}
-	if _, err := helm.RenderWithContext(ctx, withTemplate(c, "{{ keep .Template.BasePath . }}"), values); err != nil {
+// Release is a chart with its values, as one major version of Helm presents them to templates.
+type Release struct {
+	files []file
+	// helm runs Helm's own engine on the chart, with one template in place of those of the chart and of each subchart.
+	helm func(template string) error
+	// about is .Release, which all charts share.
+	about map[string]any
+	// enter sets .Template in the dot of a chart.
+	enter func(dot any, f file)
+	// functions are those of Helm that are left to its engine, and evaluate runs a template there with some values.
+	functions string
+	evaluate  func(template string, values map[string]any) error
+}
+
+// file is a template under the path it has in a release. A subchart with two aliases has two.
+type file struct {
+	name, basePath string
+	source         *[]byte
+}
+
+func (r *Release) add(chartPath, chartType, name string, source *[]byte) {
+	if isPartial(name) || !strings.EqualFold(chartType, "library") {
+		r.files = append(r.files, file{path.Join(chartPath, name), chartPath + "/templates", source})
+	}
+}
+
+// scopes has Helm build the dot of the chart and of each subchart, and returns them by .Template.BasePath.
+func (r *Release) scopes() (map[string]any, error) {
+	scopes := map[string]any{}
+	r.about["scopes"] = scopes
+	defer delete(r.about, "scopes")
+	if err := r.helm("{{ $_ := set .Release.scopes .Template.BasePath . }}"); err != nil {
 		return nil, fmt.Errorf("prepare the template data: %w", err)
 	}
 	return scopes, nil
 }
 
-// withTemplate returns a copy of a chart in which it and its subcharts have one template only.
-func withTemplate(c *chart.Chart, text string) *chart.Chart {
-	out := &chart.Chart{Metadata: c.Metadata, Files: c.Files, Templates: []*common.File{{Name: "templates/t", Data: []byte(text)}}}
-	for _, sub := range c.Dependencies() {
-		out.AddDependency(withTemplate(sub, text))
-	}
-	return out
-}
-
-// helmFunctions are those that Helm adds to Sprig's and that callHelm provides.
-const helmFunctions = "toToml mustToToml fromToml mustToYaml toYamlPretty fromYamlArray fromJsonArray mustToDuration durationSeconds " +
-	"durationMilliseconds durationMicroseconds durationNanoseconds durationMinutes durationHours durationDays durationWeeks " +
-	"durationRoundTo durationTruncateTo"
-
-// callHelm calls one of Helm's template functions. They are not exported, so it takes a template of one line.
-func callHelm(ctx context.Context, name string, arguments ...any) (any, error) {
-	words, named := append(make([]string, 0, 1+len(arguments)), name), common.Values{}
+// call calls one of Helm's template functions. They are not exported, so it takes a template of one line.
+func (r *Release) call(name string, arguments ...any) (any, error) {
+	words, named := append(make([]string, 0, 1+len(arguments)), name), map[string]any{}
 	for i, argument := range arguments {
 		key := "a" + strconv.Itoa(i)
 		words, named[key] = append(words, ".Values."+key), argument
 	}
-	var result any
-	helm := engine.Engine{CustomTemplateFuncs: template.FuncMap{"keep": func(value any) string {
-		result = value
-		return ""
-	}}}
-	c := withTemplate(&chart.Chart{Metadata: &chart.Metadata{Name: "call"}}, "{{ "+strings.Join(words, " ")+" | keep }}")
-	if _, err := helm.RenderWithContext(ctx, c, common.Values{"Values": named}); err != nil {
+	if err := r.evaluate("{{ $_ := "+strings.Join(words, " ")+` | set .Values "result" }}`, named); err != nil {
 		_, cause, _ := strings.Cut(err.Error(), ">:")
 		return nil, errors.New(strings.TrimPrefix(strings.TrimSpace(cause), "error calling "+name+": "))
 	}
-	return result, nil
+	return named["result"], nil
 }

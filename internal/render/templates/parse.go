@@ -16,7 +16,7 @@ func (e *Engine) add(r *run, f file) error {
 	parsed, ok := cached.(trees)
 	if !ok {
 		var err error
-		if parsed, err = r.parse(f.name, string(f.source.Data)); err != nil {
+		if parsed, err = r.parse(f.name, string(*f.source)); err != nil {
 			position, cause, _ := strings.Cut(strings.TrimPrefix(err.Error(), "template: "), ": ")
 			return fmt.Errorf("parse error at (%s): %s", position, cause)
 		}

@@ -10,9 +10,6 @@ import (
 	"strings"
 	"sync"
 	"text/template"
-
-	"helm.sh/helm/v4/pkg/chart/common"
-	chart "helm.sh/helm/v4/pkg/chart/v2"
 )
 
 // Options are the settings of one render.
@@ -42,29 +39,23 @@ var ErrLimit = errors.New("output limit exceeded")
 
 // Engine renders one chart any number of times, also concurrently. The zero value is ready.
 type Engine struct {
-	parsed sync.Map // file to its trees, by template name
+	parsed           sync.Map // file to its trees, by template name
+	toYAML, fromYAML memo
 }
 
-// file is a template under the path it has in a release. A subchart with two aliases has two.
-type file struct {
-	name, basePath string
-	source         *common.File
-}
-
-// Render executes the templates of a chart whose dependencies are processed. Errors have the wording of text/template, or that of Helm for
+// Render executes the templates of a release. Errors have the wording of text/template, or that of Helm for
 // parse errors, fail and required.
-func (e *Engine) Render(ctx context.Context, c *chart.Chart, values common.Values, options Options) (out Output, err error) {
+func (e *Engine) Render(ctx context.Context, release *Release, options Options) (out Output, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("rendering template failed: %v", cause)
 		}
 	}()
-	scopes, err := scopesOf(ctx, c, values)
+	scopes, err := release.scopes()
 	if err != nil {
 		return Output{}, err
 	}
-	r := newRun(ctx, options)
-	files := filesOf(c)
+	r, files := e.newRun(ctx, release, options), release.files
 	// Deeper charts come first, so that a parent's definition replaces theirs.
 	slices.SortStableFunc(files, func(a, b file) int {
 		return cmp.Or(strings.Count(b.name, "/")-strings.Count(a.name, "/"), strings.Compare(b.name, a.name))
@@ -78,24 +69,11 @@ func (e *Engine) Render(ctx context.Context, c *chart.Chart, values common.Value
 	return r.out, err
 }
 
-func filesOf(c *chart.Chart) []file {
-	var out []file
-	for _, sub := range c.Dependencies() {
-		out = append(out, filesOf(sub)...)
-	}
-	root := c.ChartFullPath()
-	for _, t := range c.Templates {
-		if isPartial(t.Name) || !strings.EqualFold(c.Metadata.Type, "library") {
-			out = append(out, file{name: path.Join(root, t.Name), basePath: root + "/templates", source: t})
-		}
-	}
-	return out
-}
-
 func isPartial(name string) bool { return strings.HasPrefix(path.Base(name), "_") }
 
 // run is the state of one render.
 type run struct {
+	release   *Release
 	options   Options
 	canceled  func() error
 	functions template.FuncMap
@@ -112,22 +90,22 @@ type run struct {
 // rootName is what Helm calls the template set, and any string given to tpl.
 const rootName = "gotpl"
 
-func newRun(ctx context.Context, options Options) *run {
-	r := &run{options: options, canceled: ctx.Err, depth: map[string]int{}, out: Output{Files: map[string]string{}}}
-	r.functions = r.allFunctions(ctx)
+func (e *Engine) newRun(ctx context.Context, release *Release, options Options) *run {
+	r := &run{release: release, options: options, canceled: ctx.Err, depth: map[string]int{}, out: Output{Files: map[string]string{}}}
+	r.functions = r.allFunctions(e)
 	r.set = template.New(rootName).Option("missingkey=zero").Funcs(r.functions)
 	return r
 }
 
 // all executes the files. One that fails after a lookup may work in a cluster, so the failure of any other one is preferred.
-func (r *run) all(files []file, scopes map[string]common.Values) error {
+func (r *run) all(files []file, scopes map[string]any) error {
 	var uncertain error
 	for _, f := range files {
 		if isPartial(f.name) {
 			continue
 		}
 		scope := scopes[f.basePath]
-		scope["Template"] = common.Values{"Name": f.name, "BasePath": f.basePath}
+		r.release.enter(scope, f)
 		r.lookedUp, r.out.APIs = false, nil
 		text, err := r.execute(r.set.Lookup(f.name), scope)
 		if r.lookedUp {

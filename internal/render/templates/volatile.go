@@ -21,7 +21,7 @@ func (r *run) watchVolatile(all template.FuncMap) {
 }
 
 // makeComparable replaces the volatile functions by constant ones. Checksums too: charts take them of all values, used or not.
-func makeComparable(all template.FuncMap) {
+func makeComparable(all template.FuncMap, toYAML func(any) string) {
 	constant := strings.Repeat("0", 64)
 	for name := range strings.FieldsSeq(randomOfLength + " sha1sum sha256sum sha512sum adler32sum") {
 		all[name] = func(any) string { return constant }

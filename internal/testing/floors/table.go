@@ -83,8 +83,8 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/kube/definition", floor: 2, nature: pure},
 		{path: "internal/kube/hazard", floor: 2, nature: pure},
 		{path: "internal/lint/replay", floor: 2, nature: pure},
-		// Helm's lookup seam names a type of the dynamic client, and the scheme knows the built-in kinds; neither makes a client.
-		{path: "internal/render", floor: 2, nature: pure, also: []string{"k8s.io/client-go/dynamic", "k8s.io/client-go/kubernetes/scheme"}},
+		// The scheme knows the built-in kinds, and makes no client.
+		{path: "internal/render", floor: 2, nature: pure, also: []string{"k8s.io/client-go/kubernetes/scheme"}},
 		{path: "internal/repo/argosource", floor: 2, nature: pure},
 		{path: "internal/runtime/apply", floor: 2, nature: effect},
 		{path: "webhooks", floor: 2, nature: door, also: []string{

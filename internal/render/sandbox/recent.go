@@ -1,0 +1,60 @@
+package sandbox
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// recentSize bounds the kept renders, as render.Result.Size estimates them. That is about a dozen of GitLab's.
+const recentSize = 32 << 20
+
+// recent keeps the last renders of admission requests, so that a dry run, the apply after it and the next update share them.
+// Reconciles never read it: what they apply may need fresh random values.
+type recent struct {
+	mu sync.Mutex
+	// renders are in the order of their last use, the latest last.
+	renders []keptRender
+	size    int
+}
+
+type keptRender struct {
+	digest string
+	result render.Result
+	size   int
+}
+
+func (r *recent) get(digest string) (render.Result, bool) {
+	r.mu.Lock()
+	i := r.index(digest)
+	if i < 0 {
+		r.mu.Unlock()
+		return render.Result{}, false
+	}
+	kept := r.renders[i]
+	r.renders = append(slices.Delete(r.renders, i, i+1), kept)
+	r.mu.Unlock()
+	return kept.result.DeepCopy(), true
+}
+
+func (r *recent) put(digest string, result render.Result) {
+	kept := keptRender{digest: digest, size: max(result.Size(), recentSize/1000)}
+	if kept.size > recentSize/4 {
+		return
+	}
+	kept.result = result.DeepCopy()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.index(digest) >= 0 {
+		return
+	}
+	for r.size += kept.size; r.size > recentSize; r.renders = slices.Delete(r.renders, 0, 1) {
+		r.size -= r.renders[0].size
+	}
+	r.renders = append(r.renders, kept)
+}
+
+func (r *recent) index(digest string) int {
+	return slices.IndexFunc(r.renders, func(kept keptRender) bool { return kept.digest == digest })
+}
