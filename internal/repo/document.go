@@ -53,6 +53,11 @@ func documents(s source) []*Document {
 		d.setUnreadable(1, "the file is UTF-16 without a byte order mark; save it as UTF-8")
 		return []*Document{d}
 	}
+	if !bytes.Contains(s.text, []byte("\n")) && bytes.Contains(s.text, []byte("\r---")) && bytes.Contains(s.text, []byte("kind:")) {
+		d := &Document{File: s.name}
+		d.setUnreadable(1, "its lines end in CR alone, so kubectl reads only the first document; save it with LF or CRLF")
+		return []*Document{d}
+	}
 	chunks, ok := jsonChunks(s.text)
 	if !ok {
 		chunks = yamlChunks(s.text)

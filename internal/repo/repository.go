@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -71,77 +70,8 @@ func (l Location) Display(file string) string {
 	return filepath.ToSlash(full)
 }
 
-// withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could print what it is given as a value.
-type withoutGit struct {
-	fs.FS
-
-	// plain holds the directories that are known not to be links.
-	plain *sync.Map
-}
-
-// Stat describes a file without opening it.
-func (f withoutGit) Stat(name string) (fs.FileInfo, error) {
-	if f.leadsToGit(name) {
-		return nil, &fs.PathError{Op: "stat", Path: name, Err: fs.ErrNotExist}
-	}
-	return fs.Stat(f.FS, name) //nolint:wrapcheck // a file system hands on the error of the one below it
-}
-
-// Open opens a file.
-func (f withoutGit) Open(name string) (fs.File, error) {
-	if f.leadsToGit(name) {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
-	}
-	return f.FS.Open(name) //nolint:wrapcheck // a file system hands on the error of the one below it
-}
-
-// ReadDir lists a folder.
-func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
-	if f.leadsToGit(name) {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
-	}
-	entries, err := fs.ReadDir(f.FS, name)
-	return slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name() == gitFolder }), err
-}
-
-const (
-	gitFolder = ".git"
-	// maxLinks is how many links may lead on to each other.
-	maxLinks = 20
-)
-
-// leadsToGit reports whether a path leads into the folder of Git, by its names or by links.
-func (f withoutGit) leadsToGit(name string) bool {
-	at, links := ".", 0
-	for parts := strings.Split(name, "/"); len(parts) > 0; {
-		next := path.Join(at, parts[0])
-		if strings.EqualFold(parts[0], gitFolder) {
-			return true
-		}
-		parts = parts[1:]
-		if _, plain := f.plain.Load(next); plain {
-			at = next
-			continue
-		}
-		info, err := fs.Lstat(f.FS, next)
-		if err == nil && info.IsDir() {
-			f.plain.Store(next, true)
-		}
-		if err != nil || info.Mode()&fs.ModeSymlink == 0 {
-			at = next
-			continue
-		}
-		target, err := fs.ReadLink(f.FS, next)
-		if links++; err != nil || links > maxLinks {
-			return true
-		}
-		parts = append(strings.Split(filepath.ToSlash(target), "/"), parts...)
-	}
-	return false
-}
-
-// findSources reads the sources of charts from all files.
-func (r *Snapshot) findSources() []*Document {
+// findGroup reads the resources of an API group from all files.
+func (r *Snapshot) findGroup(group string) []*Document {
 	var out []*Document
 	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -153,11 +83,11 @@ func (r *Snapshot) findSources() []*Document {
 			return nil
 		}
 		text, err := fs.ReadFile(r.Files, name)
-		if err != nil || !bytes.Contains(build.UTF8(text), []byte(groupSource)) {
+		if err != nil || !bytes.Contains(build.UTF8(text), []byte(group)) {
 			return nil //nolint:nilerr // as above
 		}
 		for _, d := range documents(source{name: r.Display(name), text: text}) {
-			if GroupOf(d.GetAPIVersion()) == groupSource {
+			if GroupOf(d.GetAPIVersion()) == group {
 				out = append(out, d)
 			}
 		}

@@ -48,23 +48,27 @@ type Snapshot struct {
 
 	options  Options
 	clusters map[string]*Cluster
+	// consumed are the files that builds have read.
+	consumed map[string]bool
 	// generators are the resources that a controller makes a Secret or ConfigMap from, by the name of that.
 	generators map[string]*Document
 	// located holds the documents of each file that a finding points into.
 	located sync.Map
-	// sources are the chart sources of all files.
-	sources func() []*Document
+	// sources are the chart sources of all files, and appliers their Flux Kustomizations.
+	sources, appliers func() []*Document
 }
 
 // Load reads and builds the paths, which are written as on a command line. The error for a missing path wraps fs.ErrNotExist.
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
 	r := &Snapshot{Location: options.Location, Files: withoutGit{files, &sync.Map{}}, options: options}
-	r.sources = sync.OnceValue(r.findSources)
+	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(groupSource) })
+	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(groupFluxKustomize) })
 	r.options.Repositories = r.resolver()
 	built, err := r.buildOverlays(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
+	r.consumed = built.Consumed
 	sources, err := r.read(paths)
 	if err != nil {
 		return nil, err

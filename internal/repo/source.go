@@ -85,6 +85,9 @@ func (r *Snapshot) readPath(p string, add func(source)) error {
 			return fs.SkipDir
 		case entry.IsDir() && build.IsChart(dir, name):
 			name, s.name, s.chart = path.Join(name, "Chart.yaml"), path.Join(display, "Chart.yaml"), true
+		case inside && r.consumed[full] && !entry.IsDir():
+			found++
+			return nil
 		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)):
 			return nil
 		}
@@ -117,7 +120,7 @@ func (r *Snapshot) readFile(dir fs.FS, name, display string) ([]byte, error) {
 		return nil, nil //nolint:nilerr // a link may lead anywhere
 	}
 	if !info.Mode().IsRegular() || info.Size() > maxFileSize {
-		r.logf("skipped %q: it is no file of at most %d MiB", display, maxFileSize>>20)
+		r.logf("skipped %q: it is not a file of at most %d MiB", display, maxFileSize>>20)
 		return nil, nil
 	}
 	text, err := fs.ReadFile(dir, name)

@@ -164,7 +164,7 @@ func TestAFaultyFileIsReportedAndTheRestIsBuilt(t *testing.T) {
 	}, "apps")
 	named(t, result, "HelmRelease", "web")
 	want := []Problem{
-		{File: "apps/broken.yaml", Line: 2, Name: "apps", Message: "apps/broken.yaml is no valid YAML (line 2): mapping values are not allowed in this context"},
+		{File: "apps/broken.yaml", Line: 2, Name: "apps", Message: "apps/broken.yaml is not valid YAML (line 2): mapping values are not allowed in this context"},
 		{File: "apps/kustomization.yaml", Line: 3, Name: "apps", Message: `resource "absent.yaml" not found`},
 		{File: "apps/kustomization.yaml", Line: 6, Name: "apps", Message: `patch "gone.yaml" not found`},
 	}

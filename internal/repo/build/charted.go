@@ -65,6 +65,9 @@ func (r *run) addCharted() {
 		if namespace := namespaces[dir]; namespace != "" {
 			resource.Object["namespace"] = namespace
 		}
+		if keys := r.laterKeys(r.folders[dir]); len(keys) > 0 {
+			resource.Object["patchedLater"] = keys
+		}
 		r.result.Resources = append(r.result.Resources, resource)
 		r.result.Consumed[r.folders[dir].file] = true
 	}

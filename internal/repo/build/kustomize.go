@@ -140,13 +140,11 @@ func strayPath(k types.Kustomization) string {
 func read(found resmap.ResMap) ([]resource, error) {
 	out := make([]resource, 0, found.Size())
 	for _, r := range found.Resources() {
-		data, err := r.MarshalJSON()
-		if err != nil {
-			return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
-		}
-		next := resource{kind: r.GetKind(), name: r.OrgId().Name}
-		if err := jsonnumbers.Unmarshal(data, &next.object); err != nil {
-			return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
+		next := resource{kind: r.GetKind(), name: r.OrgId().Name, object: directObject(r.YNode())}
+		if next.object == nil {
+			if data, err := r.MarshalJSON(); err != nil || jsonnumbers.Unmarshal(data, &next.object) != nil {
+				return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())
+			}
 		}
 		out = append(out, next)
 	}

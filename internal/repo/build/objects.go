@@ -129,6 +129,9 @@ func (v variables) set(name, value string, encoded bool) {
 
 // plainObject reads a document of a file as the API server would.
 func plainObject(root *nodes.Node) (map[string]any, error) {
+	if object := directObject(root); object != nil {
+		return object, nil
+	}
 	text, err := nodes.Marshal(bare(root))
 	if err != nil {
 		return nil, fmt.Errorf("read a document: %w", err)

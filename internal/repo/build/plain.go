@@ -107,12 +107,28 @@ func every[T any](items []T, holds func(T) bool) bool {
 }
 
 // resources reads a file as Kustomize does, and reports whether that is all Kustomize would do to it.
-func (f *file) resources() (out []built, ok bool) {
+func (f *file) resources() ([]built, bool) {
+	if bytes.Contains(f.text, []byte("config.kubernetes.io/")) || bytes.Contains(f.text, []byte("config.k8s.io/")) {
+		return nil, false
+	}
+	// Kustomize splits a file by its own rules, which agree with YAML's for bare separators.
+	bare := bytes.Count(f.text, []byte("\n---")) == bytes.Count(f.text, []byte("\n---\n")) && !bytes.Contains(f.text, []byte("\n..."))
+	ordinary := bare && !isUTF16(f.text) && (len(f.roots) == 1 || !bytes.ContainsAny(f.text, "&\r"))
+	out := make([]built, len(f.roots))
+	for i, root := range f.roots {
+		if out[i] = (built{directResource(root), writtenIn(f.place(), root)}); out[i].object == nil || !ordinary {
+			return f.readByKustomize()
+		}
+	}
+	return out, true
+}
+
+func (f *file) readByKustomize() (out []built, ok bool) {
 	kustomizeState.Lock()
 	defer kustomizeState.Unlock()
 	defer func() { ok = recover() == nil && ok }()
 	read, err := provider.NewDefaultDepProvider().GetResourceFactory().SliceFromBytes(f.text)
-	if err != nil || len(read) != len(f.roots) || bytes.Contains(f.text, []byte("config.kubernetes.io/")) || bytes.Contains(f.text, []byte("config.k8s.io/")) {
+	if err != nil || len(read) != len(f.roots) {
 		return nil, false
 	}
 	for i, resource := range read {

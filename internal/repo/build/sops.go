@@ -14,6 +14,9 @@ func isEncrypted(value string) bool {
 	if strings.Contains(value, sopsMark) {
 		return true
 	}
+	if len(value) < len(sopsMark) || strings.ContainsAny(value[:len(sopsMark)], " .-:") {
+		return false
+	}
 	decoded, err := base64.StdEncoding.DecodeString(value)
 	return err == nil && strings.Contains(string(decoded), sopsMark)
 }

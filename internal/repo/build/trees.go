@@ -49,11 +49,12 @@ func sameKeys(a, b map[string]any) bool {
 // leaves returns the paths of the strings that match.
 func leaves(value any, path values.Path, matches func(string) bool) []values.Path {
 	var out []values.Path
+	if !anyString(value, matches) { // Most have none, and need neither sorting nor paths.
+		return nil
+	}
 	switch v := value.(type) {
 	case string:
-		if matches(v) {
-			out = append(out, path)
-		}
+		out = append(out, path)
 	case map[string]any:
 		for _, key := range sortedKeys(v) {
 			out = append(out, leaves(v[key], extend(path, key), matches)...)
@@ -68,21 +69,21 @@ func leaves(value any, path values.Path, matches func(string) bool) []values.Pat
 
 // mentions reports whether a key or a string of an object contains a text.
 func mentions(value any, part string) bool {
+	return anyString(value, func(s string) bool { return strings.Contains(s, part) })
+}
+
+func anyString(value any, matches func(string) bool) bool {
 	switch v := value.(type) {
 	case string:
-		return strings.Contains(v, part)
+		return matches(v)
 	case map[string]any:
 		for key, below := range v {
-			if strings.Contains(key, part) || mentions(below, part) {
+			if matches(key) || anyString(below, matches) {
 				return true
 			}
 		}
 	case []any:
-		for _, below := range v {
-			if mentions(below, part) {
-				return true
-			}
-		}
+		return slices.ContainsFunc(v, func(below any) bool { return anyString(below, matches) })
 	}
 	return false
 }

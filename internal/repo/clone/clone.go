@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/Masterminds/semver/v3"
 
@@ -89,7 +90,28 @@ func (c *Cache) Clone(url, ref string) (files fs.FS, stale bool, err error) {
 	if err != nil {
 		return nil, false, fmt.Errorf("cannot be fetched: %w", err)
 	}
+	if string(last) != id {
+		prune(folder, pointer, string(last))
+	}
 	return files, false, nil
+}
+
+// prune removes the commits of a repository that no ref points to. The previous one and those fetched within a day stay, since
+// another run may be reading them.
+func prune(folder, pointer, previous string) {
+	newest, err := os.Stat(pointer)
+	entries, _ := os.ReadDir(folder)
+	used := map[string]bool{previous: true}
+	for _, entry := range entries {
+		id, _ := os.ReadFile(filepath.Join(folder, entry.Name()))
+		used[string(id)] = true
+	}
+	for _, entry := range entries {
+		info, gone := entry.Info()
+		if err == nil && gone == nil && info.IsDir() && !used[info.Name()] && newest.ModTime().Sub(info.ModTime()) > 24*time.Hour {
+			_ = os.RemoveAll(filepath.Join(folder, info.Name()))
+		}
+	}
 }
 
 func (c *Cache) fetched(url, id, folder string) (fs.FS, error) {

@@ -8,8 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -107,5 +109,26 @@ func TestOnlyHTTPSAndSSHAreFetched(t *testing.T) {
 	}
 	if _, err := os.Stat(marker); err == nil {
 		t.Error("a URL started a program")
+	}
+}
+
+func TestSupersededCommitsAreRemoved(t *testing.T) {
+	dir, server := served(t)
+	options := Options{Folder: t.TempDir(), Pull: true, PlainHTTP: true}
+	var kept []string
+	for i, ref := range []string{"v1.0.0", "main", "main", "main", "main"} {
+		commit(t, dir, "v3.0."+strconv.Itoa(i))
+		if _, _, err := New(t.Context(), options).Clone(server.URL+"/.git", ref); err != nil {
+			t.Fatal(err)
+		}
+		kept, _ = filepath.Glob(filepath.Join(options.Folder, "*", "*", "objects"))
+		for _, objects := range kept {
+			if err := os.Chtimes(filepath.Dir(objects), time.Unix(1, 0), time.Unix(1, 0)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if options.Pull = false; len(kept) != 3 || version(New(t.Context(), options).Clone(server.URL+"/.git", "v1.0.0")) != "v1.0.0" {
+		t.Errorf("want the tag and the last two commits of the branch, got %q", kept)
 	}
 }

@@ -1,0 +1,111 @@
+package repo
+
+import (
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+)
+
+const (
+	gitFolder = ".git"
+	// maxLinks is how many links may lead on to each other.
+	maxLinks = 20
+)
+
+// withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could print what it is given as a value.
+// It lists each folder once, and answers from those lists whether a file exists.
+type withoutGit struct {
+	fs.FS
+	// listed maps a folder to its entries.
+	listed *sync.Map
+}
+
+// Stat describes a file without opening it.
+func (f withoutGit) Stat(name string) (fs.FileInfo, error) {
+	entry, visible := f.find(name)
+	switch {
+	case !visible:
+		return nil, &fs.PathError{Op: "stat", Path: name, Err: fs.ErrNotExist}
+	case entry != nil:
+		return entry.Info() //nolint:wrapcheck // a file system returns the error of the one below it
+	}
+	return fs.Stat(f.FS, name) //nolint:wrapcheck // as above
+}
+
+// Open opens a file.
+func (f withoutGit) Open(name string) (fs.File, error) {
+	if _, visible := f.find(name); !visible {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	return f.FS.Open(name) //nolint:wrapcheck // as in Stat
+}
+
+// ReadDir lists a folder.
+func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
+	if _, visible := f.find(name); !visible {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	entries, err := f.list(name)
+	return slices.Clone(entries), err
+}
+
+func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
+	if known, ok := f.listed.Load(dir); ok {
+		return known.([]fs.DirEntry), nil
+	}
+	entries, err := fs.ReadDir(f.FS, dir)
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), gitFolder) })
+	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
+	if err == nil {
+		f.listed.Store(dir, entries)
+	}
+	return entries, err //nolint:wrapcheck // as in Stat
+}
+
+// find reports whether a path may be read. It also returns the entry of one that goes through no link.
+func (f withoutGit) find(name string) (entry fs.DirEntry, visible bool) {
+	at := "."
+	for part := range strings.SplitSeq(name, "/") {
+		if entry != nil && !entry.IsDir() || part == "." || part == ".." || part == "" {
+			return nil, !f.leadsToGit(name)
+		}
+		entries, err := f.list(at)
+		if err != nil {
+			return nil, !f.leadsToGit(name)
+		}
+		i, found := slices.BinarySearchFunc(entries, part, func(e fs.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
+		if !found {
+			return nil, false
+		}
+		entry, at = entries[i], path.Join(at, part)
+	}
+	if entry.Type()&fs.ModeSymlink != 0 {
+		return nil, !f.leadsToGit(name)
+	}
+	return entry, true
+}
+
+// leadsToGit reports whether a path leads into the folder of Git, by its names or by links.
+func (f withoutGit) leadsToGit(name string) bool {
+	at, links := ".", 0
+	for parts := strings.Split(name, "/"); len(parts) > 0; {
+		next := path.Join(at, parts[0])
+		if strings.EqualFold(parts[0], gitFolder) {
+			return true
+		}
+		parts = parts[1:]
+		if info, err := fs.Lstat(f.FS, next); err != nil || info.Mode()&fs.ModeSymlink == 0 {
+			at = next
+			continue
+		}
+		target, err := fs.ReadLink(f.FS, next)
+		if links++; err != nil || links > maxLinks {
+			return true
+		}
+		parts = append(strings.Split(filepath.ToSlash(target), "/"), parts...)
+	}
+	return false
+}
