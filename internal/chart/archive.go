@@ -75,7 +75,7 @@ const byteOrderMark = "\xEF\xBB\xBF"
 func readArchive(packed []byte, b *budget) ([]File, error) {
 	unzipped, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
-		return nil, problem(ErrUnreadable, "it is no gzip archive")
+		return nil, problem(ErrUnreadable, "it is not a gzip archive")
 	}
 	var files []File
 	entries := tar.NewReader(meter{from: unzipped, budget: b})

@@ -65,7 +65,7 @@ func Open(fsys fs.FS, name string, limits Limits) (*Chart, error) {
 	case path.Ext(name) != ".tgz":
 		return nil, nil
 	case !info.Mode().IsRegular():
-		return nil, problem(ErrNoFile, "it is no regular file")
+		return nil, problem(ErrNoFile, "it is not a regular file")
 	case info.Size() > limits.Packed:
 		return nil, problem(ErrTooLarge, "it is larger than %d MiB", limits.Packed>>20)
 	}

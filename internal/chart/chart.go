@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"weak"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
@@ -35,6 +36,9 @@ type Chart struct {
 	limits Limits
 	packed []byte // a gzipped tar; nil when the chart was made from files
 	files  []File // in name order; nil when packed is set
+
+	// unpacked saves decompressing the archive again until the next garbage collection.
+	unpacked atomic.Pointer[weak.Pointer[[]File]]
 
 	loading sync.Mutex
 	loaded  weak.Pointer[helmchart.Chart]
@@ -79,6 +83,7 @@ func FromArchive(packed []byte, limits Limits) (*Chart, error) {
 		return nil, err
 	}
 	c.packed = packed
+	c.unpacked.Store(new(weak.Make(&files)))
 	return c, nil
 }
 
@@ -105,10 +110,26 @@ func (c *Chart) Files() []File {
 	if c.packed == nil {
 		return slices.Clone(c.files)
 	}
+	if files := c.unpacked.Load().Value(); files != nil {
+		return slices.Clone(*files)
+	}
 	files, err := readArchive(c.packed, newBudget(c.limits))
 	if err != nil {
 		// The same bytes were read under the same limits when the chart was made.
 		panic(fmt.Sprintf("chart %s: %v", c.Ref, err))
+	}
+	c.unpacked.Store(new(weak.Make(&files)))
+	return slices.Clone(files)
+}
+
+// AllFiles returns the files of the chart, followed by those inside its packed subcharts.
+func (c *Chart) AllFiles() []File {
+	files := c.Files()
+	for i := 0; i < len(files); i++ {
+		if isSubchartArchive(files[i].Name) {
+			inner, _ := readArchive(files[i].Data, newBudget(c.limits)) // It was read when the chart was made.
+			files = append(files, inner...)
+		}
 	}
 	return files
 }
@@ -117,10 +138,8 @@ func (c *Chart) Files() []File {
 // *Problem: values.yaml and the subcharts are parsed only here.
 func (c *Chart) Helm() (*helmchart.Chart, error) {
 	files := c.Files()
-	if c.packed == nil {
-		for i := range files {
-			files[i].Data = bytes.Clone(files[i].Data)
-		}
+	for i := range files {
+		files[i].Data = bytes.Clone(files[i].Data)
 	}
 	loaded, err := load(files)
 	if err != nil {

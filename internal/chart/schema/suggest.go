@@ -22,7 +22,8 @@ func Nearest(wrong string, names []string) string {
 
 // misspelled reports whether a name is another one but for a letter, or for its case and separators. Of short names many are.
 func misspelled(name, other string) bool {
-	return len(name) > 4 && (distance(name, other, 1) == 1 || withoutSeparators(name) == withoutSeparators(other))
+	swapped := len(name) == 4 && len(other) == 4 && strings.Trim(name, other)+strings.Trim(other, name) == ""
+	return (len(name) > 4 || swapped) && (distance(name, other, 1) == 1 || withoutSeparators(name) == withoutSeparators(other))
 }
 
 // withoutSeparators makes names equal that differ only in how their words are joined.

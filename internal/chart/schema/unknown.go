@@ -119,9 +119,30 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 					return err
 				}
 			}
+		case s.rendered:
+			s.inItems(written[key], path)
 		}
 	}
 	return nil
+}
+
+// inItems nominates the near misses among the keys of list items. Defaults rarely show an item, so the templates decide.
+func (s *unknownFinder) inItems(value any, at values.Path) {
+	items, _ := value.([]any)
+	for i, item := range items {
+		s.inItems(item, join(at, strconv.Itoa(i)))
+	}
+	table, _ := value.(map[string]any)
+	for _, key := range sortedKeys(table) {
+		if len(s.found) >= maxHints {
+			return
+		}
+		if path := join(at, key); s.isRead(path, nil) {
+			s.inItems(table[key], path)
+		} else if near := Nearest(key, s.namesRead(at)); near != "" && table[near] == nil {
+			s.unknown(path, false, func() []string { return []string{near} }, nil)
+		}
+	}
 }
 
 // isRead reports whether a template reads a key. One that is read only as any key of its map is still a mistake where it is
