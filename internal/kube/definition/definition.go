@@ -25,7 +25,7 @@ import (
 )
 
 // ErrNoSchema is a definition with a version that has no schema, which nothing can be checked against.
-var ErrNoSchema = errors.New("the definition has a version without a schema")
+var ErrNoSchema = errors.New("the CRD has a version without a schema")
 
 // Set is a number of resource definitions, compiled once. It is immutable and safe for concurrent use.
 type Set struct {
@@ -55,7 +55,7 @@ func New(crdYAML ...[]byte) (*Set, error) {
 			err = json.Unmarshal(text, &crd)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("read a resource definition: %w", err)
+			return nil, fmt.Errorf("read a CRD: %w", err)
 		}
 		for i := range crd.Spec.Versions {
 			if !crd.Spec.Versions[i].Served {
@@ -63,7 +63,7 @@ func New(crdYAML ...[]byte) (*Set, error) {
 			}
 			k, err := compile(&crd, &crd.Spec.Versions[i])
 			if err != nil {
-				return nil, fmt.Errorf("compile the definition %s, version %s: %w", crd.Name, crd.Spec.Versions[i].Name, err)
+				return nil, fmt.Errorf("compile CRD %s, version %s: %w", crd.Name, crd.Spec.Versions[i].Name, err)
 			}
 			set.kinds[k.gvk] = k
 		}

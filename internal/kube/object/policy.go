@@ -24,7 +24,7 @@ func NeverApplied(m Meta) (why string, yes bool) {
 	case IsRBAC(gvk):
 		return "roles and bindings are provisioned by the cluster administrator, never by the Operator", true
 	case IsDefinition(gvk):
-		return "definitions are installed by the cluster administrator, never by the Operator", true
+		return "CRDs are installed by the cluster administrator, never by the Operator", true
 	}
 	return "", false
 }
