@@ -63,7 +63,7 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 		crds = tools.CRDs(ctx)
 	}
 	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
-		found, gvk := objectcheck.Check(ctx, u, target), u.GroupVersionKind()
+		found, gvk := tools.Passed.Check(ctx, u, target), u.GroupVersionKind()
 		if tools.CRDs == nil { // A live cluster says itself what it serves.
 			found = append(found, objectcheck.Served(u, target)...)
 		}
@@ -173,6 +173,8 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 	switch {
 	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(h.Events, deploys) }):
 		return p.Warn("the hook runs only on deletion or rollback")
+	case r.mayBePatched(p.Path):
+		return p.Warn("a patch of an overlay may correct it")
 	case copied && !p.Missing:
 	case r.Applier == Helm && (!traced || empty):
 		return p.Warn("the chart may be installed with further values")
@@ -184,6 +186,14 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
 	}
 	return p.Problem
+}
+
+// mayBePatched reports whether a later patch deletes something, or names a field or a map around it. Nearly all name the outer ones.
+func (r Release) mayBePatched(field values.Path) bool {
+	outer := []string{"metadata", "spec", "template", "containers", "0"}
+	return slices.ContainsFunc(r.PatchedLater, func(key string) bool {
+		return key == "$patch" || slices.Contains(field, key) && !slices.Contains(outer, key)
+	})
 }
 
 func deploys(event string) bool {

@@ -55,7 +55,7 @@ func (r Release) problems(tools Tools, err error) []problem {
 	case render.Canceled, render.Internal:
 		one.severity, one.text = finding.Warning, "not rendered completely, so the templates are not checked: "+e.Text
 	case render.Limit:
-		one.text = "rendering with these values passes a limit: " + e.Text
+		one.text = "render limit exceeded: " + e.Text
 	case render.Chart:
 		one.field = r.Fields.Chart
 	case render.Template, render.Values, render.Input:

@@ -35,6 +35,8 @@ type Release struct {
 	Applier Applier
 	// Target says how it applies them.
 	Target objectcheck.Target
+	// PatchedLater are the keys named by patches that the applier adds and a render does not.
+	PatchedLater []string
 }
 
 // Applier is the program that applies the objects of a release.
@@ -66,6 +68,8 @@ type Tools struct {
 	Renderer Renderer
 	// CRDs looks up those of a live cluster. It is nil offline, where they are known only once all releases are rendered.
 	CRDs CRDSource
+	// Passed may be nil.
+	Passed *objectcheck.Passed
 }
 
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
@@ -101,18 +105,18 @@ func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []fin
 	if err != nil {
 		return nil, r.traced(ctx, tools, err), err
 	}
-	return &rendered, append(r.invalidObjects(ctx, tools, rendered), r.objectFaults(rendered)...), nil
+	return &rendered, append(r.invalidObjects(ctx, tools, rendered), r.objectFaults(ctx, tools, rendered)...), nil
 }
 
 // objectFaults says what the rendered objects show, whichever program applies them.
-func (r Release) objectFaults(rendered render.Result) []finding.Fault {
+func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
 	var out []finding.Fault
 	for _, w := range rendered.Warnings {
 		if w.Reason == render.DuplicateKey {
 			out = append(out, Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template)))
 		}
 	}
-	out = append(out, r.scaledTwice(rendered.Objects)...)
+	out = append(out, r.scaledTwice(ctx, tools, rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {
 		out = append(out, Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(
 			"chart %s renders %s more than once with these values; one would overwrite the other", r.Chart.Ref, ref)))
@@ -121,8 +125,9 @@ func (r Release) objectFaults(rendered render.Result) []finding.Fault {
 }
 
 // scaledTwice warns of workloads whose replicas are set by the chart and by an autoscaler it renders as well.
-func (r Release) scaledTwice(objects []*unstructured.Unstructured) []finding.Fault {
+func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstructured.Unstructured) []finding.Fault {
 	var out []finding.Fault
+	var symptoms []Symptom
 	for _, autoscaler := range objects {
 		target, _ := object.ScaleTarget(autoscaler)
 		for _, o := range objects {
@@ -134,8 +139,16 @@ func (r Release) scaledTwice(objects []*unstructured.Unstructured) []finding.Fau
 			if r.Applier != Operator {
 				format = "%[3]s %[4]s sets spec.replicas and is also scaled by %[1]s %[2]s; applying the release can reset it to %[5]v"
 			}
-			out = append(out, Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format+"; remove one of the two from the values",
-				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)))
+			f := Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format+"; remove one of the two from the values",
+				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas))
+			out, symptoms = append(out, f), append(symptoms, Symptom{Object: o, Field: values.Path{"spec", "replicas"}, Quick: true})
+		}
+	}
+	if r.Applier != Operator {
+		for i, cause := range r.Locate(ctx, tools, symptoms) {
+			if cause != nil {
+				out[i] = out[i].At(r.Effective.Origin(cause))
+			}
 		}
 	}
 	return out

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -106,10 +107,11 @@ func (x *experiment) same(ctx context.Context, batch []schema.Suspect, edit func
 }
 
 func tableAt(table map[string]any, path values.Path) map[string]any {
-	for _, key := range path {
-		table, _ = table[key].(map[string]any)
+	value, depth := objectcheck.Nearest(table, path)
+	if found, ok := value.(map[string]any); ok && depth == len(path) {
+		return found
 	}
-	return table
+	return nil
 }
 
 const probeMark = "probe"

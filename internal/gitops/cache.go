@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -17,9 +18,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Store keeps bytes by key for later runs of the same build. It may lose them. Keys and values can hold secrets.
+// Store keeps bytes by key for later runs of the same build. It may lose them. Keys can hold secrets.
 type Store interface {
 	Get(key []byte) ([]byte, bool)
 	Put(key, value []byte)
@@ -32,7 +34,13 @@ type Cache struct {
 	TimedOut atomic.Bool
 	// running has a mutex for the digest of each key, so that identical releases of several clusters render once.
 	running sync.Map
+	// private has the checks that hold Secret values, by the digest of their key. They last for this run only.
+	private     sync.Map
+	privateSize atomic.Int64
 }
+
+// maxPrivate bounds Cache.private, in bytes.
+const maxPrivate = 64 << 20
 
 // omitted hides the field of the same name in an embedded struct from JSON. Fields that such a struct gains are included by default.
 type omitted struct{}
@@ -76,7 +84,7 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values)
 	lock.(*sync.Mutex).Lock()
 	defer lock.(*sync.Mutex).Unlock()
 	var stored storedCheck
-	if data, found := c.Store.Get(key); found && jsonnumbers.Unmarshal(data, &stored) == nil {
+	if data, found := c.get(key); found && jsonnumbers.Unmarshal(data, &stored) == nil {
 		return stored.restore(r, req, known), nil
 	}
 	out, err := r.checkPostRendered(ctx, req)
@@ -85,10 +93,36 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values)
 	}
 	if err == nil && ctx.Err() == nil && !watch.timedOut.Load() && !slices.ContainsFunc(out.Faults, transient) {
 		if data, err := json.Marshal(storedOf(out)); err == nil {
-			c.Store.Put(key, data)
+			c.put(key, data, out.holdsSecrets())
 		}
 	}
 	return out, err
+}
+
+func (c *Cache) get(key []byte) ([]byte, bool) {
+	if data, ok := c.private.Load(sha256.Sum256(key)); ok {
+		return data.([]byte), true
+	}
+	return c.Store.Get(key)
+}
+
+func (c *Cache) put(key, data []byte, private bool) {
+	if !private {
+		c.Store.Put(key, data)
+	} else if c.privateSize.Add(int64(len(data))) <= maxPrivate {
+		c.private.Store(sha256.Sum256(key), data)
+	}
+}
+
+// holdsSecrets reports whether a release reads values from a Secret, has a value that outputs mask, or renders a Secret with data.
+func (c Checked) holdsSecrets() bool {
+	masked := func(leaf values.Leaf) bool {
+		return leaf.Origin.Sensitive || strings.Contains(fmt.Sprint(values.Concealed(leaf.Path, leaf.Value)), "[masked]")
+	}
+	return slices.ContainsFunc(c.Effective.Leaves(), masked) ||
+		c.Rendered != nil && slices.ContainsFunc(chartcheck.WithHooks(*c.Rendered), func(u *unstructured.Unstructured) bool {
+			return u.GetKind() == "Secret" && len(fields(u.Object).sub("data"))+len(fields(u.Object).sub("stringData")) > 0
+		})
 }
 
 type probingRenderer interface {

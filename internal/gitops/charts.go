@@ -46,9 +46,9 @@ func (r Release) Unchecked(err error) []finding.Fault {
 		Message: "the values are not checked: " + finding.WithoutCredentials(err.Error()),
 	}
 	if missing, ok := errors.AsType[*UnreadError](err); ok && missing.Remote {
-		why.Remedy = "use --pull, or put it into the directory of --charts"
+		why.Remedy = "use --pull or --charts DIR"
 	} else if ok && missing.Failed {
-		why.Remedy = "check the connection and Helm's credentials, or put it into the directory of --charts"
+		why.Remedy = "check the connection and Helm's credentials, or use --charts DIR"
 	}
 	if r.Chart.Unresolved != "" {
 		why.Unchecked, why.Remedy = cmp.Or(r.Chart.Cause, why.Unchecked), cmp.Or(r.Chart.Remedy, why.Remedy)
@@ -151,7 +151,7 @@ func (c Charts) named(ctx context.Context, q chart.Query, unresolved string) (*c
 	case len(available) > 0:
 		return nil, notHere("%v", q.Missing(available))
 	}
-	return nil, notHere("chart %s of %s not found", q, q.Repository)
+	return nil, notHere("chart %s (%s) is not available locally", q, q.Repository)
 }
 
 // inCatalogue returns the chart that a query selects, or nil and the versions there are.

@@ -47,7 +47,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	out := Checked{Values: r.Values(req.Chart)}
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
-		Applier: r.Applier, Target: TargetOf(r.Resource),
+		Applier: r.Applier, Target: TargetOf(r.Resource), PatchedLater: r.PostRender.Later,
 	}
 	release.Target.KubeVersion, release.Target.VersionAssumed = req.Capabilities.KubeVersion, req.KubeVersionAssumed
 	if undecided(r.Key.Name, true) {
@@ -70,7 +70,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		}
 		found = softened(found, without, fieldsOf(out.Effective, variable))
 	}
-	found = provisional(found, out.Missing)
+	found = Provisional(found, out.Missing)
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
 	return out, nil
 }
@@ -183,8 +183,8 @@ func softened(faults, without []finding.Fault, unknown []string) []finding.Fault
 	return finding.Soften(faults, "; this may change once the variables of the values are known", uncertain)
 }
 
-// provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.
-func provisional(faults []finding.Fault, missing []string) []finding.Fault {
+// Provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.
+func Provisional(faults []finding.Fault, missing []string) []finding.Fault {
 	return finding.Soften(faults, "; this may change once "+strings.Join(missing, ", ")+" is known", func(f finding.Fault) bool {
 		return len(missing) > 0 && (f.NeedsMoreValues() || f.Code == finding.RenderFailed || f.Code == finding.DuplicateObject)
 	})

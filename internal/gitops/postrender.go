@@ -28,6 +28,8 @@ type PostRender struct {
 	SkipsHooks bool
 	// Partial says that the applier runs other steps before these, so a step that fails here may work there.
 	Partial bool
+	// Later are the keys named by the patches of other overlays, which are not applied here.
+	Later []string
 }
 
 // PostRenderStep is one run of Kustomize.
@@ -48,7 +50,7 @@ func fluxPostRender(spec fields) PostRender {
 
 func kustomizePostRender(file, entry fields) PostRender {
 	out := PostRender{Partial: file["components"] != nil || file["patchesStrategicMerge"] != nil || file["patchesJson6902"] != nil}
-	out.SkipsHooks = entry.is("skipHooks")
+	out.SkipsHooks, out.Later = entry.is("skipHooks"), file.texts("patchedLater")
 	out.add("patches", fields{"patches": file["patches"], "images": file["images"]})
 	return out
 }

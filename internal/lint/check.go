@@ -72,8 +72,10 @@ func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*
 			e.Release, o.Skipped = nil, false // What remains is about the resource itself.
 		}
 		e.Unchanged = o.Skipped
-		e.Unrendered = !o.Skipped && !r.NoRender && e.Release != nil && e.Release.GitOps != nil && e.Release.Rendered == nil
-		e.Add(o.Faults...)
+		if !o.Skipped && !r.NoRender && e.Release != nil && e.Release.GitOps != nil {
+			e.Rendered, e.Unrendered = e.Release.Rendered != nil, e.Release.Rendered == nil
+		}
+		e.Add(e.belowUnknownValues(o.Faults)...)
 		below, err := r.rendered(ctx, e, levels)
 		if err != nil {
 			return nil, err
@@ -81,6 +83,18 @@ func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*
 		out = append(append(out, e), below...)
 	}
 	return out, nil
+}
+
+// belowUnknownValues turns into warnings what the unknown values of an applier or a parent release may resolve. softenGuesses does so
+// below a chart that nothing installs.
+func (e *Entry) belowUnknownValues(faults []finding.Fault) []finding.Fault {
+	if (finding.Verdict{Faults: faults}).Refused() && e.snapshot.MayGetValues(e.Document) {
+		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
+	}
+	for above := e.Parent; above != nil && !e.Guessed(); above = above.Parent {
+		faults = gitops.Provisional(faults, above.Release.Missing)
+	}
+	return faults
 }
 
 func (e *Entry) with(release *Release) *Entry {
@@ -93,7 +107,7 @@ func (r *run) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	r.slots <- struct{}{}
 	defer func() { <-r.slots }()
 	c := r.clusters[e.Cluster]
-	req := Request{Target: c.Target, Object: e.Object, Resources: c.Resources, NoRender: r.NoRender}
+	req := Request{Target: c.Target, Object: e.Object, Resources: c.Resources, NoRender: r.NoRender, entry: e}
 	if r.Policies != nil {
 		req.Policies = r.Policies(e.Cluster, e.Object.GetNamespace())
 	}
@@ -113,10 +127,15 @@ func (r *run) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) ([
 		return nil, nil
 	}
 	var children []*Entry
+	beside := siblingsOf(parent.Release)
 	for _, u := range gitops.Installing(Objects(parent.Release.Manifest().Objects)) {
+		if u.GetKind() == "HelmRelease" && u.GetNamespace() == "" { // Its references start from where Helm puts it.
+			u = u.DeepCopy()
+			u.SetNamespace(parent.Release.Key.Namespace)
+		}
 		name := r.Checkers.resource(u)
 		if !slices.ContainsFunc(slices.Concat(levels...), func(above *Entry) bool { return *above.Resource == *name }) {
-			children = append(children, &Entry{Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u, snapshot: r.snapshot})
+			children = append(children, &Entry{Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u, snapshot: r.snapshot, siblings: beside})
 		}
 	}
 	if len(children) > 0 && len(levels) > maxDepth {

@@ -37,6 +37,8 @@ type Request struct {
 	Policies policy.Set
 	// Skip, if not nil, is asked for each release once its chart is open and its values are merged.
 	Skip func(*Release) bool
+
+	entry *Entry
 }
 
 // Outcome is what a Checker found for one release, or for a resource that has none.

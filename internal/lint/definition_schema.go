@@ -15,7 +15,7 @@ import (
 func DefinitionSchema(definitions func() ([][]byte, error), u *unstructured.Unstructured) (map[string]any, error) {
 	files, err := definitions()
 	if err != nil {
-		return nil, fmt.Errorf("read the resource definitions: %w", err)
+		return nil, fmt.Errorf("read the CRDs: %w", err)
 	}
 	for _, file := range files {
 		var definition struct {
@@ -31,13 +31,13 @@ func DefinitionSchema(definitions func() ([][]byte, error), u *unstructured.Unst
 			err = json.Unmarshal(text, &definition)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("read a resource definition: %w", err)
+			return nil, fmt.Errorf("read a CRD: %w", err)
 		}
 		if definition.Spec.Names.Kind == u.GetKind() {
 			return complete(definition.Spec.Versions[0].Schema.OpenAPIV3Schema, u), nil
 		}
 	}
-	return nil, fmt.Errorf("there is no definition of %s", u.GetKind())
+	return nil, fmt.Errorf("no CRD for %s", u.GetKind())
 }
 
 // complete adds what the API server knows without the definition: the names of the kind, its metadata, and that there are no other

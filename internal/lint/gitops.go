@@ -36,7 +36,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, own, err := k.Cache.CheckAll(ctx, req.Object, req.Resources, charts, gitops.Request{
+	found, own, err := k.Cache.CheckAll(ctx, req.Object, renderedFacts{req.Resources, req.entry}, charts, gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
 	}, func(o gitops.Outcome) bool { return req.Skip != nil && req.Skip(releaseOf(o)) })
 	if len(found) == 0 {

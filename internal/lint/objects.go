@@ -21,6 +21,7 @@ import (
 type ObjectChecks struct {
 	given   *definition.Catalog
 	bundled *gitopscrds.Bundle
+	passed  *objectcheck.Passed
 	// chartSizes holds the compressed size of each chart by its digest.
 	chartSizes sync.Map
 }
@@ -28,7 +29,7 @@ type ObjectChecks struct {
 // NewObjectChecks returns the checks with CRDs that every cluster has besides those it installs.
 func NewObjectChecks(crds []*unstructured.Unstructured) (*ObjectChecks, error) {
 	bundled, err := gitopscrds.Open()
-	return &ObjectChecks{given: definition.NewCatalog(crds...), bundled: bundled}, err
+	return &ObjectChecks{given: definition.NewCatalog(crds...), bundled: bundled, passed: objectcheck.NewPassed()}, err
 }
 
 // Step checks one cluster.
@@ -100,7 +101,7 @@ func (c *entryCheck) inCluster(ctx context.Context, u *unstructured.Unstructured
 	if objectcheck.BuiltIn(u.GroupVersionKind()) {
 		return objectcheck.PodSecurity(u, at.labels(namespaceOf(u, namespace)), t)
 	}
-	return objectcheck.CheckCustom(ctx, u, c.schema(u, at), t)
+	return c.passed.CheckCustom(ctx, u, c.schema(u, at), t)
 }
 
 func (c *entryCheck) rendered(ctx context.Context) {
@@ -146,7 +147,10 @@ func (c *entryCheck) manifest(ctx context.Context) {
 		t.KubeVersion, t.VersionAssumed = c.inv.Capabilities.KubeVersion, c.inv.KubeVersionAssumed
 		t.Literal = literal(d)
 		t.Fragment = t.Fragment || (by == nil && (isGitOps(u) || !c.described(u, at)))
-		found := slices.Concat(objectcheck.Served(u, t), objectcheck.Check(ctx, u, t), c.inCluster(ctx, u, destinationOf(by).Namespace, at, t))
+		found := slices.Concat(objectcheck.Served(u, t), c.passed.Check(ctx, u, t), c.inCluster(ctx, u, destinationOf(by).Namespace, at, t))
+		if by == nil && d.Built == nil && !c.described(u, at) { // Backstage and other tools use the same form with more metadata.
+			found = slices.DeleteFunc(found, func(p objectcheck.Problem) bool { return p.Code == finding.FieldUnknown })
+		}
 		if c.count(u, at) || len(found) > 0 {
 			e.Skipped = false
 		}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -74,7 +75,8 @@ func (c Checkers) InNamespace(u *unstructured.Unstructured) *unstructured.Unstru
 }
 
 func (c Checkers) namespace(u *unstructured.Unstructured) string {
-	if checker := c.For(u.GroupVersionKind()); u.GetNamespace() != "" || checker != nil && !checker.Namespaced(u.GetKind()) {
+	checker := c.For(u.GroupVersionKind())
+	if u.GetNamespace() != "" || checker == nil && object.LooksClusterScoped(u) || checker != nil && !checker.Namespaced(u.GetKind()) {
 		return u.GetNamespace()
 	}
 	return repo.DefaultNamespace

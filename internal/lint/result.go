@@ -53,12 +53,13 @@ type Entry struct {
 	Skipped bool
 	// Unchanged says that Options.Skip left the release out.
 	Unchanged bool
-	// Unrendered says that a Flux, Argo CD or Kustomize release should have been rendered and was not.
-	Unrendered bool
+	// Rendered says that a Flux, Argo CD or Kustomize release was rendered, and Unrendered that it should have been and was not.
+	Rendered, Unrendered bool
 	// Failure says why the check did not finish.
 	Failure error
 
 	snapshot *repo.Snapshot
+	siblings siblings
 }
 
 // Release is a chart with its values. Chart, Rendered and Check are dropped after the Steps, unless Options.Keep is set.
@@ -135,7 +136,7 @@ func (e *Entry) Locate(f finding.Fault) repo.Position { return e.locate(f).Posit
 
 func (e *Entry) locate(f finding.Fault) repo.Located {
 	for at := e; at.Parent != nil; at = at.Parent {
-		f = at.Parent.Release.GitOps.Within(at.Object, f, at.Parent.Release.Effective)
+		f = at.inParent(f)
 	}
 	return repo.Located{Position: e.snapshot.Locate(e.Document, f), Fault: f}
 }

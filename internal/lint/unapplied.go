@@ -34,10 +34,13 @@ func (l layout) apart(d *repo.Document) bool {
 	return d.File != "" && len(l.releases) > 0 && !l.releases[path.Dir(d.File)]
 }
 
+// IsSampleFolder reports whether a folder of that name usually holds files that no cluster gets.
+func IsSampleFolder(name string) bool {
+	return slices.Contains([]string{"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack"}, name)
+}
+
 func isSample(file string) bool {
-	return slices.ContainsFunc(strings.Split(path.Dir(file), "/"), func(folder string) bool {
-		return slices.Contains([]string{"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack"}, folder)
-	})
+	return slices.ContainsFunc(strings.Split(path.Dir(file), "/"), IsSampleFolder)
 }
 
 // applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other

@@ -134,7 +134,7 @@ func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: fault
 
 // enforced says whose decision a refusal is, and who else waits for it.
 func enforced(u *unstructured.Unstructured) finding.Fault {
-	message := fmt.Sprintf("%s has the label %s=%s; the value warn lets the release pass", u.GetNamespace(), LabelGate, GateEnforce)
+	message := fmt.Sprintf(`rejected because namespace %s is labelled %s=%s; set the label to "warn" to allow the release`, u.GetNamespace(), LabelGate, GateEnforce)
 	if name := u.GetLabels()[labelKustomization]; name != "" {
 		message += "; until it passes, Flux applies no other resource of Kustomization " + name
 	}

@@ -23,6 +23,9 @@ type Revision struct {
 	Options  lint.Options
 	// CRDs are known to every cluster, in addition to those that it applies.
 	CRDs []*unstructured.Unstructured
+
+	// digests holds those of clusters by name, and of releases by document.
+	digests *sync.Map
 }
 
 // Comparison is the outcome of Run.
@@ -48,6 +51,7 @@ type change struct {
 
 // Run checks what differs between two revisions. It renders the releases whose inputs changed, and those needed to judge them.
 func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
+	base.digests, head.digests = &sync.Map{}, &sync.Map{}
 	selected, err := survey(ctx, base)
 	if err != nil {
 		return nil, err

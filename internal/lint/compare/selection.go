@@ -8,11 +8,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path"
 	"regexp"
 	"strings"
 	"sync"
-
-	helmchart "helm.sh/helm/v3/pkg/chart"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
@@ -32,7 +31,10 @@ type selection struct {
 func survey(ctx context.Context, base Revision) (*selection, error) {
 	s, options := &selection{}, base.Options
 	options.Steps = nil
-	options.Only = func(d *repo.Document) bool { return !repo.IsOperatorGroup(repo.GroupOf(d.GetAPIVersion())) }
+	options.Only = func(d *repo.Document) bool {
+		group := repo.GroupOf(d.GetAPIVersion())
+		return group == repo.GroupApps || !repo.IsOperatorGroup(group)
+	}
 	options.Skip = func(e *lint.Entry) bool {
 		s.inBase.Store(base.signature(e), true)
 		return !s.declaresReleases(e.Release)
@@ -98,9 +100,21 @@ func (s *selection) widen(c *Comparison) bool {
 
 // signature is equal for releases with the same inputs that the same chain of resources applies.
 func (r Revision) signature(e *lint.Entry) string {
+	if e.Parent != nil || e.Object.GetKind() != "HelmRelease" {
+		return r.sign(e)
+	}
+	signature, known := r.digests.Load(e.Document) // It has one release, which each run asks about.
+	if !known {
+		signature = r.sign(e)
+		r.digests.Store(e.Document, signature)
+	}
+	return signature.(string)
+}
+
+func (r Revision) sign(e *lint.Entry) string {
 	sum, release := sha256.New(), e.Release
 	inputs := []any{
-		e.Cluster, r.Options.Cluster(e.Cluster), resourceOf(e).Object, release.Effective.Values(), release.Missing,
+		e.Cluster, r.target(e.Cluster), resourceOf(e).Object, release.Effective.Values(), release.Missing,
 		r.Snapshot.Cluster(e.Cluster).Resource("", "Namespace", "", release.Key.Namespace),
 	}
 	for at := e; at != nil; at = at.Parent {
@@ -122,6 +136,16 @@ func (r Revision) signature(e *lint.Entry) string {
 		}
 	}
 	return string(sum.Sum(nil))
+}
+
+// target returns a digest of what is known about the API server of a cluster.
+func (r Revision) target(cluster string) string {
+	digest, known := r.digests.Load(cluster)
+	if !known {
+		digest = fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, r.Options.Cluster(cluster))))
+		r.digests.Store(cluster, digest)
+	}
+	return digest.(string)
 }
 
 // writeFolder stands in for the digest of a chart that cannot be opened, such as one whose dependencies are missing.
@@ -157,29 +181,26 @@ func namesRelease(text string) bool {
 func (s *selection) scan(c *chart.Chart) *contents {
 	stored, _ := s.charts.LoadOrStore(c.Digest, sync.OnceValue(func() *contents {
 		found := &contents{groups: map[string]bool{}}
-		if loaded, err := c.Helm(); err == nil {
-			found.add(loaded, regexp.MustCompile(`^(?:- )?(apiVersion|group): *["']?([a-z0-9-]+\.[a-z0-9.-]+)`))
+		group := regexp.MustCompile(`^(?:- )?(apiVersion|group): *["']?([a-z0-9-]+\.[a-z0-9.-]+)`)
+		for _, file := range c.AllFiles() {
+			if ext := path.Ext(file.Name); ext != ".tgz" && ext != ".md" && path.Base(file.Name) != "values.schema.json" {
+				found.add(string(file.Data), group)
+			}
 		}
 		return found
 	}))
 	return stored.(func() *contents)()
 }
 
-func (c *contents) add(loaded *helmchart.Chart, group *regexp.Regexp) {
-	for _, file := range loaded.Raw {
-		if strings.HasPrefix(file.Name, "charts/") || strings.HasSuffix(file.Name, ".md") {
+func (c *contents) add(text string, group *regexp.Regexp) {
+	defines := strings.Contains(text, "CustomResourceDefinition")
+	c.releases = c.releases || namesRelease(text)
+	for line := range strings.Lines(text) {
+		if !strings.Contains(line, "apiVersion:") && !strings.Contains(line, "group:") {
 			continue
 		}
-		text := string(file.Data)
-		defines := strings.Contains(text, "CustomResourceDefinition")
-		c.releases = c.releases || namesRelease(text)
-		for line := range strings.Lines(text) {
-			if found := group.FindStringSubmatch(strings.TrimSpace(line)); found != nil {
-				c.groups[strings.Clone(found[2])] = c.groups[found[2]] || defines && found[1] == "group"
-			}
+		if found := group.FindStringSubmatch(strings.TrimSpace(line)); found != nil {
+			c.groups[strings.Clone(found[2])] = c.groups[found[2]] || defines && found[1] == "group"
 		}
-	}
-	for _, dependency := range loaded.Dependencies() {
-		c.add(dependency, group)
 	}
 }

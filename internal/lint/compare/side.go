@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -162,7 +162,7 @@ func (r *release) nodesOf(rendered *render.Result) []*node {
 
 // newNode gives an object the namespace that it has in the cluster, so that spelling out the default changes nothing.
 func newNode(u *unstructured.Unstructured, e *lint.Entry, namespace string) *node {
-	if namespace = cmp.Or(u.GetNamespace(), namespace); clusterScoped(u) {
+	if namespace = cmp.Or(u.GetNamespace(), namespace); object.LooksClusterScoped(u) {
 		namespace = ""
 	}
 	if metadata, ok := u.Object["metadata"].(map[string]any); ok && namespace != u.GetNamespace() {
@@ -171,14 +171,4 @@ func newNode(u *unstructured.Unstructured, e *lint.Entry, namespace string) *nod
 		u.SetNamespace(namespace)
 	}
 	return &node{Unstructured: u, id: identify(u.Object), entry: e}
-}
-
-// clusterScoped goes by naming conventions, since the CRD of a kind may be unknown. It is exact for the kinds that hold data.
-func clusterScoped(u *unstructured.Unstructured) bool {
-	kind := u.GetKind()
-	conventional := strings.HasPrefix(kind, "Cluster") && kind != "Cluster" || strings.HasSuffix(kind, "Class")
-	return conventional && (u.GetNamespace() == "" || strings.HasSuffix(u.GroupVersionKind().Group, ".k8s.io")) || slices.Contains([]string{
-		"Namespace", "PersistentVolume", "CustomResourceDefinition", "APIService", "CSIDriver", "MutatingWebhookConfiguration",
-		"ValidatingWebhookConfiguration", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding",
-	}, kind)
 }

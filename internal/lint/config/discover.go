@@ -24,7 +24,8 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	if err != nil {
 		return nil, err
 	}
-	clusters := map[string]Cluster{}
+	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
+	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
 	for _, d := range snapshot.Documents {
 		if d.Cluster != "" && repo.GroupOf(d.GetAPIVersion()) == "kustomize.toolkit.fluxcd.io" {
 			// Only Flux's own layout is certain to show a cluster. Others are still discovered in each run.
@@ -49,7 +50,7 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 		}
 	}
 	byName := func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) }
-	return &Config{Version: Version, Clusters: slices.SortedFunc(maps.Values(clusters), byName)}, nil
+	return &Config{Version: Version, Exclude: exclude, Clusters: slices.SortedFunc(maps.Values(clusters), byName)}, nil
 }
 
 // environmentFiles returns the values files of an environment, shared ones first; nil for the name of a shared one.

@@ -137,7 +137,10 @@ func gitDigest(err error) string {
 
 func fileDigest(files fs.FS, r Read) string {
 	const maxSize = 64 << 20
-	target, _ := fs.ReadLink(files, r.Name)
+	target := ""
+	if r.Op == opStat {
+		target, _ = fs.ReadLink(files, r.Name)
+	}
 	info, err := fs.Stat(files, r.Name)
 	switch {
 	case err != nil:

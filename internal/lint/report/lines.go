@@ -61,7 +61,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 		releases[e.Resource]++
 		for _, f := range e.Findings {
 			key := groupKey{at: f.Position, severity: f.Severity, code: f.Code, topic: f.Topic}
-			if f.Code == finding.SchemaUnreadable { // It is about the chart, whoever installs it.
+			if f.Code == finding.SchemaUnreadable { // It is about the chart, not about one release.
 				key.at, key.topic = repo.Position{}, f.Message
 			} else if errorsPerResource && f.Severity == finding.Error {
 				key.resource = fmt.Sprint(e.Resource)

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -20,6 +21,9 @@ type Summary struct {
 	Existing   int      `json:"existing,omitempty"`
 	Ignored    int      `json:"ignored,omitempty"`
 	Notes      []string `json:"notes,omitempty"`
+	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered the others that have their chart.
+	Rendered    int `json:"rendered,omitempty"`
+	NotRendered int `json:"notRendered,omitempty"`
 	// Incomplete says that a check failed.
 	Incomplete bool `json:"-"`
 }
@@ -36,6 +40,11 @@ func Summarize(found *lint.Result, options Options) Summary {
 	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes}
 	for _, e := range found.Entries {
 		s.Incomplete = s.Incomplete || e.Failure != nil
+		if e.Rendered {
+			s.Rendered++
+		} else if e.Unrendered && e.Release.Tools.Schemas != nil { // Only a release with a chart gets that far.
+			s.NotRendered++
+		}
 		switch unchecked := s.addGaps(e); {
 		case options.fails(e):
 			s.Failed++
@@ -64,6 +73,7 @@ func (s *Summary) addGaps(e *lint.Entry) bool {
 		if f.Unchecked == "" {
 			continue
 		}
+		f.Remedy = cmp.Or(f.Remedy, "see: portcullis explain "+string(f.Code))
 		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == f.Remedy })
 		if i < 0 {
 			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: f.Remedy})

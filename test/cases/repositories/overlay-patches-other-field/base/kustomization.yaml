@@ -1,0 +1,5 @@
+helmCharts:
+  - name: web
+    releaseName: web
+    valuesInline:
+      pullPolicy: always

@@ -1,0 +1,1 @@
+{{ $_ := required "set the domain" .Values.domain }}
