@@ -57,6 +57,8 @@ type Request struct {
 	Old *unstructured.Unstructured
 	// NoRender leaves the templates out of the check.
 	NoRender bool
+	// SkipRender, if not nil, may do so once the values are merged.
+	SkipRender func(plan.Plan) bool
 	// Strict adds faults for structured fields the definition does not have. The API server answers those itself
 	// before it asks a webhook; an offline check has to.
 	Strict bool
@@ -101,6 +103,7 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 			next.ruled, next.planned = ratchet(old.ruled, next.ruled), ratchet(old.planned, next.planned)
 		}
 	}
+	next.renders = next.renders && (req.SkipRender == nil || !req.SkipRender(next.plan))
 	next.render(ctx, r.Tools)
 	if req.Old != nil && refused(next.shown) {
 		if old, err := rendered(); err == nil {
@@ -164,9 +167,9 @@ func capped(v finding.Verdict) finding.Verdict {
 	if faults[MaxFaults-1].Severity == finding.Error && v.Faults[MaxFaults].Severity == finding.Error {
 		severity = finding.Error
 	}
-	message := fmt.Sprintf("%d more faults are not listed", rest)
+	message := fmt.Sprintf("%d more findings are not listed", rest)
 	if rest > maxCounted {
-		message = fmt.Sprintf("more than %d more faults are not listed", maxCounted)
+		message = fmt.Sprintf("more than %d more findings are not listed", maxCounted)
 	}
 	return finding.Verdict{Faults: append(faults, finding.Fault{Severity: severity, Code: finding.TooManyFaults, Message: message})}
 }

@@ -77,7 +77,7 @@ func withStatusOf(stored, u *unstructured.Unstructured) *unstructured.Unstructur
 func (r *Reviewer) define(ctx context.Context, u, stored *unstructured.Unstructured) ([]finding.Fault, error) {
 	faults := r.Definitions.Check(ctx, u, stored)
 	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("check the definition: %w", err)
+		return nil, fmt.Errorf("check against the CRD: %w", err)
 	}
 	return faults, nil
 }

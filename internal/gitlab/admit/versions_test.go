@@ -24,7 +24,7 @@ func TestWhatAVersionInAConfigMapDoesToItsReaders(t *testing.T) {
 		}}, changes...)...)
 	}
 	const reset = ". For a fresh install or a restored older database, delete the GitLabCore, then the ConfigMaps gitlab-version-record and gitlab-gitlab-chart-info"
-	const downgrade = "error data.gitlab: GitLabCore gitlab: chart 10.3.0 is below 10.4.1, which ran: GitLab cannot go back; keep 10.4.1 or choose a later version" + reset
+	const downgrade = "error data.gitlab: GitLabCore gitlab: cannot downgrade GitLab from chart 10.4.1 to 10.3.0; use 10.4.1 or later" + reset
 	cases := map[string]struct {
 		readers      []plan.Object
 		next, stored map[string]string
@@ -33,7 +33,7 @@ func TestWhatAVersionInAConfigMapDoesToItsReaders(t *testing.T) {
 		"a later version": {readers: []plan.Object{reader("gitlab", "gitlab")}, next: map[string]string{"gitlab": "10.5.0"}},
 		"a downgrade":     {readers: []plan.Object{reader("gitlab", "gitlab")}, next: map[string]string{"gitlab": "10.3.0"}, want: []string{downgrade}},
 		"a downgrade to a version without a chart": {readers: []plan.Object{reader("gitlab", "gitlab")}, next: map[string]string{"gitlab": "10.1.0"}, want: []string{
-			"error data.gitlab: GitLabCore gitlab: chart 10.1.0 is below 10.4.1, which ran: GitLab cannot go back; keep 10.4.1 or choose a later version" + reset,
+			"error data.gitlab: GitLabCore gitlab: cannot downgrade GitLab from chart 10.4.1 to 10.1.0; use 10.4.1 or later" + reset,
 			"warning data.gitlab: GitLabCore gitlab: chart gitlab 10.1.0 not found; available: 10.3.0, 10.4.1, 10.5.0"}},
 		"a downgrade of another key, which was there before": {readers: []plan.Object{reader("gitlab", "gitlab")},
 			next: map[string]string{"gitlab": "10.3.0", "other": "1"}, stored: map[string]string{"gitlab": "10.3.0"}},

@@ -5,6 +5,7 @@ package offline
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -14,8 +15,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -39,7 +42,7 @@ type Checker struct {
 func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checker {
 	return &Checker{
 		charts: sync.OnceValues(charts), settings: derive.Settings{ManagerServiceAccount: serviceAccount},
-		tools: chartcheck.Tools{Schemas: schemas.NewChecker(), Renderer: render.NewInProcess()},
+		tools: chartcheck.Tools{Schemas: schemas.NewChecker(), Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 		definitions: sync.OnceValues(func() (*definition.Set, error) {
 			files, err := crd.Files()
 			if err != nil {
@@ -77,14 +80,39 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 	if k.FieldsOnly {
 		return []lint.Outcome{{Faults: append(reviewer.Definitions.Check(ctx, req.Object, nil), reviewer.Definitions.Unknown(req.Object)...)}}, nil
 	}
-	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender})
+	skipped := false
+	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender, SkipRender: func(p plan.Plan) bool {
+		// A policy may have changed although the release has not.
+		skipped = req.Skip != nil && len(req.Policies.Policies) == 0 && req.Skip(outcome(admit.Review{Plan: p}, k.tools).Release)
+		return skipped
+	}})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
 	if req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
 		return []lint.Outcome{{Faults: review.Verdict.Faults}}, nil
 	}
-	return []lint.Outcome{*outcome(review, k.tools)}, nil
+	out := outcome(review, k.tools)
+	if out.Skipped = skipped; review.Plan.Rendered != nil {
+		out.Faults, err = k.confirmed(ctx, out.Release.Check, out.Faults)
+	}
+	return []lint.Outcome{*out}, err
+}
+
+// confirmed drops the warnings about unknown keys that rendering refutes, and adds those that only it finds. The webhook has no time
+// for these renders. What both report keeps the webhook's wording.
+func (k *Checker) confirmed(ctx context.Context, release chartcheck.Release, faults []finding.Fault) ([]finding.Fault, error) {
+	prober, _ := k.tools.Renderer.(chartcheck.Prober)
+	confirmed, err := release.Confirmed(ctx, k.tools, prober, slices.Clone(faults))
+	in := func(list []finding.Fault, f finding.Fault) bool {
+		return slices.ContainsFunc(list, func(other finding.Fault) bool { return other.Code == f.Code && other.Field == f.Field })
+	}
+	if err != nil || in(faults, finding.Fault{Code: finding.TooManyFaults}) {
+		return faults, err
+	}
+	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return !in(confirmed, f) })
+	added := slices.DeleteFunc(confirmed, func(f finding.Fault) bool { return in(faults, f) })
+	return append(faults, chartcheck.Masked(added, release.Effective, release.Key.Name, release.Key.Namespace)...), nil
 }
 
 func outcome(review admit.Review, tools chartcheck.Tools) *lint.Outcome {

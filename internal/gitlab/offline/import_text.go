@@ -161,7 +161,7 @@ func (i *Import) jobAccount() string {
 		return ""
 	}
 	value, _ := i.after.Effective.Lookup(values.Path{"shared-secrets", "serviceAccount", "name"})
-	if account, _ := value.(string); objectName.MatchString(account) {
+	if account, _ := value.(string); isObjectName(account) {
 		return account
 	}
 	return ""

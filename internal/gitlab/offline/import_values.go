@@ -18,12 +18,15 @@ import (
 
 const valuesField = "spec.chart.values"
 
-var (
-	helmHeading = regexp.MustCompile(`(?m)^(USER-SUPPLIED|COMPUTED) VALUES:`)
+const (
+	helmHeading = `(?m)^(USER-SUPPLIED|COMPUTED) VALUES:`
 	// Under these keys the GitLab chart and Kubernetes expect a name, not a credential.
-	referenceKey = regexp.MustCompile(`^(secret|key|topologyKey|.*[sS]ecretName|existing\w*Secret\w*|.*[pP]ullSecrets)$`)
-	objectName   = regexp.MustCompile(`^[\w./-]{1,253}$`)
+	referenceKey = `^(secret|key|topologyKey|.*[sS]ecretName|existing\w*Secret\w*|.*[pP]ullSecrets)$`
 )
+
+func isObjectName(text string) bool {
+	return len(text) <= 253 && regexp.MustCompile(`^[\w./-]+$`).MatchString(text)
+}
 
 // decode reads the values. The heading of Helm's default format becomes a comment, which keeps the line numbers.
 func (i *Import) decode() error {
@@ -35,8 +38,8 @@ func (i *Import) decode() error {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return fmt.Errorf("%s is empty; did helm get values fail?", i.from.File)
 	}
-	i.computed = bytes.HasPrefix(helmHeading.Find(text), []byte("COMPUTED"))
-	i.from.Values = helmHeading.ReplaceAll(text, []byte("#"))
+	i.computed = bytes.HasPrefix(regexp.MustCompile(helmHeading).Find(text), []byte("COMPUTED"))
+	i.from.Values = regexp.MustCompile(helmHeading).ReplaceAll(text, []byte("#"))
 	if i.values, err = values.Decode(i.from.Values); err != nil {
 		return fmt.Errorf("%s %w", i.from.File, err)
 	}
@@ -71,7 +74,7 @@ func holdsCredential(key string, value any) bool {
 		}
 		return false
 	case string:
-		if referenceKey.MatchString(key) && objectName.MatchString(v) {
+		if regexp.MustCompile(referenceKey).MatchString(key) && isObjectName(v) {
 			return false
 		}
 		if strings.Contains(v, "PRIVATE KEY-----") {

@@ -63,7 +63,7 @@ func releaseFaults(p *Plan) []finding.Fault {
 	}
 	if len(skipped) > 0 {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"RBAC and definitions are not applied: "+listed(skipped)+"; an administrator creates them with: portcullis render --rbac -f FILE | kubectl apply -f -"))
+			"RBAC and CRDs are not applied: "+listed(skipped)+"; an administrator creates them with: portcullis render --rbac -f FILE | kubectl apply -f -"))
 	}
 	for _, kind := range sortedKeys(unserved) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -12,6 +13,8 @@ func SkippedDigest(message string) string {
 	if message == "" {
 		return ""
 	}
+	// Stored digests are of this wording.
+	message = strings.Replace(message, "RBAC and CRDs", "RBAC and definitions", 1)
 	return values.Digest(map[string]any{"": message})
 }
 

@@ -24,7 +24,7 @@ func (e *Engine) ReadRecord(ctx context.Context, namespace, name string) (*corev
 	return live, nil
 }
 
-// CheckRecord refuses a ConfigMap of somebody else that has the name of one of the operator's.
+// CheckRecord refuses a foreign ConfigMap that has the name of one of the operator's.
 func CheckRecord(live *corev1.ConfigMap, of object.ReleaseKey) error {
 	if live.ResourceVersion != "" && live.Labels[labelRecord] != of.Name {
 		return fmt.Errorf("the operator needs the name of ConfigMap %s and did not write it: rename it, or hand it over with the label %s=%s",

@@ -59,7 +59,7 @@ func DowngradeOfAppliedVersion(spec v2alpha1.VersionSpec, target, ran *semver.Ve
 	}
 	return []finding.Fault{{
 		Code: finding.VersionDowngrade, Field: versionField(spec), Value: digest(target.Original()), Transition: true,
-		Message: fmt.Sprintf("chart %s is below %s, which ran: GitLab cannot go back; keep %s or choose a later version",
+		Message: fmt.Sprintf("cannot downgrade GitLab from chart %[2]s to %[1]s; use %[3]s or later",
 			target.Original(), ran.Original(), ran.Original()),
 	}}
 }
@@ -68,7 +68,7 @@ func DowngradeOfAppliedVersion(spec v2alpha1.VersionSpec, target, ran *semver.Ve
 func AppliedVersionUnreadable(spec v2alpha1.VersionSpec, ran string) []finding.Fault {
 	return []finding.Fault{{
 		Code: finding.VersionInvalid, Field: versionField(spec), Value: digest(ran), Transition: true,
-		Message: fmt.Sprintf("cannot change while status.version is no semantic version (found %q): "+
+		Message: fmt.Sprintf("cannot change while status.version is not a semantic version (found %q): "+
 			"what ran is not known, so a downgrade cannot be told; other fields can be changed", ran),
 	}}
 }

@@ -85,7 +85,7 @@ func checkLayers(layers []v1.Descriptor) error {
 		case len(layer.URLs) > 0 || !layer.MediaType.IsDistributable():
 			return faultf(ErrImage, "a layer lies outside its registry")
 		case !layer.MediaType.IsLayer():
-			return faultf(ErrImage, "a layer is no file system")
+			return faultf(ErrImage, "a layer is not a file system")
 		}
 		left -= layer.Size
 	}

@@ -163,7 +163,7 @@ func entryName(name string) (string, error) {
 	switch {
 	case name == "", strings.HasPrefix(name, "/"), strings.ContainsRune(name, 0), clean != "." && !fs.ValidPath(clean),
 		strings.HasPrefix(name, "../"), strings.Contains(name, "/../"), strings.HasSuffix(name, "/.."):
-		return "", faultf(ErrImage, "it has a file whose path is absolute, has .. or is no text")
+		return "", faultf(ErrImage, "it has a file whose path is absolute, has .. or is not UTF-8")
 	case len(name) > maxNameLength, strings.Count(clean, "/") > maxDepth:
 		return "", faultf(ErrImage, "it has a file whose path is longer than %d bytes or %d folders", maxNameLength, maxDepth)
 	}

@@ -22,7 +22,7 @@ func characters(charset string) (string, error) {
 	case "hex":
 		return digits + "abcdef", nil
 	}
-	return "", fmt.Errorf("there is no character set %q; use alphanumeric, hex or lowerAlphanumeric", charset)
+	return "", fmt.Errorf("unknown character set %q; use alphanumeric, hex or lowerAlphanumeric", charset)
 }
 
 // Characters draws exactly length characters of the named set: alphanumeric (a-z, A-Z, 0-9), hex (0-9, a-f) or
