@@ -1,8 +1,14 @@
 #!/usr/bin/env bash
 # Prints the ratios of docs/speed.md. Each compares two things in one run on this machine; the absolute times mean little.
+# Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), CHART (a published GitLab archive).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
+echo "== whole runs of the command against its peers"
+go build -tags bridge -o bin/ ./cmd/portcullis
+[[ -n ${HELM:-} ]] || go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
+go test ./test/speed -run '^$' -bench . -benchtime 1x -timeout 30m -args -portcullis "$PWD/bin/portcullis" -helm "${HELM:-$PWD/bin/helm}" \
+  -flate "${FLATE:-}" -releases "${RELEASES:-}"
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
 echo "== a full admission without render against an empty handler in the same server, 50 at once"
@@ -19,9 +25,11 @@ echo "== portcullis validate on all cores against one, and against kubectl-valid
 for peer in sigs.k8s.io/kubectl-validate@v0.0.4 github.com/yannh/kubeconform/cmd/kubeconform@v0.8.0; do
   GOBIN=$PWD/bin/peers timeout 10m go install "$peer" || echo "not measured: $peer"
 done
-go test -tags bridge ./cmd/portcullis -run '^$' -bench 'Validate|Releases' -benchtime 1x -timeout 30m -args -peers "$PWD/bin/peers"
+go test -tags bridge ./cmd/portcullis -run '^$' -bench Validate -benchtime 1x -timeout 30m -args -peers "$PWD/bin/peers"
 echo "== the keys of a full GitLabSecrets against openssl and ssh-keygen making the same ones"
 go test ./internal/gitlab/secretgen/recipe -run '^$' -bench FullManifest -benchtime 5x
 echo "== a neighbour's apply, first reconcile and keys while tenants attack for ATTACK_TIME (5m), against the same without"
 go build -tags bridge -o bin/manager ./cmd/manager
 MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/tenants -run '^$' -bench Neighbour -benchtime 1x
+echo "== 1,000 instances to Ready against the first 100"
+MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/tenants -run '^$' -bench Instances -benchtime 1x

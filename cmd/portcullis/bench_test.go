@@ -52,9 +52,9 @@ func BenchmarkValidate(b *testing.B) {
 	}
 	many, few := writeResources(b, dir, 5000), writeResources(b, dir, 50)
 	b.Run("5000 resources without render", func(b *testing.B) {
-		onOneCoreAndAll(b, program, "validate", "--no-render", "--charts", shelf, many)
+		onOneCoreAndAll(b, program, "validate", "--no-cache", "--no-render", "--charts", shelf, many)
 	})
-	b.Run("50 resources with render", func(b *testing.B) { onOneCoreAndAll(b, program, "validate", "--charts", shelf, few) })
+	b.Run("50 resources with render", func(b *testing.B) { onOneCoreAndAll(b, program, "validate", "--no-cache", "--charts", shelf, few) })
 	if *peers == "" {
 		return
 	}
@@ -70,51 +70,11 @@ func BenchmarkValidate(b *testing.B) {
 		}
 		b.Run("5000 resources against "+name, func(b *testing.B) {
 			for b.Loop() {
-				ours, theirs := run(b, nil, program, "validate", "--no-render", "--charts", shelf, many), run(b, nil, peer, args...)
+				ours, theirs := run(b, nil, program, "validate", "--no-cache", "--no-render", "--charts", shelf, many), run(b, nil, peer, args...)
 				b.ReportMetric(ours.processor.Seconds()/theirs.processor.Seconds(), "of-its-processor-time")
 				b.ReportMetric(0, "ns/op")
 			}
 		})
-	}
-}
-
-const releaseToMeasure = `apiVersion: helm.toolkit.fluxcd.io/v2
-kind: HelmRelease
-metadata: {name: gitlab, namespace: team-%[1]d}
-spec:
-  chart: {spec: {chart: gitlab, version: 10.4.1, sourceRef: {kind: HelmRepository, name: gitlab}}}
-  values: {global: {hosts: {domain: team-%[1]d.example.com}, appConfig: {object_store: {enabled: true, connection: {secret: store}}}, gatewayApi: {configureCertmanager: false}}}
-`
-
-// BenchmarkReleases measures 200 HelmReleases against "helm template" for one after the other.
-func BenchmarkReleases(b *testing.B) {
-	const releases, rendered = 200, 10
-	program, helm, dir := buildProgram(b, "cmd/portcullis", "bridge"), filepath.Join(b.TempDir(), "helm"), b.TempDir()
-	build := exec.CommandContext(b.Context(), "go", "build", "-modfile=tools/helm/go.mod", "-o", helm, "helm.sh/helm/v3/cmd/helm")
-	build.Dir = filepath.Join("..", "..")
-	if out, err := build.CombinedOutput(); err != nil {
-		b.Fatalf("build helm: %v\n%s", err, out)
-	}
-	shelf, fleet := filepath.Join(dir, "charts"), filepath.Join(dir, "fleet")
-	if err := os.Mkdir(shelf, 0o700); err != nil {
-		b.Fatal(err)
-	}
-	if err := charts.WriteArchives(shelf, "10.4.1"); err != nil {
-		b.Fatal(err)
-	}
-	for i := range releases {
-		write(b, filepath.Join(fleet, fmt.Sprintf("%d.yaml", i)), fmt.Appendf(nil, releaseToMeasure, i))
-	}
-	for b.Loop() {
-		var each time.Duration
-		for i := range rendered {
-			set := fmt.Sprintf("global.hosts.domain=team-%d.example.com,global.appConfig.object_store.enabled=true,global.appConfig.object_store.connection.secret=store,global.gatewayApi.configureCertmanager=false", i)
-			each += run(b, nil, helm, "template", "gitlab", filepath.Join(shelf, "gitlab-10.4.1.tgz"), "--kube-version", "1.37.0", "--set", set).elapsed
-		}
-		all := run(b, nil, program, "validate", "--charts", shelf, fleet).elapsed
-		b.ReportMetric(all.Seconds(), "s")
-		b.ReportMetric(all.Seconds()/(each.Seconds()*releases/rendered), "of-helm-template")
-		b.ReportMetric(0, "ns/op")
 	}
 }
 

@@ -27,6 +27,7 @@ var version string
 func main() {
 	// Helm logs values when it merges them; nothing else uses the standard logger.
 	log.SetOutput(io.Discard)
+	tuneGC()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	code := cli.Run(ctx, environment(), os.Args[1:])
 	stop()

@@ -1,0 +1,143 @@
+//go:build linux
+
+// Package speed_test measures whole runs of the command against its peers. docs/speed.md has the method.
+package speed_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+var (
+	portcullis  = flag.String("portcullis", "", "path of the command to measure")
+	helm        = flag.String("helm", "helm", "path of Helm")
+	flate       = flag.String("flate", "", "path of flate; without it, only Helm is compared")
+	releasesDir = flag.String("releases", "", "directory with a folder per chart, holding its archive and one values file per release")
+)
+
+// cost is the CPU time and the peak memory of a program.
+type cost struct {
+	cpu    time.Duration
+	mib    float64
+	output string
+}
+
+// run fails unless the program succeeds. With the command, that also means that every release was checked.
+func run(tb testing.TB, dir, cache, program string, args ...string) cost {
+	tb.Helper()
+	cmd := exec.CommandContext(tb.Context(), program, args...)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "XDG_CACHE_HOME="+cache)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		tb.Fatalf("%s: %v\n%s", cmd, err, out[max(0, len(out)-4000):])
+	}
+	usage, _ := cmd.ProcessState.SysUsage().(*syscall.Rusage)
+	return cost{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), float64(usage.Maxrss) / 1024, string(out)}
+}
+
+func median(count int, measure func() cost) cost {
+	all := make([]cost, count)
+	for i := range all {
+		all[i] = measure()
+	}
+	slices.SortFunc(all, func(a, b cost) int { return cmp.Compare(a.cpu, b.cpu) })
+	return all[count/2]
+}
+
+func validate(tb testing.TB, dir, cache string, flags ...string) cost {
+	tb.Helper()
+	return run(tb, dir, cache, *portcullis, append([]string{"validate", "--pull", "--plain-http", "."}, flags...)...)
+}
+
+func flateTest(tb testing.TB, dir, cache string, flags ...string) cost {
+	tb.Helper()
+	if *flate == "" {
+		return cost{}
+	}
+	return run(tb, dir, cache, *flate, append([]string{"test", "all", "--path", "."}, flags...)...)
+}
+
+// row prints a cost with its ratio to each other one that was measured.
+func row(b *testing.B, name string, ours cost, others map[string]cost) {
+	b.Helper()
+	b.Run(name, func(b *testing.B) {
+		b.ReportMetric(0, "ns/op")
+		b.ReportMetric(ours.cpu.Seconds(), "cpu-s")
+		b.ReportMetric(ours.mib, "MiB")
+		for other, theirs := range others {
+			if theirs.cpu > 0 {
+				b.ReportMetric(ours.cpu.Seconds()/theirs.cpu.Seconds(), "of-"+other)
+			}
+		}
+	})
+}
+
+func BenchmarkFleet(b *testing.B) {
+	releases := readReleases(b, cmp.Or(*releasesDir, standIns(b, 60)))
+	url := serve(b, releases)
+	dir, three, cache := writeFleet(b, url, releases, "a"), writeFleet(b, url, releases, "a", "b", "c"), ""
+	var templated cost
+	for _, r := range releases {
+		templated.cpu += run(b, dir, b.TempDir(), *helm, "template", r.name, r.archive, "-n", r.name, "-f", r.values, "--kube-version", "1.37.2").cpu
+	}
+	theirs := median(3, func() cost { cache = b.TempDir(); return flateTest(b, dir, cache) })
+	first := median(3, func() cost { return validate(b, dir, b.TempDir()) })
+	row(b, "first", first, map[string]cost{"helm": templated, "flate": theirs})
+
+	validate(b, dir, cache)
+	theirs = median(5, func() cost { return flateTest(b, dir, cache) })
+	row(b, "second", median(5, func() cost { return validate(b, dir, cache) }), map[string]cost{"helm": templated, "flate": theirs})
+
+	theirs = median(5, func() cost { changeOneLine(b, dir); return flateTest(b, dir, cache, "--base", "HEAD") })
+	changed := median(5, func() cost { changeOneLine(b, dir); return validate(b, dir, cache, "--base", "HEAD") })
+	if want := fmt.Sprint(len(releases)-1, " unchanged"); !strings.Contains(changed.output, want) {
+		b.Fatalf("the run with --base does not report %s:\n%s", want, changed.output)
+	}
+	row(b, "one line changed", changed, map[string]cost{"helm": templated, "flate": theirs})
+	row(b, "three clusters", median(3, func() cost { return validate(b, three, b.TempDir()) }), map[string]cost{"one": first})
+}
+
+// changeOneLine gives the first image tag or domain a value that no earlier run has seen.
+func changeOneLine(tb testing.TB, dir string) {
+	tb.Helper()
+	for _, file := range glob(tb, dir, "apps", "*", "release.yaml") {
+		text := read(tb, file)
+		if at := regexp.MustCompile(` (tag|domain): ["']?`).FindStringIndex(text); at != nil {
+			write(tb, file, text[:at[1]]+"a"+text[at[1]:])
+			return
+		}
+	}
+	tb.Fatal("no values file sets a tag or a domain")
+}
+
+func BenchmarkStartUp(b *testing.B) {
+	dir := b.TempDir()
+	write(b, filepath.Join(dir, "small.yaml"), "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: small}\n")
+	ours := median(21, func() cost { return run(b, dir, dir, *portcullis, "validate", "--no-cache", "small.yaml") })
+	row(b, "one small file", ours, map[string]cost{"helm": median(21, func() cost { return run(b, dir, dir, *helm, "version") })})
+}
+
+func BenchmarkGrowth(b *testing.B) {
+	dir := b.TempDir()
+	run(b, ".", dir, *helm, "package", "../../examples/charts/web", "-d", filepath.Join(dir, "web"))
+	for i := range 2000 {
+		write(b, filepath.Join(dir, "web", fmt.Sprint(i, ".yaml")), fmt.Sprint("replicaCount: ", i))
+	}
+	releases := readReleases(b, dir)
+	url := serve(b, releases)
+	measure := func(count int) cost {
+		fleet := writeFleet(b, url, releases[:count], "a")
+		return median(3, func() cost { return validate(b, fleet, b.TempDir()) })
+	}
+	row(b, "2000 releases", measure(2000), map[string]cost{"200": measure(200)})
+}
