@@ -59,7 +59,7 @@ tasks:
       vars: [CHARTS]
 
   test:race:
-    desc: The tests of the packages with goroutines of their own, under the race detector. It needs a C compiler. RACE_ALL=1 adds those that are slow to compile.
+    desc: The tests of the packages with goroutines of their own, under the race detector. It needs a C compiler.
     cmd: bash scripts/test.sh race
 
   test:golden:

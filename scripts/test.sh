@@ -39,26 +39,29 @@ demo() {
   bash scripts/demo.sh down
 }
 
-# The concurrent packages whose tests need no cluster. Those that link Kubernetes' clients or validation take many more minutes
-# to compile, and run with RACE_ALL=1. The skipped test gives a render process less memory than the detector needs.
+# The packages that start goroutines or share caches between them, and whose tests need no cluster.
+concurrent=(
+  ./internal/{chart/pull/...,controller/gitlabsecrets,gitlab/facts,gitlab/tables,harborclient,harbor/importer,lint/...,render/...,repo}
+  ./internal/runtime/{certs,turns} ./test/changes
+)
+with_race() { CGO_ENABLED=1 go "$1" -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' "${@:2}"; }
+
+# The skipped test gives a render process less memory than the detector needs.
 race() {
   echo "== race detector"
-  local packages=(./internal/{harborclient,lint/diskcache,repo,runtime/turns})
-  if [[ -n ${RACE_ALL:-} ]]; then
-    packages+=(./internal/{chart/...,cli,controller/...,lint,operator,render/sandbox,runtime/certs} ./internal/gitlab/{facts,release,tables} ./webhooks)
-  fi
-  CGO_ENABLED=1 go test -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' -timeout 30m \
-    -skip TestNothingATemplateDoesTakesTheParentDown "${packages[@]}"
+  with_race test -timeout 30m -skip TestNothingATemplateDoesTakesTheParentDown "${concurrent[@]}"
+  with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|Progress|ImportHarbor' ./internal/cli
 }
 
 case ${1:-all} in
 all)
-  unit
-  envtest
-  e2e
-  demo
+  for stage in unit envtest e2e demo; do
+    "$stage"
+    echo "== $stage done after $SECONDS s"
+  done
   ;;
 unit | envtest | e2e | demo | race) "$1" ;;
+compile-race) with_race build "${concurrent[@]}" ./internal/cli ;;
 *)
   echo "usage: bash scripts/test.sh [unit|envtest|e2e|demo|race]" >&2
   exit 2

@@ -21,4 +21,8 @@ jobs:
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
+      - name: Install Helm 4, which tests compare with
+        run: |
+          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/helm" --override-channels -c conda-forge kubernetes-helm=4.2
+          echo "$RUNNER_TEMP/helm/bin" >>"$GITHUB_PATH"
       - run: bash .ci/run
