@@ -79,7 +79,7 @@ func (s *settings) flags() *flag.FlagSet {
 	flags.BoolVar(&s.options.Webhooks.ConfigMaps, "configmap-webhook", false, "check the GitLab versions in ConfigMaps when these change; the API server asks only with the entry of config/configmap-webhook")
 	flags.BoolVar(&s.options.Releases.Enabled, "release-webhook", false, "check HelmReleases and Applications when these change; the API server asks only where releases.enabled of the chart registers it")
 	flags.StringVar(&s.chartHosts, "release-chart-hosts", "", "hosts, separated by commas, that the charts of HelmReleases and Applications are downloaded from")
-	flags.StringVar(&s.options.Namespace, "namespace", "", "namespace of the manager's lease and certificate authority; empty: POD_NAMESPACE, else portcullis-system")
+	flags.StringVar(&s.options.Namespace, "namespace", "", "namespace of the manager's lease and CA; empty: POD_NAMESPACE, else portcullis-system")
 	flags.StringVar(&s.options.Harbor.Connection, "harbor-connection", "", "ClusterHarborConnection that every Harbor resource uses; empty: each names its own")
 	flags.StringVar(&s.creation, "default-creation-policy", string(v1alpha1.CreationCreate), "what Harbor resources do that name no creationPolicy: Create, Adopt or CreateOrAdopt")
 	flags.BoolVar(&s.options.Harbor.CrossNamespace, "allow-cross-namespace-references", false, "let Harbor resources refer to projects and registries of other namespaces")
@@ -107,7 +107,7 @@ func readSettings(args []string, lookup func(string) (string, bool)) (settings, 
 	}
 	var mistakes []error
 	if flags.NArg() > 0 {
-		mistakes = append(mistakes, fmt.Errorf("%q is no flag: flags start with --", flags.Arg(0)))
+		mistakes = append(mistakes, fmt.Errorf("%q is not a flag: flags start with --", flags.Arg(0)))
 	}
 	mistakes = append(mistakes, s.fromEnvironment(lookup)...)
 	mistakes = append(mistakes, s.check()...)

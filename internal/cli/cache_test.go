@@ -3,6 +3,7 @@ package cli_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -55,6 +56,27 @@ func (s *countingStore) run(t *testing.T, files tree, args string) string {
 	return fmt.Sprint(&out, "exit ", code)
 }
 
+type reported struct {
+	Fingerprint, File, Code, Severity string
+	Line                              int
+}
+
+// findings returns those about releases, by fingerprint.
+func (s *countingStore) findings(t *testing.T, files tree, args string) map[string]reported {
+	t.Helper()
+	var report struct{ Results []reported }
+	if text := s.run(t, files, "validate -o json "+args); json.NewDecoder(strings.NewReader(text)).Decode(&report) != nil {
+		t.Fatalf("no JSON: %s", text)
+	}
+	out := map[string]reported{}
+	for _, f := range report.Results {
+		if f.Code != "IgnoreUnused" { // Only a full run can tell.
+			out[f.Fingerprint] = f
+		}
+	}
+	return out
+}
+
 // edits has the contents that each file may have, a valid one first. The empty one removes the file.
 func edits() map[string][]string {
 	const release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: db, namespace: apps}\nspec:\n  interval: 5m\n" +
@@ -72,7 +94,7 @@ func edits() map[string][]string {
 		"web/values.yaml":              {"replicas: 1", "replicas: 7"},
 		"web/crds/widget.yaml":         {fmt.Sprintf(crd, 9), fmt.Sprintf(crd, 3), ""},
 		"web/templates/widget.yaml":    {fmt.Sprintf(widget, "{{ .Release.Name }}"), fmt.Sprintf(widget, "same"), fmt.Sprintf(widget, "h, annotations: {helm.sh/hook: pre-install}")},
-		"db.yaml":                      {release, release + "  postRenderers: [{kustomize: {patches: [{target: {kind: Service}, patch: '[{op: add, path: /spec/type, value: Bad}]'}]}}]"},
+		"db.yaml":                      {release, release + "  postRenderers: [{kustomize: {patches: [{target: {kind: Service}, patch: '- {op: add, path: /spec/type, value: Bad}'}]}}]"},
 		"secret.yaml":                  {fmt.Sprintf(secret, "5432"), fmt.Sprintf(secret, "99999"), ""},
 		"source.yaml":                  {"apiVersion: source.toolkit.fluxcd.io/v1\nkind: HelmRepository\nmetadata: {name: charts, namespace: apps}\nspec: {url: 'https://charts.example.com'}"},
 		"../remote/Chart.yaml":         {"apiVersion: v2\nname: db\nversion: 1.0.0", "apiVersion: v2\nname: db\nversion: 1.0.0\nkubeVersion: '>1.30'"},
@@ -101,6 +123,8 @@ func TestTheCacheNeverChangesTheOutput(t *testing.T) {
 		for name, text := range before {
 			if fs.ValidPath(name) {
 				both["../base/"+name] = text
+			} else {
+				before[name] = files[name] // Both revisions get the remote chart as it is now.
 			}
 		}
 		commands := []string{"validate -o json .", []string{"validate a.yaml", "validate --base ../base .", "diff --base ../base ."}[step%3]}
@@ -114,6 +138,18 @@ func TestTheCacheNeverChangesTheOutput(t *testing.T) {
 			}
 			outputs[want] = true
 		}
+		// A changed-only run reports every finding that the edit adds, and none that a full run does not have.
+		old, full, changed := store.findings(t, before, "."), store.findings(t, files, "."), store.findings(t, both, "--base ../base .")
+		for id, f := range full {
+			if _, existed := old[id]; !existed && changed[id] != f {
+				t.Errorf("step %d edits %s; --base reports %v instead of %v", step, name, changed[id], f)
+			}
+		}
+		for id, f := range changed {
+			if full[id] != f && !slices.Contains([]string{"DataLoss", "UpdateRefused", "NotCompared"}, f.Code) {
+				t.Errorf("step %d edits %s; only --base reports %v", step, name, f)
+			}
+		}
 	}
 	if len(outputs) < 20 {
 		t.Errorf("the edits lead to only %d outputs", len(outputs))
@@ -125,15 +161,30 @@ func TestTheCacheChecksOnlyWhatChanged(t *testing.T) {
 	for _, cluster := range []string{"east", "west"} {
 		files[cluster+"/kustomization.yaml"], files[cluster+"/b.yaml"] = "resources: [b.yaml]", files["b.yaml"]
 	}
-	// The output of the run is one entry, and each distinct release another.
+	// The output of the run is one entry, and each distinct release without a Secret another.
 	expect := func(what string, gets, puts int64) {
 		t.Helper()
 		if out := store.run(t, files, "validate ."); store.gets.Load() != gets || store.puts.Load() != puts || !strings.HasSuffix(out, "exit 0") {
 			t.Errorf("%s: %d reads and %d writes, want %d and %d\n%s", what, store.gets.Load(), store.puts.Load(), gets, puts, out)
 		}
 	}
-	expect("the first run", 6, 4)
+	expect("the first run", 6, 3)
 	expect("nothing changed", 1, 0)
 	files["shared.txt"] = "replicas: 3"
 	expect("one value changed", 6, 2)
+}
+
+func TestTheCacheStoresNoSecretValue(t *testing.T) {
+	store, files := &countingStore{}, editable()
+	files["secret.yaml"] = strings.Replace(files["secret.yaml"], "5432", "5432\n\n  owner: hunter2", 1)
+	files["../remote/templates/owner.yaml"] = "{apiVersion: v1, kind: ConfigMap, metadata: {name: owner}, data: {k: {{ .Values.owner }}}}"
+	files["web/templates/secret.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: {{ .Release.Name }}}, stringData: {k: hunter2}}"
+	if out := store.run(t, files, "validate ."); !strings.HasSuffix(out, "exit 0") || store.puts.Load() == 0 {
+		t.Fatalf("%d writes:\n%s", store.puts.Load(), out)
+	}
+	for _, value := range store.entries.Range {
+		if bytes.Contains(value.([]byte), []byte("hunter2")) {
+			t.Errorf("the cache holds %s", value)
+		}
+	}
 }

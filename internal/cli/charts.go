@@ -14,6 +14,7 @@ import (
 	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
@@ -86,7 +87,7 @@ func (c *command) gitopsChecker(ctx context.Context) lint.GitOps {
 		}
 	}
 	return lint.GitOps{
-		Tools: chartcheck.Tools{Schemas: checker, Renderer: render.NewInProcess()},
+		Tools: chartcheck.Tools{Schemas: checker, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 		Charts: sync.OnceValues(func() (_ gitops.Charts, err error) {
 			if c.choosesCharts() {
 				from.Catalogue, err = c.catalogue()

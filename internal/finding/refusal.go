@@ -59,9 +59,9 @@ func counted(faults []Fault) string {
 	n := len(faults)
 	switch {
 	case faults[n-1].Code == TooManyFaults:
-		return fmt.Sprintf("more than %d faults", n-1)
+		return fmt.Sprintf("more than %d findings", n-1)
 	case n == 1:
-		return "one fault"
+		return "one finding"
 	}
-	return fmt.Sprintf("%d faults", n)
+	return fmt.Sprintf("%d findings", n)
 }

@@ -149,7 +149,7 @@ func unanswered(r call, err error) error {
 	} else if errors.Is(err, context.DeadlineExceeded) {
 		e.Message = "no answer in time"
 	} else if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
-		e.Message, e.Arrived = "the certificate is not trusted; add its authority in caBundle", false
+		e.Message, e.Arrived = "the certificate is not trusted; add its CA in caBundle", false
 	} else if invalid, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
 		e.Message, e.Arrived = "the certificate is not accepted: "+invalid.Err.Error(), false
 	}

@@ -51,7 +51,7 @@ func List[T any](ctx context.Context, c *Client, at string, query url.Values) ([
 }
 
 var (
-	errNoList  = errors.New("the answer is no list of the expected form")
+	errNoList  = errors.New("the answer is not a list of the expected form")
 	errTooMuch = errors.New("the list is too long")
 )
 

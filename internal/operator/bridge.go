@@ -37,6 +37,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
 	"github.com/portcullis-operator/portcullis/internal/runtime/openapi"
@@ -48,7 +49,7 @@ const servedTTL = 30 * time.Second
 
 // ErrDefinitionsMissing says that the cluster does not serve the GitLab kinds. A watch on a kind that is not served
 // fails the manager later and in worse words, so the start fails at once.
-var ErrDefinitionsMissing = errors.New("the cluster does not serve the definitions")
+var ErrDefinitionsMissing = errors.New("the cluster does not serve the CRDs")
 
 // bridge is everything the GitLab kinds need, shared by their reconcilers and webhooks.
 type bridge struct {
@@ -82,11 +83,11 @@ func newBridge(config *rest.Config, scheme *apiruntime.Scheme, options Options) 
 	}
 	files, err := crd.Files()
 	if err != nil {
-		return nil, fmt.Errorf("read the definitions: %w", err)
+		return nil, fmt.Errorf("read the CRDs: %w", err)
 	}
 	set, err := definition.New(files...)
 	if err != nil {
-		return nil, fmt.Errorf("read the definitions: %w", err)
+		return nil, fmt.Errorf("read the CRDs: %w", err)
 	}
 	b.set, b.schemas = set, schema.NewChecker()
 	if err := b.openCharts(); err != nil {
@@ -102,7 +103,7 @@ func newBridge(config *rest.Config, scheme *apiruntime.Scheme, options Options) 
 func served(config *rest.Config) error {
 	d, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
-		return fmt.Errorf("ask the cluster for the definitions: %w", err)
+		return fmt.Errorf("ask the cluster for the CRDs: %w", err)
 	}
 	list, err := d.ServerResourcesForGroupVersion(v2alpha1.GroupVersion.String())
 	var missing []string
@@ -117,7 +118,7 @@ func served(config *rest.Config) error {
 			return nil
 		}
 	} else if !discovery.IsGroupDiscoveryFailedError(err) && client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("ask the cluster for the definitions: %w", err)
+		return fmt.Errorf("ask the cluster for the CRDs: %w", err)
 	}
 	for i, name := range missing {
 		missing[i] = name + "." + v2alpha1.GroupName
@@ -199,7 +200,7 @@ func (b *bridge) cluster(mgr manager.Manager) (*facts.Cluster, error) {
 func (b *bridge) reviewer(known plan.Facts) *admit.Reviewer {
 	return &admit.Reviewer{
 		Definitions: b.set,
-		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.pool.ForReviews(), CRDs: b.crds.Current},
+		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.pool.ForReviews(), CRDs: b.crds.Current, Passed: objectcheck.NewPassed()},
 		Settings:    derive.Settings{ManagerServiceAccount: b.options.ManagerServiceAccount},
 		Facts:       known,
 	}

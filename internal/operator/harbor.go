@@ -137,7 +137,7 @@ const definitionsInterval = 10 * time.Second
 // await adds the reconcilers as soon as the cluster has the definitions and the role.
 func (h *harbor) await(ctx context.Context, mgr manager.Manager) error {
 	log := mgr.GetLogger().WithValues("group", v1alpha1.GroupName)
-	log.Info("the definitions of the Harbor kinds are not installed, or the operator has no role for them; their resources are reconciled when both are there")
+	log.Info("the Harbor CRDs are not installed, or the operator has no role for them; their resources are reconciled when both are there")
 	ready := false
 	_ = wait.PollUntilContextCancel(ctx, definitionsInterval, false, func(ctx context.Context) (bool, error) {
 		var err error

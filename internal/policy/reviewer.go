@@ -25,11 +25,11 @@ type Reviewer struct {
 func NewReviewer() (*Reviewer, error) {
 	files, err := crd.Policies()
 	if err != nil {
-		return nil, fmt.Errorf("read the definition of policies: %w", err)
+		return nil, fmt.Errorf("read the ReleasePolicy CRD: %w", err)
 	}
 	set, err := definition.New(files...)
 	if err != nil {
-		return nil, fmt.Errorf("read the definition of policies: %w", err)
+		return nil, fmt.Errorf("read the ReleasePolicy CRD: %w", err)
 	}
 	return &Reviewer{definitions: set, compiler: NewCompiler()}, nil
 }

@@ -44,7 +44,7 @@ type SyntaxError struct {
 
 // Error returns a sentence without a subject, to be put behind a field.
 func (e *SyntaxError) Error() string {
-	text := "is no valid " + e.Format
+	text := "is not valid " + e.Format
 	if e.Line > 0 {
 		text += " (line " + strconv.Itoa(e.Line) + ")"
 	}

@@ -60,7 +60,7 @@ type ReleaseStatus struct {
 	// +listType=set
 	// +optional
 	RenderedKinds []string `json:"renderedKinds,omitempty"`
-	// SkippedObjectsDigest tells one list of rendered RBAC and definitions, which an administrator creates, from another. It is
+	// SkippedObjectsDigest tells one list of rendered RBAC and CRDs, which an administrator creates, from another. It is
 	// compared so that the warning about them comes once.
 	// +optional
 	SkippedObjectsDigest string `json:"skippedObjectsDigest,omitempty"`

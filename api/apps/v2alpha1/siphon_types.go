@@ -185,7 +185,7 @@ type QueueTLS struct {
 	// SecretName is the Secret that holds the certificates.
 	// +kubebuilder:validation:MaxLength=253
 	SecretName string `json:"secretName"`
-	// CACertKey is the key of the authority's certificate. Absent means ca.crt.
+	// CACertKey is the key of the CA certificate. Absent means ca.crt.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	CACertKey string `json:"caCertKey,omitempty"`

@@ -49,17 +49,17 @@ type ConfigurationSpec struct {
 // +kubebuilder:validation:MinProperties=1
 // +kubebuilder:validation:MaxProperties=1
 type ConfigurationValue struct {
-	// Value is a text, a number or a truth value.
+	// Value is a string, a number or a boolean.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Schemaless
 	// +optional
 	Value *apiextensionsv1.JSON `json:"value,omitempty"`
-	// ValueFrom says where a text is.
+	// ValueFrom says where a string is.
 	// +optional
 	ValueFrom *ConfigurationSource `json:"valueFrom,omitempty"`
 }
 
-// ConfigurationSource says where a text is.
+// ConfigurationSource says where a string is.
 type ConfigurationSource struct {
 	// SecretKeyRef names a Secret. An absent key means value.
 	SecretKeyRef SecretReference `json:"secretKeyRef"`

@@ -118,7 +118,7 @@ type ReplicationFilter struct {
 	// Type is resource, name, tag or label.
 	// +kubebuilder:validation:Enum=resource;name;tag;label
 	Type string `json:"type"`
-	// Value is a text, and a list of texts for type label.
+	// Value is a string, and a list of strings for type label.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Schemaless
 	Value apiextensionsv1.JSON `json:"value"`

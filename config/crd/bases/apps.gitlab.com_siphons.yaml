@@ -158,8 +158,8 @@ spec:
                     description: TLS holds the certificates of the connection.
                     properties:
                       caCertKey:
-                        description: CACertKey is the key of the authority's certificate.
-                          Absent means ca.crt.
+                        description: CACertKey is the key of the CA certificate. Absent
+                          means ca.crt.
                         maxLength: 253
                         type: string
                       clientCertKey:
@@ -626,7 +626,7 @@ spec:
                 type: string
               skippedObjectsDigest:
                 description: |-
-                  SkippedObjectsDigest tells one list of rendered RBAC and definitions, which an administrator creates, from another. It is
+                  SkippedObjectsDigest tells one list of rendered RBAC and CRDs, which an administrator creates, from another. It is
                   compared so that the warning about them comes once.
                 type: string
               streamName:

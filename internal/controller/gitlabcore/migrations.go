@@ -35,7 +35,7 @@ func (r *Reconciler) list(ctx context.Context, p *pass, kind schema.GroupVersion
 	return out, nil
 }
 
-// migrationJobs returns the Jobs that work on the database of the instance, whoever created them: this resource, an earlier one
+// migrationJobs returns the Jobs that work on the database of the instance, from any creator: this resource, an earlier one
 // of its name, or Helm.
 func (r *Reconciler) migrationJobs(ctx context.Context, p *pass) ([]*unstructured.Unstructured, error) {
 	jobs, err := r.list(ctx, p, batchv1.SchemeGroupVersion.WithKind("JobList"), nil)

@@ -27,7 +27,7 @@ const (
 type Options struct {
 	// URL, Username and Password reach Harbor. CABundle holds further trusted CAs in PEM format.
 	URL, Username, Password, CABundle string
-	// Namespace is that of the resources; empty leaves it to whoever applies them.
+	// Namespace is that of the resources; empty leaves it to kubectl or the GitOps controller.
 	Namespace string
 	// Connection is an existing connection to refer to; nil generates a HarborConnection.
 	Connection *v1alpha1.HarborConnectionReference

@@ -27,11 +27,11 @@ type Reviewer struct {
 func NewReviewer() (*Reviewer, error) {
 	files, err := crd.Harbor()
 	if err != nil {
-		return nil, fmt.Errorf("read the definitions of the Harbor kinds: %w", err)
+		return nil, fmt.Errorf("read the CRDs of the Harbor kinds: %w", err)
 	}
 	set, err := definition.New(files...)
 	if err != nil {
-		return nil, fmt.Errorf("read the definitions of the Harbor kinds: %w", err)
+		return nil, fmt.Errorf("read the CRDs of the Harbor kinds: %w", err)
 	}
 	return &Reviewer{definitions: set}, nil
 }

@@ -68,7 +68,7 @@ func permissionFault(place, resource, action string) (finding.Fault, bool) {
 		}
 		slices.Sort(names)
 		f := fault(finding.PermissionUnknown, "resource", place+"/"+resource, fmt.Sprintf(
-			"is no resource that a robot has in kind %s: one of %s (found %q)", place, strings.Join(names, ", "), resource))
+			"unsupported resource %q for kind %s; allowed: %s", resource, place, strings.Join(names, ", ")))
 		if resource != "*" {
 			f.Severity = finding.Warning
 		}
@@ -78,5 +78,5 @@ func permissionFault(place, resource, action string) (finding.Fault, bool) {
 		return finding.Fault{}, false
 	}
 	return fault(finding.PermissionUnknown, "action", place+"/"+resource+"/"+action, fmt.Sprintf(
-		"is no action on %s that a robot can have: %s (found %q)", resource, strings.ReplaceAll(actions, " ", ", "), action)), true
+		"unsupported action %q for resource %s; allowed: %s", action, resource, strings.ReplaceAll(actions, " ", ", "))), true
 }

@@ -68,7 +68,7 @@ func replaceHint(ref object.Ref) string {
 		return "The field cannot change on a live object. Either take the change back, or run kubectl delete statefulset --cascade=orphan " +
 			place + ": the operator then recreates it around the running pods and volumes."
 	case "PersistentVolumeClaim", "PersistentVolume", "Secret":
-		return "The field cannot change on a live object. Take the change back in the values; the Operator never replaces an object that holds data."
+		return "The field cannot change on a live object. Revert the change in the values; the Operator never replaces an object that holds data."
 	}
 	return "The field cannot change on a live object. Either take the change back, or run kubectl delete " +
 		strings.ToLower(ref.GVK.Kind) + " " + place + ": the operator then recreates it."

@@ -14,7 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
-// inheritAndWrite applies an object after taking over the fields of whoever wrote it before us: Helm, or the tool that restored
+// inheritAndWrite applies an object after taking over the fields of its previous writer: Helm, or the tool that restored
 // it. A server-side apply removes only what no other manager owns, so a removed variable or spec.paused would stay for ever.
 func (e *Engine) inheritAndWrite(ctx context.Context, desired request, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if live == nil {

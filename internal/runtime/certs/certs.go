@@ -122,7 +122,7 @@ func (k *Keeper) keep(ctx context.Context, rotated <-chan struct{}) {
 	for {
 		pause, err := k.pass(ctx)
 		if unexpected(err) && ctx.Err() == nil {
-			log.Error(err, "the webhook configurations could not be told the certificate authority; trying again")
+			log.Error(err, "cannot write the CA into the webhook configurations; retrying")
 		}
 		select {
 		case <-ctx.Done():
@@ -167,11 +167,11 @@ func (k *Keeper) authority(ctx context.Context) ([]byte, error) {
 	var secret corev1.Secret
 	key := client.ObjectKey{Namespace: k.options.Namespace, Name: k.options.SecretName}
 	if err := k.options.Client.Get(ctx, key, &secret); err != nil {
-		return nil, fmt.Errorf("read the authority in Secret %s: %w", key, err)
+		return nil, fmt.Errorf("read the CA in Secret %s: %w", key, err)
 	}
 	current := secret.Data[corev1.TLSCertKey]
 	if len(certificates(current)) == 0 {
-		return nil, fmt.Errorf("read the authority in Secret %s: %w", key, ErrNotReady)
+		return nil, fmt.Errorf("read the CA in Secret %s: %w", key, ErrNotReady)
 	}
 	return current, nil
 }
@@ -185,7 +185,7 @@ func (k *Keeper) serve(current []byte) error {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(current)
 	if _, err := newest.Leaf.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: k.options.Now()}); err != nil {
-		return fmt.Errorf("take up a certificate: %w: it is not signed by the authority of now", ErrNotReady)
+		return fmt.Errorf("load a certificate: %w: it is not signed by the current CA", ErrNotReady)
 	}
 	k.served.Store(newest)
 	return nil
@@ -220,7 +220,7 @@ func (k *Keeper) update(
 	}
 	before, ok := object.DeepCopyObject().(client.Object)
 	if !ok {
-		return false, fmt.Errorf("copy webhook configuration %s: it is no object", k.options.Configuration)
+		return false, fmt.Errorf("copy webhook configuration %s: it is not an object", k.options.Configuration)
 	}
 	for _, c := range configs() {
 		bundle := Bundle(c.CABundle, current, k.options.Now())

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -27,7 +28,7 @@ func (r Renderer) Render(ctx context.Context, req render.Request) (render.Result
 
 // Tools returns a schema checker and a renderer.
 func Tools(renderer Renderer) chartcheck.Tools {
-	return chartcheck.Tools{Schemas: schema.NewChecker(), Renderer: renderer}
+	return chartcheck.Tools{Schemas: schema.NewChecker(), Renderer: renderer, Passed: objectcheck.NewPassed()}
 }
 
 // Reviewer returns the check all doors make, with the project's definitions and settings as the manager has them.

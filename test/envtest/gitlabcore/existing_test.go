@@ -145,7 +145,7 @@ var _ = Describe("An existing instance", func() {
 		Expect(w.Live.Create(ctx, small(i.namespace))).To(Succeed())
 		i.asks(ctx, "10.3.0")
 		i.pass(ctx)
-		Expect(says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDowngradeRefused)).To(ContainSubstring("below 10.4.0"))
+		Expect(says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDowngradeRefused)).To(ContainSubstring("from chart 10.4.0"))
 		Expect(says(i.read(ctx), v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonDowngradeRefused)).To(ContainSubstring(versionRecord))
 		Expect(i.exists(ctx, &appsv1.Deployment{}, webservice)).To(BeFalse())
 		i.removeConfigMap(ctx, versionRecord)

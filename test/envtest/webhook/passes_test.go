@@ -54,7 +54,7 @@ var _ = Describe("A good GitLabCore", func() {
 		Expect(core.Name).To(HavePrefix("gitlab-"))
 		wrong := with(core, `global: {hosts: {https: "yes"}}`)
 		wrong.ObjectMeta = metav1.ObjectMeta{GenerateName: "gitlab-", Namespace: core.Namespace}
-		Expect(w.Live.Create(ctx, wrong)).To(MatchError(ContainSubstring(`GitLabCore "gitlab-*" is refused, with one fault:`)))
+		Expect(w.Live.Create(ctx, wrong)).To(MatchError(ContainSubstring(`GitLabCore "gitlab-*" is refused, with one finding:`)))
 	})
 })
 

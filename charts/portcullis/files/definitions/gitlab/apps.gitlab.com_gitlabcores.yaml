@@ -876,7 +876,7 @@ spec:
                 x-kubernetes-list-type: set
               skippedObjectsDigest:
                 description: |-
-                  SkippedObjectsDigest tells one list of rendered RBAC and definitions, which an administrator creates, from another. It is
+                  SkippedObjectsDigest tells one list of rendered RBAC and CRDs, which an administrator creates, from another. It is
                   compared so that the warning about them comes once.
                 type: string
               targetVersion:

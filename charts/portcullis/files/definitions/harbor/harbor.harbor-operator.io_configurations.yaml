@@ -113,10 +113,10 @@ spec:
                   minProperties: 1
                   properties:
                     value:
-                      description: Value is a text, a number or a truth value.
+                      description: Value is a string, a number or a boolean.
                       x-kubernetes-preserve-unknown-fields: true
                     valueFrom:
-                      description: ValueFrom says where a text is.
+                      description: ValueFrom says where a string is.
                       properties:
                         secretKeyRef:
                           description: SecretKeyRef names a Secret. An absent key

@@ -154,7 +154,8 @@ spec:
                       - label
                       type: string
                     value:
-                      description: Value is a text, and a list of texts for type label.
+                      description: Value is a string, and a list of strings for type
+                        label.
                       x-kubernetes-preserve-unknown-fields: true
                   required:
                   - type
