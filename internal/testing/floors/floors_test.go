@@ -83,7 +83,7 @@ func TestCheckFinds(t *testing.T) {
 				"internal/values/a.go":             file("fmt"),
 				"internal/gitlab/derive/a.go":      file("@internal/values", "net/url"),
 				"internal/values/generate.go":      {Data: []byte("//go:build ignore\n\npackage main\nimport \"os\"\n")},
-				"internal/render/a.go":             file("@internal/values", "k8s.io/client-go/dynamic"),
+				"internal/render/a.go":             file("@internal/values", "k8s.io/client-go/kubernetes/scheme"),
 				"internal/render/hookexec/a.go":    file("@internal/render", "sigs.k8s.io/controller-runtime/pkg/client"),
 				"internal/gitlab/release/a.go":     file("@internal/render/hookexec"),
 				"webhooks/a.go":                    file("sigs.k8s.io/controller-runtime/pkg/webhook/admission", "net/http"),
