@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -41,6 +42,7 @@ func BenchmarkUnchangedPass(b *testing.B) {
 	r := reconciler(c, time.Now)
 	r.Engine.Metadata = applied(ctx, b)
 	r.Cached = applied(ctx, b) // As in the manager, which reads its resources from its cache.
+	r.Reviewer.Facts.(facts.WithSecrets).Objects = facts.ObjectsOf(c, r.Cached)
 	pass := func(req ctrl.Request) time.Duration {
 		start := time.Now()
 		if _, err := r.Reconcile(ctx, req); err != nil {
