@@ -33,3 +33,31 @@ func TestEarlierRendersNeverChangeWhichSubchartsAreEnabled(t *testing.T) {
 		t.Errorf("only %d different outputs", len(outputs))
 	}
 }
+
+// Values reach tpl, so one release must not be able to change what the next one sees.
+func TestTemplatesCannotChangeTheChartOfLaterRenders(t *testing.T) {
+	for name, change := range map[string]string{
+		"annotations":  `mergeOverwrite (dict "x" .Chart.Annotations) (dict "x" .Subcharts.sub.Chart.Annotations)`,
+		"keywords":     `sortAlpha .Chart.Keywords`,
+		"maintainers":  `mergeOverwrite (dict "x" (first .Chart.Maintainers)) (dict "x" (last .Chart.Maintainers))`,
+		"dependencies": `mergeOverwrite (dict "x" (first .Chart.Dependencies)) (dict "x" (last .Chart.Dependencies))`,
+		"imports":      `(first .Chart.Dependencies).ImportValues }}{{ $_ = mergeOverwrite (dict "x" (first $_)) (dict "x" (last $_))`,
+		"defaults":     `set (first .Values.sub.list) "k" 2`,
+	} {
+		c := chartOf(t, map[string]string{
+			"Chart.yaml": "{apiVersion: v2, name: top, version: 1.0.0, annotations: {k: top}, keywords: [b, a], maintainers: [{name: a}, {name: b}]," +
+				" dependencies: [{name: sub, version: 1.x, import-values: [p, q]}, {name: sub, version: 1.x, alias: other}]}",
+			"templates/t.yaml":       "{{ toJson .Chart }}{{ toJson .Values }}{{ $_ := " + change + " }}",
+			"charts/sub/Chart.yaml":  "{apiVersion: v2, name: sub, version: 1.0.0, annotations: {k: sub}}",
+			"charts/sub/values.yaml": "list: [{k: 1}]",
+		})
+		for _, helm4 := range []bool{false, true} {
+			prepared, req := mustPrepare(t, c), requestFor(c, nil)
+			req.Helm4 = helm4
+			first, err := prepared.Probe(t.Context(), req)
+			if second, _ := prepared.Probe(t.Context(), req); err != nil || first != second {
+				t.Errorf("%s, Helm 4 %t: the second render differs (error %v)", name, helm4, err)
+			}
+		}
+	}
+}

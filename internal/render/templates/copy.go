@@ -4,9 +4,15 @@ import (
 	"errors"
 	"reflect"
 
+	"github.com/mitchellh/copystructure"
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v4/pkg/chart/common"
 )
+
+// private copies a chart's metadata for one render: merge and sortAlpha change .Chart in place.
+func private[Metadata any](m *Metadata) *Metadata {
+	return copystructure.Must(copystructure.Copy(m)).(*Metadata)
+}
 
 // copier is deepCopy. Sprig's walks every byte by reflection, which takes seconds for the common "deepCopy ." in a chart with large files.
 type copier struct {

@@ -37,7 +37,7 @@ func (r *Release) addChart3(c *chart.Chart) {
 }
 
 func withTemplate3(c *chart.Chart, text string) *chart.Chart {
-	out := &chart.Chart{Metadata: c.Metadata, Files: c.Files, Templates: []*chart.File{{Name: "templates/t", Data: []byte(text)}}}
+	out := &chart.Chart{Metadata: private(c.Metadata), Files: c.Files, Templates: []*chart.File{{Name: "templates/t", Data: []byte(text)}}}
 	for _, sub := range c.Dependencies() {
 		out.AddDependency(withTemplate3(sub, text))
 	}
