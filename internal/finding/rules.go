@@ -102,10 +102,11 @@ func (v Verdict) Sorted() Verdict {
 			cmp.Compare(a.Field, b.Field),
 			cmp.Compare(a.Code, b.Code),
 			cmp.Compare(a.Message, b.Message),
+			cmp.Compare(a.Remedy, b.Remedy),
 		)
 	})
 	return Verdict{Faults: slices.CompactFunc(faults, func(a, b Fault) bool {
-		return a.Severity == b.Severity && a.Field == b.Field && a.Code == b.Code && a.Message == b.Message
+		return a.Severity == b.Severity && a.Field == b.Field && a.Code == b.Code && a.Message == b.Message && a.Remedy == b.Remedy
 	})}
 }
 

@@ -103,7 +103,8 @@ func (k kustomizedChart) merge(out *layers, inline map[string]any, preferFile bo
 		file = k.read(out, k.field+".valuesFile", name)
 	}
 	if file.name != "" && !file.dropUnset() {
-		out.fault(finding.Error, finding.ValuesReferenceInvalid, field, "Kustomize cannot merge it with "+file.name+", which is empty; set valuesMerge to replace")
+		out.fault(finding.Error, finding.ValuesReferenceInvalid, field, "Kustomize cannot merge it with "+file.name+", which is empty")
+		out.advise("set valuesMerge to replace")
 	}
 	var m merger
 	if preferFile {
@@ -123,12 +124,14 @@ func (k kustomizedChart) merge(out *layers, inline map[string]any, preferFile bo
 		switch {
 		case at.clash():
 			out.fault(finding.Error, finding.ValuesTypeMismatch, at.path.Under(field), fmt.Sprintf(
-				"must be a %s, not a %s: Kustomize merges it with the one in %s; use additionalValuesFiles to replace it", kindOf(other), kindOf(own), file.name))
+				"must be a %s, not a %s: Kustomize merges it with the one in %s", kindOf(other), kindOf(own), file.name))
+			out.advise("use additionalValuesFiles to replace it")
 		case preferFile && at.differs():
 			out.fault(finding.Warning, finding.ShadowedField, at.path.Under(field), "has no effect, since valuesMerge is merge and "+file.name+" sets it too")
 		case !preferFile && own == nil && defaults.sets(at.path):
 			out.fault(finding.Warning, finding.NullWithoutEffect, at.path.Under(field),
-				"null does not remove the chart's default: Kustomize drops it; use additionalValuesFiles to remove it")
+				"null does not remove the chart's default: Kustomize drops it")
+			out.advise("use additionalValuesFiles to remove it")
 		}
 	}
 }

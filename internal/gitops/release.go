@@ -123,6 +123,9 @@ func (l *layers) fault(severity finding.Severity, code finding.Code, field, mess
 	l.faults = append(l.faults, chartcheck.Fault(severity, code, field, message))
 }
 
+// advise gives the last finding its remedy.
+func (l *layers) advise(remedy string) { l.faults[len(l.faults)-1].Remedy = remedy }
+
 // invalidFile reports a file that is no map of values, at the line where it goes wrong.
 func (l *layers) invalidFile(field, file string, err error) {
 	l.fault(finding.Error, finding.ValuesReferenceInvalid, field, file+" "+problemOf(err))

@@ -22,7 +22,7 @@ func (r *Reviewer) Transition(resource plan.Resource, target string) outcome.Out
 		if f.Code == finding.VersionDowngrade {
 			reason = v2alpha1.ReasonDowngradeRefused
 		}
-		return outcome.Refuse{Reason: reason, Message: f.Field + ": " + f.Message}
+		return outcome.Refuse{Reason: reason, Message: f.Field + ": " + f.Text()}
 	}
 	return outcome.Continue{}
 }
@@ -35,9 +35,9 @@ func Explain(v finding.Verdict) (outcome.Reason, string) {
 	findings := make([]string, 0, len(v.Faults))
 	for _, f := range v.Errors() {
 		codes = append(codes, f.Code)
-		text := f.Message
+		text := f.Text()
 		if f.Field != "" {
-			text = f.Field + ": " + f.Message
+			text = f.Field + ": " + f.Text()
 		}
 		findings = append(findings, text)
 	}

@@ -61,7 +61,7 @@ func (c Planner) readExisting(documents []*repo.Document) (out []*repo.Document,
 				return other.GetName() == d.GetName() && other.GetNamespace() == d.GetNamespace()
 			}
 			if i := slices.IndexFunc(out, same); i >= 0 {
-				e.Add(finding.Fault{Code: finding.FieldDuplicate, Field: "metadata.name", Message: "duplicate Secret, also in " + out[i].FileLine() + "; remove one"})
+				e.Add(finding.Fault{Code: finding.FieldDuplicate, Field: "metadata.name", Message: "duplicate Secret, also in " + out[i].FileLine(), Remedy: "remove one"})
 			}
 			out = append(out, d)
 		}

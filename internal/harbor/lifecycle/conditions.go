@@ -83,7 +83,7 @@ func refuseMisread(o Managed) outcome.Outcome {
 func describe(findings []finding.Fault) string {
 	lines := make([]string, 0, len(findings))
 	for _, f := range findings {
-		lines = append(lines, strings.TrimSuffix(f.Field+": "+f.Message+"; "+f.Remedy, "; "))
+		lines = append(lines, f.Field+": "+f.Text())
 	}
 	return condition.Join(lines)
 }

@@ -104,6 +104,15 @@ func warn(code finding.Code, field, format string, args ...any) []finding.Fault 
 	return asWarnings(reject(code, field, format, args...))
 }
 
+// advise gives findings their remedy. It may quote the value, so it also tells an old finding from a new one.
+func advise(found []finding.Fault, format string, args ...any) []finding.Fault {
+	for i := range found {
+		found[i].Remedy = fmt.Sprintf(format, args...)
+		found[i].Value = digest(found[i].Text())
+	}
+	return found
+}
+
 func asWarnings(found []finding.Fault) []finding.Fault {
 	for i := range found {
 		found[i].Severity = finding.Warning

@@ -38,7 +38,7 @@ func expect(t *testing.T, kind, spec string, cases map[string]string) {
 	for part, want := range cases {
 		var lines []string
 		for _, f := range review(t, resource(t, kind, strings.Replace(spec, "@", part, 1)), nil).Faults {
-			lines = append(lines, fmt.Sprintf("%s %s: %s", f.Severity, f.Field, f.Message))
+			lines = append(lines, fmt.Sprintf("%s %s: %s", f.Severity, f.Field, f.Text()))
 		}
 		got := strings.Join(lines, "\n")
 		start, further, _ := strings.Cut(want, " ~ ")
@@ -203,11 +203,19 @@ func TestCertificates(t *testing.T) {
 	expect(t, "HarborConnection", "{baseURL: 'https://r.example.com', caBundle: @}", cases)
 }
 
+func TestTheCorrectSpellingIsTheRemedy(t *testing.T) {
+	policy := resource(t, "RetentionPolicy", "{projectRef: {name: apps}, rules: [{template: always, tagSelectors: [{pattern: 'a,b'}]}]}")
+	if found := review(t, policy, nil).Faults; len(found) != 1 || found[0].Remedy != `write "{a,b}"` {
+		t.Errorf("got %+v", found)
+	}
+}
+
 func TestAStoredRuleStaysUpdatable(t *testing.T) {
 	const (
 		good     = "{template: always},"
 		comma    = "{template: always, tagSelectors: [{pattern: 'a,b'}]},"
 		disabled = "{template: always, tagSelectors: [{pattern: 'a,b'}], disabled: true},"
+		two      = "{template: always, tagSelectors: [{pattern: v1}, {pattern: v2}]},"
 		quoted   = "{template: lastXDays, params: {lastXDays: '5'}},"
 	)
 	policy := func(list string) *unstructured.Unstructured {
@@ -221,6 +229,7 @@ func TestAStoredRuleStaysUpdatable(t *testing.T) {
 		"one of two is removed":        {quoted + comma, comma, false},
 		"it is disabled":               {comma, disabled, false},
 		"it is enabled":                {disabled, comma, true},
+		"only its remedy differs":      {two, strings.Replace(two, "v2", "v3", 1), true},
 		"it is copied":                 {comma, comma + comma, true},
 		"it gets another wrong value":  {comma, strings.Replace(comma, "a,b", "a,c", 1), true},
 	} {

@@ -78,7 +78,8 @@ func unknownSetting(field, nearest string) []finding.Fault {
 	if nearest == "" {
 		return warn(finding.HarborValueInvalid, field, "Harbor 2.16 has no such setting")
 	}
-	return warn(finding.HarborValueInvalid, field, "Harbor 2.16 has no such setting; did you mean %q?", nearest)
+	return advise(warn(finding.HarborValueInvalid, field, "Harbor 2.16 has no such setting"),
+		"did you mean %q?", nearest)
 }
 
 func oneOf(allowed ...string) settingCheck {

@@ -65,6 +65,10 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 }
 
 func fault(code finding.Code, field, value, message string) finding.Fault {
+	return finding.Fault{Code: code, Field: field, Value: digest(value), Message: message}
+}
+
+func digest(value string) string {
 	sum := sha256.Sum256([]byte(value))
-	return finding.Fault{Code: code, Field: field, Value: hex.EncodeToString(sum[:]), Message: message}
+	return hex.EncodeToString(sum[:])
 }

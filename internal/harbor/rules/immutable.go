@@ -30,5 +30,6 @@ func checkSingleSelector(l selectorList) []finding.Fault {
 	if len(matching) > 0 && len(excluding) > 0 {
 		fix = fmt.Sprintf("one rule cannot both match %q and exclude %q, so write one narrower pattern", union(matching...), union(excluding...))
 	}
-	return reject(finding.RuleMisread, l.at(1), "Harbor ignores every %s selector of an immutable tag rule but the first; %s", l.of, fix)
+	return advise(reject(finding.RuleMisread, l.at(1), "Harbor ignores every %s selector of an immutable tag rule but the first", l.of),
+		"%s", fix)
 }

@@ -23,17 +23,17 @@ var (
 // checkPattern reports a pattern that does not match what it appears to.
 func checkPattern(field, pattern string, of subject) []finding.Fault {
 	if err := globError(pattern, of); err != nil {
-		return reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v%s", pattern, err, correction(pattern, of))
+		return advise(reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v", pattern, err), "%s", correction(pattern, of))
 	}
 	for _, part := range alternatives(pattern) {
 		if regexpWildcard.MatchString(part) {
-			return warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot; for any characters write %q",
-				part, strings.ReplaceAll(part, ".*", "*"))
+			return advise(warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot", part),
+				"for any characters write %q", strings.ReplaceAll(part, ".*", "*"))
 		}
 	}
 	if of != tags && partialDoubleStar.MatchString(pattern) {
-		return warn(finding.RuleMisread, field,
-			`in %q, ** does not match a slash; for nested repositories make it a whole path segment, as in "team/**" or "**/{api,web}"`, pattern)
+		return advise(warn(finding.RuleMisread, field, `in %q, ** does not match a slash`, pattern),
+			`for nested repositories make it a whole path segment, as in "team/**" or "**/{api,web}"`)
 	}
 	return nil
 }
@@ -64,5 +64,5 @@ func correction(pattern string, of subject) string {
 	if fixed == "" || globError(fixed, of) != nil {
 		return ""
 	}
-	return fmt.Sprintf("; write %q", fixed)
+	return fmt.Sprintf("write %q", fixed)
 }

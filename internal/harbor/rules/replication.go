@@ -29,7 +29,8 @@ func checkTrigger(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
 	switch t := spec.Trigger; {
 	case t == nil:
 	case t.Type == "event_based" && spec.SourceRegistryRef != nil:
-		return warn(finding.RuleMisread, "spec.trigger.type", "Harbor gets no events from a source registry, so this never triggers; use scheduled")
+		return advise(warn(finding.RuleMisread, "spec.trigger.type", "Harbor gets no events from a source registry, so this never triggers"),
+			"use scheduled")
 	case t.Type != "scheduled" && t.Settings != nil && t.Settings.Cron != "":
 		return warn(finding.HarborFieldIgnored, "spec.trigger.settings.cron", "has no effect unless the trigger's type is scheduled")
 	}
@@ -41,7 +42,8 @@ func checkFilter(field string, filter v1alpha1.ReplicationFilter) []finding.Faul
 	switch text, isString := value.(string); {
 	case value == nil: // The CRD requires it.
 	case filter.Type == "label" && isString:
-		return reject(finding.HarborValueInvalid, field, "a label filter takes a list; write %s", encode(separators.Split(text, -1)))
+		return advise(reject(finding.HarborValueInvalid, field, "a label filter takes a list"),
+			"write %s", encode(separators.Split(text, -1)))
 	case filter.Type == "label":
 		return checkLabels(field, filter)
 	case !isString:
@@ -62,7 +64,8 @@ func checkLabels(field string, filter v1alpha1.ReplicationFilter) []finding.Faul
 		return reject(finding.HarborValueInvalid, field, "a label filter takes a list of strings (found %s)", encode(decode(filter.Value.Raw)))
 	}
 	if len(labels) > 1 && filter.Decoration == "excludes" {
-		return warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels; to exclude any of them, write one filter per label")
+		return advise(warn(finding.RuleMisread, field, "Harbor excludes only artifacts that have all of these labels"),
+			"to exclude any of them, write one filter per label")
 	}
 	return nil
 }
@@ -80,7 +83,6 @@ func checkRepeatedFilters(filters []v1alpha1.ReplicationFilter, kind string) []f
 	if len(patterns) <= 1 {
 		return nil
 	}
-	return reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", last),
-		"Harbor replicates only what matches all %d %s filters at once; to replicate what matches any, write one filter with value %q",
-		len(patterns), kind, union(patterns...))
+	return advise(reject(finding.RuleMisread, fmt.Sprintf("spec.filters[%d]", last), "Harbor replicates only what matches all %d %s filters at once", len(patterns), kind),
+		"to replicate what matches any, write one filter with value %q", union(patterns...))
 }

@@ -63,7 +63,8 @@ func checkParameterKey(field string, rule v1alpha1.RetentionRule) []finding.Faul
 	for key := range rule.Params {
 		switch {
 		case rule.Template == "always":
-			out = append(out, reject(finding.RuleMisread, field, "the template always takes no parameter; remove %q", key)...)
+			out = append(out, advise(reject(finding.RuleMisread, field, "the template always takes no parameter"),
+				"remove %q", key)...)
 		case takesNumber && key != rule.Template:
 			out = append(out, reject(finding.RuleMisread, field, "unknown key %q; the template %s reads the key %[2]q", key, rule.Template)...)
 		}
@@ -74,8 +75,8 @@ func checkParameterKey(field string, rule v1alpha1.RetentionRule) []finding.Faul
 func checkParameter(field string, rule v1alpha1.RetentionRule) []finding.Fault {
 	p, takesNumber := parameterOf(rule.Template)
 	if takesNumber && len(rule.Params) == 0 {
-		return reject(finding.RuleMisread, field, "Harbor stores the rule without its number and then fails every run; write params: {%s: %d}",
-			rule.Template, p.fallback)
+		return advise(reject(finding.RuleMisread, field, "Harbor stores the rule without its number and then fails every run"),
+			"write params: {%s: %d}", rule.Template, p.fallback)
 	}
 	written, found := rule.Params[rule.Template]
 	if !takesNumber || !found {
@@ -92,17 +93,20 @@ func (p parameter) check(field string, value any) []finding.Fault {
 	const keepAll = "to retain everything, use the template always"
 	switch n, isNumber := value.(float64); {
 	case !isNumber:
-		return reject(finding.RuleMisread, field, "%s is not a number, so Harbor falls back to %d %s; write %s",
-			encode(value), p.fallback, p.unit, p.correction(value))
+		return advise(reject(finding.RuleMisread, field, "%s is not a number, so Harbor falls back to %d %s", encode(value), p.fallback, p.unit),
+			"write %s", p.correction(value))
 	case n < 0:
-		return reject(finding.RuleMisread, field, "%s is negative, so Harbor falls back to %d %s; %s", encode(n), p.fallback, p.unit, keepAll)
+		return advise(reject(finding.RuleMisread, field, "%s is negative, so Harbor falls back to %d %s", encode(n), p.fallback, p.unit),
+			"%s", keepAll)
 	case n > float64(p.limit):
-		return reject(finding.RuleMisread, field, "%s %s overflow in Harbor, which may then retain nothing; the maximum is %d; %s",
-			encode(n), p.unit, p.limit, keepAll)
+		return advise(reject(finding.RuleMisread, field, "%s %s overflow in Harbor, which may then retain nothing; the maximum is %d", encode(n), p.unit, p.limit),
+			"%s", keepAll)
 	case n != math.Trunc(n):
-		return reject(finding.RuleMisread, field, "Harbor rounds %v down to %.0f; write a whole number, such as %.0f", n, math.Trunc(n), math.Ceil(n))
+		return advise(reject(finding.RuleMisread, field, "Harbor rounds %v down to %.0f", n, math.Trunc(n)),
+			"write a whole number, such as %.0f", math.Ceil(n))
 	case n == 0:
-		return warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited; %s", keepAll)
+		return advise(warn(finding.RuleMisread, field, "0 retains nothing, it does not mean unlimited"),
+			"%s", keepAll)
 	}
 	return nil
 }

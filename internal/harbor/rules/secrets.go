@@ -63,7 +63,8 @@ func checkRobotSecrets(name string, spec v1alpha1.RobotSpec) []finding.Fault {
 		return reject(finding.FieldInvalid, "spec.secretRef", "is required: the default name, NAME-secret, is too long for a Secret")
 	}
 	if token != "" && spec.PullSecret == token {
-		return reject(finding.FieldInvalid, "spec.pullSecret", "%q is the Secret that holds the token; choose another name", token)
+		return advise(reject(finding.FieldInvalid, "spec.pullSecret", "%q is the Secret that holds the token", token),
+			"choose another name")
 	}
 	return checkSecretName("spec.pullSecret", spec.PullSecret)
 }

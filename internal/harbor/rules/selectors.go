@@ -51,12 +51,13 @@ func (l selectorList) checkEach(project string) []finding.Fault {
 		switch {
 		case len(found) > 0:
 		case excludes(s) && s.Pattern == "":
-			found = reject(finding.RuleMisread, field, "without a pattern the selector excludes every %s; name what to exclude", l.of)
+			found = advise(reject(finding.RuleMisread, field, "without a pattern the selector excludes every %s", l.of),
+				"name what to exclude")
 		case excludes(s) && (s.Pattern == everything || s.Pattern == "*" && l.of == tags):
 			found = warn(finding.RuleMisread, field, "excludes every %s, so the rule protects none", l.of)
 		case l.of == repositories && slices.ContainsFunc(alternatives(s.Pattern), prefixed):
-			found = warn(finding.RuleMisread, field, "Harbor matches repository names without their project; remove %q unless the name repeats it",
-				project+"/")
+			found = advise(warn(finding.RuleMisread, field, "Harbor matches repository names without their project"),
+				"remove %q unless the name repeats it", project+"/")
 		}
 		out = append(out, found...)
 	}
@@ -68,11 +69,11 @@ func (l selectorList) checkIntersection() []finding.Fault {
 	matching, excluding := l.patterns()
 	switch {
 	case len(matching) > 1:
-		return reject(finding.RuleMisread, l.field,
-			"Harbor retains only what matches all %d selectors at once; to retain what matches any, write one selector with pattern %q",
-			len(matching), union(matching...))
+		return advise(reject(finding.RuleMisread, l.field, "Harbor retains only what matches all %d selectors at once", len(matching)),
+			"to retain what matches any, write one selector with pattern %q", union(matching...))
 	case len(matching) == 1 && slices.Contains(excluding, matching[0]):
-		return reject(finding.RuleMisread, l.field, "%q is both matched and excluded, so the rule retains nothing; remove one selector", matching[0])
+		return advise(reject(finding.RuleMisread, l.field, "%q is both matched and excluded, so the rule retains nothing", matching[0]),
+			"remove one selector")
 	case len(l.items) > 1:
 		return warn(finding.RuleMisread, l.field, "selectors intersect: this rule retains only what matches %q and does not match %q",
 			cmp.Or(union(matching...), everything), union(excluding...))
@@ -88,8 +89,8 @@ func (l selectorList) checkExtras() []finding.Fault {
 			Untagged *bool `json:"untagged"`
 		}
 		if s.Extras != "" && (json.Unmarshal([]byte(s.Extras), &extras) != nil || extras.Untagged == nil) {
-			out = append(out, reject(finding.RuleMisread, l.at(i)+".extras",
-				`Harbor cannot tell from %q whether to retain untagged artifacts; write '{"untagged":true}' or '{"untagged":false}'`, s.Extras)...)
+			out = append(out, advise(reject(finding.RuleMisread, l.at(i)+".extras", `Harbor cannot tell from %q whether to retain untagged artifacts`, s.Extras),
+				`write '{"untagged":true}' or '{"untagged":false}'`)...)
 		}
 	}
 	return out

@@ -67,7 +67,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 				key.resource = fmt.Sprint(e.Resource)
 			}
 			literal := key // A release name that is also a word of the message makes the topics differ.
-			literal.topic = f.Field + "\x00" + f.Message
+			literal.topic = f.Field + "\x00" + f.Text()
 			g := cmp.Or(index[key], index[literal])
 			if g == nil {
 				g = &group{Finding: f}
