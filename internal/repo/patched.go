@@ -1,6 +1,8 @@
 package repo
 
 import (
+	"io/fs"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,7 +17,7 @@ const groupFluxKustomize = "kustomize.toolkit.fluxcd.io"
 func (r *Snapshot) MayGetValues(d *Document) bool {
 	return d.GetKind() == "HelmRelease" && d.AppliedBy() == nil && slices.ContainsFunc(r.appliers(), func(k *Document) bool {
 		patches, _, _ := unstructured.NestedSlice(k.Object, "spec", "patches")
-		return slices.ContainsFunc(patches, func(item any) bool {
+		return r.mayHavePath(k) && slices.ContainsFunc(patches, func(item any) bool {
 			patch, _ := item.(map[string]any)
 			text, _ := patch["patch"].(string)
 			target, _, _ := unstructured.NestedStringMap(patch, "target")
@@ -24,4 +26,12 @@ func (r *Snapshot) MayGetValues(d *Document) bool {
 			return targeted && strings.Contains(text, "values") && strings.Contains(target["kind"]+text, "HelmRelease")
 		})
 	})
+}
+
+// mayHavePath is false for a Flux Kustomization that is meant for another repository, such as a test fixture.
+func (r *Snapshot) mayHavePath(k *Document) bool {
+	written, _, _ := unstructured.NestedString(k.Object, "spec", "path")
+	top, _, _ := strings.Cut(path.Join(".", written), "/")
+	_, err := fs.Stat(r.Files, top)
+	return err == nil || strings.Contains(top, "$")
 }
