@@ -128,8 +128,11 @@ func TestANamespaceThatStallsDelaysNoOther(t *testing.T) {
 		synctest.Wait()
 		source.answer["mine"] <- nil
 		synctest.Wait()
-		if _, known := r.Read(t.Context(), in("team", "siphon"), tables.Request{Image: "mine"}); !known || source.most != 3 {
-			t.Errorf("answered: %v, with %d reads at once", known, source.most)
+		source.mu.Lock()
+		most := source.most
+		source.mu.Unlock()
+		if _, known := r.Read(t.Context(), in("team", "siphon"), tables.Request{Image: "mine"}); !known || most != 3 {
+			t.Errorf("answered: %v, with %d reads at once", known, most)
 		}
 		time.Sleep(time.Hour)
 		synctest.Wait()
