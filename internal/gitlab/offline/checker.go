@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -100,12 +101,14 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 }
 
 // confirmed drops the warnings about unknown keys that rendering refutes, and adds those that only it finds. The webhook has no time
-// for these renders. What both report keeps the webhook's wording.
+// for these renders. What both report, at a key or the map around it, keeps the webhook's wording.
 func (k *Checker) confirmed(ctx context.Context, release chartcheck.Release, faults []finding.Fault) ([]finding.Fault, error) {
 	prober, _ := k.tools.Renderer.(chartcheck.Prober)
 	confirmed, err := release.Confirmed(ctx, k.tools, prober, slices.Clone(faults))
 	in := func(list []finding.Fault, f finding.Fault) bool {
-		return slices.ContainsFunc(list, func(other finding.Fault) bool { return other.Code == f.Code && other.Field == f.Field })
+		return slices.ContainsFunc(list, func(other finding.Fault) bool {
+			return other.Code == f.Code && (strings.HasPrefix(other.Field+".", f.Field+".") || strings.HasPrefix(f.Field, other.Field+"."))
+		})
 	}
 	if err != nil || in(faults, finding.Fault{Code: finding.TooManyFaults}) {
 		return faults, err
