@@ -118,6 +118,7 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 		}
 	}
 	r.checkHazards(ctx, &next, rendered)
+	r.checkRollback(ctx, &next)
 	next.checkPath(ctx, r.Tools, rendered)
 	if req.Old != nil {
 		known, _, _ := unstructured.NestedString(req.Old.Object, "status", "skippedObjectsDigest")
@@ -144,6 +145,7 @@ func (r *Reviewer) Plan(ctx context.Context, in plan.Inputs) (Review, error) {
 	}
 	c.render(ctx, r.Tools)
 	c.judge(ctx, r.Tools)
+	r.checkRollback(ctx, &c)
 	return c.review().listed(), nil
 }
 

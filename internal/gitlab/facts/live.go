@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -52,4 +53,21 @@ func (c *Cluster) Live(ctx context.Context, release object.ReleaseKey) ([]*unstr
 		return nil, fmt.Errorf("list the objects of %s: %w", release, err)
 	}
 	return slices.Concat(found...), nil
+}
+
+// ChartLabels returns the label helm.sh/chart of the Deployments in a namespace, by their names.
+func (c *Cluster) ChartLabels(ctx context.Context, namespace string) (map[string]string, error) {
+	const label = "helm.sh/chart"
+	if !c.watches(namespace) {
+		return nil, nil
+	}
+	list := metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "DeploymentList"}}
+	if err := c.Objects.live.List(ctx, &list, client.InNamespace(namespace), client.HasLabels{label}, client.Limit(maxLive)); err != nil {
+		return nil, fmt.Errorf("list the Deployments of namespace %s: %w", namespace, err)
+	}
+	labels := make(map[string]string, len(list.Items))
+	for _, d := range list.Items {
+		labels[d.Name] = d.Labels[label]
+	}
+	return labels, nil
 }

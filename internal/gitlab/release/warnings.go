@@ -41,7 +41,7 @@ func (p *Pass) NoteWarnings(verdict finding.Verdict, missing []plan.MissingObjec
 			p.warnings.skipped = f.Message
 			continue
 		}
-		if found = append(found, f.Field+": "+f.Message); len(found) == 1 {
+		if found = append(found, f.Field+": "+f.Text()); len(found) == 1 {
 			p.warnings.reason = string(f.Code)
 		} else if p.warnings.reason != string(f.Code) {
 			p.warnings.reason = v2alpha1.ConditionConfigWarning

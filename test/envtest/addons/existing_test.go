@@ -9,9 +9,11 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -32,6 +34,36 @@ var _ = Describe("Existing add-ons", func() {
 		p.passSiphon(ctx)
 		Expect(*p.deployment(ctx, producer).Spec.Replicas).To(BeEquivalentTo(1))
 	})
+
+	DescribeTable("warn of an older chart at admission and in an event", func(ctx context.Context, restored bool) {
+		p := whole(ctx)
+		all := slices.Concat(p.passSiphon(ctx).Status.RenderedKinds, p.passOrbit(ctx).Status.RenderedKinds,
+			[]string{"apps.gitlab.com/v2alpha1/Siphon", "apps.gitlab.com/v2alpha1/Orbit"})
+		if restored {
+			Expect(world.Restore(ctx, w.Live, p.namespace, all, world.AsHelm)).To(Succeed())
+		}
+		created := func() []finding.Fault {
+			u := &unstructured.Unstructured{}
+			u.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(v2alpha1.KindSiphon))
+			p.get(ctx, u, siphonName)
+			delete(u.Object, "status")
+			verdict, err := p.siphons.Reviewer.Verdict(ctx, u, nil)
+			Expect(err).NotTo(HaveOccurred())
+			return verdict.Warnings()
+		}
+		Expect(created()).NotTo(ContainElement(HaveField("Code", finding.ChartDowngrade)))
+		Expect(p.told()).NotTo(ContainElement(ContainSubstring("downgraded")))
+		p.siphon(ctx, func(s *v2alpha1.Siphon) { s.Spec.Version, s.Spec.AdoptHelmRelease = static("1.17.0"), restored })
+		p.orbit(ctx, func(o *v2alpha1.Orbit) { o.Spec.Version, o.Spec.AdoptHelmRelease = static("4.0.0"), restored })
+		Expect(created()).To(ContainElement(HaveField("Code", finding.ChartDowngrade)))
+		p.passSiphon(ctx)
+		p.rolledOut(ctx)
+		Expect([]string{p.passSiphon(ctx).Status.Version, p.passOrbit(ctx).Status.Version}).To(Equal([]string{"1.17.0", "4.0.0"}))
+		Expect(p.told()).To(ContainElements(
+			MatchRegexp("^Warning .*chart siphon is downgraded from 1.18.0 to 1.17.0; use 1.18.0 or later"),
+			MatchRegexp("^Warning .*chart orbit is downgraded from 4.1.0 to 4.0.0; use 4.1.0 or later")))
+		Expect(created()).NotTo(ContainElement(HaveField("Code", finding.ChartDowngrade)))
+	}, Entry("with their status", false), Entry("without it, over Helm's objects", true))
 
 	It("of Helm are adopted with the opt-in, and their pods stay", func(ctx context.Context) {
 		p := whole(ctx)

@@ -1,0 +1,58 @@
+package admit
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/Masterminds/semver/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+)
+
+// LiveCharts is implemented by the Facts that can read a cluster.
+type LiveCharts interface {
+	// ChartLabels returns the label helm.sh/chart of the Deployments in a namespace, by their names.
+	ChartLabels(ctx context.Context, namespace string) (map[string]string, error)
+}
+
+// checkRollback warns that a Siphon or an Orbit moves to an older chart. ADR 0020 says why that is not refused.
+func (r *Reviewer) checkRollback(ctx context.Context, c *check) {
+	if c.plan.Rendered == nil || c.plan.Release.Kind == plan.ReleaseKindGitLabCore {
+		return
+	}
+	f, to := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}, c.plan.Chart.Ref
+	ran, err := r.ranVersions(ctx, c.plan)
+	if err != nil {
+		f.Code, f.Message = finding.NotCompared, "the live objects could not be read, so the running chart version is not known"
+		c.shown = append(c.shown, f)
+	}
+	target, _ := semver.NewVersion(to.Version)
+	for _, text := range ran {
+		if from, err := semver.StrictNewVersion(text); err == nil && target != nil && target.LessThan(from) {
+			f.Message = fmt.Sprintf("chart %s is downgraded from %s to %s", to.Name, from, to.Version)
+			f.Remedy = fmt.Sprintf("use %s or later, unless you mean to roll back", from)
+			c.shown = append(c.shown, f)
+			return
+		}
+	}
+}
+
+// ranVersions returns the chart versions of the status and of the Deployments: an adopted, restored or re-created resource has no status.
+func (r *Reviewer) ranVersions(ctx context.Context, p plan.Plan) ([]string, error) {
+	status := p.Resource.Object().GetReleaseStatus()
+	cluster, live := r.Facts.(LiveCharts)
+	ran := []string{status.LastAttemptedVersion, status.Version}
+	if !live {
+		return ran, nil
+	}
+	labels, err := cluster.ChartLabels(ctx, p.Release.Namespace)
+	for _, o := range p.Rendered.Objects {
+		if version, ok := strings.CutPrefix(labels[o.GetName()], p.Chart.Ref.Name+"-"); ok && o.GetKind() == "Deployment" {
+			version, _, _ = strings.Cut(version, "_") // A label has build metadata after an underscore.
+			ran = append(ran, version)
+		}
+	}
+	return ran, err
+}
