@@ -97,17 +97,18 @@ func Focus(snapshot *repo.Snapshot, paths []string) Selection {
 // removes, or if it is the kustomization, the whole build is added.
 func (f *focus) addWritten(p string, text []byte) {
 	builds, traced := map[*string][]*repo.Document{}, map[*string]bool{}
+	inPath := func(name string) bool { return Below(name, p) }
 	reads := map[*string]bool{} // The resources of a build share their inputs.
 	for _, d := range f.snapshot.Documents {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			name := f.name(d.Position("").File)
-			failedBuild := d.Problem != nil && (strings.Contains(d.Problem.Message, p) || isKustomization(name) && Below(p, path.Dir(name)))
+			failedBuild := slices.ContainsFunc(d.Suspects, inPath) || d.Problem != nil && isKustomization(name) && Below(p, path.Dir(name))
 			f.documents[d] = f.documents[d] || failedBuild || Below(name, p)
 			continue
 		}
 		id := &d.Built.Inputs[0]
 		if _, known := reads[id]; !known {
-			reads[id] = slices.ContainsFunc(d.Built.Inputs, func(name string) bool { return Below(name, p) })
+			reads[id] = slices.ContainsFunc(d.Built.Inputs, inPath)
 		}
 		if !reads[id] {
 			continue

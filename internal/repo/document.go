@@ -30,6 +30,9 @@ type Document struct {
 	Built *build.Resource
 	// Problem says why there is no resource.
 	Problem *Located
+	// FailedBuild is the build that has the Problem, as in Built.BuiltBy, and Suspects are the files that may cause it.
+	FailedBuild string
+	Suspects    []string
 	// ChartFolder is the folder of the repository whose Chart.yaml the document is.
 	ChartFolder string
 	// Data is that of a ConfigMap or Secret, and DataFaults what is wrong with it if chart values are read from it.

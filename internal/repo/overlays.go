@@ -54,17 +54,23 @@ func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source 
 // builtDocuments returns the resources that were built, and a document for each part that was not.
 func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 	out := make([]*Document, 0, len(built.Skipped)+len(built.Problems)+len(built.Resources))
+	failed := func(name, file string, line int, fault finding.Fault) {
+		out = append(out, &Document{
+			File: r.Display(file), Problem: &Located{Position{r.Display(file), line, 1}, fault},
+			FailedBuild: name, Suspects: built.Suspects[build.Position{File: file, Line: line}],
+		})
+	}
 	for _, s := range built.Skipped {
 		fault := finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: s.Name + " is not checked: " + s.Reason}
 		fault.Unchecked, fault.Remedy = finding.Cause(s.Cause), s.Remedy
-		out = append(out, &Document{File: r.Display(s.File), Problem: &Located{Position{r.Display(s.File), s.Line, 1}, fault}})
+		failed(s.Name, s.File, s.Line, fault)
 	}
 	for _, p := range built.Problems {
 		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message}
 		if p.Passes {
 			fault.Severity = finding.Warning
 		}
-		out = append(out, &Document{File: r.Display(p.File), Problem: &Located{Position{r.Display(p.File), p.Line, 1}, fault}})
+		failed(p.Name, p.File, p.Line, fault)
 	}
 	for i := range built.Resources {
 		one := &built.Resources[i]

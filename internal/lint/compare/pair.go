@@ -6,7 +6,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -157,30 +156,30 @@ func (n *node) unresolved() bool {
 }
 
 // ownProblems returns the files and builds that fail in this revision and not in the other.
-func (s *side) ownProblems() []*repo.Located {
+func (s *side) ownProblems() []*repo.Document {
 	shared := map[string]bool{}
 	for _, d := range s.other.Snapshot.Documents {
 		if d.Problem != nil {
 			shared[d.Problem.File+d.Problem.Message] = true
 		}
 	}
-	var out []*repo.Located
+	var out []*repo.Document
 	for _, d := range s.Snapshot.Documents {
 		if d.Problem != nil && !shared[d.Problem.File+d.Problem.Message] {
-			out = append(out, d.Problem)
+			out = append(out, d)
 		}
 	}
 	return out
 }
 
 // hiddenBy reports whether a problem of the other revision concerns the file or build of a written object.
-func (n *node) hiddenBy(problem *repo.Located) bool {
-	d := n.entry.Document
+func (n *node) hiddenBy(failed *repo.Document) bool {
+	d, problem := n.entry.Document, failed.Problem
 	if n.owner != nil && n.owner.twin != nil && n.owner.twin.entry.Document.Position("").File == problem.File {
 		return true
 	}
 	name, _ := n.side.Snapshot.Inside(problem.File)
-	return d.File == problem.File || d.Built != nil && (slices.Contains(d.Built.Inputs, name) || strings.Contains(problem.Message, d.Built.BuiltBy))
+	return d.File == problem.File || d.Built != nil && (slices.Contains(d.Built.Inputs, name) || failed.FailedBuild == d.Built.BuiltBy)
 }
 
 // builds returns the names of the builds and the files that they read.

@@ -25,7 +25,7 @@ const (
 // The Flux Kustomizations in its files are built as they stand there.
 func (r *run) fail(b kustomized, common Resource, at Position) {
 	r.consume(b)
-	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed}
+	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs}
 	_, declared := r.objects.declared[common.Cluster]
 	stop.certain = (common.AppliedBy != nil && !common.AppliedBy.assumed || declared && common.BuiltBy == b.folders[0].dir) &&
 		!errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
@@ -107,6 +107,9 @@ func badKey(table *nodes.Node) (*nodes.Node, string) {
 }
 
 func (r *run) stopped(at Position, name string, by obstacle) {
+	line := Position{File: at.File, Line: at.Line}
+	r.repository.files.relabel(&line.File)
+	r.result.Suspects[line] = append(r.result.Suspects[line], by.inputs...)
 	if by.certain {
 		r.problem(Problem{File: at.File, Line: at.Line, Name: name, Message: by.reason})
 		return

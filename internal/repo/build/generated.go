@@ -78,7 +78,7 @@ func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
 	for _, name := range b.inputs {
 		if name != b.folders[0].file && mountOf(name) == mountOf(from.dir) && fs.ValidPath(name) && r.leavesOut(name, from.ignore) {
 			reason := fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
-			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true})
+			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true, inputs: []string{name}})
 			return
 		}
 	}

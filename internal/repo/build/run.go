@@ -133,7 +133,7 @@ func isBelow(dir, other string) bool { return other == "." || strings.HasPrefix(
 // pass builds the declared clusters, the roots and all that they lead to, and then whatever none of them reached.
 func (r *run) pass(ctx context.Context, roots []*start) error {
 	r.progress = progress{
-		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, AppliedBy: map[string]*Resource{}},
+		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, AppliedBy: map[string]*Resource{}, Suspects: map[Position][]string{}},
 		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
 		skipped: map[Skipped]bool{}, problems: map[Problem]bool{},
 	}

@@ -17,6 +17,8 @@ type location struct{ dir, ignore string }
 type obstacle struct {
 	reason, cause, remedy string
 	certain               bool
+	// inputs are the files whose content may cause it.
+	inputs []string
 }
 
 // sourceFolder returns the folder that a Kustomization applies, or why it applies none.
@@ -64,11 +66,11 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 		tree, err = git.Open(files.resolver.OpenOther, wanted)
 	}
 	if err != nil {
-		return location{}, &obstacle{err.Error(), remote.Cause, remote.Remedy(err), errors.Is(err, remote.ErrNoRevision)}
+		return location{}, &obstacle{err.Error(), remote.Cause, remote.Remedy(err), errors.Is(err, remote.ErrNoRevision), nil}
 	}
 	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
 	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
-		return location{}, &obstacle{fmt.Sprintf("folder %q not found", tree.Label(wanted)), remote.CauseNotCheckedOut, remote.RemedyCheckOut, tree.Lacks(wanted)}
+		return location{}, &obstacle{fmt.Sprintf("folder %q not found", tree.Label(wanted)), remote.CauseNotCheckedOut, remote.RemedyCheckOut, tree.Lacks(wanted), nil}
 	}
 	return location{dir, git.Ignore}, nil
 }
