@@ -2,8 +2,6 @@ package chartcheck
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
@@ -156,8 +154,7 @@ func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstru
 
 // Fault makes a fault whose message is also what tells it from another one when an old object is compared with a new.
 func Fault(severity finding.Severity, code finding.Code, field, message string) finding.Fault {
-	sum := sha256.Sum256([]byte(message))
-	return finding.Fault{Severity: severity, Code: code, Field: field, Message: message, Value: hex.EncodeToString(sum[:])}
+	return finding.Fault{Severity: severity, Code: code, Field: field, Message: message, Value: finding.Digest(message)}
 }
 
 // Masked removes the known secrets of the values from messages. The given names are none.

@@ -206,11 +206,11 @@ func compareViolations(want []expectedViolation, faults []finding.Fault) []strin
 			problems = append(problems, fmt.Sprintf("missing: %s %s: %s", w.Action, w.Field, w.Message))
 			continue
 		}
-		expected[policy.ParseOffender(got[at].Value).Rule] = true
+		expected[finding.ParseOffender(got[at].Value).Rule] = true
 		got = slices.Delete(got, at, at+1)
 	}
 	for _, f := range got {
-		if !expected[policy.ParseOffender(f.Value).Rule] {
+		if !expected[finding.ParseOffender(f.Value).Rule] {
 			problems = append(problems, "unexpected: "+f.Line())
 		}
 	}

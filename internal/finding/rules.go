@@ -72,8 +72,11 @@ type Verdict struct {
 func (v *Verdict) Add(faults ...Fault) { v.Faults = append(v.Faults, faults...) }
 
 // Refused reports whether at least one fault is an error.
-func (v Verdict) Refused() bool {
-	return slices.ContainsFunc(v.Faults, func(f Fault) bool { return f.Severity == Error })
+func (v Verdict) Refused() bool { return Refused(v.Faults) }
+
+// Refused reports whether at least one finding is an error.
+func Refused(faults []Fault) bool {
+	return slices.ContainsFunc(faults, func(f Fault) bool { return f.Severity == Error })
 }
 
 // Errors returns the faults that refuse the object.
@@ -108,32 +111,4 @@ func (v Verdict) Sorted() Verdict {
 	return Verdict{Faults: slices.CompactFunc(faults, func(a, b Fault) bool {
 		return a.Severity == b.Severity && a.Field == b.Field && a.Code == b.Code && a.Message == b.Message && a.Remedy == b.Remedy
 	})}
-}
-
-// Ratchet returns next with every fault that the stored object already had turned into a warning: same field, same
-// code and an unchanged value there. An object that was valid yesterday can so be mended step by step, while a new
-// fault is refused. Faults of a transition never ratchet.
-func Ratchet(stored, next Verdict) Verdict {
-	type key struct {
-		field string
-		code  Code
-		value string
-	}
-	keyOf := func(f Fault) key {
-		if f.Code == ObjectInvalid { // Its Value identifies it; the field that it is traced to can shift.
-			f.Field = ""
-		}
-		return key{f.Field, f.Code, f.Value}
-	}
-	known := make(map[key]bool, len(stored.Faults))
-	for _, f := range stored.Faults {
-		known[keyOf(f)] = true
-	}
-	faults := slices.Clone(next.Faults)
-	for i, f := range faults {
-		if f.Severity == Error && !f.Transition && known[keyOf(f)] {
-			faults[i].Severity = Warning
-		}
-	}
-	return Verdict{Faults: faults}
 }

@@ -62,7 +62,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		return Checked{}, err
 	}
 	out.Rendered, out.Input, out.Tools = rendered, release, req.Tools
-	if variable := variables(out.Effective, r.Application != ""); len(variable) > 0 && refuses(found) {
+	if variable := variables(out.Effective, r.Application != ""); len(variable) > 0 && finding.Refused(found) {
 		release.Effective = out.Effective.Without(variable...)
 		without, _, err := r.judge(ctx, req, &release)
 		if err != nil {
@@ -102,7 +102,7 @@ func (r Release) judge(ctx context.Context, req Request, release *chartcheck.Rel
 		return nil, nil, err
 	}
 	found = r.tolerated(found)
-	if !usable || req.NoRender || refuses(found) {
+	if !usable || req.NoRender || finding.Refused(found) {
 		return found, nil, nil
 	}
 	rendered, shown, err := r.render(ctx, req, release)
@@ -133,8 +133,6 @@ func (r Release) render(ctx context.Context, req Request, release *chartcheck.Re
 	}
 	return rendered, release.AfterLookup(faults, err), err
 }
-
-func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: faults}.Refused() }
 
 // variables are the values that something else than the files decides. Those that an ApplicationSet generates may have marks.
 func variables(effective values.Effective, marked bool) []values.Path {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -76,20 +77,14 @@ func (c Checkers) For(gvk schema.GroupVersionKind) Checker {
 	return nil
 }
 
-// Reviewer is the admission logic of kinds that have a CRD and no chart.
-type Reviewer interface {
-	Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error)
-	Unknown(u *unstructured.Unstructured) []finding.Fault
-}
-
 // Admitted returns a Checker that asks the reviewer of a webhook, which is created on first use.
-func Admitted[R Reviewer](kinds []schema.GroupVersionKind, reviewer func() (R, error), crds func() ([][]byte, error), clusterScoped ...string) Checker {
-	return admitted{kinds, sync.OnceValues(func() (Reviewer, error) { return reviewer() }), crds, clusterScoped}
+func Admitted(kinds []schema.GroupVersionKind, reviewer func() (*definition.Reviewer, error), crds func() ([][]byte, error), clusterScoped ...string) Checker {
+	return admitted{kinds, sync.OnceValues(reviewer), crds, clusterScoped}
 }
 
 type admitted struct {
 	kinds         []schema.GroupVersionKind
-	reviewer      func() (Reviewer, error)
+	reviewer      func() (*definition.Reviewer, error)
 	crds          func() ([][]byte, error)
 	clusterScoped []string
 }

@@ -171,10 +171,9 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 		message = "" // It names the chart, and one key may be given to several.
 	}
 	o, subject := reported.Object, field
-	if f.Code == finding.PolicyViolated { // Its Value starts with the rule and the offender, as RULE#PLACE.
-		rule, rest, _ := strings.Cut(reported.Value, "#")
-		place, _, _ := strings.Cut(rest, ".")
-		o, subject = finding.Object{}, rule+place
+	if f.Code == finding.PolicyViolated {
+		offender := finding.ParseOffender(reported.Value)
+		o, subject = finding.Object{}, offender.Rule+offender.Place
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
 		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,

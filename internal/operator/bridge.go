@@ -81,11 +81,7 @@ func newBridge(config *rest.Config, scheme *apiruntime.Scheme, options Options) 
 	if err := served(config); err != nil {
 		return nil, err
 	}
-	files, err := crd.Files()
-	if err != nil {
-		return nil, fmt.Errorf("read the CRDs: %w", err)
-	}
-	set, err := definition.New(files...)
+	set, err := definition.Load(crd.Files)
 	if err != nil {
 		return nil, fmt.Errorf("read the CRDs: %w", err)
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -46,7 +47,7 @@ type HarborOptions struct {
 // harbor is the part of the manager that looks after the Harbor kinds.
 type harbor struct {
 	options  Options
-	reviewer *rules.Reviewer
+	reviewer *definition.Reviewer
 	served   discovery.ServerResourcesInterface
 	// asking asks what the operator may do.
 	asking client.Client

@@ -1,8 +1,6 @@
 package policy
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"strconv"
@@ -177,6 +175,5 @@ func (c *compilation) warn(field, message string) {
 }
 
 func (c *compilation) fault(field, value, message string) {
-	sum := sha256.Sum256([]byte(value))
-	c.faults = append(c.faults, finding.Fault{Code: finding.ExpressionInvalid, Field: field, Message: message, Value: hex.EncodeToString(sum[:])})
+	c.faults = append(c.faults, finding.Fault{Code: finding.ExpressionInvalid, Field: field, Message: message, Value: finding.Digest(value)})
 }

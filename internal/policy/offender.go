@@ -14,21 +14,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Offender identifies a violation across updates of a release. All fields but Rule are digests.
-type Offender struct {
-	// Rule is the policy with its rule, such as production/spec.validations[0].
-	Rule string
-	// Place is the object and field, or the path in the values.
-	Place string
-	// Value is what stands there. Empty matches any value.
-	Value string
-	// Chart is set where the chart has a part in the value: under another chart version the value may differ, as image tags do.
-	Chart string
-}
-
 // Offender returns the identity of a violation of the given input.
-func (v Violation) Offender(in Input) Offender {
-	o := Offender{Rule: v.Policy + "/" + v.Rule, Place: digest(v.State), Chart: digest(in.ChartVersion)}
+func (v Violation) Offender(in Input) finding.Offender {
+	o := finding.Offender{Rule: v.Policy + "/" + v.Rule, Place: digest(v.State), Chart: digest(in.ChartVersion)}
 	switch c := v.Cause; {
 	case v.Truncated:
 		o.Value = digest(values.Digest(in.Values)) // Any change of the values may add an offender that is not seen.
@@ -55,59 +43,6 @@ func objectValue(object *unstructured.Unstructured, value any) string {
 func digest(value any) string {
 	sum := sha256.Sum256(fmt.Append(nil, value))
 	return hex.EncodeToString(sum[:8])
-}
-
-// String returns the form in which an offender is stored: RULE#PLACE.VALUE.CHART.
-func (o Offender) String() string { return o.Rule + "#" + o.Place + "." + o.Value + "." + o.Chart }
-
-// ParseOffender reads the stored form.
-func ParseOffender(text string) Offender {
-	var o Offender
-	o.Rule, text, _ = strings.Cut(text, "#")
-	o.Place, text, _ = strings.Cut(text, ".")
-	o.Value, o.Chart, _ = strings.Cut(text, ".")
-	return o
-}
-
-// Existing reports for each offender of after whether before has it too. One of before excuses only one of after.
-func Existing(before, after []string) []bool {
-	unused := map[string][]Offender{}
-	for _, text := range before {
-		o := ParseOffender(text)
-		unused[o.Rule+o.Place] = append(unused[o.Rule+o.Place], o)
-	}
-	out := make([]bool, len(after))
-	for _, exact := range []bool{true, false} {
-		for i, text := range after {
-			o := ParseOffender(text)
-			at := slices.IndexFunc(unused[o.Rule+o.Place], func(old Offender) bool {
-				return old.Value == o.Value || !exact && (old.Value == "" || o.Value == "" || old.Chart != o.Chart && old.Chart != "" && o.Chart != "")
-			})
-			if at >= 0 && !out[i] {
-				out[i], unused[o.Rule+o.Place] = true, slices.Delete(unused[o.Rule+o.Place], at, at+1)
-			}
-		}
-	}
-	return out
-}
-
-// Ratchet returns the policy findings of an update, with a warning for each offender that the stored resource has too. Their Value
-// is the offender; unlike finding.Ratchet it ignores the field, which may move to another layer or not be traced in time.
-func Ratchet(stored, next []finding.Fault) []finding.Fault {
-	offenders := func(faults []finding.Fault) []string {
-		out := make([]string, len(faults))
-		for i, f := range faults {
-			out[i] = f.Value
-		}
-		return out
-	}
-	out := slices.Clone(next)
-	for i, existed := range Existing(offenders(stored), offenders(next)) {
-		if existed {
-			out[i].Severity = finding.Warning
-		}
-	}
-	return out
 }
 
 var hashInName = regexp.MustCompile(`\b[0-9a-f]{5,}\b`)

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 const (
@@ -133,7 +134,7 @@ func TestAnUpdateIsComparedPerOffender(t *testing.T) {
 		"a failure behind an offender":   {web + ",Deployment api a", "Deployment api a", "", []bool{true}},
 		"a second failure of evaluation": {"Deployment web a", "Deployment web a b", "", []bool{true, false}},
 	} {
-		if got := Existing(offenders(c.before, ""), offenders(c.after, c.chart)); !slices.Equal(got, c.existing) {
+		if got := finding.ExistingOffenders(offenders(c.before, ""), offenders(c.after, c.chart)); !slices.Equal(got, c.existing) {
 			t.Errorf("%s: existing = %v, want %v", name, got, c.existing)
 		}
 	}
@@ -148,7 +149,7 @@ func TestOffendersPastTheLimitExcuseNoChange(t *testing.T) {
 	}
 	before := found[maxOffenders].Offender(in).String()
 	in.Values["name"] = "other"
-	if Existing([]string{before}, []string{found[maxOffenders].Offender(in).String()})[0] {
+	if finding.ExistingOffenders([]string{before}, []string{found[maxOffenders].Offender(in).String()})[0] {
 		t.Error("other values count as the same offenders")
 	}
 }

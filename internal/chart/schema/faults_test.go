@@ -203,10 +203,10 @@ func TestANewFaultOfAMapIsNotItsOldOne(t *testing.T) {
 	if !stored.Refused() {
 		t.Fatal("the stored values are refused by nothing")
 	}
-	if finding.Ratchet(stored, verdict("store: {user: a}")).Refused() {
+	if finding.Refused(finding.Ratchet(stored.Faults, verdict("store: {user: a}").Faults)) {
 		t.Error("the fault that was there is refused")
 	}
-	if !finding.Ratchet(stored, verdict("store: {size: 1}")).Refused() {
+	if !finding.Refused(finding.Ratchet(stored.Faults, verdict("store: {size: 1}").Faults)) {
 		t.Error("a fault that is new passes as the one that was there")
 	}
 }

@@ -24,7 +24,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
-	"github.com/portcullis-operator/portcullis/internal/policy"
 )
 
 // MaxFaults is how many faults one verdict lists; the rest is counted.
@@ -73,7 +72,7 @@ type Review struct {
 // Review checks one object against everything that can be known. The error says that the check could not be made.
 func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	sizes := tooLarge(req.New, req.Old)
-	if refused(sizes) {
+	if finding.Refused(sizes) {
 		return Review{Verdict: finding.Verdict{Faults: sizes}}, nil
 	}
 	review, err := r.reviewWithRatchet(ctx, req)
@@ -97,24 +96,24 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 		}
 		return old, err
 	})
-	if req.Old != nil && refused(next.ruled, next.planned) {
+	if req.Old != nil && finding.Refused(slices.Concat(next.ruled, next.planned)) {
 		// Where the stored object cannot be checked in time nothing is known of its age, and the refusal stands.
 		if old, err := stored(); err == nil {
-			next.ruled, next.planned = ratchet(old.ruled, next.ruled), ratchet(old.planned, next.planned)
+			next.ruled, next.planned = finding.Ratchet(old.ruled, next.ruled), finding.Ratchet(old.planned, next.planned)
 		}
 	}
 	next.renders = next.renders && (req.SkipRender == nil || !req.SkipRender(next.plan))
 	next.render(ctx, r.Tools)
-	if req.Old != nil && refused(next.shown) {
+	if req.Old != nil && finding.Refused(next.shown) {
 		if old, err := rendered(); err == nil {
-			next.shown = ratchet(old.shown, next.shown)
+			next.shown = finding.Ratchet(old.shown, next.shown)
 		}
 	}
 	next.judge(ctx, r.Tools)
-	if req.Old != nil && refused(next.judged) {
+	if req.Old != nil && finding.Refused(next.judged) {
 		if old, err := rendered(); err == nil {
 			old.judge(ctx, r.Tools)
-			next.judged = policy.Ratchet(old.judged, next.judged)
+			next.judged = finding.Ratchet(old.judged, next.judged)
 		}
 	}
 	r.checkHazards(ctx, &next, rendered)

@@ -95,19 +95,14 @@ func (r *Reviewer) evaluate(ctx context.Context, c *check, in plan.Inputs, store
 // render renders the chart, unless its values are refused already: what its templates say of those is the same in other
 // words.
 func (c *check) render(ctx context.Context, tools chartcheck.Tools) {
-	if !c.renders || refused(c.planned) {
+	if !c.renders || finding.Refused(c.planned) {
 		return
 	}
 	c.shown = c.plan.Render(ctx, tools)
 	if !slices.ContainsFunc(c.defined, func(f finding.Fault) bool { return f.Severity == finding.Error && f.Value == finding.Absent }) {
 		return
 	}
-	for i, f := range c.shown {
-		if f.Severity == finding.Error && f.Code == finding.RenderFailed {
-			c.shown[i].Severity = finding.Warning
-			c.shown[i].Message += "; this may change once the missing fields are there"
-		}
-	}
+	finding.Soften(c.shown, "; this may change once the missing fields are there", func(f finding.Fault) bool { return f.Code == finding.RenderFailed })
 }
 
 // judge asks the policies. They are about the values as well, so that they are asked whether the chart was rendered or not.
@@ -120,14 +115,6 @@ func (c *check) review() Review {
 	said := finding.Verdict{Faults: slices.Concat(c.defined, c.ruled)}
 	said.Add(withoutRepeats(said, slices.Concat(c.planned, c.shown, c.judged))...)
 	return Review{Verdict: said, Plan: c.plan}
-}
-
-func refused(parts ...[]finding.Fault) bool {
-	return finding.Verdict{Faults: slices.Concat(parts...)}.Refused()
-}
-
-func ratchet(stored, next []finding.Fault) []finding.Fault {
-	return finding.Ratchet(finding.Verdict{Faults: stored}, finding.Verdict{Faults: next}).Faults
 }
 
 // withoutRepeats returns the faults of a plan that say something new. Where the definition or a rule already refuses a structured

@@ -45,9 +45,9 @@ func (c *check) renderPath(ctx context.Context, tools chartcheck.Tools) []findin
 // checkPath adds the findings of renderPath. Those that the stored object has as well are warnings.
 func (c *check) checkPath(ctx context.Context, tools chartcheck.Tools, stored func() (check, error)) {
 	found := c.renderPath(ctx, tools)
-	if c.stored != nil && refused(found) {
+	if c.stored != nil && finding.Refused(found) {
 		if old, err := stored(); err == nil {
-			found = ratchet(old.renderPath(ctx, tools), found)
+			found = finding.Ratchet(old.renderPath(ctx, tools), found)
 		}
 	}
 	c.shown = append(c.shown, found...)

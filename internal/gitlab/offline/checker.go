@@ -45,11 +45,7 @@ func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checke
 		charts: sync.OnceValues(charts), settings: derive.Settings{ManagerServiceAccount: serviceAccount},
 		tools: chartcheck.Tools{Schemas: schemas.NewChecker(), Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 		definitions: sync.OnceValues(func() (*definition.Set, error) {
-			files, err := crd.Files()
-			if err != nil {
-				return nil, fmt.Errorf("read the CRDs: %w", err)
-			}
-			return definition.New(files...)
+			return definition.Load(crd.Files)
 		}),
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/policy"
 )
 
 // CheckPolicies returns the code that stops a plan although the release ran: it has an offender that what runs does not have, and the policy is as it
@@ -61,10 +60,10 @@ func (p *Pass) newlyBroken(pl plan.Plan) []string {
 // onRecord reports whether every offender of a rule runs already. A record without its offenders, as older versions wrote, covers all.
 func onRecord(record v2alpha1.PolicyStatus, rule string, offenders []string) bool {
 	ofRule := func(all []string) []string {
-		return slices.DeleteFunc(slices.Clone(all), func(o string) bool { return policy.ParseOffender(o).Rule != rule })
+		return slices.DeleteFunc(slices.Clone(all), func(o string) bool { return finding.ParseOffender(o).Rule != rule })
 	}
 	before := ofRule(record.Offenders)
-	return slices.Contains(record.Broken, rule) && (len(before) == 0 || !slices.Contains(policy.Existing(before, ofRule(offenders)), false))
+	return slices.Contains(record.Broken, rule) && (len(before) == 0 || !slices.Contains(finding.ExistingOffenders(before, ofRule(offenders)), false))
 }
 
 func (p *Pass) recorded() v2alpha1.PolicyStatus {

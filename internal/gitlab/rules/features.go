@@ -24,7 +24,7 @@ func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) [
 	}{{n.EnvoyGatewayController != nil, "envoyGatewayController"}, {n.GatewayClass != nil, "gatewayClass"}} {
 		if mode.set {
 			faults = append(faults, finding.Fault{
-				Code: finding.FeatureNeedsVersion, Field: "spec.networking." + mode.name, Value: digest(target.Original()),
+				Code: finding.FeatureNeedsVersion, Field: "spec.networking." + mode.name, Value: finding.Digest(target.Original()),
 				Message: fmt.Sprintf("needs chart %s or later, and the version is %s: choose a later version, or the mode gateway",
 					gatewayChart, target.Original()),
 			})
@@ -39,7 +39,7 @@ func OrbitNeedsNewerChart(ref *v2alpha1.OrbitReference, target *semver.Version) 
 		return nil
 	}
 	return []finding.Fault{{
-		Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.orbitRef", Value: digest(target.Original()),
+		Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.orbitRef", Value: finding.Digest(target.Original()),
 		Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
 	}}
 }

@@ -36,7 +36,7 @@ func hostFaults(e values.Effective, at values.Path, value any) []finding.Fault {
 		}
 	case string:
 		if text := hostFault(at, v); text != "" {
-			faults = append(faults, finding.Fault{Code: finding.HostInvalid, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: digest(v), Message: text + foundHost(e, at, v)})
+			faults = append(faults, finding.Fault{Code: finding.HostInvalid, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(v), Message: text + foundHost(e, at, v)})
 		}
 	}
 	return faults

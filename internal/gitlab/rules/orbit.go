@@ -102,7 +102,7 @@ func (o option) fault(e values.Effective) []finding.Fault {
 		hint = ", without quotes, since the chart takes every text as true"
 	}
 	return []finding.Fault{{
-		Code: finding.OptionRefused, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: digest(fmt.Sprint(value)),
+		Code: finding.OptionRefused, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
 		Message: fmt.Sprintf("%s cannot be turned on: %s; remove it or set it to false%s, and %s", at, o.why, hint, o.instead),
 	}}
 }
@@ -116,7 +116,7 @@ func noIndexerPool(e values.Effective, pools []string) []finding.Fault {
 			continue
 		}
 		return []finding.Fault{{
-			Code: finding.NoIndexerPool, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: digest(fmt.Sprint(value)),
+			Code: finding.NoIndexerPool, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
 			Message: "leaves no indexer pool, so that nothing would ever be indexed: keep one of the chart's pools, " + strings.Join(pools, " and ") + ", or add one of your own",
 		}}
 	}

@@ -38,7 +38,7 @@ func VersionIsNotSemantic(spec v2alpha1.VersionSpec, target string) []finding.Fa
 	}
 	if spec.VersionRef != nil {
 		return []finding.Fault{{
-			Code: finding.VersionInvalid, Field: fieldVersionRef, Value: digest(target),
+			Code: finding.VersionInvalid, Field: fieldVersionRef, Value: finding.Digest(target),
 			Message: fmt.Sprintf("key %s of ConfigMap %s must hold a semantic version such as 10.4.1",
 				spec.VersionRef.Key, spec.VersionRef.Name),
 		}}
@@ -49,7 +49,7 @@ func VersionIsNotSemantic(spec v2alpha1.VersionSpec, target string) []finding.Fa
 			text = fmt.Sprintf("must be a semantic version: write %s without the leading v (found %q)", bare, target)
 		}
 	}
-	return []finding.Fault{{Code: finding.VersionInvalid, Field: versionField(spec), Value: digest(target), Message: text}}
+	return []finding.Fault{{Code: finding.VersionInvalid, Field: versionField(spec), Value: finding.Digest(target), Message: text}}
 }
 
 // DowngradeOfAppliedVersion refuses a target below the version that ran. A pre-release is below its release.
@@ -58,7 +58,7 @@ func DowngradeOfAppliedVersion(spec v2alpha1.VersionSpec, target, ran *semver.Ve
 		return nil
 	}
 	return []finding.Fault{{
-		Code: finding.VersionDowngrade, Field: versionField(spec), Value: digest(target.Original()), Transition: true,
+		Code: finding.VersionDowngrade, Field: versionField(spec), Value: finding.Digest(target.Original()), Transition: true,
 		Message: fmt.Sprintf("cannot downgrade GitLab from chart %[2]s to %[1]s; use %[3]s or later",
 			target.Original(), ran.Original(), ran.Original()),
 	}}
@@ -67,7 +67,7 @@ func DowngradeOfAppliedVersion(spec v2alpha1.VersionSpec, target, ran *semver.Ve
 // AppliedVersionUnreadable refuses a change of the version while nobody can tell what ran.
 func AppliedVersionUnreadable(spec v2alpha1.VersionSpec, ran string) []finding.Fault {
 	return []finding.Fault{{
-		Code: finding.VersionInvalid, Field: versionField(spec), Value: digest(ran), Transition: true,
+		Code: finding.VersionInvalid, Field: versionField(spec), Value: finding.Digest(ran), Transition: true,
 		Message: fmt.Sprintf("cannot change while status.version is not a semantic version (found %q): "+
 			"what ran is not known, so a downgrade cannot be told; other fields can be changed", ran),
 	}}

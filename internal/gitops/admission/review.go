@@ -21,7 +21,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/policy"
 )
 
 // The values of the label by which a namespace says what becomes of a fault: enforce refuses the release, off checks nothing. Any other
@@ -112,25 +111,22 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 	if err != nil {
 		return finding.Verdict{}, err
 	}
-	if gate == GateEnforce && stored != nil && (refuses(faults) || refuses(violations)) {
+	if gate == GateEnforce && stored != nil && (finding.Refused(faults) || finding.Refused(violations)) {
 		before, existing, err := r.check(ctx, stored, nil)
 		if err != nil {
 			return finding.Verdict{}, err
 		}
-		faults = finding.Ratchet(finding.Verdict{Faults: before}, finding.Verdict{Faults: faults}).Faults
-		violations = policy.Ratchet(existing, violations)
+		faults, violations = finding.Ratchet(before, faults), finding.Ratchet(existing, violations)
 	}
 	faults = append(faults, violations...)
 	if gate != GateEnforce {
 		finding.Soften(faults, "", func(finding.Fault) bool { return true })
 	}
-	if refuses(faults) {
+	if finding.Refused(faults) {
 		faults = append(faults, enforced(next))
 	}
 	return finding.Verdict{Faults: faults}, nil
 }
-
-func refuses(faults []finding.Fault) bool { return finding.Verdict{Faults: faults}.Refused() }
 
 // enforced says whose decision a refusal is, and who else waits for it.
 func enforced(u *unstructured.Unstructured) finding.Fault {

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
 // builder turns Harbor's objects into resources.
@@ -19,7 +19,7 @@ type builder struct {
 	Result
 
 	options  Options
-	reviewer *rules.Reviewer
+	reviewer *definition.Reviewer
 	names    names
 	// projects are the imported ones by their names in Harbor.
 	projects           map[string]*v1alpha1.ResourceReference

@@ -4,8 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
-	"unicode"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -74,25 +72,6 @@ func withSpec[S any](u *unstructured.Unstructured, check func(S) []finding.Fault
 	return check(spec)
 }
 
-// ratchet turns each error that the stored resource has too into a warning. Unlike finding.Ratchet it ignores list indexes, so
-// that removing one wrong rule is not rejected because the next one moves up.
-func ratchet(stored, next []finding.Fault) []finding.Fault {
-	key := func(f finding.Fault) string {
-		return fmt.Sprint(f.Severity, f.Code, strings.FieldsFunc(f.Field, unicode.IsDigit), f.Value)
-	}
-	known := map[string]int{}
-	for _, f := range stored {
-		known[key(f)]++
-	}
-	for i, f := range next {
-		if known[key(f)] > 0 {
-			known[key(f)]--
-			next[i].Severity = finding.Warning
-		}
-	}
-	return next
-}
-
 // reject returns one error. Its message identifies it across updates, so it has to quote the offending value.
 func reject(code finding.Code, field, format string, args ...any) []finding.Fault {
 	message := fmt.Sprintf(format, args...)
@@ -108,7 +87,7 @@ func warn(code finding.Code, field, format string, args ...any) []finding.Fault 
 func advise(found []finding.Fault, format string, args ...any) []finding.Fault {
 	for i := range found {
 		found[i].Remedy = fmt.Sprintf(format, args...)
-		found[i].Value = digest(found[i].Text())
+		found[i].Value = finding.Digest(found[i].Text())
 	}
 	return found
 }

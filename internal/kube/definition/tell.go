@@ -1,8 +1,6 @@
 package definition
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -292,6 +290,5 @@ func digest(value any) string {
 	if err != nil {
 		return ""
 	}
-	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:])
+	return finding.Digest(string(data))
 }

@@ -3,43 +3,47 @@ package compare
 import (
 	"cmp"
 	"fmt"
-	"regexp"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
+// subject is what a finding is about in both revisions.
+type subject struct{ cluster, resource, application string }
+
+func (s *side) subject(e *lint.Entry) subject {
+	return subject{s.cluster(e), fmt.Sprint(e.Resource), e.Application()}
+}
+
+// findings returns those of each subject, in the order of the entries.
+func (s *side) findings() map[subject][]finding.Fault {
+	out := map[subject][]finding.Fault{}
+	for _, e := range s.entries {
+		for _, f := range e.Findings {
+			out[s.subject(e)] = append(out[s.subject(e)], f.Fault)
+		}
+	}
+	return out
+}
+
 // dropExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
 func (c *Comparison) dropExisting() {
-	// Indexes, line numbers and chart versions shift without making a finding new.
-	shifting := regexp.MustCompile(`\[\d+\]|(?:line |:)\d+|\d+\.\d+\.\d+`)
-	key := func(s *side, e *lint.Entry, f lint.Finding) string {
-		where := fmt.Sprint(cmp.Or(f.Source.Path, f.Field), "\x00", f.Object.Field, "\x00", cmp.Or(f.Value, f.Message))
-		return fmt.Sprintf("%q", []string{
-			s.cluster(e), fmt.Sprint(e.Resource), e.Application(), string(f.Code), f.Severity.String(), f.Object.Kind, shifting.ReplaceAllString(where, ""),
-		})
-	}
-	old := map[string]int{}
-	for _, e := range c.base.entries {
-		for _, f := range e.Findings {
-			old[key(c.base, e, f)]++
-		}
+	old, existed := c.base.findings(), map[subject][]bool{}
+	for of, found := range c.head.findings() {
+		existed[of] = finding.Existing(old[of], found)
 	}
 	changed, unchecked := c.changedEntries(), 0
 	for _, e := range c.head.entries {
-		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
-			k := key(c.head, e, f)
-			if old[k] == 0 || e.Failure != nil || f.Unchecked != "" && changed[e] {
-				return false
-			}
-			if f.Unchecked != "" {
+		of, found := c.head.subject(e), e.Findings
+		e.Findings = nil
+		for i, f := range found {
+			if !existed[of][i] || e.Failure != nil || f.Unchecked != "" && changed[e] {
+				e.Findings = append(e.Findings, f)
+			} else if c.Result.Existing++; f.Unchecked != "" {
 				unchecked++
 			}
-			old[k]--
-			c.Result.Existing++
-			return true
-		})
+		}
+		existed[of] = existed[of][len(found):]
 		e.Unchanged = e.Release != nil && !changed[e]
 		e.Skipped = e.Skipped || e.Resource == nil && len(e.Findings) == 0
 	}

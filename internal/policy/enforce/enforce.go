@@ -37,12 +37,12 @@ type Release struct {
 	Quick bool
 }
 
-// Finding is one offender of a rule. Its Value is a policy.Offender.
+// Finding is one offender of a rule. Its Value is a finding.Offender.
 type Finding struct {
 	finding.Fault
 
 	// Offender may be stored where others read it: it has no digest of a secret.
-	Offender policy.Offender
+	Offender finding.Offender
 	// Truncated says that the rule may have more offenders than were found.
 	Truncated bool
 }

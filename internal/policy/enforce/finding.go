@@ -38,7 +38,7 @@ func (r Release) finding(v traced, secrets values.Redactor) Finding {
 }
 
 // offender ties a written value to no chart version: changing it is new during an upgrade too.
-func (r Release) offender(v traced) policy.Offender {
+func (r Release) offender(v traced) finding.Offender {
 	o := v.Offender(r.Input)
 	if c := v.Cause; c != nil && c.Variable != "objects" {
 		if _, written := r.Effective.Lookup(c.Path); written || c.Variable != "values" {

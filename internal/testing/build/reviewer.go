@@ -42,11 +42,7 @@ func Reviewer(tb testing.TB, facts plan.Facts, renderer Renderer) *admit.Reviewe
 // Definitions compiles the project's resource definitions.
 func Definitions(tb testing.TB) *definition.Set {
 	tb.Helper()
-	files, err := crd.Files()
-	if err != nil {
-		tb.Fatal(err)
-	}
-	set, err := definition.New(files...)
+	set, err := definition.Load(crd.Files)
 	if err != nil {
 		tb.Fatal(err)
 	}

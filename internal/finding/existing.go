@@ -1,0 +1,71 @@
+package finding
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// Digest returns the Value of a finding about a string.
+func Digest(value string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(value))) }
+
+// Existing reports for each finding of after whether before has it too: the same code and severity for the same value of the same
+// field. One of before excuses one of after, that at the same list index first. Admission and --base both go by this rule.
+func Existing(before, after []Fault) []bool {
+	// List indexes, line numbers and chart versions shift without making a finding new.
+	shifting := regexp.MustCompile(`\[\d+\]|(?:line |:)\d+|\d+\.\d+\.\d+`)
+	atField, anywhere := map[[2]string]int{}, map[string]int{}
+	for _, f := range before {
+		id := f.identity(shifting)
+		atField[[2]string{id, f.Field}]++
+		anywhere[id]++
+	}
+	out := make([]bool, len(after))
+	for _, moved := range []bool{false, true} {
+		for i, f := range after {
+			if id := f.identity(shifting); !out[i] && anywhere[id] > 0 && (moved || atField[[2]string{id, f.Field}] > 0) {
+				out[i] = true
+				atField[[2]string{id, f.Field}]--
+				anywhere[id]--
+			}
+		}
+	}
+	old, _ := offenders(before)
+	next, indexes := offenders(after)
+	for i, existed := range ExistingOffenders(old, next) {
+		out[indexes[i]] = existed
+	}
+	return out
+}
+
+func (f Fault) identity(shifting *regexp.Regexp) string {
+	field := cmp.Or(f.Source.Path, f.Field)
+	if f.Code == ObjectInvalid { // Its Value identifies it; the value that it is traced to can change.
+		field = ""
+	}
+	return shifting.ReplaceAllString(fmt.Sprintf("%s %s %q %q %q %q", f.Code, f.Severity, field, f.Object.Kind, f.Object.Field, cmp.Or(f.Value, f.Message)), "")
+}
+
+// offenders returns those of the policy findings, which are compared whatever field they are traced to.
+func offenders(faults []Fault) (found []string, indexes []int) {
+	for i, f := range faults {
+		if f.Code == PolicyViolated || f.Code == PolicyUndecided {
+			found, indexes = append(found, f.Severity.String()+f.Value), append(indexes, i)
+		}
+	}
+	return found, indexes
+}
+
+// Ratchet returns the findings of an update, with a warning for each error that the stored resource has too, so that it can be
+// corrected step by step. Errors of the change itself stay.
+func Ratchet(stored, next []Fault) []Fault {
+	out := slices.Clone(next)
+	for i, existed := range Existing(stored, next) {
+		if existed && !out[i].Transition {
+			out[i].Severity = Warning
+		}
+	}
+	return out
+}
