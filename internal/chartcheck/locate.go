@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -167,9 +166,9 @@ func (s Symptom) in(other render.Result) bool {
 	if s.Persists != nil {
 		return s.Persists(other)
 	}
-	value, depth := objectcheck.Nearest(s.Object.Object, s.Field)
+	value, depth := values.Nearest(s.Object.Object, s.Field)
 	return slices.ContainsFunc(counterparts(s.Object, other), func(u *unstructured.Unstructured) bool {
-		got, reached := objectcheck.Nearest(u.Object, s.Field)
+		got, reached := values.Nearest(u.Object, s.Field)
 		if depth < len(s.Field) {
 			return reached < len(s.Field)
 		}

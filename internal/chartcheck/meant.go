@@ -35,7 +35,7 @@ func (t *trace) meant(ctx context.Context, one problem) values.Path {
 			break
 		}
 		if !one.shows(result, err) {
-			if changed == nil || !within(changed, m.path) {
+			if changed == nil || !changed.Within(m.path) {
 				return m.path
 			}
 			break
@@ -78,10 +78,6 @@ func (t *trace) likelyField(one problem) values.Origin {
 		return all
 	}
 	return values.Origin{Field: one.field}
-}
-
-func within(path, above values.Path) bool {
-	return len(path) >= len(above) && slices.Equal(path[:len(above)], above)
 }
 
 // repeats reports whether a chart still says a text.

@@ -96,12 +96,6 @@ func typeOf(value any) string {
 		return ""
 	case string:
 		return "text"
-	case bool:
-		return aBoolean
-	case []any:
-		return aList
-	case map[string]any:
-		return aMap
 	}
-	return aNumber
+	return values.TypeName(value)
 }

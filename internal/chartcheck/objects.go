@@ -149,7 +149,7 @@ func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
 }
 
 func (r Release) objectFault(p objectProblem, cause values.Path, rendered render.Result, fromSecrets bool) finding.Fault {
-	value, _ := objectcheck.Nearest(p.object.Object, p.Path)
+	value, _ := values.Nearest(p.object.Object, p.Path)
 	written, _ := r.Effective.Lookup(cause)
 	origin := values.Origin{Field: r.Fields.Spec}
 	if cause != nil {
@@ -162,13 +162,13 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 	}
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
 	f := r.FaultOf(p.object, p.Problem, rendered).At(origin)
-	f.Lacking = !p.Local || cause == nil || value == "" || (!copied && p.Code != finding.FieldUnknown && typeOf(written) != aMap && typeOf(written) != aList)
+	f.Lacking = !p.Local || cause == nil || value == "" || (!copied && p.Code != finding.FieldUnknown && values.IsScalar(written))
 	return f
 }
 
 // withoutGuesses turns into a warning what the real render may not have.
 func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered render.Result) objectcheck.Problem {
-	value, _ := objectcheck.Nearest(p.object.Object, p.Path)
+	value, _ := values.Nearest(p.object.Object, p.Path)
 	empty := p.Missing || value == ""
 	switch {
 	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(h.Events, deploys) }):

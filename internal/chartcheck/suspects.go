@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -71,15 +70,15 @@ type evidence struct {
 
 // rank returns one suspect per removable value, the likeliest first.
 func rank(written []writtenValue, s Symptom) []suspect {
-	value, depth := objectcheck.Nearest(s.Object.Object, s.Field)
+	value, depth := values.Nearest(s.Object.Object, s.Field)
 	e := evidence{path: s.Field[:depth], value: value}
-	e.parent, _ = objectcheck.Nearest(s.Object.Object, s.Field[:max(0, depth-1)])
+	e.parent, _ = values.Nearest(s.Object.Object, s.Field[:max(0, depth-1)])
 	e.words = strings.ToLower(strings.Join(slices.Concat(s.Field, []string{s.Object.GetKind(), s.Object.GetName(), s.Hint}), " "))
 	var out []suspect
 	for _, w := range written {
 		if table, ok := w.value.(map[string]any); ok && table["kind"] == s.Object.GetKind() {
-			if name, _ := objectcheck.Nearest(table, values.Path{"metadata", "name"}); name == any(s.Object.GetName()) { // The values hold the whole object.
-				_, written := objectcheck.Nearest(table, s.Field)
+			if name, _ := values.Nearest(table, values.Path{"metadata", "name"}); name == any(s.Object.GetName()) { // The values hold the whole object.
+				_, written := values.Nearest(table, s.Field)
 				return []suspect{{path: slices.Concat(w.path, s.Field[:written]), distinctive: true}}
 			}
 		}

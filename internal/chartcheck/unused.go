@@ -12,7 +12,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -98,20 +97,12 @@ func (x *experiment) same(ctx context.Context, batch []schema.Suspect, edit func
 	x.left--
 	request := x.release.Request()
 	for _, s := range batch {
-		if table := tableAt(request.Values, s.Path[:len(s.Path)-1]); table != nil {
+		if table, _ := values.At(request.Values, s.Path[:len(s.Path)-1]...).(map[string]any); table != nil {
 			edit(table, s.Path[len(s.Path)-1])
 		}
 	}
 	digest, err := x.prober.Probe(ctx, request)
 	return err == nil && digest == x.baseline
-}
-
-func tableAt(table map[string]any, path values.Path) map[string]any {
-	value, depth := objectcheck.Nearest(table, path)
-	if found, ok := value.(map[string]any); ok && depth == len(path) {
-		return found
-	}
-	return nil
 }
 
 const probeMark = "probe"
@@ -157,7 +148,7 @@ func (r Release) quotedFalse(tools Tools) []schema.Suspect {
 			continue
 		}
 		key := leaf.Path[len(leaf.Path)-1]
-		fallback := tableAt(tools.Schemas.Known(r.Chart), leaf.Path[:len(leaf.Path)-1])[key]
+		fallback := values.At(tools.Schemas.Known(r.Chart), leaf.Path...)
 		tested := tools.Schemas.Tests(r.Chart, leaf.Path)
 		if _, isBoolean := fallback.(bool); !isBoolean && (fallback != nil || key != "enabled" || !tested) {
 			continue

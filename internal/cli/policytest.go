@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // What a file of tests is called. It is no resource: its group is that of policies below "test", so that no other command takes it for one.
@@ -163,7 +163,7 @@ func (c *command) testedPolicies(file string, test policyTest) ([]*policy.Policy
 
 // runCase returns what is different from what a case expects, nothing where it passes.
 func (c *command) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
-	u := &unstructured.Unstructured{Object: mergePatch(test.Resource, example.Change)}
+	u := &unstructured.Unstructured{Object: values.MergePatch(test.Resource, example.Change)}
 	checker := c.checkers(ctx).WithPolicies().For(u.GroupVersionKind())
 	if checker == nil {
 		return nil, errors.New("the resource: " + lint.Unsupported(u.GroupVersionKind(), c.checkers(ctx).Kinds()))
@@ -224,23 +224,4 @@ func (w expectedViolation) matches(f finding.Fault) bool {
 	}
 	anywhere := w.Field == "" || w.Field == "spec" && f.Object.Kind != "" // Whichever value the object is traced to.
 	return (anywhere || w.Field == f.Field) && strings.Contains(f.Message, w.Message) && (w.Action == "" || w.Action == action)
-}
-
-// mergePatch returns a copy of an object with a JSON merge patch applied: maps merge, a null removes, anything else replaces.
-func mergePatch(object, patch map[string]any) map[string]any {
-	out := make(map[string]any, len(object)+len(patch))
-	maps.Copy(out, object)
-	for key, value := range patch {
-		below, isMap := value.(map[string]any)
-		before, _ := out[key].(map[string]any)
-		switch {
-		case value == nil:
-			delete(out, key)
-		case isMap:
-			out[key] = mergePatch(before, below)
-		default:
-			out[key] = value
-		}
-	}
-	return out
 }

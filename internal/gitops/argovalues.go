@@ -114,7 +114,7 @@ func (r Release) overridden(f finding.Fault) finding.Fault {
 		return f
 	}
 	for _, override := range slices.Backward(r.overrides) {
-		if _, set := valueAt(override.Patch, field); set {
+		if _, set := values.LookupField(override.Patch, field); set {
 			f.Source = values.Source{Reference: r.Fields.Chart, Name: r.Chart.label(override.File), Path: field}
 			break
 		}

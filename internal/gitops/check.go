@@ -146,19 +146,10 @@ func variables(effective values.Effective, marked bool) []values.Path {
 }
 
 func undecided(value any, marked bool) bool {
-	switch v := value.(type) {
-	case string:
+	return values.AnyScalar(value, nil, func(_ values.Path, scalar any) bool {
+		v, _ := scalar.(string)
 		return encrypted(v) || hasVariable(v) || marked && applicationset.HasMark(v)
-	case []any:
-		return slices.ContainsFunc(v, func(item any) bool { return undecided(item, marked) })
-	case map[string]any:
-		for _, below := range v {
-			if undecided(below, marked) {
-				return true
-			}
-		}
-	}
-	return false
+	})
 }
 
 func fieldsOf(effective values.Effective, paths []values.Path) []string {

@@ -15,7 +15,7 @@ import (
 // sourceOf returns the value that a field of a rendered resource was most likely copied from. It is empty if several are equally likely.
 func (r Release) sourceOf(u *unstructured.Unstructured, field string, effective values.Effective) values.Origin {
 	search := copySearch{resource: u.GetName(), names: fieldNames(field)}
-	search.value, _ = valueAt(u.Object, field)
+	search.value, _ = values.LookupField(u.Object, field)
 	search.visit(effective.Values(), nil, unnamed)
 	if tree := r.written().defaults; tree != nil {
 		file := path.Join(r.Chart.Path, "values.yaml")
@@ -92,26 +92,4 @@ func (s *copySearch) score(value any, at values.Path, named int) int {
 
 func fieldNames(field string) []string {
 	return strings.FieldsFunc(field, func(c rune) bool { return strings.ContainsRune(`.[]"`, c) })
-}
-
-// valueAt returns the value of a field, which may lead into a string that holds YAML.
-func valueAt(value any, field string) (any, bool) {
-	key := ""
-	for _, name := range fieldNames(field) {
-		if text, ok := value.(string); ok {
-			value, _ = values.Decode([]byte(text)) // What cannot be read has no fields.
-		}
-		key = strings.TrimPrefix(key+"."+name, ".") // A key may have dots.
-		table, _ := value.(map[string]any)
-		list, _ := value.([]any)
-		if below, found := table[key]; found {
-			value, key = below, ""
-		} else if i, err := strconv.Atoi(key); err == nil && i >= 0 && i < len(list) {
-			value, key = list[i], ""
-		}
-	}
-	if key != "" {
-		return nil, false
-	}
-	return value, true
 }

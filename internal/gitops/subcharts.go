@@ -40,7 +40,7 @@ func (s Source) ofSubcharts(above []values.Layer) (map[string]any, error) {
 	release := values.Merge(above...)
 	for name, value := range of {
 		if table, ok := value.(map[string]any); ok && !release.SetAnywhere(values.Path{name}) {
-			of[name] = withoutNulls(table)
+			of[name] = values.MergePatch(nil, table)
 		}
 	}
 	return of, err
@@ -153,20 +153,6 @@ func split(text []byte, names []string) (ofSubcharts, own map[string]any, err er
 		}
 	}
 	return ofSubcharts, own, nil
-}
-
-// withoutNulls returns values without keys that are null, which say nothing among defaults.
-func withoutNulls(tree map[string]any) map[string]any {
-	out := map[string]any{}
-	for key, value := range tree {
-		if below, ok := value.(map[string]any); ok {
-			value = withoutNulls(below)
-		}
-		if value != nil {
-			out[key] = value
-		}
-	}
-	return out
 }
 
 // ChartKind returns the kind of a chart folder as a resource: the content of its Chart.yaml, named by the path of the folder. It is known to

@@ -57,7 +57,7 @@ func unsubstituted(ctx context.Context, r *Release) []finding.Fault {
 		var out []objectcheck.Problem
 		for _, p := range objectcheck.Check(ctx, u, strict) {
 			// A warning, since the value may come from a ConfigMap that another Kustomization applies.
-			if lenient.Unresolved(textAt(u.Object, p.Path...)) && p.Code != finding.FieldUnknown {
+			if lenient.Unresolved(values.StringAt(u.Object, p.Path...)) && p.Code != finding.FieldUnknown {
 				out = append(out, p.Warn("Flux replaces variables only if the Kustomization sets spec.postBuild"))
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // fluxNode is a HelmRelease or a Flux Kustomization. Each depends only on its own kind.
@@ -30,7 +31,7 @@ func nodeOf(o applied) (node fluxNode, needs []fluxNode, ok bool) {
 		node.namespace = namespaceOf(o.Unstructured, o.entry.Release.Key.Namespace)
 	}
 	for _, ref := range mapsAt(o.Object, "spec", "dependsOn") {
-		needed := fluxNode{node.scope, node.kind, cmp.Or(textAt(ref, "namespace"), node.namespace), textAt(ref, "name")}
+		needed := fluxNode{node.scope, node.kind, cmp.Or(values.StringAt(ref, "namespace"), node.namespace), values.StringAt(ref, "name")}
 		if ref["readyExpr"] != nil || ref["kind"] != nil { // It does not wait for Ready, or not for this kind.
 			needed.name = ""
 		}

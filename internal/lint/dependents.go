@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -44,7 +43,7 @@ func (f *focus) referable() map[string]bool {
 }
 
 func refersTo(d *repo.Document, names map[string]bool) bool {
-	return len(names) > 0 && anyLeaf(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+	return len(names) > 0 && values.AnyScalar(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
 		text, _ := leaf.(string)
 		return names[text] && slices.ContainsFunc(at, func(key string) bool {
 			return slices.Contains([]string{"valuesFrom", "substituteFrom", "sourceRef", "chartRef", "versionRef"}, key)
@@ -54,7 +53,7 @@ func refersTo(d *repo.Document, names map[string]bool) bool {
 
 // generatesFrom reports whether a files generator of an ApplicationSet may read one of the names.
 func generatesFrom(d *repo.Document, names []string) bool {
-	return d.GetKind() == "ApplicationSet" && anyLeaf(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+	return d.GetKind() == "ApplicationSet" && values.AnyScalar(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
 		text, _ := leaf.(string)
 		if text == "" || !slices.Contains(at, "generators") || !slices.Contains(at, "files") {
 			return false
@@ -85,24 +84,4 @@ func (f *focus) addDependents() {
 			})
 		}
 	}
-}
-
-func anyLeaf(value any, at values.Path, found func(values.Path, any) bool) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		for key, below := range v {
-			if anyLeaf(below, append(slices.Clip(at), key), found) {
-				return true
-			}
-		}
-	case []any:
-		for i, below := range v {
-			if anyLeaf(below, append(slices.Clip(at), strconv.Itoa(i)), found) {
-				return true
-			}
-		}
-	default:
-		return found(at, value)
-	}
-	return false
 }

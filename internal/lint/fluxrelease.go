@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxSecret is the size that the data of a Secret may have.
@@ -79,8 +80,8 @@ const revisionSuffix = "+0123456789ab"
 // versionSuffix reports what breaks once Flux appends the digest or the commit to the version of the chart.
 func versionSuffix(ctx context.Context, e *Entry) []finding.Fault {
 	r, spec := e.Release, resourceOf(e).Object["spec"]
-	byCommit := textAt(spec, "chart", "spec", "reconcileStrategy") == "Revision" && textAt(spec, "chart", "spec", "sourceRef", "kind") != "HelmRepository"
-	if !byCommit && textAt(spec, "chartRef", "kind") != "OCIRepository" && textAt(spec, "chart", "kind") != "OCIRepository" {
+	byCommit := values.StringAt(spec, "chart", "spec", "reconcileStrategy") == "Revision" && values.StringAt(spec, "chart", "spec", "sourceRef", "kind") != "HelmRepository"
+	if !byCommit && values.StringAt(spec, "chartRef", "kind") != "OCIRepository" && values.StringAt(spec, "chart", "kind") != "OCIRepository" {
 		return nil
 	}
 	suffixed := withSuffix(r.Check.Chart)
@@ -93,7 +94,7 @@ func versionSuffix(ctx context.Context, e *Entry) []finding.Fault {
 	}
 	for _, u := range r.Check.Applied(*rendered) {
 		for _, p := range objectcheck.Check(ctx, u, r.Check.ObjectTarget()) {
-			if !strings.Contains(textAt(u.Object, p.Path...), revisionSuffix[:2]) {
+			if !strings.Contains(values.StringAt(u.Object, p.Path...), revisionSuffix[:2]) {
 				continue
 			}
 			p.Note = "with reconcileStrategy Revision, Flux appends +commit to the chart version"

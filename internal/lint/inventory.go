@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // inventory is everything that the documents and releases of a cluster apply.
@@ -155,9 +156,9 @@ func resourceOf(e *Entry) *unstructured.Unstructured {
 // installedCRDs returns the content of the crds folders, unless the release skips them.
 func installedCRDs(e *Entry) []*unstructured.Unstructured {
 	spec, _ := resourceOf(e).Object["spec"].(map[string]any)
-	skipped := textAt(spec, "install", "crds") == "Skip" || valueAt(spec, "install", "skipCRDs") == true ||
-		valueAt(spec, "source", "helm", "skipCrds") == true ||
-		slices.ContainsFunc(mapsAt(spec, "sources"), func(source map[string]any) bool { return valueAt(source, "helm", "skipCrds") == true })
+	skipped := values.StringAt(spec, "install", "crds") == "Skip" || values.At(spec, "install", "skipCRDs") == true ||
+		values.At(spec, "source", "helm", "skipCrds") == true ||
+		slices.ContainsFunc(mapsAt(spec, "sources"), func(source map[string]any) bool { return values.At(source, "helm", "skipCrds") == true })
 	if skipped || e.Release.Applier == chartcheck.Operator {
 		return nil
 	}
@@ -168,8 +169,8 @@ func destinationOf(application *unstructured.Unstructured) appproject.Destinatio
 	if application == nil {
 		return appproject.Destination{}
 	}
-	d := valueAt(application.Object, "spec", "destination")
-	return appproject.Destination{Server: textAt(d, "server"), Name: textAt(d, "name"), Namespace: textAt(d, "namespace")}
+	d := values.At(application.Object, "spec", "destination")
+	return appproject.Destination{Server: values.StringAt(d, "server"), Name: values.StringAt(d, "name"), Namespace: values.StringAt(d, "namespace")}
 }
 
 // remote names the other cluster that a resource applies to, and is empty for its own.
@@ -177,8 +178,8 @@ func remote(u *unstructured.Unstructured) string {
 	if u == nil {
 		return ""
 	}
-	if config := valueAt(u.Object, "spec", "kubeConfig"); config != nil {
-		return u.GetNamespace() + "/" + textAt(config, "secretRef", "name") + textAt(config, "configMapRef", "name")
+	if config := values.At(u.Object, "spec", "kubeConfig"); config != nil {
+		return u.GetNamespace() + "/" + values.StringAt(config, "secretRef", "name") + values.StringAt(config, "configMapRef", "name")
 	}
 	d := destinationOf(u)
 	if strings.HasPrefix(d.Server, "https://kubernetes.default.svc") || d.Name == "in-cluster" {
@@ -213,21 +214,9 @@ func namespaceOf(u *unstructured.Unstructured, fallback string) string {
 	return cmp.Or(u.GetNamespace(), fallback, repo.DefaultNamespace)
 }
 
-func valueAt(root any, keys ...string) any {
-	if value, depth := objectcheck.Nearest(root, keys); depth == len(keys) {
-		return value
-	}
-	return nil
-}
-
-func textAt(root any, keys ...string) string {
-	text, _ := valueAt(root, keys...).(string)
-	return text
-}
-
 // mapsAt returns the items of a list. One that is no map is nil.
 func mapsAt(root any, keys ...string) []map[string]any {
-	list, _ := valueAt(root, keys...).([]any)
+	list, _ := values.At(root, keys...).([]any)
 	out := make([]map[string]any, len(list))
 	for i, item := range list {
 		out[i], _ = item.(map[string]any)

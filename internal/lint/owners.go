@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // checkOwners reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
@@ -55,7 +56,7 @@ func conflict(u *unstructured.Unstructured, first, second *Entry) objectcheck.Pr
 			return p
 		}
 		options, _, _ := unstructured.NestedStringSlice(spec, "syncPolicy", "syncOptions")
-		strict = strict || slices.Contains(options, "FailOnSharedResource=true") || valueAt(spec, "install", "disableTakeOwnership") == true
+		strict = strict || slices.Contains(options, "FailOnSharedResource=true") || values.At(spec, "install", "disableTakeOwnership") == true
 	}
 	switch {
 	case strict:

@@ -67,7 +67,7 @@ func (known projects) denies(application *unstructured.Unstructured, at values.P
 	if application == nil || application.GetKind() != "Application" || (objectcheck.Target{}).Unresolved(subject) {
 		return objectcheck.Problem{}, false
 	}
-	name := textAt(application.Object, "spec", "project")
+	name := values.StringAt(application.Object, "spec", "project")
 	return objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.ProjectViolated, Path: at, Rule: fmt.Sprintf("%s is not permitted by AppProject %s", subject, name),
 	}, len(known[name]) > 0 && !slices.ContainsFunc(known[name], permits)
@@ -88,7 +88,7 @@ func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.
 		sources = []values.Path{{"spec", "source", "repoURL"}}
 	}
 	for _, at := range sources {
-		url := textAt(u.Object, at...)
+		url := values.StringAt(u.Object, at...)
 		if p, denied := known.denies(u, at, url, func(p appproject.Project) bool { return url == "" || p.PermitsSource(url) }); denied {
 			out = append(out, p)
 		}

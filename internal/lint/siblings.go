@@ -53,7 +53,7 @@ func (e *Entry) inParent(f finding.Fault) finding.Fault {
 	holder := e.Object
 	if u := e.siblings[siblingKey{"", f.Source.Kind, holder.GetNamespace(), f.Source.Name}]; u != nil {
 		reference := strings.FieldsFunc(f.Source.Reference, func(c rune) bool { return strings.ContainsRune(".[]", c) })
-		data := values.Path{"data", cmp.Or(textAt(holder.Object, append(reference, "valuesKey")...), "values.yaml")}
+		data := values.Path{"data", cmp.Or(values.StringAt(holder.Object, append(reference, "valuesKey")...), "values.yaml")}
 		if u.Object["stringData"] != nil {
 			data[0] = "stringData"
 		}

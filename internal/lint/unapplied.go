@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // layout tells how likely it is that a document without a known applier is applied.
@@ -70,7 +71,7 @@ func (inv *inventory) withoutGuesses(d *repo.Document, problems []objectcheck.Pr
 		}), first)
 	}
 	for i, p := range problems {
-		value, _ := objectcheck.Nearest(d.Object, p.Path)
+		value, _ := values.Nearest(d.Object, p.Path)
 		text, _ := value.(string)
 		placeholder := strings.ContainsAny(text, "${<") || (strings.Contains(text, "_") && text == strings.ToUpper(text))
 		if placeholder || p.Missing || (inv.layout().managed && !isGitOps(&d.Unstructured)) || inv.layout().apart(d) {

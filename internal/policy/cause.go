@@ -36,7 +36,7 @@ func (r *review) cause(s *scope, o offence) *Cause {
 	}
 	c := &Cause{Variable: o.at.variable, Path: o.at.path}
 	root := s.roots[c.Variable].Value()
-	c.Value, c.identity = lookup(root, c.Path), c.Variable+stablePath(root, c.Path)
+	c.Value, c.identity = values.At(root, c.Path...), c.Variable+stablePath(root, c.Path)
 	if o.at.inObject() {
 		if i, err := strconv.Atoi(c.Path[0]); err == nil && i >= 0 && i < len(r.Objects) {
 			object := r.Objects[i]
@@ -50,22 +50,4 @@ func (r *review) cause(s *scope, o offence) *Cause {
 	}
 	c.identity += o.items
 	return c
-}
-
-func lookup(value any, path values.Path) any {
-	for _, key := range path {
-		switch v := value.(type) {
-		case map[string]any:
-			value = v[key]
-		case []any:
-			i, err := strconv.Atoi(key)
-			if err != nil || i < 0 || i >= len(v) {
-				return nil
-			}
-			value = v[i]
-		default:
-			return nil
-		}
-	}
-	return value
 }

@@ -53,9 +53,9 @@ func stableName(u *unstructured.Unstructured) string {
 	var name any = hashInName.ReplaceAllString(u.GetName(), "")
 	switch u.GetKind() {
 	case "Job":
-		name = lookup(u.Object, values.Path{"spec", "template", "spec", "containers", "0", "name"})
+		name = values.At(u.Object, "spec", "template", "spec", "containers", "0", "name")
 	case "Pod":
-		name = lookup(u.Object, values.Path{"spec", "containers", "0", "name"})
+		name = values.At(u.Object, "spec", "containers", "0", "name")
 	}
 	return fmt.Sprintf("%s %s/%v", u.GetKind(), u.GetNamespace(), name)
 }
@@ -65,8 +65,8 @@ func stablePath(value any, path values.Path) string {
 	keys := slices.Clone(path)
 	for i := range path {
 		_, isList := value.([]any)
-		if value = lookup(value, path[i:i+1]); isList {
-			keys[i], _ = lookup(value, values.Path{"name"}).(string)
+		if value = values.At(value, path[i]); isList {
+			keys[i], _ = values.At(value, "name").(string)
 		}
 	}
 	return fmt.Sprintf("%q", []string(keys))

@@ -84,15 +84,5 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 
 // oneTypoApart reports whether two names differ at most in case and in one added, dropped or changed letter, or two swapped ones.
 func oneTypoApart(a, b string) bool {
-	if len(a) > len(b)+1 || len(b) > len(a)+1 {
-		return false
-	}
-	a, b = strings.ToLower(a), strings.ToLower(b)
-	for a != "" && b != "" && a[0] == b[0] {
-		a, b = a[1:], b[1:]
-	}
-	for a != "" && b != "" && a[len(a)-1] == b[len(b)-1] {
-		a, b = a[:len(a)-1], b[:len(b)-1]
-	}
-	return len(a) <= 1 && len(b) <= 1 || len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
+	return finding.Distance(strings.ToLower(a), strings.ToLower(b), 1) <= 1
 }

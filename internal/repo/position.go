@@ -30,9 +30,9 @@ func (d *Document) Position(field string) Position {
 	if d.Problem != nil {
 		return d.Problem.Position
 	}
-	found := pathOf(d.Object, field)
+	found := values.PathOf(d.Object, field)
 	if rest, ok := strings.CutPrefix(field, "spec.template."); ok { // An ApplicationSet may have it in its patch.
-		if patched := pathOf(d.Object, "spec.templatePatch."+rest); len(patched) > len(found) {
+		if patched := values.PathOf(d.Object, "spec.templatePatch."+rest); len(patched) > len(found) {
 			found = patched
 		}
 	}
@@ -51,68 +51,6 @@ func (d *Document) At(path values.Path) Position {
 		found = build.Locate(d.File, d.text, d.offset, d.node, path)
 	}
 	return Position(found)
-}
-
-// pathOf returns the path of a field, as far as the value has it. It leads on into a text that holds YAML.
-func pathOf(value any, field string) values.Path {
-	var path values.Path
-	for field != "" {
-		if text, ok := value.(string); ok {
-			tree, err := values.Decode([]byte(text))
-			if err != nil {
-				tree, err = values.Decode(values.Untemplated([]byte(text)))
-			}
-			if err != nil {
-				break
-			}
-			value = tree
-		}
-		name, below, rest, ok := step(value, field)
-		if !ok {
-			break
-		}
-		path, value, field = append(path, name), below, rest
-	}
-	return path
-}
-
-// step follows the first part of a field.
-func step(value any, field string) (name string, below any, rest string, ok bool) {
-	if list, isList := value.([]any); isList {
-		name, rest, ok = bracket(field)
-		i, err := strconv.Atoi(name)
-		if !ok || err != nil || i < 0 || i >= len(list) {
-			return "", nil, "", false
-		}
-		return name, list[i], rest, true
-	}
-	table, _ := value.(map[string]any)
-	if name, rest, ok = bracket(field); ok {
-		below, ok = table[name]
-		return name, below, rest, ok
-	}
-	// A key may contain dots and brackets, so the longest match wins.
-	for end := len(field); end > 0; end = strings.LastIndexAny(field[:end], ".[") {
-		if below, ok := table[field[:end]]; ok {
-			return field[:end], below, strings.TrimPrefix(field[end:], "."), true
-		}
-	}
-	return "", nil, "", false
-}
-
-// bracket splits [0], ["a.b"] or [a.b] off a field.
-func bracket(field string) (name, rest string, ok bool) {
-	inside, ok := strings.CutPrefix(field, "[")
-	if !ok {
-		return "", "", false
-	}
-	if quoted, err := strconv.QuotedPrefix(inside); err == nil {
-		name, err = strconv.Unquote(quoted)
-		rest, ok = strings.CutPrefix(inside[len(quoted):], "]")
-		return name, strings.TrimPrefix(rest, "."), ok && err == nil
-	}
-	name, rest, ok = strings.Cut(inside, "]")
-	return name, strings.TrimPrefix(rest, "."), ok
 }
 
 // Locate returns where the value of a finding about a document was written, which may be a file or object that it refers to.
@@ -134,32 +72,12 @@ func (r *Snapshot) written(d *Document, in values.Source) (Position, bool) {
 	if !known {
 		return Position{}, false
 	}
-	key := "values.yaml"
-	if entry, ok := lookup(d.Object, pathOf(d.Object, in.Reference)).(map[string]any); ok {
-		named, _ := entry["valuesKey"].(string)
-		key = cmp.Or(named, key)
-	}
+	key := cmp.Or(values.StringAt(d.Object, append(values.PathOf(d.Object, in.Reference), "valuesKey")...), "values.yaml")
 	field := "data"
 	if texts, ok := object.Object["stringData"].(map[string]any); ok && texts[key] != nil {
 		field = "stringData"
 	}
-	return object.At(append(values.Path{field, key}, pathOf(object.Data[key], in.Path)...)), true
-}
-
-// lookup returns the value at a path that pathOf found.
-func lookup(value any, path values.Path) any {
-	for _, name := range path {
-		switch at := value.(type) {
-		case map[string]any:
-			value = at[name]
-		case []any:
-			i, _ := strconv.Atoi(name)
-			value = at[i]
-		default:
-			return nil
-		}
-	}
-	return value
+	return object.At(append(values.Path{field, key}, values.PathOf(object.Data[key], in.Path)...)), true
 }
 
 func itemNode(list *nodes.Node, i int) *nodes.Node {

@@ -121,7 +121,9 @@ func (r *Snapshot) position(file, field string) (Position, bool) {
 		slices.Reverse(found) // In a values file the last document wins.
 	}
 	// A template may have several resources: the field is that of the one which has most of it.
-	deepest := slices.MaxFunc(found, func(a, b *Document) int { return len(pathOf(a.Object, field)) - len(pathOf(b.Object, field)) })
+	deepest := slices.MaxFunc(found, func(a, b *Document) int {
+		return len(values.PathOf(a.Object, field)) - len(values.PathOf(b.Object, field))
+	})
 	return deepest.Position(field), true
 }
 

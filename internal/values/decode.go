@@ -84,7 +84,7 @@ func asTree(value any) (map[string]any, error) {
 		}
 		return v, nil
 	default:
-		return nil, &NotMapError{Found: describe(v)}
+		return nil, &NotMapError{Found: TypeName(v)}
 	}
 }
 
@@ -110,24 +110,6 @@ func tooDeep(value any, levels int) bool {
 		}
 	}
 	return false
-}
-
-// describe names the shape of a value with its article.
-func describe(value any) string {
-	switch value.(type) {
-	case nil:
-		return "null"
-	case map[string]any:
-		return "a map"
-	case []any:
-		return "a list"
-	case string:
-		return "a string"
-	case bool:
-		return "a boolean"
-	default:
-		return "a number"
-	}
 }
 
 // yamlSyntax keeps the line of a parser's error and its wording only where that is known to quote nothing: a document

@@ -114,7 +114,7 @@ func (e Effective) Lookup(p Path) (any, bool) {
 	if at.table != nil {
 		return at.plain(), len(tail) == 0
 	}
-	value, ok := lookupInside(at.value, tail)
+	value, ok := Lookup(at.value, tail)
 	return normal(value), ok
 }
 
@@ -128,29 +128,6 @@ func (e *entry) find(p Path) (*entry, Path) {
 		e = child
 	}
 	return e, nil
-}
-
-// lookupInside follows a path inside a leaf: through lists and the maps in them.
-func lookupInside(value any, p Path) (any, bool) {
-	for _, key := range p {
-		switch v := value.(type) {
-		case []any:
-			i, ok := index(key, len(v))
-			if !ok {
-				return nil, false
-			}
-			value = v[i]
-		case map[string]any:
-			child, ok := v[key]
-			if !ok {
-				return nil, false
-			}
-			value = child
-		default:
-			return nil, false
-		}
-	}
-	return value, true
 }
 
 // Origin returns where the value at a path comes from. Of a leaf it is the layer that set it last; below a list it is

@@ -33,6 +33,11 @@ func (p Path) Under(field string) string {
 	return b.String()
 }
 
+// Within reports whether the path is another one or lies below it.
+func (p Path) Within(parent Path) bool {
+	return len(p) >= len(parent) && slices.Equal(p[:len(parent)], parent)
+}
+
 // child returns the path one key further, sharing nothing with p.
 func (p Path) child(key string) Path {
 	out := make(Path, len(p)+1)
@@ -52,13 +57,4 @@ func isPlain(key string) bool {
 		letter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z') || (r >= '0' && r <= '9')
 		return !letter && r != '-' && r != '_'
 	})
-}
-
-// index reads a path segment as the index of a list of the given length.
-func index(key string, length int) (int, bool) {
-	if !isIndex(key) {
-		return 0, false
-	}
-	i, err := strconv.Atoi(key)
-	return i, err == nil && i < length
 }

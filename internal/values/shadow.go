@@ -217,7 +217,7 @@ func shape(n *node) string {
 	if n.table != nil {
 		return "a map"
 	}
-	return describe(n.value)
+	return TypeName(n.value)
 }
 
 func plainNode(n *node) any {

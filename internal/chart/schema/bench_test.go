@@ -6,6 +6,8 @@ import (
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // helmVersion is the peer of the benchmark.
@@ -72,7 +74,7 @@ func someOf(defaults map[string]any) map[string]any {
 		leaf := leaves[i]
 		if leaf.Value != nil {
 			addMaps(out, leaf.Path[:len(leaf.Path)-1])
-			parent, _ := lookup(out, leaf.Path[:len(leaf.Path)-1])
+			parent, _ := values.Lookup(out, leaf.Path[:len(leaf.Path)-1])
 			parent.(map[string]any)[leaf.Path[len(leaf.Path)-1]] = leaf.Value
 		}
 	}

@@ -106,10 +106,10 @@ func (k *Checker) Knows(c *chart.Chart, path values.Path) bool {
 	if err != nil || len(path) == 0 {
 		return false
 	}
-	if _, there := lookup(p.known().defaults, path); there {
+	if _, there := values.Lookup(p.known().defaults, path); there {
 		return true
 	}
-	_, below := lookup(p.known().defaults, path[:len(path)-1])
+	_, below := values.Lookup(p.known().defaults, path[:len(path)-1])
 	use := p.reads().Of(path)
 	return use == reads.ByName || (use == reads.AsAny && below && len(path) > 1)
 }

@@ -4,6 +4,8 @@ import (
 	"maps"
 
 	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // coalescer computes the values that every chart of a release gets. It does what Helm's CoalesceValues does, which logs
@@ -64,21 +66,6 @@ func addDefault(values map[string]any, key string, fallback any, keepNulls bool)
 	}
 }
 
-// withoutNulls returns a copy of a value without the nulls of its maps.
-func withoutNulls(value any) any {
-	table, ok := value.(map[string]any)
-	if !ok {
-		return value
-	}
-	out := make(map[string]any, len(table))
-	for key, below := range table {
-		if below != nil {
-			out[key] = withoutNulls(below)
-		}
-	}
-	return out
-}
-
 // passGlobals hands the globals of a chart down to a subchart. What the parent sets wins. As in Helm, maps inside a
 // global are shared: a default that a subchart adds there is seen by its parent.
 func passGlobals(child, parent map[string]any) {
@@ -123,4 +110,12 @@ func deepCopy(m map[string]any) map[string]any {
 		out[key] = value
 	}
 	return out
+}
+
+// withoutNulls returns a copy of a value without the nulls of its maps.
+func withoutNulls(value any) any {
+	if table, ok := value.(map[string]any); ok {
+		return values.MergePatch(nil, table)
+	}
+	return value
 }

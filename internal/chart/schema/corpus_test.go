@@ -83,7 +83,7 @@ func mutations(defaults map[string]any) []map[string]any {
 	set := func(at []string, value any) {
 		tree := map[string]any{}
 		addMaps(tree, at[:len(at)-1])
-		parent, _ := lookup(tree, at[:len(at)-1])
+		parent, _ := values.Lookup(tree, at[:len(at)-1])
 		parent.(map[string]any)[at[len(at)-1]] = value
 		out = append(out, tree)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Document describes the values of a chart and its subcharts to an editor, as JSON Schema draft-07. References lead to the
@@ -153,7 +154,7 @@ func (t *translator) reference(address string) any {
 		document, fragment, _ := strings.Cut(address, "#")
 		target, found := t.roots[address]
 		if !found && (fragment == "" || strings.HasPrefix(fragment, "/")) {
-			target, found = lookup(t.roots[document], pointer(fragment))
+			target, found = values.Lookup(t.roots[document], pointer(fragment))
 		}
 		base, err := url.Parse(document)
 		if !found || err != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // violation is one violation in plain words, at a path below the values of its chart.
@@ -77,7 +79,7 @@ func (x *explainer) explain(e *jsonschema.ValidationError) []violation {
 func (x *explainer) unevaluated(e *jsonschema.ValidationError, s site) []violation {
 	url, fragment, _ := strings.Cut(e.SchemaURL, "#")
 	place, name := pointer(fragment), s.at[len(s.at)-1]
-	around, _ := lookup(x.compiled.documents[url], place[:len(place)-1])
+	around, _ := values.Lookup(x.compiled.documents[url], place[:len(place)-1])
 	known := keyRulesOf(inPlace(x.compiled.documents[url], around))
 	if known.allows(name) {
 		return []violation{{at: s.at, where: s.where, unknown: true, unevaluated: true, words: "is not allowed here"}}
@@ -117,11 +119,11 @@ func (x *explainer) name(e *jsonschema.ValidationError, name string) []violation
 func (x *explainer) site(e *jsonschema.ValidationError) site {
 	url, fragment, _ := strings.Cut(e.SchemaURL, "#")
 	place := pointer(fragment)
-	schema, _ := lookup(x.compiled.documents[url], place)
+	schema, _ := values.Lookup(x.compiled.documents[url], place)
 	s := site{keyword: keywordOf(e.ErrorKind), where: whereIn(url, place), at: e.InstanceLocation}
 	s.schema, _ = schema.(map[string]any)
 	s.arg = s.schema[s.keyword]
-	s.value, _ = lookup(x.given, s.at)
+	s.value, _ = values.Lookup(x.given, s.at)
 	return s
 }
 

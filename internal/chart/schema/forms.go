@@ -75,7 +75,7 @@ func (x *explainer) common(forms [][]violation) []violation {
 			continue
 		}
 		if one.allowed != nil {
-			value, _ := lookup(x.given, one.at)
+			value, _ := values.Lookup(x.given, one.at)
 			one.found, one.words, one.hint = true, enumWords(one.allowed), enumHint(one.allowed, value)
 		}
 		out = append(out, one)

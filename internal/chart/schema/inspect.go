@@ -3,8 +3,9 @@ package schema
 import (
 	"fmt"
 	"reflect"
-	"strconv"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // facts is what must be known of a schema before it is compiled.
@@ -101,7 +102,7 @@ func (w *walker) inPlace(node map[string]any) (cost, depth int) {
 			}
 		case "$ref":
 			if ref, ok := child.(string); ok && strings.HasPrefix(ref, "#") {
-				target, _ := lookup(w.root, pointer(ref[1:]))
+				target, _ := values.Lookup(w.root, pointer(ref[1:]))
 				visit(target, 1)
 			}
 		}
@@ -113,27 +114,4 @@ func (w *walker) inPlace(node map[string]any) (cost, depth int) {
 func list(v any) []any {
 	out, _ := v.([]any)
 	return out
-}
-
-// lookup follows a pointer through maps and lists.
-func lookup(node any, at []string) (any, bool) {
-	for _, token := range at {
-		switch parent := node.(type) {
-		case map[string]any:
-			child, ok := parent[token]
-			if !ok {
-				return nil, false
-			}
-			node = child
-		case []any:
-			i, err := strconv.Atoi(token)
-			if err != nil || i < 0 || i >= len(parent) {
-				return nil, false
-			}
-			node = parent[i]
-		default:
-			return nil, false
-		}
-	}
-	return node, true
 }

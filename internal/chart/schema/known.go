@@ -5,6 +5,8 @@ import (
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // known is what a chart lets a person set.
@@ -16,7 +18,7 @@ type known struct {
 func newKnown(p *plan) *known {
 	k := &known{defaults: p.root.defaults(), globals: map[string]any{}}
 	for _, condition := range p.projection.conditions {
-		if _, there := lookup(k.defaults, condition); !there {
+		if _, there := values.Lookup(k.defaults, condition); !there {
 			addNull(k.defaults, condition)
 		}
 	}

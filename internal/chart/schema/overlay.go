@@ -4,6 +4,8 @@ import (
 	"maps"
 
 	"helm.sh/helm/v3/pkg/chartutil"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // overlay puts written values over all defaults of a release at once, without copying these. It returns false where that may
@@ -66,8 +68,8 @@ func (v *variant) addsToParent(global, subchart map[string]any) bool {
 	for key, value := range global {
 		table, _ := value.(map[string]any)
 		for name, inner := range table {
-			_, known := lookup(release, []string{key, name})
-			if _, there := lookup(subchart, []string{key, name}); there && !known && isMap(inner) {
+			_, known := values.Lookup(release, []string{key, name})
+			if _, there := values.Lookup(subchart, []string{key, name}); there && !known && isMap(inner) {
 				return true
 			}
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // plan is what a Checker knows of one chart.
@@ -139,7 +140,7 @@ func processDependencies(c *helmchart.Chart, values map[string]any) (err error) 
 }
 
 // placesInError returns the places Helm's error may mean: it names only the last part.
-func (p *plan) placesInError(err error, values map[string]any) [][]string {
+func (p *plan) placesInError(err error, written map[string]any) [][]string {
 	m := regexp.MustCompile(`type mismatch on (.+?): (?:%!t|true$|false$)`).FindStringSubmatch(err.Error())
 	if m == nil {
 		return nil
@@ -149,15 +150,15 @@ func (p *plan) placesInError(err error, values map[string]any) [][]string {
 		if place[len(place)-1] != m[1] {
 			continue
 		}
-		if value, there := lookup(values, place); there && !isMap(value) {
+		if value, there := values.Lookup(written, place); there && !isMap(value) {
 			out = append(out, place)
 		}
 	}
 	return out
 }
 
-func remove(values map[string]any, place []string) {
-	if parent, ok := lookup(values, place[:len(place)-1]); ok {
+func remove(written map[string]any, place []string) {
+	if parent, ok := values.Lookup(written, place[:len(place)-1]); ok {
 		if table, ok := parent.(map[string]any); ok {
 			delete(table, place[len(place)-1])
 		}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/santhosh-tekuri/jsonschema/v6/kind"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // repair sets the part of a schema aside that the metaschema refuses, so that the rest can still be used. It reports
@@ -85,7 +87,7 @@ func setAside(doc any, place []string) bool {
 	if len(place) == 0 {
 		return false
 	}
-	parent, ok := lookup(doc, place[:len(place)-1])
+	parent, ok := values.Lookup(doc, place[:len(place)-1])
 	if !ok {
 		return false
 	}

@@ -64,7 +64,7 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 	}
 	before, after := "", f.quotes.hint(origin)
 	if f.found {
-		found, _ := lookup(given, f.at)
+		found, _ := values.Lookup(given, f.at)
 		after = foundWords(path, found, origin)
 	}
 	switch {

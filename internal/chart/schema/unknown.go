@@ -61,7 +61,7 @@ func (k *Checker) unknown(ctx context.Context, c *chart.Chart, e values.Effectiv
 		return nil, err
 	}
 	written := e.Written()
-	s := unknownFinder{reporter: reporter{plan: p, effective: e}, known: p.known(), texts: templatesIn(written, nil), rendered: rendered}
+	s := unknownFinder{reporter: reporter{plan: p, effective: e}, known: p.known(), texts: templatesIn(written), rendered: rendered}
 	err = s.table(ctx, written, s.known.defaults, nil)
 	return s.found, err
 }
@@ -203,22 +203,13 @@ func (s *unknownFinder) readsOnlyNames(path values.Path) bool {
 }
 
 // templatesIn returns the texts among values that tpl may evaluate.
-func templatesIn(value any, into []string) []string {
-	switch v := value.(type) {
-	case string:
-		if strings.Contains(v, "{{") {
-			into = append(into, v)
-		}
-	case map[string]any:
-		for _, below := range v {
-			into = templatesIn(below, into)
-		}
-	case []any:
-		for _, item := range v {
-			into = templatesIn(item, into)
+func templatesIn(value any) (found []string) {
+	for _, text := range values.Strings(value, nil) {
+		if strings.Contains(text, "{{") {
+			found = append(found, text)
 		}
 	}
-	return into
+	return found
 }
 
 // freeFormKey reports whether a map of that name takes any key, unless templates read it by name only. Of the names that end in config
@@ -257,7 +248,7 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 func oneLevelDown(key string, siblings map[string]any) string {
 	var found []string
 	for name := range siblings {
-		if _, there := lookup(siblings, []string{name, key}); there {
+		if _, there := values.Lookup(siblings, []string{name, key}); there {
 			found = append(found, name+"."+key)
 		}
 	}

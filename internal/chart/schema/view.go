@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"regexp"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxView bounds how many schemas are looked at for one path.
@@ -82,7 +84,7 @@ func inPlace(doc, schema any) []map[string]any {
 		seen[reflect.ValueOf(schema).Pointer()] = true
 		out = append(out, schema)
 		if ref, ok := schema["$ref"].(string); ok && strings.HasPrefix(ref, "#") {
-			target, _ := lookup(doc, pointer(ref[1:]))
+			target, _ := values.Lookup(doc, pointer(ref[1:]))
 			visit(target)
 		}
 		for _, keyword := range []string{"allOf", "anyOf", "oneOf"} {

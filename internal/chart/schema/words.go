@@ -42,23 +42,10 @@ func typeName(t string) string {
 
 // shape names what a value is, with its article.
 func shape(value any, expected []string) string {
-	switch v := value.(type) {
-	case nil:
-		return "null"
-	case bool:
-		return "a boolean"
-	case string:
-		return "a string"
-	case []any:
-		return "a list"
-	case map[string]any:
-		return "a map"
-	case float64:
-		if v != math.Trunc(v) && slices.Contains(expected, "integer") {
-			return "a number with a fraction"
-		}
+	if v, ok := value.(float64); ok && v != math.Trunc(v) && slices.Contains(expected, "integer") {
+		return "a number with a fraction"
 	}
-	return "a number"
+	return values.TypeName(value)
 }
 
 // quotes says what would give a value the right type.

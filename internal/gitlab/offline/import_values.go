@@ -13,6 +13,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -74,14 +75,16 @@ func holdsCredential(key string, value any) bool {
 		}
 		return false
 	case string:
-		if regexp.MustCompile(referenceKey).MatchString(key) && isObjectName(v) {
-			return false
-		}
 		if strings.Contains(v, "PRIVATE KEY-----") {
 			return true
 		}
 	}
-	return values.Concealed(values.Path{key}, value) != value
+	return values.Concealed(values.Path{key}, value) != value && !namesObject(key, value)
+}
+
+func namesObject(key string, value any) bool {
+	name, _ := value.(string)
+	return regexp.MustCompile(referenceKey).MatchString(key) && isObjectName(name)
 }
 
 // locate returns a finding's place in the values file: the line of its field, or of the nearest key above it.
@@ -91,24 +94,10 @@ func (i *Import) locate(field string) string {
 	if err != nil || decoder.Decode(&document) != nil || len(document.Content) == 0 {
 		return i.from.File
 	}
-	if key := keyOf(document.Content[0], nil, field); key != nil {
+	below, inValues := strings.CutPrefix(field, valuesField)
+	if path := values.PathOf(i.values, strings.TrimPrefix(below, ".")); inValues && len(path) > 0 {
+		key := build.Locate(i.from.File, i.from.Values, 0, document.Content[0], path)
 		return fmt.Sprintf("%s:%d:%d", i.from.File, key.Line, key.Column)
 	}
 	return i.from.File
-}
-
-func keyOf(node *yaml.Node, parent values.Path, field string) *yaml.Node {
-	if node.Kind != yaml.MappingNode {
-		return nil
-	}
-	for pair := range slices.Chunk(node.Content, 2) {
-		path := append(slices.Clone(parent), pair[0].Value)
-		if rest, ok := strings.CutPrefix(field, path.Under(valuesField)); ok && (rest == "" || rest[0] == '.' || rest[0] == '[') {
-			if below := keyOf(pair[1], path, field); below != nil {
-				return below
-			}
-			return pair[0]
-		}
-	}
-	return nil
 }

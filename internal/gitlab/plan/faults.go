@@ -1,8 +1,8 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -65,7 +65,7 @@ func releaseFaults(p *Plan) []finding.Fault {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
 			"RBAC and CRDs are not applied: "+listed(skipped)+"; an administrator creates them with: portcullis render --rbac -f FILE | kubectl apply -f -"))
 	}
-	for _, kind := range sortedKeys(unserved) {
+	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
 			"the cluster does not serve %s, so %s cannot be applied: install that API, or turn the component off in spec.chart.values", kind, strings.Join(unserved[kind], ", "))))
 	}
@@ -78,17 +78,8 @@ func serves(c Capabilities, gvk schema.GroupVersionKind) bool {
 
 func listed(names map[string][]string) string {
 	parts := make([]string, 0, len(names))
-	for _, kind := range sortedKeys(names) {
+	for _, kind := range slices.Sorted(maps.Keys(names)) {
 		parts = append(parts, kind+" "+strings.Join(names[kind], ", "))
 	}
 	return strings.Join(parts, "; ")
-}
-
-func sortedKeys(m map[string][]string) []string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	slices.SortFunc(keys, cmp.Compare)
-	return keys
 }

@@ -9,6 +9,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
@@ -95,13 +96,7 @@ func refs(changes []apply.Change) []string {
 }
 
 // named names objects for an event, as many as it has room for.
-func named(changes []apply.Change) string {
-	all := refs(changes)
-	if len(all) <= maxNamed {
-		return strings.Join(all, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(all[:maxNamed], ", "), len(all)-maxNamed)
-}
+func named(changes []apply.Change) string { return finding.List(refs(changes), maxNamed) }
 
 // maxEvent is how long the text of an event may be, in bytes.
 const maxEvent = 1024

@@ -3,7 +3,6 @@ package rules
 import (
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -25,16 +24,7 @@ func HostValues(e values.Effective) []finding.Fault {
 // hostFaults looks into lists too, such as the sentinels of Redis.
 func hostFaults(e values.Effective, at values.Path, value any) []finding.Fault {
 	var faults []finding.Fault
-	switch v := value.(type) {
-	case []any:
-		for i, item := range v {
-			faults = append(faults, hostFaults(e, append(slices.Clip(at), strconv.Itoa(i)), item)...)
-		}
-	case map[string]any:
-		for key, child := range v {
-			faults = append(faults, hostFaults(e, append(slices.Clip(at), key), child)...)
-		}
-	case string:
+	for at, v := range values.Strings(value, at) {
 		if text := hostFault(at, v); text != "" {
 			faults = append(faults, finding.Fault{Code: finding.HostInvalid, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(v), Message: text + foundHost(e, at, v)})
 		}

@@ -2,75 +2,23 @@ package definition
 
 import (
 	"encoding/json"
-	"strconv"
 	"strings"
 
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// step is one part of a field path: a key, or an index in brackets.
-type step struct {
-	key   string
-	index int
-	list  bool
-}
-
-// next cuts the first step off a path such as spec.chart.valuesFrom[1].name. Brackets that hold no number are a key.
-func next(path string) (step, string) {
-	if strings.HasPrefix(path, "[") {
-		inside, rest, _ := strings.Cut(path[1:], "]")
-		rest = strings.TrimPrefix(rest, ".")
-		if i, err := strconv.Atoi(inside); err == nil {
-			return step{key: inside, index: i, list: true}, rest
-		}
-		return step{key: strings.Trim(inside, `"`)}, rest
-	}
-	end := strings.IndexAny(path, ".[")
-	if end < 0 {
-		return step{key: path}, ""
-	}
-	return step{key: path[:end]}, strings.TrimPrefix(path[end:], ".")
-}
-
-// at returns the value at a path. A key that holds dots itself is found by trying the longest one that fits.
-func at(value any, path string) (any, bool) {
-	if path == "" {
-		return value, value != nil
-	}
-	switch v := value.(type) {
-	case map[string]any:
-		for end := len(path); end > 0; end = strings.LastIndexAny(path[:end], ".[") {
-			child, ok := v[path[:end]]
-			if !ok {
-				continue
-			}
-			if found, ok := at(child, strings.TrimPrefix(path[end:], ".")); ok || end == len(path) {
-				return found, true
-			}
-		}
-		if s, rest := next(path); s.key != "" {
-			if child, ok := v[s.key]; ok {
-				return at(child, rest)
-			}
-		}
-	case []any:
-		if s, rest := next(path); s.list && s.index >= 0 && s.index < len(v) {
-			return at(v[s.index], rest)
-		}
-	}
-	return nil, false
-}
 
 // schemaAt returns the schema of a path, or nil where the definition says nothing about it.
 func schemaAt(s *structuralschema.Structural, path string) *structuralschema.Structural {
 	for path != "" && s != nil {
-		var part step
-		part, path = next(path)
+		var key string
+		key, path = values.CutField(nil, path)
 		switch {
-		case part.list:
+		case s.Items != nil:
 			s = s.Items
 		default:
-			if child, ok := s.Properties[part.key]; ok {
+			if child, ok := s.Properties[key]; ok {
 				s = &child
 				continue
 			}

@@ -114,9 +114,9 @@ func (t *teller) rules(errs field.ErrorList, afterFault bool) []finding.Fault {
 		if _, rule, ok := strings.Cut(text, " evaluating rule: "); ok {
 			text = "this rule cannot be evaluated: " + rule
 		}
-		before, stood := at(t.stored, name)
+		before, stood := values.LookupField(t.stored, name)
 		switch {
-		case t.update && stood && found.present && scalar(before) && digest(before) != found.digest:
+		case t.update && stood && found.present && values.IsScalar(before) && digest(before) != found.digest:
 			text += fmt.Sprintf(foundMark+"%s, before %s)", t.printable(name, found.value), t.printable(name, before))
 		case found.present:
 			text += t.found(name, found.value)
@@ -241,7 +241,7 @@ func found(name string, value any) string { return foundText(name, value, printa
 func (t *teller) found(name string, value any) string { return foundText(name, value, t.printable) }
 
 func foundText(name string, value any, printable func(string, any) string) string {
-	if !scalar(value) || value == "" {
+	if !values.IsScalar(value) || value == "" {
 		return ""
 	}
 	text := printable(name, value)
@@ -249,14 +249,6 @@ func foundText(name string, value any, printable func(string, any) string) strin
 		return ""
 	}
 	return foundMark + text + ")"
-}
-
-func scalar(value any) bool {
-	switch value.(type) {
-	case map[string]any, []any:
-		return false
-	}
-	return true
 }
 
 // printable shows the numbers and the words of a list of words that the definition itself declares whatever they stand

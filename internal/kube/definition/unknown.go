@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxListed bounds how many known fields a message lists when none is near.
@@ -38,7 +39,7 @@ func (s *Set) Unknown(u *unstructured.Unstructured) []finding.Fault {
 		structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}))
 	faults := make([]finding.Fault, 0, len(paths))
 	for _, path := range paths {
-		value, _ := at(u.Object, path)
+		value, _ := values.LookupField(u.Object, path)
 		faults = append(faults, fault(finding.FieldUnknown, path, k.notAField(path), value))
 	}
 	return finding.Verdict{Faults: faults}.Sorted().Faults
@@ -72,32 +73,9 @@ func (k *kind) notAField(path string) string {
 func nearest(word string, known []string) string {
 	best, bound := "", len(word)/3
 	for _, candidate := range known {
-		if d := distance(strings.ToLower(word), strings.ToLower(candidate), bound); d <= bound {
+		if d := finding.Distance(strings.ToLower(word), strings.ToLower(candidate), bound); d <= bound {
 			best, bound = candidate, d-1
 		}
 	}
 	return best
-}
-
-// distance is the number of letters to insert, drop or replace; past the bound any larger number may come back.
-func distance(a, b string, bound int) int {
-	if len(a)-len(b) > bound || len(b)-len(a) > bound {
-		return bound + 1
-	}
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			cost := diagonal
-			if a[i] != b[j] {
-				cost = 1 + min(diagonal, row[j], row[j+1])
-			}
-			diagonal, row[j+1] = row[j+1], cost
-		}
-	}
-	return row[len(b)]
 }

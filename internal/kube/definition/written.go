@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // fieldValue is what a person wrote at a field.
@@ -22,7 +23,7 @@ func (t *teller) valueAt(name string) fieldValue {
 		return p
 	}
 	var p fieldValue
-	p.value, p.present = at(t.written, name)
+	p.value, p.present = values.LookupField(t.written, name)
 	p.digest = digest(p.value)
 	t.values[name] = p
 	return p

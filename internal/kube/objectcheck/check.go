@@ -56,7 +56,7 @@ func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Proble
 	duplicates := apiserver.DuplicateKeys(u)
 	for _, path := range duplicates[:min(len(duplicates), maxViolations)] {
 		p := Problem{Code: finding.FieldInvalid, Path: path, Rule: "occurs twice in its list", Found: printable(u, path)}
-		if !slices.ContainsFunc(out, func(other Problem) bool { return len(other.Path) > 0 && within(path, other.Path) }) {
+		if !slices.ContainsFunc(out, func(other Problem) bool { return len(other.Path) > 0 && values.Path(path).Within(other.Path) }) {
 			out = append(out, t.underServerSide(p, "a later patch can lose one or both entries"))
 		}
 	}
@@ -110,7 +110,7 @@ func withoutLargeSchemas(u *unstructured.Unstructured) *unstructured.Unstructure
 
 func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) Problem {
 	p := Problem{Code: finding.FieldInvalid, Path: m.Path, Local: true, Rule: "must be " + m.Expected}
-	value, _ := Nearest(u.Object, m.Path)
+	value, _ := values.Nearest(u.Object, m.Path)
 	switch {
 	case m.Expected == "":
 		p.Code, p.Rule = finding.FieldUnknown, "is an unknown field"
@@ -124,11 +124,11 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 			return p.Warn("Flux drops it")
 		}
 		return t.underServerSide(p, "the API server drops it")
-	case typeName(value) == "a string" && containsAny(m.Expected, "quantity", "base64", "time"),
-		typeName(value) == "a number" && strings.Contains(m.Expected, "integer"):
+	case values.TypeName(value) == "a string" && containsAny(m.Expected, "quantity", "base64", "time"),
+		values.TypeName(value) == "a number" && strings.Contains(m.Expected, "integer"):
 		p.Found = printable(u, m.Path)
 	default:
-		p.Rule += ", not " + typeName(value)
+		p.Rule += ", not " + values.TypeName(value)
 	}
 	return p
 }
@@ -164,14 +164,14 @@ func echoes(p Problem, e *field.Error, result apiserver.Result) bool {
 		return true
 	}
 	return slices.ContainsFunc(result.Malformed, func(m apiserver.Malformed) bool {
-		return m.Expected != "" && (!p.Local || p.Missing || within(m.Path, p.Path) || within(p.Path, m.Path))
+		return m.Expected != "" && (!p.Local || p.Missing || values.Path(m.Path).Within(p.Path) || p.Path.Within(m.Path))
 	})
 }
 
 // certain drops the problems that an unresolved value, or the rest of a fragment, may resolve.
 func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Problem {
 	unresolved := func(p Problem) bool {
-		value, depth := Nearest(u.Object, p.Path)
+		value, depth := values.Nearest(u.Object, p.Path)
 		if p.Code == finding.FieldUnknown || depth < len(p.Path) {
 			value = nil
 		}

@@ -98,20 +98,20 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, version
 }
 
 func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool {
-	value, _ := Nearest(u.Object, p.Path)
+	value, _ := values.Nearest(u.Object, p.Path)
 	chartKind, _, _ := unstructured.NestedString(u.Object, "spec", "chart", "kind")
 	switch {
-	case within(p.Path, values.Path{"metadata"}):
+	case p.Path.Within(values.Path{"metadata"}):
 		_, isText := value.(string)
 		return !p.Missing && (!isText || !slices.Contains([]string{"name", "namespace"}, p.Path[min(1, len(p.Path)-1)]))
 	case s.Bundled && slices.Contains([]any{"FluxInstance", "ResourceSet", "ResourceSetInputProvider"}, value):
 		return u.GetKind() == "Alert" || u.GetKind() == "Receiver" // Flux Operator adds its kinds to these CRDs.
 	case p.Code == finding.RuleViolated: // A rule also reads the fields beside the one that it names.
-		parent, _ := Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
-		return strings.Contains(p.Rule, "rule compile") || (scalar(value) && t.Unresolved(parent))
+		parent, _ := values.Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])
+		return strings.Contains(p.Rule, "rule compile") || (values.IsScalar(value) && t.Unresolved(parent))
 	}
 	// spec.chart.kind of a HelmRelease is newer than the bundled schema, and changes the fields beside it.
-	return s.Bundled && chartKind != "" && within(p.Path, values.Path{"spec", "chart"})
+	return s.Bundled && chartKind != "" && p.Path.Within(values.Path{"spec", "chart"})
 }
 
 // longEnum is the length from which an enum is a list of providers, which grows with most releases.

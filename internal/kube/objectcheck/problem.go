@@ -53,8 +53,8 @@ func (p Problem) Warn(note string) Problem {
 
 // Identity is the same for one problem in two renders. List positions and the object's name, often a hash, are no part of it.
 func (p Problem) Identity(u *unstructured.Unstructured) string {
-	value, depth := Nearest(u.Object, p.Path)
-	if depth < len(p.Path) || !scalar(value) || value == u.GetName() {
+	value, depth := values.Nearest(u.Object, p.Path)
+	if depth < len(p.Path) || !values.IsScalar(value) || value == u.GetName() {
 		value = nil
 	}
 	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool { return strings.Trim(key, "0123456789") == "" })
@@ -79,7 +79,7 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 	if e.Type == field.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "trategy") {
 		p.Path = append(p.Path, "type") // Workloads report an unknown type at the strategy.
 	}
-	_, depth := Nearest(u.Object, p.Path)
+	_, depth := values.Nearest(u.Object, p.Path)
 	p.Missing, p.Found = depth < len(p.Path) || e.Type == field.ErrorTypeRequired, printable(u, p.Path)
 	verdict := "is invalid"
 	switch e.Type {
@@ -109,8 +109,8 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 
 // printable returns a scalar as a message may show it. The content of Secrets and environment variables is never shown.
 func printable(u *unstructured.Unstructured, path values.Path) string {
-	value, depth := Nearest(u.Object, path)
-	if depth < len(path) || !scalar(value) || value == "" || value == nil ||
+	value, depth := values.Nearest(u.Object, path)
+	if depth < len(path) || !values.IsScalar(value) || value == "" || value == nil ||
 		slices.Contains([]string{"data", "stringData", "binaryData"}, path[0]) || path[len(path)-1] == "value" {
 		return ""
 	}
@@ -118,28 +118,6 @@ func printable(u *unstructured.Unstructured, path values.Path) string {
 		value = values.WithoutCredentials(text)
 	}
 	return strings.TrimPrefix(values.Masked(path, value), "[masked]")
-}
-
-func scalar(value any) bool {
-	switch value.(type) {
-	case map[string]any, []any:
-		return false
-	}
-	return true
-}
-
-func typeName(value any) string {
-	switch value.(type) {
-	case string:
-		return "a string"
-	case bool:
-		return "a boolean"
-	case []any:
-		return "a list"
-	case map[string]any:
-		return "a map"
-	}
-	return "a number"
 }
 
 func containsAny(text string, parts ...string) bool {

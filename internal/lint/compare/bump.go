@@ -131,10 +131,4 @@ func bisect[T any](items []T, budget *int, test func([]T) bool) []T {
 	return slices.Concat(bisect(items[:len(items)/2], budget, test), bisect(items[len(items)/2:], budget, test))
 }
 
-func listed(names []string) string {
-	const shown = 8
-	if len(names) > shown {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
-	}
-	return strings.Join(names, ", ")
-}
+func listed(names []string) string { return finding.List(names, 8) }

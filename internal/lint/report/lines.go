@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -116,13 +115,7 @@ func (g *group) line(releases int) Line {
 }
 
 // few lists the first names and counts the rest.
-func few(names []string) string {
-	const shown = 3
-	if len(names) <= shown {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
-}
+func few(names []string) string { return finding.List(names, 3) }
 
 // sorted returns results by position, errors first. It is never nil, which JSON would print as null.
 func sorted(results []Line) []Line {

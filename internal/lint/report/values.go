@@ -54,7 +54,7 @@ func (c Listing) Values(e *lint.Entry) (err error) {
 }
 
 func (c Listing) writeValues(e *lint.Entry, all []values.Leaf) error {
-	tree := map[string]any{}
+	tree := values.NewBuilder(values.FreeForm)
 	for _, l := range all {
 		value := l.Value
 		if !c.ShowSecrets {
@@ -65,26 +65,14 @@ func (c Listing) writeValues(e *lint.Entry, all []values.Leaf) error {
 				return v
 			})
 		}
-		set(tree, l.Path, value)
+		tree.Set("", value, l.Path...)
 	}
-	text, err := yaml.Marshal(tree)
+	text, err := yaml.Marshal(values.Merge(tree.Layer()).Values())
 	if err != nil {
 		return fmt.Errorf("write the values of %s: %w", e.Resource, err)
 	}
 	printf(c.Out, "%s\n%s", title(e), text)
 	return nil
-}
-
-func set(tree map[string]any, p values.Path, value any) {
-	for _, key := range p[:len(p)-1] {
-		next, ok := tree[key].(map[string]any)
-		if !ok {
-			next = map[string]any{}
-			tree[key] = next
-		}
-		tree = next
-	}
-	tree[p[len(p)-1]] = value
 }
 
 // writeOrigins prints a table of the values and what set them, with its line. The value is the last column, since it may be long.

@@ -162,25 +162,8 @@ func (s *Source) override(name string) bool {
 	for _, fixed := range []string{"chart", "path", "repoURL", "targetRevision"} {
 		delete(patch, fixed)
 	}
-	s.Spec, s.Overrides = mergePatch(s.Spec, patch), append(s.Overrides, Override{File: file, Patch: patch, Err: err})
+	s.Spec, s.Overrides = values.MergePatch(s.Spec, patch), append(s.Overrides, Override{File: file, Patch: patch, Err: err})
 	return true
-}
-
-// mergePatch applies a JSON merge patch to a copy.
-func mergePatch(target, patch map[string]any) map[string]any {
-	out := map[string]any{}
-	maps.Copy(out, target)
-	for key, value := range patch {
-		switch v := value.(type) {
-		case nil:
-			delete(out, key)
-		case map[string]any:
-			out[key] = mergePatch(table(out[key]), v)
-		default:
-			out[key] = v
-		}
-	}
-	return out
 }
 
 // isZero reports whether options set nothing. Argo CD removes those before it chooses the tool.

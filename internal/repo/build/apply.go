@@ -95,7 +95,7 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 // selfApplied returns the Flux Kustomization of a build that applies that very folder, as the one of flux bootstrap does.
 func (r *run) selfApplied(cluster, dir string, b kustomized) *fluxKustomization {
 	for _, resource := range b.resources {
-		written := textAt(resource.object, "spec", "path")
+		written := values.StringAt(resource.object, "spec", "path")
 		if !isFluxKustomization(resource.object) || !strings.Contains(written, "${") && !strings.HasSuffix(dir, path.Join(".", written)) {
 			continue
 		}
@@ -103,7 +103,7 @@ func (r *run) selfApplied(cluster, dir string, b kustomized) *fluxKustomization 
 		if err != nil {
 			continue
 		}
-		k.Spec.Path = textAt(r.objects.variables(cluster, k).replace(map[string]any{"path": written}).object, "path")
+		k.Spec.Path = values.StringAt(r.objects.variables(cluster, k).replace(map[string]any{"path": written}).object, "path")
 		if from, stop := r.sourceFolder(cluster, k); stop == nil && from.dir == dir {
 			return k
 		}
@@ -184,7 +184,7 @@ func (r *run) report(resource Resource, written map[string]any, replaced substit
 func (r *run) add(resource Resource) {
 	r.result.Resources = append(r.result.Resources, resource)
 	r.objects.add(resource.Cluster, resource.Object)
-	if appliesOthers(textAt(resource.Object, "apiVersion"), textAt(resource.Object, "kind")) {
+	if appliesOthers(values.StringAt(resource.Object, "apiVersion"), values.StringAt(resource.Object, "kind")) {
 		r.queue = append(r.queue, func() { r.follow(&resource) })
 	}
 }
@@ -204,7 +204,7 @@ func (r *run) follow(resource *Resource) {
 	for above := resource.AppliedBy; above != nil; above = above.AppliedBy {
 		depth++
 	}
-	switch kind := textAt(resource.Object, "kind"); {
+	switch kind := values.StringAt(resource.Object, "kind"); {
 	case depth > maxNesting:
 		r.stopped(resource.at(), resource.name(), obstacle{reason: fmt.Sprintf("it is nested more than %d levels deep", maxNesting), cause: causeBuildFailed})
 	case kind == kindResourceSet:
@@ -226,7 +226,7 @@ func (r *run) follow(resource *Resource) {
 
 // name returns Kind namespace/name.
 func (r Resource) name() string {
-	return textAt(r.Object, "kind") + " " + path.Join(textAt(r.Object, "metadata", "namespace"), textAt(r.Object, "metadata", "name"))
+	return values.StringAt(r.Object, "kind") + " " + path.Join(values.StringAt(r.Object, "metadata", "namespace"), values.StringAt(r.Object, "metadata", "name"))
 }
 
 func (r Resource) at(field ...string) Position {

@@ -41,7 +41,7 @@ func (r *run) buildApplication(application *Resource) {
 		if source.Tool != argosource.Kustomize && source.Tool != argosource.Directory || source.Conflict != "" || !source.Has(".") {
 			continue
 		}
-		dir := path.Join(r.repository.files.mount(source.Tree, textAt(source.Spec, "repoURL"), textAt(source.Spec, "targetRevision")), source.Dir)
+		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), values.StringAt(source.Spec, "targetRevision")), source.Dir)
 		common := Resource{BuiltBy: application.name(), Cluster: r.destination(application), AppliedBy: application}
 		switch {
 		case r.options.Exclude(dir):
@@ -55,8 +55,8 @@ func (r *run) buildApplication(application *Resource) {
 
 // destination returns the declared cluster that an Application deploys to, empty if it is none of them.
 func (r *run) destination(application *Resource) string {
-	name := textAt(application.Object, "spec", "destination", "name")
-	if name == "in-cluster" || strings.HasPrefix(textAt(application.Object, "spec", "destination", "server"), "https://kubernetes.default.svc") {
+	name := values.StringAt(application.Object, "spec", "destination", "name")
+	if name == "in-cluster" || strings.HasPrefix(values.StringAt(application.Object, "spec", "destination", "server"), "https://kubernetes.default.svc") {
 		name = application.Cluster
 	}
 	if _, declared := r.objects.declared[name]; !declared {
@@ -105,7 +105,7 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 	options.expand(func(text string) string { return source.Expand(application.Object, text) })
 	key, scope := dir, r.scope(dir)
 	if source.Options() != nil {
-		key, scope = keyOf(dir, options), scope+" ("+textAt(application.Object, "metadata", "name")+")"
+		key, scope = keyOf(dir, options), scope+" ("+values.StringAt(application.Object, "metadata", "name")+")"
 	}
 	if common.Cluster == "" {
 		common.Cluster = r.uniqueScope(scope, key)
@@ -189,7 +189,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 	// In these patterns a star matches slashes too.
 	matches := func(option, name string) bool {
 		flat := strings.NewReplacer("/", "\x00")
-		return doublestar.MatchUnvalidated(flat.Replace(textAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
+		return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
 	}
 	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -197,7 +197,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 			return err
 		case entry.IsDir() && options["recurse"] != true:
 			return fs.SkipDir
-		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || textAt(options, "include") != "" && !matches("include", name):
+		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || values.StringAt(options, "include") != "" && !matches("include", name):
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"):

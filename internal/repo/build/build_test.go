@@ -38,7 +38,7 @@ func named(t *testing.T, result *Result, kind, name string) Resource {
 	t.Helper()
 	var found []Resource
 	for _, r := range result.Resources {
-		if textAt(r.Object, "kind") == kind && textAt(r.Object, "metadata", "name") == name {
+		if values.StringAt(r.Object, "kind") == kind && values.StringAt(r.Object, "metadata", "name") == name {
 			found = append(found, r)
 		}
 	}
@@ -106,14 +106,14 @@ spec:
 `,
 	}, "apps")
 	web := named(t, result, "HelmRelease", "web")
-	if got := textAt(web.Object, "metadata", "namespace"); got != "web" {
+	if got := values.StringAt(web.Object, "metadata", "namespace"); got != "web" {
 		t.Errorf("namespace is %q", got)
 	}
 	if diff := cmp.Diff(map[string]any{
 		"replicas": int64(3), "ingress": map[string]any{"enabled": false, "host": "web.example.com"},
 		"ingres": map[string]any{"enabled": true},
 		"hosts":  []any{map[string]any{"name": "a"}, map[string]any{"name": "c"}},
-	}, at(web.Object, "spec", "values")); diff != "" {
+	}, values.At(web.Object, "spec", "values")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	for path, want := range map[string]Position{
@@ -194,7 +194,7 @@ func TestPatchesForARemoteBaseDoNotStopTheBuild(t *testing.T) {
 		"apps/web.yaml":   base,
 		"apps/patch.yaml": strings.Replace(base, "replicas: 1", "replicas: 3", 1),
 	}, "apps")
-	if got := at(named(t, result, "HelmRelease", "web").Object, "spec", "values", "replicas"); got != int64(3) {
+	if got := values.At(named(t, result, "HelmRelease", "web").Object, "spec", "values", "replicas"); got != int64(3) {
 		t.Errorf("replicas are %v", got)
 	}
 	want := []Skipped{{"apps/kustomization.yaml", 1, "https://example.com/install.yaml", "remote files are not fetched", causeRemoteFile, "use --pull"}}

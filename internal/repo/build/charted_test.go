@@ -43,7 +43,7 @@ func TestAKustomizationFileWithChartsIsAResourceOfItsOwn(t *testing.T) {
 	}
 	named(t, result, "Component", "infra/part")
 	named(t, result, "Kustomization", "infra/broken")
-	if pod := result.Resources[0].Object; textAt(pod, "spec", "restartPolicy") != "Never" {
+	if pod := result.Resources[0].Object; values.StringAt(pod, "spec", "restartPolicy") != "Never" {
 		t.Errorf("the patch of the pod is lost: %v", pod)
 	}
 	if len(result.Problems) > 0 || len(result.Skipped) != 1 {

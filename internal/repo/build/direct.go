@@ -6,6 +6,8 @@ import (
 	"unicode/utf8"
 
 	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // directObject converts a parsed document without printing and parsing it again, as kubectl's and Kustomize's libraries would.
@@ -77,12 +79,12 @@ func isString(n *nodes.Node) bool {
 func directResource(root *nodes.Node) map[string]any {
 	object := directObject(root)
 	metadata, _ := object["metadata"].(map[string]any)
-	if kind := textAt(object, "kind"); kind == "" || strings.HasSuffix(kind, "List") || textAt(metadata, "name") == "" || hasNullItem(root) {
+	if kind := values.StringAt(object, "kind"); kind == "" || strings.HasSuffix(kind, "List") || values.StringAt(metadata, "name") == "" || hasNullItem(root) {
 		return nil
 	}
 	written, annotated := metadata["annotations"]
 	annotations, _ := written.(map[string]any)
-	if annotated && len(annotations) == 0 || !every(sortedKeys(annotations), func(key string) bool { return textAt(annotations, key) != "" }) {
+	if annotated && len(annotations) == 0 || !every(sortedKeys(annotations), func(key string) bool { return values.StringAt(annotations, key) != "" }) {
 		return nil
 	}
 	return object

@@ -115,7 +115,7 @@ func TestEachClusterGetsItsOwnVariables(t *testing.T) {
 	got := map[string]any{}
 	for _, r := range result.Resources {
 		if r.Object["kind"] == "HelmRelease" {
-			got[r.Cluster] = at(r.Object, "spec", "values", "host")
+			got[r.Cluster] = values.At(r.Object, "spec", "values", "host")
 		}
 	}
 	if diff := cmp.Diff(map[string]any{"production": "web.example.com", "staging": "web.example.org"}, got); diff != "" {
@@ -138,7 +138,7 @@ configMapGenerator:
 `,
 	}, "clusters")
 	web := named(t, result, "HelmRelease", "web")
-	if got := at(web.Object, "spec", "values", "host"); got != "example.com" || len(web.Unknown) > 0 {
+	if got := values.At(web.Object, "spec", "values", "host"); got != "example.com" || len(web.Unknown) > 0 {
 		t.Errorf("host is %v, unknown %v", got, web.Unknown)
 	}
 }
@@ -157,7 +157,7 @@ patches:
 `,
 		"clusters/a/release.yaml": release + "    a: ${A}\n",
 	}, "clusters")
-	if got := at(named(t, result, "HelmRelease", "web").Object, "spec", "values", "a"); got != "a" {
+	if got := values.At(named(t, result, "HelmRelease", "web").Object, "spec", "values", "a"); got != "a" {
 		t.Errorf("it became %v", got)
 	}
 }

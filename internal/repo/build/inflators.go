@@ -33,7 +33,7 @@ func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool
 	}
 	w.folder.inflators, w.folder.reads = append(w.folder.inflators, found...), append(w.folder.reads, reads...)
 	for _, b := range found {
-		w.folder.charts = append(w.folder.charts, textAt(b.object, "name"))
+		w.folder.charts = append(w.folder.charts, values.StringAt(b.object, "name"))
 	}
 	return true
 }

@@ -38,8 +38,8 @@ func referable(kind string) bool {
 }
 
 func (o *objects) add(cluster string, object map[string]any) {
-	if kind := textAt(object, "kind"); referable(kind) {
-		key := objectKey{cluster, kind, textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")}
+	if kind := values.StringAt(object, "kind"); referable(kind) {
+		key := objectKey{cluster, kind, values.StringAt(object, "metadata", "namespace"), values.StringAt(object, "metadata", "name")}
 		if o.known[key] == nil {
 			o.ofKind[kind] = append(o.ofKind[kind], key)
 		}
@@ -87,7 +87,7 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 			continue
 		}
 		for _, field := range []string{"data", "stringData"} {
-			data, _ := at(source, field).(map[string]any)
+			data, _ := values.At(source, field).(map[string]any)
 			for name, value := range data {
 				text, _ := value.(string)
 				v.set(name, text, reference.Kind == "Secret" && field == "data")

@@ -27,7 +27,7 @@ func (r *run) buildResourceSet(set *Resource) {
 	if !r.first(fmt.Sprint(set.Cluster, " ", set.name(), set.Inputs[:min(1, len(set.Inputs))])) {
 		return
 	}
-	expanded := resourceset.Expand(set.Object, r.objects.all(set.Cluster, kindProvider, textAt(set.Object, "metadata", "namespace")))
+	expanded := resourceset.Expand(set.Object, r.objects.all(set.Cluster, kindProvider, values.StringAt(set.Object, "metadata", "namespace")))
 	for _, p := range expanded.Problems {
 		r.stopped(set.at(p.Field...), set.name(), obstacle{
 			reason: p.Message, cause: "ResourceSet not rendered", certain: !p.Unchecked && !mentions(set.Object, "${"),
@@ -54,9 +54,9 @@ func inTemplate(template *resourceOrigins, object map[string]any) *resourceOrigi
 			return whole
 		}
 		roots, _ := parse(values.Untemplated([]byte(strings.NewReplacer("<<", "{{", ">>", "}}").Replace(target(whole.value).Value))))
-		roots = slices.DeleteFunc(roots, func(root *nodes.Node) bool { return text(root, "kind") != textAt(object, "kind") })
+		roots = slices.DeleteFunc(roots, func(root *nodes.Node) bool { return text(root, "kind") != values.StringAt(object, "kind") })
 		i := slices.IndexFunc(roots, func(root *nodes.Node) bool {
-			return text(root, "metadata", "name") == textAt(object, "metadata", "name")
+			return text(root, "metadata", "name") == values.StringAt(object, "metadata", "name")
 		})
 		if i < 0 && len(roots) != 1 {
 			return whole
@@ -67,10 +67,10 @@ func inTemplate(template *resourceOrigins, object map[string]any) *resourceOrigi
 
 // buildInstance adds the source and the Kustomization that the operator makes of spec.sync.
 func (r *run) buildInstance(instance *Resource) {
-	if at(instance.Object, "spec", "sync") == nil {
+	if values.At(instance.Object, "spec", "sync") == nil {
 		return
 	}
-	dir, cluster := path.Join(".", textAt(instance.Object, "spec", "sync", "path")), instance.Cluster
+	dir, cluster := path.Join(".", values.StringAt(instance.Object, "spec", "sync", "path")), instance.Cluster
 	if _, declared := r.objects.declared[cluster]; !declared && instance.AppliedBy == nil {
 		cluster = r.relative(dir)
 	}
@@ -78,7 +78,7 @@ func (r *run) buildInstance(instance *Resource) {
 		return
 	}
 	var changes Transformation
-	objects, err := syncObjects(instance.Object), convert(at(instance.Object, "spec", "kustomize"), &changes)
+	objects, err := syncObjects(instance.Object), convert(values.At(instance.Object, "spec", "kustomize"), &changes)
 	if err == nil {
 		// A patch without a target may be for one of the controllers, which are not built here.
 		changes.Patches = slices.DeleteFunc(changes.Patches, func(p types.Patch) bool { return p.Target == nil })
@@ -96,8 +96,8 @@ func (r *run) buildInstance(instance *Resource) {
 }
 
 func syncObjects(instance map[string]any) []map[string]any {
-	setting := func(name string) string { return textAt(instance, "spec", "sync", name) }
-	namespace := cmp.Or(textAt(instance, "metadata", "namespace"), remote.Bootstrap)
+	setting := func(name string) string { return values.StringAt(instance, "spec", "sync", name) }
+	namespace := cmp.Or(values.StringAt(instance, "metadata", "namespace"), remote.Bootstrap)
 	kind, name := cmp.Or(setting("kind"), "GitRepository"), cmp.Or(setting("name"), namespace)
 	source := map[string]any{"interval": "1m"}
 	switch kind {

@@ -10,6 +10,8 @@ import (
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/kyaml/resid"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 func isUTF16(text []byte) bool {
@@ -97,8 +99,8 @@ func (p *planner) untransformed(folders []*folder) ([]built, bool) {
 func identity(object map[string]any) string {
 	kustomizeState.Lock()
 	defer kustomizeState.Unlock()
-	group, version := resid.ParseGroupVersion(textAt(object, "apiVersion"))
-	id := resid.NewResIdWithNamespace(resid.NewGvk(group, version, textAt(object, "kind")), textAt(object, "metadata", "name"), textAt(object, "metadata", "namespace"))
+	group, version := resid.ParseGroupVersion(values.StringAt(object, "apiVersion"))
+	id := resid.NewResIdWithNamespace(resid.NewGvk(group, version, values.StringAt(object, "kind")), values.StringAt(object, "metadata", "name"), values.StringAt(object, "metadata", "namespace"))
 	return id.Gvk.String() + " " + id.EffectiveNamespace() + " " + id.Name
 }
 

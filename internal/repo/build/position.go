@@ -115,12 +115,9 @@ func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
 			return r.marks.origin(number), true
 		}
 	}
-	var value any = r.marked
-	for _, key := range path {
-		var ok bool
-		if value, ok = step(value, key); !ok {
-			return nil, false
-		}
+	value, ok := values.Lookup(r.marked, path)
+	if !ok {
+		return nil, false
 	}
 	first, found := int64(-1), (*origin)(nil)
 	r.visit(value, nil, func(number int64, below values.Path) {
@@ -167,22 +164,6 @@ func (r *resourceOrigins) written(path values.Path) *origin {
 		}
 	}
 	return best
-}
-
-func step(value any, key string) (any, bool) {
-	switch v := value.(type) {
-	case map[string]any:
-		below, ok := v[key]
-		return below, ok
-	case []any:
-		i, err := strconv.Atoi(key)
-		if err != nil || i < 0 || i >= len(v) {
-			return nil, false
-		}
-		return v[i], true
-	default:
-		return nil, false
-	}
 }
 
 // writtenIn returns the origins of a resource that stands in a file as it is.

@@ -75,7 +75,7 @@ data:
 			t.Errorf("%s of %s %s is at %v, want %v", c.path, c.kind, c.name, got, c.want)
 		}
 	}
-	if got := at(named(t, result, "ConfigMap", "generated").Object, "data", "values.yaml"); got != "a: 1\nb: 2\n" {
+	if got := values.At(named(t, result, "ConfigMap", "generated").Object, "data", "values.yaml"); got != "a: 1\nb: 2\n" {
 		t.Errorf("the text is %q", got)
 	}
 }
@@ -99,12 +99,12 @@ spec:
 		"apps/patch.yaml":         strings.NewReplacer("    - name: a\n      image: a:1\n", "", "b:1", "b:2").Replace(pod),
 	}, "apps")
 	got := named(t, result, "Pod", "pod")
-	containers, _ := at(got.Object, "spec", "containers").([]any)
+	containers, _ := values.At(got.Object, "spec", "containers").([]any)
 	for i, entry := range containers {
 		container, _ := entry.(map[string]any)
 		want := map[string]Position{
 			"a": {File: "apps/pod.yaml", Line: 8, Column: 7}, "b": {File: "apps/patch.yaml", Line: 8, Column: 7},
-		}[textAt(container, "name")]
+		}[values.StringAt(container, "name")]
 		if at, _ := got.Position(values.Path{"spec", "containers", index(i), "image"}); at != want {
 			t.Errorf("the image of %v is at %v, want %v", container, at, want)
 		}
@@ -130,7 +130,7 @@ replacements:
 		"apps/patch.yaml":   release + "    both: 2\n",
 	}, "apps")
 	web := named(t, result, "HelmRelease", "web")
-	if got := at(web.Object, "spec", "values", "target"); got != "b" {
+	if got := values.At(web.Object, "spec", "values", "target"); got != "b" {
 		t.Fatalf("target is %v", got)
 	}
 	for key, want := range map[string]Position{

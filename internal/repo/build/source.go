@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // location is the folder that a Flux Kustomization applies, with spec.ignore of its source.
@@ -38,7 +39,7 @@ func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obs
 	}
 	dir, ok := r.locate(ref.Kind, k, wanted)
 	if found && ok && (dir != "." || ref.Name == remote.Bootstrap) {
-		return location{dir, textAt(source, "spec", "ignore")}, nil
+		return location{dir, values.StringAt(source, "spec", "ignore")}, nil
 	}
 	reason := fmt.Sprintf("folder %q of %s %s/%s is not in this repository", path.Clean(k.Spec.Path), ref.Kind, ref.Namespace, ref.Name)
 	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
@@ -46,13 +47,13 @@ func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obs
 
 // gitFolder returns a folder of a GitRepository, or of one that it includes.
 func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (location, *obstacle) {
-	includes, _ := at(source, "spec", "include").([]any)
+	includes, _ := values.At(source, "spec", "include").([]any)
 	for _, entry := range includes {
 		include, _ := entry.(map[string]any)
-		name := textAt(include, "repository", "name")
-		rest, below := strings.CutPrefix(wanted+"/", path.Join(".", cmp.Or(textAt(include, "toPath"), name))+"/")
-		if other := r.objects.find(objectKey{cluster, "GitRepository", textAt(source, "metadata", "namespace"), name}); below && other != nil {
-			source, wanted = other, path.Join(".", textAt(include, "fromPath"), rest)
+		name := values.StringAt(include, "repository", "name")
+		rest, below := strings.CutPrefix(wanted+"/", path.Join(".", cmp.Or(values.StringAt(include, "toPath"), name))+"/")
+		if other := r.objects.find(objectKey{cluster, "GitRepository", values.StringAt(source, "metadata", "namespace"), name}); below && other != nil {
+			source, wanted = other, path.Join(".", values.StringAt(include, "fromPath"), rest)
 			break
 		}
 	}
@@ -100,16 +101,16 @@ func (r *run) locate(kind string, k *fluxKustomization, wanted string) (string, 
 func (r *run) artifactPath(cluster, namespace, name, wanted string) (string, bool) {
 	wanted = path.Join("/", wanted)
 	for _, generator := range r.objects.all(cluster, "ArtifactGenerator", namespace) {
-		artifacts, _ := at(generator, "spec", "artifacts").([]any)
+		artifacts, _ := values.At(generator, "spec", "artifacts").([]any)
 		for _, entry := range artifacts {
 			artifact, _ := entry.(map[string]any)
-			if textAt(artifact, "name") != name {
+			if values.StringAt(artifact, "name") != name {
 				continue
 			}
-			steps, _ := at(artifact, "copy").([]any)
+			steps, _ := values.At(artifact, "copy").([]any)
 			for _, entry := range steps {
 				step, _ := entry.(map[string]any)
-				if found, ok := translate(textAt(step, "from"), textAt(step, "to"), wanted); ok {
+				if found, ok := translate(values.StringAt(step, "from"), values.StringAt(step, "to"), wanted); ok {
 					return found, true
 				}
 			}

@@ -8,6 +8,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // start is where a build may begin: an overlay, or a resource in a file that applies others.
@@ -73,7 +75,7 @@ func (r *run) findObjects(name string) {
 	for _, found := range source.objects(wanted) {
 		r.objects.add("", found.object)
 		r.objects.add(cluster, found.object)
-		if referable(textAt(found.object, "kind")) {
+		if referable(values.StringAt(found.object, "kind")) {
 			continue
 		}
 		s := &start{resource: &Resource{Object: found.object, Inputs: []string{name}, origins: found.origins}, file: name, cluster: cluster}

@@ -151,11 +151,11 @@ func differences(first, second, written any, path values.Path) (any, []values.Pa
 }
 
 func disabled(object map[string]any) bool {
-	if textAt(object, "metadata", "name") == "kustomizations.kustomize.toolkit.fluxcd.io" {
+	if values.StringAt(object, "metadata", "name") == "kustomizations.kustomize.toolkit.fluxcd.io" {
 		return true // Flux's own CRD has variables only as examples in its descriptions.
 	}
 	for _, field := range []string{"labels", "annotations"} {
-		if at(object, "metadata", field, substituteKey) == "disabled" {
+		if values.At(object, "metadata", field, substituteKey) == "disabled" {
 			return true
 		}
 	}

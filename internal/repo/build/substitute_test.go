@@ -51,10 +51,10 @@ data: {OPEN: c2VzYW1l}
 				"apps/release.yaml": release + "    known: 1\n    value: " + c.value + "\n",
 			}, "clusters")
 			web := named(t, result, "HelmRelease", "web")
-			if got := at(web.Object, "spec", "values", "value"); got != c.want {
+			if got := values.At(web.Object, "spec", "values", "value"); got != c.want {
 				t.Errorf("got %v (%T), want %v", got, got, c.want)
 			}
-			if got := at(web.Object, "spec", "values", "known"); got != int64(1) {
+			if got := values.At(web.Object, "spec", "values", "known"); got != int64(1) {
 				t.Errorf("the value beside it became %v", got)
 			}
 			isUnknown := slices.ContainsFunc(web.Unknown, func(p values.Path) bool { return p.String() == "spec.values.value" })
@@ -87,7 +87,7 @@ func TestAResourceCanRefuseVariables(t *testing.T) {
 		"apps/release.yaml": strings.Replace(release, "name: web", "name: web\n  annotations: {kustomize.toolkit.fluxcd.io/substitute: disabled}", 1) +
 			"    a: ${A}\n",
 	}, "clusters")
-	if got := at(named(t, result, "HelmRelease", "web").Object, "spec", "values", "a"); got != "${A}" {
+	if got := values.At(named(t, result, "HelmRelease", "web").Object, "spec", "values", "a"); got != "${A}" {
 		t.Errorf("it became %v", got)
 	}
 }

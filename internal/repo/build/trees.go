@@ -11,40 +11,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// at returns the value below the keys of an object, nil if not found.
-func at(object map[string]any, keys ...string) any {
-	var value any = object
-	for _, key := range keys {
-		below, ok := value.(map[string]any)
-		if !ok {
-			return nil
-		}
-		value = below[key]
-	}
-	return value
-}
-
-// textAt is at for a string.
-func textAt(object map[string]any, keys ...string) string {
-	s, _ := at(object, keys...).(string)
-	return s
-}
-
 func extend(path values.Path, key string) values.Path { return append(slices.Clip(path), key) }
 
 func sortedKeys(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) }
-
-func sameKeys(a, b map[string]any) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for key := range a {
-		if _, ok := b[key]; !ok {
-			return false
-		}
-	}
-	return true
-}
 
 // leaves returns the paths of the strings that match.
 func leaves(value any, path values.Path, matches func(string) bool) []values.Path {
@@ -98,4 +67,8 @@ func convert(from, into any) error {
 		return fmt.Errorf("%w: %s", errInvalid, strings.TrimPrefix(err.Error(), "json: "))
 	}
 	return nil
+}
+
+func sameKeys(a, b map[string]any) bool {
+	return maps.EqualFunc(a, b, func(_, _ any) bool { return true })
 }
