@@ -64,7 +64,7 @@ func (p *Prepared) helm3Data(req Request) (*helmchart.Chart, chartutil.Values, e
 	if err := installable(p.pristine, caps.KubeVersion.Version); err != nil {
 		return nil, nil, err
 	}
-	c, err := p.processed3.get(p.switches, req.Values, func() (*helmchart.Chart, error) {
+	c, err := p.processed3.Get(req.Values, func(map[string]any) (*helmchart.Chart, error) {
 		c := p.copy()
 		return c, chartutil.ProcessDependenciesWithMerge(c, req.Values)
 	})

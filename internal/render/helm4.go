@@ -42,7 +42,7 @@ func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart
 	if err := installable(p.pristine, version.String()); err != nil {
 		return nil, nil, err
 	}
-	c, err := p.processed4.get(p.switches, req.Values, func() (*chart4.Chart, error) {
+	c, err := p.processed4.Get(req.Values, func(map[string]any) (*chart4.Chart, error) {
 		c := copyChart4(pristine)
 		return c, chartutil4.ProcessDependencies(c, req.Values)
 	})

@@ -21,9 +21,8 @@ type Prepared struct {
 	pristine   *helmchart.Chart
 	helm4      func() (*chart4.Chart, error)
 	engine     templates.Engine
-	switches   switchKeys
-	processed3 processed[*helmchart.Chart]
-	processed4 processed[*chart4.Chart]
+	processed3 chart.Selections[*helmchart.Chart]
+	processed4 chart.Selections[*chart4.Chart]
 	// crds has the decoded documents of each file in a crds folder, by its path.
 	crds sync.Map
 }
@@ -38,7 +37,11 @@ func Prepare(c *chart.Chart) (*Prepared, error) {
 		return nil, &Error{Kind: Chart, Text: err.Error(), Cause: err}
 	}
 	helm4 := sync.OnceValues(func() (*chart4.Chart, error) { return asHelm4(parsed) })
-	return &Prepared{pristine: parsed, helm4: helm4, switches: switchKeysOf(parsed)}, nil
+	const selections = 4
+	return &Prepared{
+		pristine: parsed, helm4: helm4,
+		processed3: chart.NewSelections[*helmchart.Chart](parsed, selections), processed4: chart.NewSelections[*chart4.Chart](parsed, selections),
+	}, nil
 }
 
 // Render renders the prepared chart; the chart of the request is not looked at. It behaves as the function Render does.

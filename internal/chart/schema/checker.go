@@ -158,7 +158,7 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the schema of chart %s: %w", c.Ref, err)
 	}
-	p := &plan{ref: c.Ref, variants: map[string]*variant{}, schemas: map[string]*compiled{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
+	p := &plan{ref: c.Ref, variants: chart.NewSelections[*variant](loaded, maxVariants), schemas: map[string]*compiled{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
 	p.root = outlineOf(loaded, k.Helm4, func(key string, text []byte) { p.schemas[key] = k.schema(key, text) })
 	p.projection = project(p.root)
 	if len(p.root.deps) == 0 {

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"sync"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
@@ -27,8 +26,7 @@ type plan struct {
 	reads       func() *reads.Tree   // likewise, where the defaults do not have the key
 
 	single   *variant // of a chart without subcharts, which has only one
-	mu       sync.Mutex
-	variants map[string]*variant
+	variants chart.Selections[*variant]
 }
 
 // maxVariants bounds how many sets of enabled subcharts are kept for one chart. Instances of one chart rarely differ in
@@ -69,21 +67,7 @@ func (p *plan) variant(values map[string]any) *variant {
 	if p.single != nil {
 		return p.single
 	}
-	projected := p.projection.apply(values)
-	name := key(projected)
-	p.mu.Lock()
-	v, ok := p.variants[name]
-	p.mu.Unlock()
-	if ok {
-		return v
-	}
-	v = p.process(projected)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if len(p.variants) >= maxVariants {
-		clear(p.variants)
-	}
-	p.variants[name] = v
+	v, _ := p.variants.Get(values, func(switches map[string]any) (*variant, error) { return p.process(switches), nil })
 	return v
 }
 

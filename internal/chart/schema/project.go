@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 
@@ -9,9 +8,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 )
 
-// projection lists the few values that dependency processing looks at: conditions, tags, and whether the place of a
-// subchart's values holds a map. All else of what a person wrote cannot change which subcharts are enabled, so the
-// outcome is computed by Helm once for each projection and kept.
+// projection lists the conditions of subcharts and the places of their values.
 type projection struct {
 	conditions [][]string
 	places     [][]string // where the values of a subchart may lie, under every name Helm could look for
@@ -78,72 +75,7 @@ func distinct(paths [][]string) [][]string {
 	return slices.CompactFunc(paths, slices.Equal)
 }
 
-// apply reduces values to the projection. Nothing a person wrote survives but booleans, nulls and the names of keys, so
-// that Helm, which logs what it does not understand, has nothing to give away.
-func (p projection) apply(values map[string]any) map[string]any {
-	out := map[string]any{}
-	for _, path := range p.conditions {
-		copyPath(out, values, path)
-	}
-	for _, path := range p.places {
-		copyPath(out, values, path)
-	}
-	switch tags := values["tags"].(type) {
-	case nil:
-	case map[string]any:
-		kept := map[string]any{}
-		for tag, on := range tags {
-			if !isMap(on) {
-				kept[tag] = maskUnlessBool(on)
-			}
-		}
-		out["tags"] = kept
-	default:
-		out["tags"] = maskUnlessBool(tags)
-	}
-	return out
-}
-
-// copyPath copies the maps on a path and the first value on it that is no map: a map hides a default that is none.
-func copyPath(into, from map[string]any, path []string) {
-	for _, key := range path {
-		value, ok := from[key]
-		if !ok {
-			return
-		}
-		next, ok := value.(map[string]any)
-		if !ok {
-			into[key] = maskUnlessBool(value)
-			return
-		}
-		below, ok := into[key].(map[string]any)
-		if !ok {
-			below = map[string]any{}
-			into[key] = below
-		}
-		into, from = below, next
-	}
-}
-
-// maskUnlessBool keeps what Helm asks for, true, false or null, and hides the rest.
-func maskUnlessBool(value any) any {
-	switch value.(type) {
-	case nil, bool:
-		return value
-	}
-	return "?"
-}
-
 func isMap(value any) bool {
 	_, ok := value.(map[string]any)
 	return ok
-}
-
-// key is equal for equal projections.
-func key(projected map[string]any) string {
-	text, err := json.Marshal(projected)
-	if err != nil {
-		return "" // maps of strings, booleans and nulls always marshal
-	}
-	return string(text)
 }
