@@ -137,8 +137,8 @@ func (r Release) scaledTwice(ctx context.Context, tools Tools, objects []*unstru
 			if r.Applier != Operator {
 				format = "%[3]s %[4]s sets spec.replicas and is also scaled by %[1]s %[2]s; applying the release can reset it to %[5]v"
 			}
-			f := Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format+"; remove one of the two from the values",
-				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas))
+			f := Fault(finding.Warning, finding.ReplicasIgnored, r.Fields.Spec, fmt.Sprintf(format,
+				autoscaler.GetKind(), autoscaler.GetName(), o.GetKind(), o.GetName(), replicas)).Advise("remove one of the two from the values")
 			out, symptoms = append(out, f), append(symptoms, Symptom{Object: o, Field: values.Path{"spec", "replicas"}, Quick: true})
 		}
 	}

@@ -34,10 +34,20 @@ func (f Fault) At(origin values.Origin) Fault {
 	return f
 }
 
-// Text returns the message followed by the remedy.
+// Advise returns the finding with a remedy, if there is one, written into its message, so that context can follow it.
+func (f Fault) Advise(remedy string) Fault {
+	f.Remedy = remedy
+	f.Message = f.Text()
+	return f
+}
+
+// Text returns the message with the remedy.
 func (f Fault) Text() string {
-	if f.Remedy == "" {
+	switch {
+	case strings.Contains(f.Message, f.Remedy):
 		return f.Message
+	case strings.HasSuffix(f.Message, ":"):
+		return f.Message + " " + f.Remedy
 	}
 	return f.Message + "; " + f.Remedy
 }

@@ -41,7 +41,7 @@ type Fault struct {
 	Field string
 	// Message says what is expected and what was found, in plain words and without any secret.
 	Message string
-	// Remedy says what to do, where Message does not. It is printed after the message.
+	// Remedy says what to do. It is printed after the message, unless Advise has put it there.
 	Remedy string
 	// Source locates the value where a referenced file or object holds it. At sets it together with Field.
 	Source values.Source

@@ -51,7 +51,7 @@ func typeName(t reflect.Type) string {
 // unknownField is a warning for a name that is close to no other: a newer Kustomize may have it.
 func unknownField(kind, field, near string) finding.Fault {
 	if near != "" {
-		return chartcheck.Fault(finding.Error, finding.FieldUnknown, field, "is not a field of "+kind+"; did you mean "+near+"?")
+		return chartcheck.Fault(finding.Error, finding.FieldUnknown, field, "is not a field of "+kind).Advise("did you mean " + near + "?")
 	}
 	return chartcheck.Fault(finding.Warning, finding.FieldUnknown, field, "is not a known field of "+kind+"; Kustomize refuses unknown fields")
 }

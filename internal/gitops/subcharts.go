@@ -3,7 +3,6 @@ package gitops
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -102,11 +101,8 @@ func (s Source) strayValues(field string) []finding.Fault {
 		if slices.Contains(append(names, "global", "tags"), key) || strings.HasPrefix(key, "x-") || bytes.Contains(described, []byte(key+".")) {
 			continue
 		}
-		message := "is not a dependency of the chart, so it has no effect"
-		if near := schemas.Nearest(key, names); near != "" {
-			message += fmt.Sprintf("; did you mean %q?", near)
-		}
-		out = append(out, chartcheck.Fault(finding.Warning, finding.UnknownValue, "", message).At(values.InFile(field, s.label(file), values.Path{key}.String())))
+		f := chartcheck.Fault(finding.Warning, finding.UnknownValue, "", "is not a dependency of the chart, so it has no effect")
+		out = append(out, f.Advise(finding.DidYouMean(schemas.Nearest(key, names))).At(values.InFile(field, s.label(file), values.Path{key}.String())))
 	}
 	return out
 }

@@ -53,12 +53,12 @@ type Document struct {
 func documents(s source) []*Document {
 	if s.text = build.UTF8(s.text); bytes.Contains(s.text, []byte("k\x00i\x00n\x00d\x00")) {
 		d := &Document{File: s.name}
-		d.setUnreadable(1, "the file is UTF-16 without a byte order mark; save it as UTF-8")
+		d.setUnreadable(1, "the file is UTF-16 without a byte order mark", "save it as UTF-8")
 		return []*Document{d}
 	}
 	if !bytes.Contains(s.text, []byte("\n")) && bytes.Contains(s.text, []byte("\r---")) && bytes.Contains(s.text, []byte("kind:")) {
 		d := &Document{File: s.name}
-		d.setUnreadable(1, "its lines end in CR alone, so kubectl reads only the first document; save it with LF or CRLF")
+		d.setUnreadable(1, "its lines end in CR alone, so kubectl reads only the first document", "save it with LF or CRLF")
 		return []*Document{d}
 	}
 	chunks, ok := jsonChunks(s.text)
@@ -69,7 +69,7 @@ func documents(s source) []*Document {
 	for _, c := range chunks {
 		d := &Document{File: s.name, text: s.text, offset: c.offset}
 		if c.syntaxError != "" {
-			d.setUnreadable(c.offset+1, c.syntaxError)
+			d.setUnreadable(c.offset+1, c.syntaxError, "move it to a new line")
 			out = append(out, d)
 		} else if d.decode(c.text) && (d.Problem == nil || !s.found || d.mayMatter(c.text)) {
 			out = append(out, d.items()...)
@@ -97,7 +97,7 @@ func yamlChunks(text []byte) []chunk {
 		}
 		out = append(out, current)
 		if rest = bytes.TrimSpace(rest); len(rest) > 0 && rest[0] != '#' {
-			out = append(out, chunk{offset: number - 1, syntaxError: `text after the separator "---"; move it to a new line`})
+			out = append(out, chunk{offset: number - 1, syntaxError: `text after the separator "---"`})
 		}
 		current = chunk{offset: number}
 	}
@@ -147,16 +147,16 @@ func (d *Document) decode(text []byte) bool {
 
 // setSyntaxError describes an error of the parser, whose own text may quote a Secret.
 func (d *Document) setSyntaxError(text []byte, cause error) {
-	line, message := d.offset+1, "invalid YAML"
-	defer func() { d.setUnreadable(line, message) }()
+	line, message, remedy := d.offset+1, "invalid YAML", ""
+	defer func() { d.setUnreadable(line, message, remedy) }()
 	if large, ok := errors.AsType[*values.ExpansionError](cause); ok {
 		message = large.Error()
 		return
 	}
 	if bare := regexp.MustCompile(`(?m)^[^"'\n]*\{\{`).FindIndex(text); bare != nil && strings.Contains(cause.Error(), "invalid map key") {
-		message += `: "{{" starts a template; render it first`
+		message, remedy = `invalid YAML: "{{" starts a template`, "render it first"
 		if isApplicationSet(text) {
-			message = `invalid YAML: a value that starts with "{{" must be in quotes`
+			message, remedy = `invalid YAML: a value that starts with "{{" must be in quotes`, ""
 		}
 		line += bytes.Count(text[:bare[1]], []byte("\n"))
 		return
@@ -170,7 +170,7 @@ func (d *Document) setSyntaxError(text []byte, cause error) {
 		line = d.offset + max(1, min(syntax.Line, last))
 	}
 	if syntax.Problem != "" {
-		message += ": " + syntax.Problem + syntaxHint(syntax.Problem)
+		message, remedy = message+": "+syntax.Problem, syntaxHint(syntax.Problem)
 	}
 }
 
@@ -194,21 +194,21 @@ func (d *Document) mayMatter(text []byte) bool {
 	return checked || has("apiVersion") && has("kind") && !has("{%") // Nothing applies a Jinja template as it is.
 }
 
-func (d *Document) setUnreadable(line int, message string) {
-	d.Problem = &Located{Position{d.File, line, 1}, finding.Fault{Code: finding.ManifestInvalid, Message: message}}
+func (d *Document) setUnreadable(line int, message, remedy string) {
+	d.Problem = &Located{Position{d.File, line, 1}, finding.Fault{Code: finding.ManifestInvalid, Message: message}.Advise(remedy)}
 }
 
 // syntaxHint says what to do about the usual cause of a parser's message.
 func syntaxHint(problem string) string {
 	return map[string]string{
-		"mapping values are not allowed in this context":         `; check the indentation, and quote a value that contains ": "`,
-		"did not find expected key":                              "; check the indentation, and close every quote",
-		"did not find expected '-' indicator":                    "; align the items of the list",
-		"found character that cannot start any token":            "; indent with spaces, and quote a value that starts with @, ` or %",
-		"found a tab character that violates indentation":        "; indent with spaces",
-		"could not find expected ':'":                            "; add the missing colon, or render the template first",
-		"did not find expected node content":                     "; close every brace and bracket, or render the template first",
-		"block sequence entries are not allowed in this context": "; start the list on a new line",
+		"mapping values are not allowed in this context":         `check the indentation, and quote a value that contains ": "`,
+		"did not find expected key":                              "check the indentation, and close every quote",
+		"did not find expected '-' indicator":                    "align the items of the list",
+		"found character that cannot start any token":            "indent with spaces, and quote a value that starts with @, ` or %",
+		"found a tab character that violates indentation":        "indent with spaces",
+		"could not find expected ':'":                            "add the missing colon, or render the template first",
+		"did not find expected node content":                     "close every brace and bracket, or render the template first",
+		"block sequence entries are not allowed in this context": "start the list on a new line",
 	}[problem]
 }
 

@@ -71,11 +71,11 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 		case near < 0 || !meant || served && kinds[near] == kind:
 			continue
 		case kinds[near] != kind:
-			f.Message += fmt.Sprintf("; did you mean %q?", kinds[near])
+			f.Remedy = finding.DidYouMean(kinds[near])
 		case apiVersion == "":
-			f.Field, f.Message = "apiVersion", fmt.Sprintf("must be set; did you mean %q?", known.group+"/"+versions[0])
+			f.Field, f.Message, f.Remedy = "apiVersion", "must be set", finding.DidYouMean(known.group+"/"+versions[0])
 		default:
-			f.Field, f.Message = "apiVersion", f.Message+fmt.Sprintf("; did you mean %q?", known.group+"/"+versions[0])
+			f.Field, f.Remedy = "apiVersion", finding.DidYouMean(known.group+"/"+versions[0])
 		}
 		return f
 	}

@@ -110,7 +110,7 @@ func (d *Document) Duplicates() []Located {
 					path := append(append(values.Path{}, p...), step)
 					out = append(out, Located{Position{d.File, d.offset + key.Line, key.Column}, finding.Fault{
 						Code: finding.FieldDuplicate, Field: path.String(),
-						Message: fmt.Sprintf("duplicate key, first set on line %d; kubectl silently uses the last one, so remove one", d.offset+line),
+						Message: fmt.Sprintf("duplicate key, first set on line %d; kubectl silently uses the last one, so remove one", d.offset+line), Remedy: "remove one",
 					}})
 				} else {
 					lines[step] = key.Line

@@ -140,9 +140,9 @@ func (d *Document) ReadData() (map[string]string, []finding.Fault) {
 			faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field, Message: "must be a map"})
 		}
 		for _, key := range slices.Sorted(maps.Keys(table)) {
-			value, problem := dataValue(table[key], isSecret && field == "data")
+			value, problem, remedy := dataValue(table[key], isSecret && field == "data")
 			if problem != "" {
-				faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field + "." + key, Message: problem})
+				faults = append(faults, finding.Fault{Code: finding.FieldInvalid, Field: field + "." + key, Message: problem}.Advise(remedy))
 				continue
 			}
 			out[key] = value
@@ -151,21 +151,21 @@ func (d *Document) ReadData() (map[string]string, []finding.Fault) {
 	return out, faults
 }
 
-func dataValue(value any, encoded bool) (text, problem string) {
+func dataValue(value any, encoded bool) (text, problem, remedy string) {
 	text, ok := value.(string)
 	switch {
 	case value == nil:
-		return "", "" // the API server stores null as an empty value
+		return "", "", "" // the API server stores null as an empty value
 	case !ok:
-		return "", "must be a string; quote it, or write it as a block with |"
+		return "", "must be a string", "quote it, or write it as a block with |"
 	case !encoded:
-		return text, ""
+		return text, "", ""
 	}
 	decoded, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
-		return "", "invalid base64; use stringData for plain text"
+		return "", "invalid base64", "use stringData for plain text"
 	}
-	return string(decoded), ""
+	return string(decoded), "", ""
 }
 
 // StringMap returns the texts of the labels or the annotations. A value of another type, which the API server refuses, does

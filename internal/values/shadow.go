@@ -52,18 +52,18 @@ func (s Shadow) Origin() Origin {
 // Field returns the field of Origin.
 func (s Shadow) Field() string { return s.Origin().Field }
 
-// Message returns one sentence in plain words, to be put behind Field. It quotes no value a person wrote.
-func (s Shadow) Message() string {
+// Explain returns what happens to the value, as a predicate of Field, and what to do.
+func (s Shadow) Explain() (problem, remedy string) {
 	switch {
 	case s.Kind == OverrideReplaced:
-		return "has no effect: the Operator always sets " + s.Path.String() + " to " + s.Value + "; remove it"
+		return "has no effect: the Operator always sets " + s.Path.String() + " to " + s.Value, "remove it"
 	case len(s.Fields) > 0:
-		return "removes everything that " + someFields(s.Fields) + " set under " + s.Path.String() + "; write a map here, or leave it out"
+		return "removes everything that " + someFields(s.Fields) + " set under " + s.Path.String(), "write a map here, or leave it out"
 	case s.Kind == TableReplaced:
 		return "puts " + s.UpperShape + " where " + s.Lower.String() + " has " + s.LowerShape +
-			", which is lost as a whole; give it the same shape, or remove one of the two"
+			", which is lost as a whole", "give it the same shape, or remove one of the two"
 	default:
-		return "replaces what " + s.Lower.String() + " sets for " + s.Path.String() + "; remove one of the two"
+		return "replaces what " + s.Lower.String() + " sets for " + s.Path.String(), "remove one of the two"
 	}
 }
 

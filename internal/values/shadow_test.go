@@ -153,7 +153,8 @@ func TestShadows(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var got []seen
 			for _, s := range values.Merge(tc.layers...).Shadows() {
-				got = append(got, seen{s.Kind, s.Field(), s.Message()})
+				problem, remedy := s.Explain()
+				got = append(got, seen{s.Kind, s.Field(), problem + "; " + remedy})
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)

@@ -17,12 +17,12 @@ import (
 // violation is one violation in plain words, at a path below the values of its chart.
 type violation struct {
 	at      []string
-	words   string        // what is expected: «must be a boolean, not a string»
-	hint    func() string // what was probably meant, to be put behind the words; nil without one
-	found   bool          // whether the value itself helps; it is added only where it may be printed
-	missing bool          // the value is not there
-	lacking bool          // the value is there and further keys in it could be all it takes
-	where   string        // the place in the schema
+	words   string // what is expected: «must be a boolean, not a string»
+	hint    hint   // what was probably meant, to be put behind the words; nil without one
+	found   bool   // whether the value itself helps; it is added only where it may be printed
+	missing bool   // the value is not there
+	lacking bool   // the value is there and further keys in it could be all it takes
+	where   string // the place in the schema
 	// unknown says that the key may not be there at all, and unevaluated that it may be there once the rest fits.
 	unknown, unevaluated bool
 	types                []string
@@ -84,7 +84,7 @@ func (x *explainer) unevaluated(e *jsonschema.ValidationError, s site) []violati
 	if known.allows(name) {
 		return []violation{{at: s.at, where: s.where, unknown: true, unevaluated: true, words: "is not allowed here"}}
 	}
-	return []violation{{at: s.at, where: s.where, unknown: true, words: "unknown key", hint: func() string { return known.hint(name) }}}
+	return []violation{{at: s.at, where: s.where, unknown: true, words: "unknown key", hint: func() (string, string) { return known.hint(name) }}}
 }
 
 // withoutUnevaluated drops the keys that are refused only because something else in their map is wrong, where that is told.
@@ -191,7 +191,7 @@ func (s site) unknown(names []string) []violation {
 	for _, name := range names {
 		out = append(out, violation{
 			at: join(s.at, name), where: s.where, unknown: true,
-			words: "unknown key", hint: func() string { return known().hint(name) },
+			words: "unknown key", hint: func() (string, string) { return known().hint(name) },
 		})
 	}
 	return out

@@ -2,8 +2,9 @@ package schema
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 // keyRules is what schemas say of the keys of one map, worked out once for all of them.
@@ -51,12 +52,12 @@ func (s keyRules) allows(name string) bool {
 }
 
 // hint says which key was probably meant, or which ones there are.
-func (s keyRules) hint(name string) string {
-	if near := Nearest(name, s.names); near != "" {
-		return "; did you mean " + strconv.Quote(near) + "?"
+func (s keyRules) hint(name string) (text, remedy string) {
+	if remedy = finding.DidYouMean(Nearest(name, s.names)); remedy != "" {
+		return "; " + remedy, remedy
 	}
 	if len(s.names) > 0 && len(s.names) <= listed {
-		return "; known keys: " + strings.Join(s.names, ", ")
+		return "; known keys: " + strings.Join(s.names, ", "), ""
 	}
-	return ""
+	return "", ""
 }

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,10 +29,13 @@ const maxFindings = 2000
 // about a fault, and no verdict lists more.
 const maxHints = 100
 
+// hint returns what follows a message, and the remedy in that.
+type hint func() (text, remedy string)
+
 // pendingFault is a fault whose message ends with a hint, and what follows that.
 type pendingFault struct {
 	finding.Fault
-	hint func() string // nil without one
+	hint hint // nil without one
 	rest string
 }
 
@@ -42,7 +46,8 @@ func complete(faults []pendingFault) []finding.Fault {
 	for _, f := range faults {
 		if f.hint != nil && hints < maxHints {
 			hints++
-			f.Message += f.hint()
+			text, remedy := f.hint()
+			f.Message, f.Remedy = f.Message+text, cmp.Or(f.Remedy, remedy)
 		}
 		f.Message += f.rest
 		out = append(out, f.Fault)
@@ -62,14 +67,14 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 	if written {
 		fault.Value = values.Digest(map[string]any{"": value})
 	}
-	before, after := "", f.quotes.hint(origin)
+	before, after := "", finding.Fault{}.Advise(f.quotes.hint(origin))
 	if f.found {
 		found, _ := values.Lookup(given, f.at)
-		after = foundWords(path, found, origin)
+		after = finding.Fault{Message: foundWords(path, found, origin)}
 	}
 	switch {
 	case f.missing && written && value == nil:
-		after += ": the null removes it"
+		after.Message += ": the null removes it"
 	case f.missing:
 		if origin.Kind != values.FreeForm && origin.Kind != values.Reference {
 			fault.Field = r.effective.FieldFor(path)
@@ -79,13 +84,13 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 		before = "the Operator sets " + path.String() + ", but the chart refuses it: "
 	case written && origin.Field == "":
 		fault.Field = r.effective.FieldFor(path)
-		before, after = "the chart refuses the Operator's default: ", after+"; set another value"
+		before, after = "the chart refuses the Operator's default: ", after.Advise("set another value")
 	case !written:
 		fault.Code, fault.Field, fault.Source = finding.ChartFault, "", values.Source{}
-		before, after = "the chart refuses its own default of "+path.String()+": ", after+"; set "+r.effective.FieldFor(path)+" to override it"
+		before, after = "the chart refuses its own default of "+path.String()+": ", after.Advise("set "+r.effective.FieldFor(path)+" to override it")
 	}
-	fault.Message = before + f.words
-	r.faults = append(r.faults, pendingFault{Fault: fault, hint: f.hint, rest: after + " " + r.source(at, f.where)})
+	fault.Message, fault.Remedy = before+f.words, after.Remedy
+	r.faults = append(r.faults, pendingFault{Fault: fault, hint: f.hint, rest: after.Message + " " + r.source(at, f.where)})
 }
 
 // path returns where a finding lies in the values of the release. A global of a subchart was put there by Helm unless
@@ -147,7 +152,8 @@ func (r *reporter) misplaced(place []string) {
 	if sub, ok := r.plan.find(place); !ok {
 		about = "a subchart of that name"
 	} else if len(sub.switches) > 0 && value == nil {
-		about += "; to switch it off set " + sub.switches[0] + " to false"
+		fault.Remedy = "to switch it off set " + sub.switches[0] + " to false"
+		about += "; " + fault.Remedy
 	}
 	fault.Message = "must be a map, not " + shape(value, nil) + ": it holds the values of " + about + " " + r.source(nil, "")
 	r.faults = append(r.faults, pendingFault{Fault: fault})

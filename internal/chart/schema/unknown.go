@@ -110,7 +110,7 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 		case s.rendered && !declared && isChart && !isTable && !s.mentioned(key):
 			s.unknown(path, false, names, defaults)
 		case s.rendered && (there || schemaKeys().allows(key)) && differs(written[key], fallback) && s.neverRead(path):
-			s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect")
+			s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "")
 		case written[key] == nil && !there && (!s.plan.dropsNulls || s.plan.reads().Of(path) == reads.Never): // Helm 4 shows it to templates.
 			s.nullWithoutEffect(path)
 		case isTable:
@@ -231,17 +231,15 @@ func holdsAnchors(key string) bool {
 
 // unknown reports a key with what it could have been meant to be: one of the known names, or the same key one level further down.
 func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string, siblings map[string]any) {
-	key, hint := path[len(path)-1], ""
+	key, message, remedy := path[len(path)-1], "unknown key", ""
 	if len(s.found) < maxHints {
-		hint = "; it may have no effect"
-		if s.rendered {
-			hint = "; it has no effect"
-		}
-		if near := cmp.Or(Nearest(key, known()), oneLevelDown(key, siblings)); near != "" {
-			hint = "; did you mean " + strconv.Quote(near) + "?"
+		if remedy = finding.DidYouMean(cmp.Or(Nearest(key, known()), oneLevelDown(key, siblings))); remedy == "" && s.rendered {
+			message += "; it has no effect"
+		} else if remedy == "" {
+			message += "; it may have no effect"
 		}
 	}
-	s.add(finding.UnknownValue, path, likely, "unknown key"+hint)
+	s.add(finding.UnknownValue, path, likely, message, remedy)
 }
 
 // oneLevelDown returns the path to a key in the only one of some maps that has it.
@@ -264,11 +262,12 @@ func (s *unknownFinder) nullWithoutEffect(path values.Path) {
 	if s.effective.SetAnywhere(path) {
 		return
 	}
-	s.add(finding.NullWithoutEffect, path, true, "null has no effect, since the chart has no default here; remove it")
+	s.add(finding.NullWithoutEffect, path, true, "null has no effect, since the chart has no default here", "remove it")
 }
 
-func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, message string) {
+func (s *unknownFinder) add(code finding.Code, path values.Path, likely bool, message, remedy string) {
 	value, _ := s.effective.Lookup(path)
-	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message + " " + s.source(nil, ""), Value: values.Digest(map[string]any{"": value})}
+	fault := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Value: values.Digest(map[string]any{"": value})}.Advise(remedy)
+	fault.Message += " " + s.source(nil, "")
 	s.found = append(s.found, Suspect{Path: path, Fault: fault.At(s.effective.Origin(path)), Likely: likely})
 }

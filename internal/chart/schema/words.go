@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -78,9 +79,9 @@ func quotesOf(types []string, value any) quotes {
 func (q quotes) hint(origin values.Origin) string {
 	switch q {
 	case needless:
-		return "; " + cmp.Or(origin.Typing.FromText, "write it without quotes")
+		return cmp.Or(origin.Typing.FromText, "write it without quotes")
 	case missing:
-		return "; " + cmp.Or(origin.Typing.ToText, "put it in quotes")
+		return cmp.Or(origin.Typing.ToText, "put it in quotes")
 	case noCure:
 	}
 	return ""
@@ -100,16 +101,16 @@ func enumWords(allowed []any) string {
 }
 
 // enumHint names the allowed text that a value was probably meant to be.
-func enumHint(allowed []any, value any) func() string {
+func enumHint(allowed []any, value any) hint {
 	wrong, ok := value.(string)
 	if !ok {
 		return nil
 	}
-	return func() string {
-		if near := Nearest(wrong, texts(allowed)); near != "" {
-			return " (did you mean " + strconv.Quote(near) + "?)"
+	return func() (string, string) {
+		if remedy := finding.DidYouMean(Nearest(wrong, texts(allowed))); remedy != "" {
+			return " (" + remedy + ")", remedy
 		}
-		return ""
+		return "", ""
 	}
 }
 

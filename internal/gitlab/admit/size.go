@@ -23,13 +23,12 @@ func tooLarge(next, stored *unstructured.Unstructured) []finding.Fault {
 	content, before := written(next), written(stored)
 	var f finding.Fault
 	if size := sizeOf(content); size > MaxSize {
-		f = finding.Fault{Message: fmt.Sprintf("has %.1f MiB, and at most %d MiB is accepted: %s",
-			math.Ceil(float64(size)/MaxSize*10)/10, MaxSize>>20, smaller(next.GetKind()))}
+		f = finding.Fault{Message: fmt.Sprintf("has %.1f MiB, and at most %d MiB is accepted:", math.Ceil(float64(size)/MaxSize*10)/10, MaxSize>>20)}
 		if size <= sizeOf(before) {
 			f.Severity = finding.Warning
 		}
 	} else if count := values.Count(content); count > values.CountLimit {
-		f = finding.Fault{Message: fmt.Sprintf("has %d keys and list items, and at most %d are accepted: %s", count, values.CountLimit, smaller(next.GetKind()))}
+		f = finding.Fault{Message: fmt.Sprintf("has %d keys and list items, and at most %d are accepted:", count, values.CountLimit)}
 		if count <= values.Count(before) {
 			f.Severity = finding.Warning
 		}
@@ -37,7 +36,7 @@ func tooLarge(next, stored *unstructured.Unstructured) []finding.Fault {
 		return nil
 	}
 	f.Code = finding.FieldInvalid
-	return []finding.Fault{f}
+	return []finding.Fault{f.Advise(smaller(next.GetKind()))}
 }
 
 // smaller says what helps.

@@ -42,7 +42,8 @@ func listing(e values.Effective) string {
 		fmt.Fprintf(&b, "%s: %s  # %s: %s\n", l.Path, l.Text(), l.Origin.Kind, l.Origin)
 	}
 	for _, s := range e.Shadows() {
-		fmt.Fprintf(&b, "# warning: %s %s\n", s.Field(), s.Message())
+		problem, remedy := s.Explain()
+		fmt.Fprintf(&b, "# warning: %s %s\n", s.Field(), problem+"; "+remedy)
 	}
 	return b.String()
 }

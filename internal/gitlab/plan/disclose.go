@@ -96,18 +96,18 @@ func (p *Plan) comparable() bool {
 
 // said is all that a fault says, or, without a message, where a rule found one.
 type said struct {
-	code           finding.Code
-	field, message string
+	code                   finding.Code
+	field, message, remedy string
 }
 
 // said leaves out whether missing values may resolve the fault.
 func (p *Plan) said(f finding.Fault) said {
-	return said{f.Code, f.Field, strings.TrimSuffix(f.Message, p.provisional())}
+	return said{f.Code, f.Field, strings.TrimSuffix(f.Message, p.provisional()), f.Remedy}
 }
 
 func (p *Plan) note(all map[said]bool, faults []finding.Fault) {
 	for _, f := range faults {
-		all[p.said(f)], all[said{f.Code, f.Field, ""}] = true, true
+		all[p.said(f)], all[said{f.Code, f.Field, "", ""}] = true, true
 	}
 }
 
@@ -133,7 +133,7 @@ func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool
 	f.Remedy, f.Object = "", finding.Object{}
 	if f.Source.Reference != "" {
 		f = f.At(values.Origin{Field: f.Source.Reference}) // Without the path of the value.
-	} else if !repeated[said{f.Code, f.Field, ""}] {
+	} else if !repeated[said{f.Code, f.Field, "", ""}] {
 		f = f.At(values.Origin{Field: "spec"}) // Which of many written values is named can tell a hidden one.
 	}
 	return f

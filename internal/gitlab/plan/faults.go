@@ -31,7 +31,8 @@ func shadowFaults(effective values.Effective) []finding.Fault {
 	shadows := effective.Shadows()
 	out := make([]finding.Fault, 0, len(shadows))
 	for _, s := range shadows {
-		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", s.Message()).At(s.Origin()))
+		problem, remedy := s.Explain()
+		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", problem).Advise(remedy).At(s.Origin()))
 	}
 	return out
 }
@@ -63,11 +64,12 @@ func releaseFaults(p *Plan) []finding.Fault {
 	}
 	if len(skipped) > 0 {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ObjectSkipped, "spec",
-			"RBAC and CRDs are not applied: "+listed(skipped)+"; an administrator creates them with: portcullis render --rbac -f FILE | kubectl apply -f -"))
+			"RBAC and CRDs are not applied: "+listed(skipped)).Advise("an administrator creates them with: portcullis render --rbac -f FILE | kubectl apply -f -"))
 	}
 	for _, kind := range slices.Sorted(maps.Keys(unserved)) {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.KindNotServed, "spec", fmt.Sprintf(
-			"the cluster does not serve %s, so %s cannot be applied: install that API, or turn the component off in spec.chart.values", kind, strings.Join(unserved[kind], ", "))))
+			"the cluster does not serve %s, so %s cannot be applied:", kind, strings.Join(unserved[kind], ", "))).
+			Advise("install that API, or turn the component off in spec.chart.values"))
 	}
 	return out
 }

@@ -70,7 +70,7 @@ func conflictWarnings(core *v2alpha1.GitLabCore, in Inputs) []finding.Fault {
 				continue
 			}
 			if address := s.address(own); address != "" && address == s.address(theirs) {
-				out = append(out, chartcheck.Fault(finding.Warning, finding.InstanceConflict, "", fmt.Sprintf("%s %s; %s", who, s.problem, s.remedy)).At(own.Origin(s.at)))
+				out = append(out, chartcheck.Fault(finding.Warning, finding.InstanceConflict, "", who+" "+s.problem).Advise(s.remedy).At(own.Origin(s.at)))
 			}
 		}
 	}

@@ -35,6 +35,8 @@ type MissingObject struct {
 	Field string
 	// Message names the object and says what to do.
 	Message string
+	// Remedy says what to do.
+	Remedy string
 }
 
 // objectField is a field that names an object, and the field of its key.
@@ -159,13 +161,13 @@ func missingObjects(ctx context.Context, facts Facts, resource Resource) []Missi
 		missing := MissingObject{Field: f.field}
 		switch facts.Exists(ctx, resource.Object().GetNamespace(), f.object) {
 		case Missing:
-			missing.Message = fmt.Sprintf("%s %s does not exist; create it, or correct the name", f.object.Kind, f.object.Name)
+			missing.Message, missing.Remedy = fmt.Sprintf("%s %s does not exist", f.object.Kind, f.object.Name), "create it, or correct the name"
 			if facts.Audience() == FileOwner {
-				missing.Message = fmt.Sprintf("%s %s is not among the files; correct the name, unless the cluster has it", f.object.Kind, f.object.Name)
+				missing.Message, missing.Remedy = fmt.Sprintf("%s %s is not among the files", f.object.Kind, f.object.Name), "correct the name, unless the cluster has it"
 			}
 		case WithoutKey:
 			missing.Field = f.keyField
-			missing.Message = fmt.Sprintf("%s %s has no key %s; add it, or correct the key", f.object.Kind, f.object.Name, f.object.Key)
+			missing.Message, missing.Remedy = fmt.Sprintf("%s %s has no key %s", f.object.Kind, f.object.Name, f.object.Key), "add it, or correct the key"
 		case Present, Unknown, Deferred:
 			continue
 		}
@@ -180,7 +182,7 @@ func missingObjects(ctx context.Context, facts Facts, resource Resource) []Missi
 func missingFaults(in Inputs) []finding.Fault {
 	out := make([]finding.Fault, 0, len(in.Missing))
 	for _, m := range in.Missing {
-		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, m.Field, m.Message))
+		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, m.Field, m.Message).Advise(m.Remedy))
 	}
 	return out
 }

@@ -105,8 +105,9 @@ func majorFault(in Inputs) (finding.Fault, bool) {
 		return finding.Fault{}, false
 	}
 	return chartcheck.Fault(finding.Warning, finding.MajorUpgrade, in.versionField(), fmt.Sprintf(
-		"this upgrades from major %d to %d: chart %s ran, and type %s selects %s; read what GitLab %d removes first",
-		ran.Major(), target.Major(), ran.Original(), in.Resource.version().Type, target.Original(), target.Major()+majorsAhead)), true
+		"this upgrades from major %d to %d: chart %s ran, and type %s selects %s",
+		ran.Major(), target.Major(), ran.Original(), in.Resource.version().Type, target.Original())).
+		Advise(fmt.Sprintf("read what GitLab %d removes first", target.Major()+majorsAhead)), true
 }
 
 // unresolvedFaults speaks of versions that are referenced or followed: what is wrong with a written one is a rule of its own.

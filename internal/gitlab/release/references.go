@@ -20,7 +20,7 @@ func (p *Pass) NoteReferences(in plan.Inputs) {
 	}
 	findings := make([]string, 0, len(in.Missing))
 	for _, m := range in.Missing {
-		findings = append(findings, m.Field+": "+m.Message)
+		findings = append(findings, m.Field+": "+m.Message+"; "+m.Remedy)
 	}
 	p.references.Status, p.references.Reason, p.references.Message = metav1.ConditionFalse, v2alpha1.ReasonReferenceNotFound, condition.Join(findings)
 }

@@ -25,9 +25,8 @@ func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) [
 		if mode.set {
 			faults = append(faults, finding.Fault{
 				Code: finding.FeatureNeedsVersion, Field: "spec.networking." + mode.name, Value: finding.Digest(target.Original()),
-				Message: fmt.Sprintf("needs chart %s or later, and the version is %s: choose a later version, or the mode gateway",
-					gatewayChart, target.Original()),
-			})
+				Message: fmt.Sprintf("needs chart %s or later, and the version is %s:", gatewayChart, target.Original()),
+			}.Advise("choose a later version, or the mode gateway"))
 		}
 	}
 	return faults

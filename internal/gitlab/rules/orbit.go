@@ -101,10 +101,10 @@ func (o option) fault(e values.Effective) []finding.Fault {
 	if _, text := value.(string); text {
 		hint = ", without quotes, since the chart takes every text as true"
 	}
-	return []finding.Fault{{
+	return []finding.Fault{finding.Fault{
 		Code: finding.OptionRefused, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
-		Message: fmt.Sprintf("%s cannot be turned on: %s; remove it or set it to false%s, and %s", at, o.why, hint, o.instead),
-	}}
+		Message: fmt.Sprintf("%s cannot be turned on: %s", at, o.why),
+	}.Advise("remove it or set it to false" + hint + ", and " + o.instead)}
 }
 
 // noIndexerPool refuses values that leave the chart without a pool. Maps merge, so that the pools the chart comes with
@@ -115,10 +115,10 @@ func noIndexerPool(e values.Effective, pools []string) []finding.Fault {
 		if !found || leavesPool(at, value, pools) {
 			continue
 		}
-		return []finding.Fault{{
+		return []finding.Fault{finding.Fault{
 			Code: finding.NoIndexerPool, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
-			Message: "leaves no indexer pool, so that nothing would ever be indexed: keep one of the chart's pools, " + strings.Join(pools, " and ") + ", or add one of your own",
-		}}
+			Message: "leaves no indexer pool, so that nothing would ever be indexed:",
+		}.Advise("keep one of the chart's pools, " + strings.Join(pools, " and ") + ", or add one of your own")}
 	}
 	return nil
 }

@@ -57,11 +57,10 @@ func DowngradeOfAppliedVersion(spec v2alpha1.VersionSpec, target, ran *semver.Ve
 	if !target.LessThan(ran) {
 		return nil
 	}
-	return []finding.Fault{{
+	return []finding.Fault{finding.Fault{
 		Code: finding.VersionDowngrade, Field: versionField(spec), Value: finding.Digest(target.Original()), Transition: true,
-		Message: fmt.Sprintf("cannot downgrade GitLab from chart %[2]s to %[1]s; use %[3]s or later",
-			target.Original(), ran.Original(), ran.Original()),
-	}}
+		Message: fmt.Sprintf("cannot downgrade GitLab from chart %s to %s", ran.Original(), target.Original()),
+	}.Advise("use " + ran.Original() + " or later")}
 }
 
 // AppliedVersionUnreadable refuses a change of the version while nobody can tell what ran.

@@ -40,32 +40,33 @@ func (s *Set) Unknown(u *unstructured.Unstructured) []finding.Fault {
 	faults := make([]finding.Fault, 0, len(paths))
 	for _, path := range paths {
 		value, _ := values.LookupField(u.Object, path)
-		faults = append(faults, fault(finding.FieldUnknown, path, k.notAField(path), value))
+		text, remedy := k.notAField(path)
+		faults = append(faults, fault(finding.FieldUnknown, path, text, value).Advise(remedy))
 	}
 	return finding.Verdict{Faults: faults}.Sorted().Faults
 }
 
-func (k *kind) notAField(path string) string {
+func (k *kind) notAField(path string) (text, remedy string) {
 	parent, name := "", path
 	if cut := strings.LastIndex(path, "."); cut >= 0 {
 		parent, name = path[:cut], path[cut+1:]
 	}
-	text := "is not a field of " + k.gvk.Kind
+	text = "is not a field of " + k.gvk.Kind
 	s := schemaAt(k.structural, parent)
 	if s == nil || len(s.Properties) == 0 {
-		return text
+		return text, ""
 	}
 	known := slices.Sorted(maps.Keys(s.Properties))
 	if near := nearest(name, known); near != "" {
-		return text + "; did you mean " + near + "?"
+		return text, "did you mean " + near + "?"
 	}
 	switch {
 	case len(known) == 1:
-		return text + "; the only field here is " + known[0]
+		return text + "; the only field here is " + known[0], ""
 	case len(known) <= maxListed:
-		return text + "; the fields here are " + strings.Join(known, ", ")
+		return text + "; the fields here are " + strings.Join(known, ", "), ""
 	}
-	return text
+	return text, ""
 }
 
 // nearest returns the known word a person most likely meant, or "" when none is close enough to be a typing mistake: one

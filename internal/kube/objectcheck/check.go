@@ -115,7 +115,8 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 	case m.Expected == "":
 		p.Code, p.Rule = finding.FieldUnknown, "is an unknown field"
 		if near := definition.Suggest(m.Path[len(m.Path)-1], m.Known); near != "" {
-			p.Rule += " (did you mean " + near + "?)"
+			p.Remedy = "did you mean " + near + "?"
+			p.Rule += " (" + p.Remedy + ")"
 		}
 		if t.minor() > builtin.Release {
 			return p.Warn(fmt.Sprintf("it may be newer than Kubernetes 1.%d", builtin.Release))

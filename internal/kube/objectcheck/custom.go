@@ -77,7 +77,7 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, version
 	}
 	var out []Problem
 	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {
-		p := Problem{Code: f.Code, Path: resolve(u.Object, f.Field), Rule: f.Message, Missing: f.Value == finding.Absent}
+		p := Problem{Code: f.Code, Path: resolve(u.Object, f.Field), Rule: f.Message, Remedy: f.Remedy, Missing: f.Value == finding.Absent}
 		if rule, _, quotes := strings.Cut(p.Rule, " (found "); quotes {
 			p.Rule, p.Found = rule, printable(u, p.Path)
 		}
@@ -119,7 +119,7 @@ const longEnum = 8
 
 func (s Schema) severity(p Problem, t Target) Problem {
 	switch {
-	case p.Code == finding.FieldUnknown && s.Bundled && strings.Contains(p.Rule, "did you mean"):
+	case p.Code == finding.FieldUnknown && s.Bundled && p.Remedy != "":
 		return p // Refused or dropped, the controller does not do what was written.
 	case p.Code == finding.FieldUnknown && s.Bundled:
 		return p.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")

@@ -21,6 +21,8 @@ type Problem struct {
 	Path values.Path
 	// Rule says what is wrong, as a predicate of the field: "must be a list, not a map".
 	Rule string
+	// Remedy is the part of Rule that says what to do. An unknown field has one if it is close to a known one.
+	Remedy string
 	// Found is the printable value, and Note what else the reader needs. Both may be empty.
 	Found, Note string
 	// Local says that the value is wrong whatever the other fields are.
@@ -63,7 +65,7 @@ func (p Problem) Identity(u *unstructured.Unstructured) string {
 
 // Fault returns the finding at the field of the object itself.
 func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
-	return finding.Fault{Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Value: p.Identity(u), Unchecked: p.Unchecked}
+	return finding.Fault{Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u), Unchecked: p.Unchecked}
 }
 
 func unchecked(cause finding.Cause, detail string) Problem {

@@ -39,7 +39,8 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		return nil
 	}
 	if current, ok := apiserver.Current(gvk.GroupKind()); ok && current != gvk {
-		p.Rule += "; use " + current.GroupVersion().String()
+		p.Remedy = "use " + current.GroupVersion().String()
+		p.Rule += "; " + p.Remedy
 	}
 	if t.VersionAssumed {
 		p = p.Warn("give the cluster's version with --kube-version")
@@ -56,7 +57,8 @@ func (t Target) neverServed(gvk schema.GroupVersionKind) []Problem {
 	p := Problem{Code: finding.APINotServed, Path: values.Path{"apiVersion"}, Rule: fmt.Sprintf("%q has no kind %s", gvk.GroupVersion(), gvk.Kind)}
 	switch current, ok := apiserver.Current(gvk.GroupKind()); {
 	case ok && (!dotted || current.Group == gvk.Group):
-		p.Rule += fmt.Sprintf("; use apiVersion %s and kind %s", current.GroupVersion(), current.Kind)
+		p.Remedy = fmt.Sprintf("use apiVersion %s and kind %s", current.GroupVersion(), current.Kind)
+		p.Rule += "; " + p.Remedy
 	case !apiserver.ReservedGroup(gvk.Group) || t.Fragment:
 		return nil
 	}

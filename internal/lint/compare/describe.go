@@ -169,6 +169,9 @@ func (c *Comparison) hazards() []Hazard {
 				Severity: f.Severity.String(), Code: string(f.Code), File: f.File, Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Message, ": "),
 				Remedy: f.Remedy, Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
 			}
+			if f.Text() == f.Message {
+				h.Remedy = "" // It is printed below the message, which has it already.
+			}
 			if e.Resource != nil {
 				h.Resource = e.Resource.String()
 			}
