@@ -50,7 +50,7 @@ with_race() { CGO_ENABLED=1 go "$1" -race -tags bridge -gcflags='k8s.io/...=-N -
 race() {
   echo "== race detector"
   with_race test -timeout 30m -skip TestNothingATemplateDoesTakesTheParentDown "${concurrent[@]}"
-  with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|Progress|ImportHarbor' ./internal/cli
+  with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|ImportHarbor' ./internal/cli
 }
 
 case ${1:-all} in

@@ -12,10 +12,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull/once"
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 )
 
 // puller downloads charts with the settings that Helm has, and keeps them in the cache directory of the user.
-func puller(options cli.PullOptions) cli.Puller {
+func puller(options cli.PullOptions) replay.Puller {
 	folder := ""
 	if cache, err := os.UserCacheDir(); err == nil {
 		folder = filepath.Join(cache, "portcullis")

@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 )
 
 // countingStore is a cache in memory.
@@ -51,7 +52,7 @@ func (s *countingStore) run(t *testing.T, files tree, args string) string {
 	s.puts.Store(0)
 	var out bytes.Buffer
 	env := files.env(&out)
-	env.Cache, env.Puller = func() gitops.Store { return s }, func(cli.PullOptions) cli.Puller { return files }
+	env.Cache, env.Puller = func() gitops.Store { return s }, func(cli.PullOptions) replay.Puller { return files }
 	code := cli.Run(t.Context(), env, strings.Fields(args))
 	return fmt.Sprint(&out, "exit ", code)
 }

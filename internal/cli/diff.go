@@ -41,11 +41,7 @@ func (c *command) diff(ctx context.Context, paths []string, maxBytes int, exitCo
 	if maxBytes < diffreport.MinBytes {
 		return 0, fmt.Errorf("invalid --max-bytes %d; use at least %d", maxBytes, diffreport.MinBytes)
 	}
-	var found *compare.Diff
-	err := c.withComparison(ctx, paths, func(comparison *compare.Comparison) (err error) {
-		found, err = comparison.Diff(ctx)
-		return err
-	})
+	found, err := c.work.Diff(ctx, paths)
 	if err != nil {
 		return 0, err
 	}

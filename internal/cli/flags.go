@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
 // defaultKubeVersion is the version whose built-in APIs are assumed: that of the Kubernetes libraries in go.mod.
@@ -23,34 +25,16 @@ const (
 
 // options are what the flags say.
 type options struct {
-	objectOptions
-	baseOptions
-	configured
-	charts         string
-	kubeVersion    string
-	kubeVersionSet bool
-	apiVersions    []string
-	noRender       bool
-	failOnWarning  bool
-	// allowUnchecked lets a run pass that could not check everything.
-	allowUnchecked bool
-	pull           bool
-	plainHTTP      bool
-	output         string
-	origins        bool
-	defaults       bool
-	showSecrets    bool
-	rbac           bool
-	files          []string
-	existing       []string
-	from, to       string
-	chartVersion   string
-	policies       []string
+	workspace.Options
+	listing                                  report.Listing
+	failOnWarning, allowUnchecked, plainHTTP bool
+	output, from, to, chartVersion           string
+	files, existing                          []string
 }
 
 func (o *options) addClusterFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&o.kubeVersion, "kube-version", o.kubeVersion, "`VERSION` of Kubernetes to render for")
-	cmd.Flags().StringSliceVar(&o.apiVersions, "api-versions", nil,
+	cmd.Flags().StringVar(&o.KubeVersion, "kube-version", o.KubeVersion, "`VERSION` of Kubernetes to render for")
+	cmd.Flags().StringSliceVar(&o.APIVersions, "api-versions", nil,
 		"`LIST` of APIs the cluster serves besides the built-in ones, as group/version or group/version/Kind")
 }
 
@@ -82,22 +66,24 @@ func (o *options) addFileFlag(cmd *cobra.Command) {
 }
 
 func (o *options) addShowSecretsFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&o.showSecrets, "show-secrets", false, "print secret values instead of masking them")
+	cmd.Flags().BoolVar(&o.listing.ShowSecrets, "show-secrets", false, "print secret values instead of masking them")
 }
 
 // defaultOptions also stand for the flags that a command does not have.
-func defaultOptions() options { return options{kubeVersion: defaultKubeVersion, output: outputText} }
+func defaultOptions() options {
+	return options{Options: workspace.Options{KubeVersion: defaultKubeVersion}, output: outputText}
+}
 
 // checkFlags returns every invalid value of a flag, and writes the Kubernetes version in full.
 func (o *options) checkFlags(cmd *cobra.Command) error {
 	var invalid []error
-	o.kubeVersionSet = cmd.Flags().Changed("kube-version")
-	if full, ok := lint.KubeVersion(o.kubeVersion); !ok {
-		invalid = append(invalid, fmt.Errorf("invalid --kube-version %q; use a version such as %s", o.kubeVersion, defaultKubeVersion))
+	o.KubeVersionSet = cmd.Flags().Changed("kube-version")
+	if full, ok := lint.KubeVersion(o.KubeVersion); !ok {
+		invalid = append(invalid, fmt.Errorf("invalid --kube-version %q; use a version such as %s", o.KubeVersion, defaultKubeVersion))
 	} else {
-		o.kubeVersion = full
+		o.KubeVersion = full
 	}
-	for _, api := range o.apiVersions {
+	for _, api := range o.APIVersions {
 		if !lint.IsAPI(api) {
 			invalid = append(invalid, fmt.Errorf("invalid --api-versions %q; use group/version or group/version/Kind", api))
 		}
@@ -114,7 +100,7 @@ func (o *options) checkFlags(cmd *cobra.Command) error {
 	if flag := cmd.Flag("output"); flag != nil && !slices.Contains(flag.Annotations[outputFormats], o.output) {
 		invalid = append(invalid, fmt.Errorf("invalid --output %q; use %s", o.output, joinWords(flag.Annotations[outputFormats])))
 	}
-	if o.shard.Count > 0 && o.base != "" {
+	if o.Shard.Count > 0 && o.Base != "" {
 		invalid = append(invalid, errors.New("--shard cannot be combined with --base, which checks only what changed"))
 	}
 	return errors.Join(invalid...)
@@ -123,4 +109,29 @@ func (o *options) checkFlags(cmd *cobra.Command) error {
 func isVersion(text string) bool {
 	_, err := semver.StrictNewVersion(text)
 	return err == nil
+}
+
+func (o *options) addBaseFlag(cmd *cobra.Command) {
+	cmd.Flags().Func("base", "`REV|DIR` to compare with: the merge base of a Git revision, or another copy of the repository", func(base string) error {
+		if o.Base = base; base == "" { // An unset variable must not turn the comparison off.
+			return errors.New("name a revision or a directory")
+		}
+		return nil
+	})
+}
+
+func (o *options) addChartsFlag(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.Charts, "charts", "", "`DIR` with the charts, as archives or unpacked (default: HELM_CHARTS, then ./charts)")
+	_ = cmd.MarkFlagDirname("charts") // fails for an undefined flag only, as the calls below do
+	cmd.Flags().BoolVar(&o.Pull, "pull", false, "get missing charts of Flux, Argo CD and Kustomize from their repositories")
+	cmd.Flags().BoolVar(&o.plainHTTP, "plain-http", false, "let --pull use repositories and registries without TLS")
+}
+
+func needsPaths(message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return errors.New(message)
+		}
+		return nil
+	}
 }

@@ -9,27 +9,28 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/offline"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-func (c *command) gitlabCheckers() lint.Checkers { return lint.Checkers{c.gitlab()} }
+func gitlabCheckers(w *workspace.Workspace) lint.Checkers { return lint.Checkers{gitlab(w)} }
 
-func (c *command) gitlab() *offline.Checker {
+func gitlab(w *workspace.Workspace) *offline.Checker {
 	return offline.New(func() (*chart.Catalogue, error) {
-		catalogue, err := c.catalogue()
-		if err == nil && len(catalogue.Names()) == 0 && c.charts == "" {
-			c.logf("warning: no charts found; name a directory with --charts or %s", envCharts)
+		catalogue, err := w.Catalogue()
+		if err == nil && len(catalogue.Names()) == 0 && w.Charts == "" {
+			w.Logf("warning: no charts found; name a directory with --charts or HELM_CHARTS")
 		}
 		return catalogue, err
-	}, c.env("GITLAB_MANAGER_SERVICE_ACCOUNT", "gitlab-manager")) // The manager has the same variable and default.
+	}, w.Variable("GITLAB_MANAGER_SERVICE_ACCOUNT", "gitlab-manager")) // The manager has the same variable and default.
 }
 
 func (c *command) planSecrets(ctx context.Context, _ []string) (int, error) {
-	return c.plan(ctx, "GitLabSecrets", c.gitlab(), func(p offline.Planner) (bool, error) {
+	return c.plan(ctx, "GitLabSecrets", gitlab(c.work), func(p offline.Planner) (bool, error) {
 		if len(c.existing) == 0 {
 			return p.Secrets(nil)
 		}
-		existing, err := c.read(c.existing)
+		existing, err := c.work.Read(c.existing)
 		if err != nil {
 			return false, err
 		}
@@ -38,13 +39,13 @@ func (c *command) planSecrets(ctx context.Context, _ []string) (int, error) {
 }
 
 func (c *command) planUpgrades(ctx context.Context, _ []string) (int, error) {
-	checker := c.gitlab()
+	checker := gitlab(c.work)
 	checker.FieldsOnly = true
-	return c.plan(ctx, "GitLabCore", checker, func(p offline.Planner) (bool, error) { return p.Upgrades(ctx, checker, c.target, c.from, c.to) })
+	return c.plan(ctx, "GitLabCore", checker, func(p offline.Planner) (bool, error) { return p.Upgrades(ctx, checker, c.work.Target, c.from, c.to) })
 }
 
 func (c *command) plan(ctx context.Context, kind string, checker lint.Checker, write func(offline.Planner) (failed bool, err error)) (int, error) {
-	snapshot, result, err := c.lintKind(ctx, kind, lint.Checkers{checker})
+	snapshot, result, err := c.work.Kind(ctx, c.files, kind, lint.Checkers{checker})
 	if err != nil {
 		return 0, err
 	}

@@ -5,17 +5,12 @@ package cli
 import (
 	"context"
 	"fmt"
-	"io"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/offline"
 )
-
-// maxImportedValues is the size of the largest resource that the webhook checks.
-const maxImportedValues = 1 << 20
 
 func (c *command) importGitLabCommand() *cobra.Command {
 	var release offline.HelmRelease
@@ -34,7 +29,7 @@ func (c *command) importGitLabCommand() *cobra.Command {
 	flags.StringVar(&c.chartVersion, "chart-version", "", "`VERSION` of the running chart, as in helm list")
 	flags.StringVar(&release.Name, "name", "gitlab", "`NAME` of the Helm release")
 	flags.StringVarP(&release.Namespace, "namespace", "n", "", "`NAMESPACE` of the Helm release")
-	flags.StringVar(&c.charts, "charts", "", "`DIR` with that chart (default: HELM_CHARTS, then ./charts)")
+	flags.StringVar(&c.Charts, "charts", "", "`DIR` with that chart (default: HELM_CHARTS, then ./charts)")
 	flags.BoolVar(&printSecret, "print-secret", false, "print the Secret with the credentials instead of the GitLabCore")
 	c.addClusterFlags(cmd)
 	for _, name := range []string{"values", "chart-version", "namespace"} {
@@ -44,14 +39,17 @@ func (c *command) importGitLabCommand() *cobra.Command {
 }
 
 func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease, printSecret bool) (int, error) {
-	if len(validation.IsDNS1123Subdomain(release.Name))+len(validation.IsDNS1123Label(release.Namespace)) > 0 {
-		return ExitFailure, fmt.Errorf("invalid --name %q or --namespace %q; use those that helm list shows", release.Name, release.Namespace)
+	if release.ChartVersion = c.chartVersion; release.File == "-" {
+		release.File, release.Values = "stdin", c.Stdin
+	} else {
+		file, err := c.DirFS(filepath.Dir(release.File)).Open(filepath.Base(release.File))
+		if err != nil {
+			return ExitFailure, fmt.Errorf("--values: %w", err)
+		}
+		defer func() { _ = file.Close() }()
+		release.Values = file
 	}
-	release.ChartVersion = c.chartVersion
-	if err := c.readHelmValues(&release); err != nil {
-		return ExitFailure, err
-	}
-	imported, err := c.gitlab().Import(ctx, release, c.target(""))
+	imported, err := gitlab(c.work).Import(ctx, release, c.work.Target(""))
 	if err != nil {
 		return ExitFailure, err
 	}
@@ -66,25 +64,4 @@ func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease,
 		return ExitFaults, err
 	}
 	return ExitOK, err
-}
-
-func (c *command) readHelmValues(release *offline.HelmRelease) (err error) {
-	input := c.Stdin
-	if release.File == "-" {
-		release.File = "stdin"
-	} else {
-		file, err := c.DirFS(filepath.Dir(release.File)).Open(filepath.Base(release.File))
-		if err != nil {
-			return fmt.Errorf("--values: %w", err)
-		}
-		defer func() { _ = file.Close() }()
-		input = file
-	}
-	if release.Values, err = io.ReadAll(io.LimitReader(input, maxImportedValues+1)); err != nil {
-		return fmt.Errorf("--values: %w", err)
-	}
-	if len(release.Values) > maxImportedValues {
-		return fmt.Errorf("%s exceeds the limit of 1 MiB", release.File)
-	}
-	return nil
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
-	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
 const maxPassword = 4096
@@ -60,16 +59,7 @@ func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, e
 	if err != nil {
 		return ExitFailure, err
 	}
-	for _, line := range result.Warnings {
-		c.logf("warning: %s", report.Plain(line))
-	}
-	for _, line := range result.Omitted {
-		c.logf("not imported: %s", report.Plain(line))
-	}
-	c.logf("resources written: %d, not imported: %d", len(result.Resources), len(result.Omitted))
-	if options.Connection == nil {
-		c.logf("the connection reads its password from key %q of Secret %q; create it in the same namespace", importer.SecretKey, importer.SecretName)
-	}
+	result.Log(options, c.logf)
 	if err := result.WriteYAML(c.Stdout); err != nil || len(result.Omitted) > 0 {
 		return ExitFailure, err
 	}
@@ -78,7 +68,7 @@ func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, e
 
 func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, error) {
 	o := f.Options
-	o.URL, o.Username = cmp.Or(o.URL, c.env("HARBOR_URL", "")), cmp.Or(o.Username, c.env("HARBOR_USERNAME", "admin"))
+	o.URL, o.Username = cmp.Or(o.URL, c.work.Variable("HARBOR_URL", "")), cmp.Or(o.Username, c.work.Variable("HARBOR_USERNAME", "admin"))
 	switch {
 	case o.URL == "":
 		return o, errors.New("no Harbor to read; set --url or HARBOR_URL")
@@ -96,7 +86,7 @@ func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, er
 		}
 		o.CABundle = strings.TrimPrefix(string(bundle), "\ufeff")
 	}
-	if o.Password = c.env("HARBOR_PASSWORD", ""); f.passwordStdin {
+	if o.Password = c.work.Variable("HARBOR_PASSWORD", ""); f.passwordStdin {
 		password, err := io.ReadAll(io.LimitReader(c.Stdin, maxPassword))
 		if err != nil {
 			return o, fmt.Errorf("read the password: %w", err)

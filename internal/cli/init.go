@@ -4,13 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 
 	"github.com/spf13/cobra"
 
-	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 func (c *command) initCommand() *cobra.Command {
@@ -29,20 +26,7 @@ func (c *command) initCommand() *cobra.Command {
 }
 
 func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error {
-	if _, err := fs.Stat(c.DirFS(dir), "."); err != nil {
-		return fmt.Errorf("%q is not a directory", dir)
-	}
-	at := repo.Find([]string{dir}, c.WorkingDir, c.DirFS)
-	file := at.Display(config.FileName)
-	if found, _ := fs.Glob(c.DirFS(at.Root), ".portcullis.y*ml"); len(found) > 0 && !dryRun {
-		return fmt.Errorf("%s already exists; --dry-run prints what init would write", at.Display(found[0]))
-	}
-	c.config = &config.Config{}
-	snapshot, err := c.load(ctx, []string{at.Display(".")})
-	if err != nil {
-		return err
-	}
-	found, err := config.Discover(ctx, snapshot, lint.Options{Checkers: lint.Checkers{c.gitopsChecker(ctx)}, Cluster: c.target})
+	at, found, err := c.work.Discover(ctx, dir, dryRun)
 	if err != nil {
 		return err
 	}
@@ -51,6 +35,7 @@ func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error
 		printf(c.Stdout, "%s", text)
 		return err
 	}
+	file := at.Display(config.FileName)
 	if err := c.CreateFile(file, text); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}

@@ -2,11 +2,14 @@ package cli
 
 import (
 	"context"
-	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
@@ -15,23 +18,18 @@ func (c *command) validateCommand() *cobra.Command {
 		Use:     "validate [flags] PATH...",
 		Short:   "Check the releases and resources in files and directories, or - for standard input",
 		Example: "  portcullis validate --pull .\n  portcullis validate --base origin/main .\n  kustomize build overlays/prod | portcullis validate -",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("must specify a file or directory, or - for standard input")
-			}
-			return nil
-		},
-		RunE: c.run(c.validateCached),
+		Args:    needsPaths("must specify a file or directory, or - for standard input"),
+		RunE:    c.run(c.validate),
 	}
 	c.addBaseFlag(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
-	c.addCRDFlag(cmd)
+	cmd.Flags().StringArrayVar(&c.CRDs, "crds", nil, "`PATH` of a file or folder with CRDs that the repository does not install; repeatable")
 	c.addOutputFlag(cmd, report.Formats()...)
-	cmd.Flags().BoolVar(&c.noRender, "no-render", false, "do not render the chart's templates")
-	cmd.Flags().Var(&c.shard, "shard", "check only part I of N, counted from 1")
+	cmd.Flags().BoolVar(&c.NoRender, "no-render", false, "do not render the chart's templates")
+	cmd.Flags().Func("shard", "check only part `I/N`, counted from 1", c.Shard.Parse)
 	cmd.Flags().Bool("no-cache", false, "neither reuse nor store results; downloaded charts are still used")
-	c.addPoliciesFlag(cmd)
+	cmd.Flags().StringArrayVar(&c.Policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
 	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped")
 	return cmd
@@ -39,36 +37,25 @@ func (c *command) validateCommand() *cobra.Command {
 
 // validate prints the findings of every resource in the given paths.
 func (c *command) validate(ctx context.Context, paths []string) (int, error) {
-	result, err := c.lint(ctx, paths)
+	run := func(out io.Writer) (int, error) { return c.printFindings(ctx, paths, out) }
+	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin {
+		return run(c.Stdout)
+	}
+	return c.work.Replay(ctx, fmt.Appendf(nil, "%q %q %q %t", c.Name, c.WorkingDir, c.args, c.colour()), c.Stdout, run)
+}
+
+func (c *command) printFindings(ctx context.Context, paths []string, out io.Writer) (int, error) {
+	progress := &report.Progress{Terminal: c.Stderr, Ticks: time.Tick(2 * time.Second)}
+	if c.StderrTerminal {
+		c.Stderr, c.work.Progress = progress, progress.Step
+	}
+	result, err := c.work.Validate(ctx, paths)
+	printf(progress, "")
 	if err != nil {
 		return 0, err
 	}
-	summary, err := report.Write(c.Stdout, c.output, result, report.Options{FailOnWarning: c.failOnWarning, Colour: c.colour(), Version: c.Build.Version})
+	summary, err := report.Write(out, c.output, result, report.Options{FailOnWarning: c.failOnWarning, Colour: c.colour(), Version: c.Build.Version})
 	return c.exitCode(summary), err
-}
-
-func (c *command) lint(ctx context.Context, paths []string) (*lint.Result, error) {
-	if c.base != "" {
-		return c.lintChange(ctx, paths)
-	}
-	snapshot, selection, err := c.loadWithUsers(ctx, paths)
-	if err != nil {
-		return nil, err
-	}
-	options, err := c.lintOptions(ctx, snapshot)
-	if err != nil {
-		return nil, err
-	}
-	progress := c.startProgress(len(snapshot.Documents))
-	defer progress.end()
-	options.Progress = func() { progress.done.Add(1) }
-	options.Shard, options.Select = lint.Shard(c.shard), selection
-	result, err := lint.Run(ctx, snapshot, options)
-	if err == nil {
-		c.repeatable = result.Repeatable()
-		c.applyConfig(result, snapshot, true)
-	}
-	return result, err
 }
 
 func (c *command) exitCode(s report.Summary) int {
@@ -85,5 +72,7 @@ func (c *command) exitCode(s report.Summary) int {
 
 // colour reports whether text gets colours: on a terminal that shows them, unless NO_COLOR is set.
 func (c *command) colour() bool {
-	return c.StdoutTerminal && c.env("NO_COLOR", "") == "" && c.env("TERM", "") != "dumb"
+	off, _ := c.Lookup("NO_COLOR")
+	terminal, _ := c.Lookup("TERM")
+	return c.StdoutTerminal && off == "" && terminal != "dumb"
 }

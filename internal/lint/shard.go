@@ -2,6 +2,7 @@ package lint
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -65,4 +66,14 @@ func (r *run) split() shard {
 // selected reports whether all selections have an entry.
 func (r *run) selected(e *Entry) bool {
 	return !slices.ContainsFunc(r.selections, func(s Selection) bool { return !s.Has(e) })
+}
+
+// Parse reads a Shard in the form I/N.
+func (s *Shard) Parse(text string) error {
+	const maxShards = 1000
+	_, err := fmt.Sscanf(text+"\n", "%d/%d\n", &s.Index, &s.Count)
+	if err != nil || s.Index < 1 || s.Index > s.Count || s.Count > maxShards {
+		return fmt.Errorf("use I/N with 1 <= I <= N <= %d, such as 2/4", maxShards)
+	}
+	return nil
 }

@@ -5,9 +5,11 @@ package offline
 import (
 	"context"
 	"fmt"
+	"io"
 	"reflect"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -21,13 +23,14 @@ import (
 type HelmRelease struct {
 	Name, Namespace, ChartVersion string
 	// Values is the output of helm get values in any of its formats, and File its name in messages.
-	Values []byte
+	Values io.Reader
 	File   string
 }
 
 // Import is the GitLabCore that adopts a Helm release, and what adopting it changes.
 type Import struct {
 	from HelmRelease
+	text []byte
 	// values are those of the resource, credentials included.
 	values   map[string]any
 	computed bool
@@ -45,10 +48,13 @@ type valueChange struct {
 }
 
 // Refused reports whether admission would refuse the resource.
-func (i *Import) Refused() bool { return finding.Verdict{Faults: i.findings}.Refused() }
+func (i *Import) Refused() bool { return finding.Refused(i.findings) }
 
 // Import converts a Helm release into a GitLabCore that renders the same objects, as far as the operator's overrides allow.
 func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Target) (*Import, error) {
+	if len(validation.IsDNS1123Subdomain(from.Name))+len(validation.IsDNS1123Label(from.Namespace)) > 0 {
+		return nil, fmt.Errorf("invalid --name %q or --namespace %q; use those that helm list shows", from.Name, from.Namespace)
+	}
 	i := &Import{from: from}
 	if err := i.decode(); err != nil {
 		return nil, err

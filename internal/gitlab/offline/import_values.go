@@ -5,14 +5,14 @@ package offline
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -31,17 +31,20 @@ func isObjectName(text string) bool {
 
 // decode reads the values. The heading of Helm's default format becomes a comment, which keeps the line numbers.
 func (i *Import) decode() error {
-	// Windows PowerShell redirects output as UTF-16.
-	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), i.from.Values)
+	text, err := io.ReadAll(io.LimitReader(i.from.Values, admit.MaxSize+1))
 	if err != nil {
-		return fmt.Errorf("%s: %w", i.from.File, err)
+		return fmt.Errorf("--values: %w", err)
 	}
+	if len(text) > admit.MaxSize {
+		return fmt.Errorf("%s exceeds the limit of 1 MiB", i.from.File)
+	}
+	text = build.UTF8(text) // Windows PowerShell redirects output as UTF-16.
 	if len(bytes.TrimSpace(text)) == 0 {
 		return fmt.Errorf("%s is empty; did helm get values fail?", i.from.File)
 	}
 	i.computed = bytes.HasPrefix(regexp.MustCompile(helmHeading).Find(text), []byte("COMPUTED"))
-	i.from.Values = regexp.MustCompile(helmHeading).ReplaceAll(text, []byte("#"))
-	if i.values, err = values.Decode(i.from.Values); err != nil {
+	i.text = regexp.MustCompile(helmHeading).ReplaceAll(text, []byte("#"))
+	if i.values, err = values.Decode(i.text); err != nil {
 		return fmt.Errorf("%s %w", i.from.File, err)
 	}
 	return nil
@@ -90,13 +93,13 @@ func namesObject(key string, value any) bool {
 // locate returns a finding's place in the values file: the line of its field, or of the nearest key above it.
 func (i *Import) locate(field string) string {
 	var document yaml.Node
-	decoder, err := values.YAMLNodes(i.from.Values)
+	decoder, err := values.YAMLNodes(i.text)
 	if err != nil || decoder.Decode(&document) != nil || len(document.Content) == 0 {
 		return i.from.File
 	}
 	below, inValues := strings.CutPrefix(field, valuesField)
 	if path := values.PathOf(i.values, strings.TrimPrefix(below, ".")); inValues && len(path) > 0 {
-		key := build.Locate(i.from.File, i.from.Values, 0, document.Content[0], path)
+		key := build.Locate(i.from.File, i.text, 0, document.Content[0], path)
 		return fmt.Sprintf("%s:%d:%d", i.from.File, key.Line, key.Column)
 	}
 	return i.from.File

@@ -83,3 +83,17 @@ func (r *Result) WriteYAML(w io.Writer) error {
 	}
 	return nil
 }
+
+// Log reports the warnings, what was left out, and what remains to do.
+func (r *Result) Log(options Options, logf func(format string, args ...any)) {
+	for _, line := range r.Warnings {
+		logf("warning: %s", line)
+	}
+	for _, line := range r.Omitted {
+		logf("not imported: %s", line)
+	}
+	logf("resources written: %d, not imported: %d", len(r.Resources), len(r.Omitted))
+	if options.Connection == nil {
+		logf("the connection reads its password from key %q of Secret %q; create it in the same namespace", SecretKey, SecretName)
+	}
+}

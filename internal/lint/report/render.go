@@ -10,11 +10,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Objects prints the objects that are applied, and returns a sentence for each other rendered one.
-func (c Listing) Objects(e *lint.Entry) (notApplied []string, err error) {
+// objects prints what is applied, in order, and logs what is not.
+func (c Listing) objects(e *lint.Entry) error {
 	if e.Release.Rendered == nil {
 		printf(c.Out, "%s: nothing was rendered\n", title(e))
-		return nil, nil
+		return nil
 	}
 	m, heading := e.Release.Manifest(), title(e)
 	if c.RBAC {
@@ -30,10 +30,13 @@ func (c Listing) Objects(e *lint.Entry) (notApplied []string, err error) {
 			printf(c.Out, "---\n")
 		}
 		if err := c.writeObject(o, secrets); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return m.NotApplied, nil
+	for _, sentence := range m.NotApplied {
+		c.Logf("%s: %s", e.Resource, sentence)
+	}
+	return nil
 }
 
 func (c Listing) writeObject(o lint.Staged, secrets values.Redactor) error {

@@ -15,12 +15,32 @@ import (
 
 // Listing prints what the release of an entry consists of. The run must have kept its chart and objects.
 type Listing struct {
-	Out         io.Writer
-	ShowSecrets bool
+	Out  io.Writer
+	Logf func(format string, args ...any)
+	// OnlyValues prints the values instead of the objects.
+	OnlyValues, ShowSecrets bool
 	// Origins prints the values as a table with what set them, and Defaults includes those of the chart.
 	Origins, Defaults bool
 	// RBAC prints the objects that an administrator creates instead of those that are applied.
 	RBAC bool
+}
+
+// Write prints and counts the releases that are written in the files.
+func (c Listing) Write(result *lint.Result) (printed int, err error) {
+	for _, e := range result.Entries {
+		show := c.objects
+		if c.OnlyValues {
+			show = c.values
+			e.OnlyValues(c.Defaults)
+		}
+		if err == nil && e.Release != nil && e.Parent == nil {
+			if printed++; printed > 1 {
+				printf(c.Out, "---\n")
+			}
+			err = show(e)
+		}
+	}
+	return printed, err
 }
 
 func title(e *lint.Entry) string {
@@ -37,8 +57,8 @@ func title(e *lint.Entry) string {
 	return oneLine(text + ", chart " + e.Release.Chart.Ref.String())
 }
 
-// Values prints the effective values.
-func (c Listing) Values(e *lint.Entry) (err error) {
+// values prints the effective values, also those of a release with errors: they may be the cause.
+func (c Listing) values(e *lint.Entry) (err error) {
 	var defaults map[string]any
 	if r := e.Release; c.Defaults && r.Chart != nil {
 		if defaults, err = r.Tools.Schemas.Defaults(r.Chart); err != nil {

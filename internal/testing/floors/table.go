@@ -127,6 +127,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/controller/*", floor: 9, nature: mixed},
 		{path: "internal/gitlab/offline", floor: 9, nature: pure},
 		{path: "internal/lint/diffreport", floor: 9, nature: pure},
+		{path: "internal/lint/workspace", floor: 9, nature: pure},
 
 		{path: "internal/cli", floor: 10, nature: door},
 		{path: "internal/operator", floor: 10, nature: mixed},

@@ -1,4 +1,4 @@
-package cli
+package workspace
 
 import (
 	"bytes"
@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
@@ -58,68 +57,42 @@ type expectedViolation struct {
 	Action  v1alpha1.ValidationAction `json:"action"`
 }
 
-func (c *command) policyTestCommand() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:     "test [flags] PATH...",
-		Short:   "Run policies against examples with expected violations",
-		Example: "  portcullis policy test --charts charts policies/",
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return errors.New("must specify a file or directory with tests")
-			}
-			return nil
-		},
-		RunE: c.run(c.testPolicies),
-	}
-	c.addChartsFlag(cmd)
-	c.addClusterFlags(cmd)
-	return cmd
-}
-
-// testPolicies runs the tests of the given paths and prints a line for each case.
-func (c *command) testPolicies(ctx context.Context, paths []string) (int, error) {
-	in, err := c.load(ctx, paths)
+// TestPolicies runs the tests of the given paths, and calls done for each case. One without problems has passed.
+func (w *Workspace) TestPolicies(ctx context.Context, paths []string, done func(file, name string, problems []string)) error {
+	in, err := w.load(ctx, paths)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	passed, failed := 0, 0
+	found := false
 	for _, d := range in.Documents {
+		if d.Problem != nil && d.Problem.Severity == finding.Error {
+			return unreadable(d) // It may hold tests.
+		}
 		if repo.GroupOf(d.GetAPIVersion()) != groupPolicyTest {
 			continue
 		}
 		test, err := readPolicyTest(d)
 		if err != nil {
-			return 0, err
+			return err
 		}
-		policies, err := c.testedPolicies(d.File, test)
+		policies, err := w.testedPolicies(d.File, test)
 		if err != nil {
-			return 0, err
+			return err
 		}
 		for _, example := range test.Cases {
-			problems, err := c.runCase(ctx, in, test, example, policies)
+			problems, err := w.runCase(ctx, in, test, example, policies)
 			if err != nil {
-				return 0, fmt.Errorf("%s: %s: %w", d.File, example.Name, err)
+				return fmt.Errorf("%s: %s: %w", d.File, example.Name, err)
 			}
-			if len(problems) == 0 {
-				passed++
-				printf(c.Stdout, "ok    %s: %s\n", d.File, example.Name)
-				continue
-			}
-			failed++
-			printf(c.Stdout, "FAIL  %s: %s\n        %s\n", d.File, example.Name, strings.Join(problems, "\n        "))
+			found = true
+			done(d.File, example.Name, problems)
 		}
 	}
-	if passed+failed == 0 {
-		return 0, fmt.Errorf("no %s found in %s", kindPolicyTest, joinPaths(paths))
+	if !found {
+		return fmt.Errorf("no %s found in %s", kindPolicyTest, strings.Join(paths, ", "))
 	}
-	printf(c.Stdout, "%d passed, %d failed\n", passed, failed)
-	if failed > 0 {
-		return ExitFaults, nil
-	}
-	return ExitOK, nil
+	return nil
 }
-
-func joinPaths(paths []string) string { return strings.Join(paths, ", ") }
 
 // readPolicyTest reads a file of tests. An unknown field is an error: a misspelled expectation would pass.
 func readPolicyTest(d *repo.Document) (policyTest, error) {
@@ -140,18 +113,21 @@ func readPolicyTest(d *repo.Document) (policyTest, error) {
 }
 
 // testedPolicies returns the policies of a test. One with a fault is an error: it would break whatever its rules say.
-func (c *command) testedPolicies(file string, test policyTest) ([]*policy.Policy, error) {
+func (w *Workspace) testedPolicies(file string, test policyTest) ([]*policy.Policy, error) {
 	paths := make([]string, len(test.Policies))
 	for i, name := range test.Policies {
 		paths[i] = path.Join(path.Dir(file), name)
 	}
-	found, err := c.policiesIn(paths)
+	found, err := w.policiesIn(paths)
 	if err != nil {
 		return nil, err
 	}
 	policies, err := compilePolicies(found)
 	if err != nil {
 		return nil, err
+	}
+	if len(policies) < len(found) {
+		return nil, fmt.Errorf("a policy of %s is invalid; for the line, run: portcullis validate %s", file, strings.Join(paths, " "))
 	}
 	for _, p := range policies {
 		if faults := p.Faults(); len(faults) > 0 {
@@ -162,18 +138,18 @@ func (c *command) testedPolicies(file string, test policyTest) ([]*policy.Policy
 }
 
 // runCase returns what is different from what a case expects, nothing where it passes.
-func (c *command) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
+func (w *Workspace) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
 	u := &unstructured.Unstructured{Object: values.MergePatch(test.Resource, example.Change)}
-	checker := c.checkers(ctx).WithPolicies().For(u.GroupVersionKind())
+	checker := w.Checkers(ctx).WithPolicies().For(u.GroupVersionKind())
 	if checker == nil {
-		return nil, errors.New("the resource: " + lint.Unsupported(u.GroupVersionKind(), c.checkers(ctx).Kinds()))
+		return nil, errors.New("the resource: " + lint.Unsupported(u.GroupVersionKind(), w.Checkers(ctx).Kinds()))
 	}
 	if u.GetNamespace() == "" {
 		u.SetNamespace(repo.DefaultNamespace)
 	}
 	namespace := map[string]any{"metadata": map[string]any{"name": u.GetNamespace(), "labels": test.NamespaceLabels}}
 	result, err := checker.Check(ctx, lint.Request{
-		Target: c.target(""), Object: u, Resources: in.Cluster(""), Policies: policy.Set{Policies: policies, Namespace: namespace},
+		Target: w.Target(""), Object: u, Resources: in.Cluster(""), Policies: policy.Set{Policies: policies, Namespace: namespace},
 	})
 	if err != nil {
 		return nil, err

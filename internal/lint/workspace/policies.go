@@ -1,10 +1,10 @@
-package cli
+package workspace
 
 import (
 	"fmt"
 	"slices"
+	"strings"
 
-	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -19,10 +19,6 @@ import (
 // kindNamespace is the kind whose labels policies select by.
 const kindNamespace = "Namespace"
 
-func (o *options) addPoliciesFlag(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVar(&o.policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
-}
-
 // policyChecker returns the checker of ReleasePolicies themselves.
 func policyChecker() lint.Checker {
 	kind := v1alpha1.GroupVersion.WithKind(v1alpha1.KindReleasePolicy)
@@ -30,11 +26,11 @@ func policyChecker() lint.Checker {
 }
 
 // addPolicies makes a run enforce the policies of --policies, and check those that are not among its files.
-func (c *command) addPolicies(snapshot *repo.Snapshot, options *lint.Options) error {
-	if len(c.policies) == 0 {
+func (w *Workspace) addPolicies(snapshot *repo.Snapshot, options *lint.Options) error {
+	if len(w.Policies) == 0 {
 		return nil
 	}
-	found, err := c.policiesIn(c.policies)
+	found, err := w.policiesIn(w.Policies)
 	if err != nil {
 		return err
 	}
@@ -56,8 +52,8 @@ func (c *command) addPolicies(snapshot *repo.Snapshot, options *lint.Options) er
 }
 
 // policiesIn returns the policies of some paths. Other resources there are ignored, such as the examples of their tests.
-func (c *command) policiesIn(paths []string) ([]*repo.Document, error) {
-	out, err := c.read(paths)
+func (w *Workspace) policiesIn(paths []string) ([]*repo.Document, error) {
+	out, err := w.Read(paths)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +61,7 @@ func (c *command) policiesIn(paths []string) ([]*repo.Document, error) {
 		return d.Problem == nil && repo.GroupOf(d.GetAPIVersion()) != repo.GroupPolicy
 	})
 	if len(out) == 0 {
-		return nil, fmt.Errorf("no %s found in %s", v1alpha1.KindReleasePolicy, joinPaths(paths))
+		return nil, fmt.Errorf("no %s found in %s", v1alpha1.KindReleasePolicy, strings.Join(paths, ", "))
 	}
 	return out, nil
 }

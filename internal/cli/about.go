@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/docs"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
 )
 
@@ -32,5 +33,16 @@ func (c *command) explain(_ context.Context, args []string) (int, error) {
 	if len(args) > 0 {
 		return 0, errors.New(config.UnknownCode(args[0]))
 	}
+	return ExitOK, nil
+}
+
+func (c *command) versionCommand() *cobra.Command {
+	return &cobra.Command{Use: "version", Short: "Print the version and the supported kinds", Example: "  portcullis version", Args: cobra.NoArgs, RunE: c.run(c.version)}
+}
+
+func (c *command) version(ctx context.Context, _ []string) (int, error) {
+	printf(c.Stdout, "portcullis %s\n", c.Build.Version)
+	printf(c.Stdout, "built with %s, Helm %s, Kubernetes libraries %s\n", c.Build.Go, c.Build.Helm, c.Build.Kubernetes)
+	printf(c.Stdout, "supported kinds: %s\n", lint.JoinKinds(c.work.Checkers(ctx).Kinds()))
 	return ExitOK, nil
 }

@@ -1,0 +1,135 @@
+package workspace
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Revision holds the files of a Git commit. Close reports whether any could not be read.
+type Revision interface {
+	fs.FS
+	io.Closer
+}
+
+// lintChange returns the findings that are new since --base.
+func (w *Workspace) lintChange(ctx context.Context, paths []string) (result *lint.Result, err error) {
+	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
+		result = comparison.Result
+		return nil
+	})
+	return result, err
+}
+
+// Diff returns what has changed in the rendered objects since the Base.
+func (w *Workspace) Diff(ctx context.Context, paths []string) (found *compare.Diff, err error) {
+	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
+		found, err = comparison.Diff(ctx)
+		return err
+	})
+	return found, err
+}
+
+// withComparison compares the paths with --base. The base can be read until the function returns.
+func (w *Workspace) withComparison(ctx context.Context, paths []string, use func(*compare.Comparison) error) (err error) {
+	if w.NoRender || slices.Contains(paths, "-") {
+		return errors.New("--base cannot be combined with --no-render or standard input")
+	}
+	files, err := w.openBase(ctx, paths)
+	if err != nil {
+		return fmt.Errorf("--base: %w", err)
+	}
+	if revision, ok := files.(Revision); ok {
+		defer func() { err = errors.Join(err, revision.Close()) }()
+	}
+	if paths, err = w.withUsers(paths); err != nil { // Only what changed is checked, so no focus is needed.
+		return err
+	}
+	var head compare.Revision
+	if head.Snapshot, err = w.load(ctx, paths); err != nil {
+		return err
+	}
+	if head.Options, err = w.lintOptions(ctx, head.Snapshot); err != nil {
+		return err
+	}
+	head.CRDs = w.crds
+	base, err := w.loadBase(ctx, files, head.Snapshot.Location, paths)
+	if err != nil {
+		return fmt.Errorf("--base: %w", err)
+	}
+	comparison, err := compare.Run(ctx, base, head)
+	if err != nil {
+		return err
+	}
+	w.applyConfig(comparison.Result, head.Snapshot, false)
+	return use(comparison)
+}
+
+// openBase prefers a revision to a folder of the repository with the same name, such as "production".
+func (w *Workspace) openBase(ctx context.Context, paths []string) (fs.FS, error) {
+	location := repo.Find(paths, w.WorkingDir, w.DirFS)
+	_, inside := location.Inside(w.Base)
+	err := fmt.Errorf("%q is not a directory, and %q is not in a Git repository", w.Base, paths[0])
+	if _, noGit := fs.Stat(w.DirFS(location.Root), ".git"); noGit == nil && w.MergeBase != nil && (inside || !w.isDir(w.Base)) {
+		var revision Revision
+		if revision, err = w.MergeBase(ctx, location.Root, w.Base, w.openRoot(location.Root)); err == nil {
+			return revision, nil
+		}
+	}
+	if !w.isDir(w.Base) {
+		return nil, err
+	}
+	if len(paths) != 1 || !w.isDir(paths[0]) {
+		return nil, fmt.Errorf("%q is a directory, so name exactly one other: the root of the changed repository", w.Base)
+	}
+	if location.Root = filepath.Clean(paths[0]); !filepath.IsAbs(location.Root) {
+		location.Root = filepath.Join(w.WorkingDir, location.Root)
+	}
+	if name, inside := location.Inside(w.Base); inside && !strings.HasPrefix(name, ".") {
+		return nil, fmt.Errorf("the directory %q would be checked as part of %q; move it out", w.Base, paths[0])
+	}
+	w.rootDir = location.Root
+	return w.openRoot(w.Base), nil
+}
+
+func (w *Workspace) isDir(name string) bool {
+	info, err := fs.Stat(w.DirFS(name), ".")
+	return err == nil && info.IsDir()
+}
+
+// loadBase reads those of the paths that the base has, with its own directory of charts if it has one.
+func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Location, paths []string) (out compare.Revision, err error) {
+	inBase := func(p string) (string, bool) {
+		name, inside := location.Inside(p)
+		_, err := fs.Stat(files, name)
+		return name, inside && err == nil
+	}
+	base := *w
+	base.Logf = func(string, ...any) {}
+	if name, ok := inBase(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); ok {
+		charts, _ := fs.Sub(files, name) // The name is valid, since it exists.
+		reader := base
+		reader.DirFS, reader.Root = func(string) fs.FS { return charts }, nil
+		base.Catalogue, base.wired = sync.OnceValues(reader.openCharts), nil
+	}
+	base.rootDir, base.config = location.Root, w.config.At(files, location)
+	paths = slices.DeleteFunc(slices.Clone(paths), func(p string) bool {
+		_, ok := inBase(p)
+		return !ok
+	})
+	if out.Snapshot, err = repo.Load(ctx, files, paths, base.repoOptions(ctx, paths)); err == nil {
+		out.Options, err = base.lintOptions(ctx, out.Snapshot)
+	}
+	return out, err
+}

@@ -1,0 +1,94 @@
+package workspace
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+)
+
+// load reads the paths from the work tree.
+func (w *Workspace) load(ctx context.Context, paths []string) (*repo.Snapshot, error) {
+	if err := w.configure(paths); err != nil {
+		return nil, err
+	}
+	options := w.repoOptions(ctx, paths)
+	if options.Outside = w.DirFS; w.focus == nil { // What is skipped elsewhere does not concern named files.
+		options.Logf = w.Logf
+	}
+	snapshot, err := repo.Load(ctx, w.openRoot(options.Root), paths, options)
+	for _, p := range paths {
+		if name, ok := options.Inside(p); err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
+			w.Logf("skipped %q: it is a chart, which is checked with the releases that install it", p)
+		}
+	}
+	return snapshot, err
+}
+
+func (w *Workspace) locate(paths []string) repo.Location {
+	location := repo.Find(paths, w.WorkingDir, w.DirFS)
+	location.Root = cmp.Or(w.rootDir, location.Root)
+	return location
+}
+
+func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Options {
+	location := w.locate(paths)
+	w.loaded = nil
+	for _, p := range paths {
+		if name, inside := location.Inside(p); inside {
+			w.loaded = append(w.loaded, name)
+		}
+	}
+	return repo.Options{
+		Location: location, Repositories: w.repositories(location), Stdin: w.Stdin, Fetch: w.fetcher(ctx),
+		Clusters: w.config.Builds(w.loaded), Exclude: w.config.Excluded(),
+	}
+}
+
+// Read returns the documents of paths as they are written.
+func (w *Workspace) Read(paths []string) ([]*repo.Document, error) {
+	return repo.Read(paths, repo.Options{Stdin: w.Stdin, Outside: w.DirFS, Logf: w.Logf})
+}
+
+// openRoot opens a directory that no link leads out of.
+func (w *Workspace) openRoot(dir string) fs.FS {
+	if w.Root != nil {
+		if files, err := w.Root(dir); err == nil {
+			return files
+		}
+	}
+	return w.DirFS(dir)
+}
+
+// repositories returns what finds the files behind a Git URL.
+func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
+	out := &remote.Resolver{Own: remote.Describe(location.Root, nil, w.DirFS), Git: w.Git}
+	// A pipeline checks out a commit, and names the branch that it is on or is merged into.
+	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_REF_NAME", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "CI_COMMIT_BRANCH", "CI_DEFAULT_BRANCH", "PORTCULLIS_BRANCH"} {
+		if branch, set := w.Lookup(name); set {
+			out.Own.Branches = append(out.Own.Branches, branch)
+		}
+	}
+	for _, url := range slices.Sorted(maps.Keys(w.checkouts)) {
+		if dir := filepath.Clean(w.checkouts[url]); dir == location.Root {
+			out.Own.URLs = append(out.Own.URLs, url)
+		} else {
+			other := remote.Describe(dir, w.openRoot(dir), w.DirFS)
+			other.URLs = []string{url}
+			out.Others = append(out.Others, other)
+		}
+	}
+	return out
+}
+
+func unreadable(d *repo.Document) error {
+	return fmt.Errorf("%s:%d: %s", d.Problem.File, d.Problem.Position.Line, d.Problem.Text())
+}

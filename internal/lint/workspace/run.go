@@ -1,0 +1,100 @@
+package workspace
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/config"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Validate checks the paths. With a Base it returns only the findings that are new.
+func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result, error) {
+	if w.Base != "" {
+		return w.lintChange(ctx, paths)
+	}
+	snapshot, selection, err := w.loadWithUsers(ctx, paths)
+	if err != nil {
+		return nil, err
+	}
+	options, err := w.lintOptions(ctx, snapshot)
+	if err != nil {
+		return nil, err
+	}
+	if w.Progress != nil {
+		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
+	}
+	options.Shard, options.Select = w.Shard, selection
+	result, err := lint.Run(ctx, snapshot, options)
+	if err == nil {
+		w.repeatable = result.Repeatable()
+		w.applyConfig(result, snapshot, true)
+	}
+	return result, err
+}
+
+// Releases checks the paths and keeps the chart, the values and the objects of each release.
+func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result, error) {
+	snapshot, err := w.load(ctx, paths)
+	if err != nil {
+		return nil, err
+	}
+	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: w.Checkers(ctx), Cluster: w.Target, NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded)})
+	if err == nil {
+		w.applyConfig(result, snapshot, false)
+	}
+	return result, err
+}
+
+// Kind checks the resources of one GitLab kind in the paths, and the documents that cannot be read.
+func (w *Workspace) Kind(ctx context.Context, paths []string, kind string, checkers lint.Checkers) (*repo.Snapshot, *lint.Result, error) {
+	snapshot, err := w.load(ctx, paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Only: func(d *repo.Document) bool {
+		return d.Problem != nil || d.GetKind() == kind && (d.GetAPIVersion() == "" || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps)
+	}})
+	if err == nil && len(result.Entries) == 0 {
+		err = fmt.Errorf("no %s found in %s", kind, strings.Join(paths, ", "))
+	}
+	return snapshot, result, err
+}
+
+// Checkers returns those of this build. They keep parsed charts, so all runs of a command share them.
+func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
+	if w.wired == nil {
+		releases := w.gitopsChecker(ctx)
+		releases.Cache = w.Cache
+		w.wired = append(w.operators(w), policyChecker(), releases)
+	}
+	return w.wired
+}
+
+// lintOptions returns what validate checks a snapshot with.
+func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
+	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.Target, NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
+	options.Steps = append(options.Steps, lint.Written)
+	if err := w.addObjectChecks(&options); err != nil {
+		return options, err
+	}
+	err := w.addPolicies(snapshot, &options)
+	return options, err
+}
+
+// Target returns what is known about the API server of a cluster. Flags win over the configuration.
+func (w *Workspace) Target(cluster string) lint.Target {
+	kubeVersion, apiVersions := cmp.Or(w.config, &config.Config{}).Target(cluster)
+	if w.KubeVersionSet {
+		kubeVersion = w.KubeVersion
+	}
+	if len(w.APIVersions) > 0 {
+		apiVersions = w.APIVersions
+	}
+	target := lint.NewTarget(cmp.Or(kubeVersion, w.KubeVersion), apiVersions)
+	target.KubeVersionAssumed = kubeVersion == ""
+	return target
+}
