@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -87,7 +86,7 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 		if len(declared.known) > 0 && common.AppliedBy == nil {
 			out.Object = declared.replace(out.Object).object
 		}
-		out.Unknown = append(decrypt(out.Object), leaves(out.Object, nil, func(s string) bool { return strings.Contains(s, "${") })...)
+		delete(out.Object, "sops")
 		r.add(out)
 	}
 }
@@ -148,10 +147,10 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	r.refuseIgnored(b, from, k)
 	for _, resource := range b.resources {
 		object := runtime.DeepCopyJSON(resource.object)
-		unknown := decrypt(object)
+		delete(object, "sops") // Flux drops it when it decrypts.
 		k.addMetadata(object)
 		replaced, out := variables.replace(object), common
-		out.Object, out.Unknown, out.origins = replaced.object, slices.Concat(unknown, replaced.unknown), resource.origins
+		out.Object, out.origins = replaced.object, resource.origins
 		r.report(out, object, replaced)
 		r.add(out)
 	}
@@ -165,7 +164,7 @@ func (r *run) report(resource Resource, written map[string]any, replaced substit
 	}
 	for _, name := range replaced.undefined {
 		var path values.Path
-		if found := leaves(written, nil, func(s string) bool { return uses(s, name) }); len(found) > 0 {
+		if found := leaves(written, func(s string) bool { return uses(s, name) }); len(found) > 0 {
 			path = found[0]
 		}
 		// A shared patch puts one variable into every release, and each position costs a build.

@@ -89,7 +89,7 @@ resources: [extra.yaml]
 		t.Errorf("the patched value is at %v, want %v", got, want)
 	}
 	pod := named(t, result, "Pod", "acme-pod")
-	if got := leaves(pod.Object, nil, func(s string) bool { return s == "nginx:2" }); len(got) != 1 {
+	if got := leaves(pod.Object, func(s string) bool { return s == "nginx:2" }); len(got) != 1 {
 		t.Errorf("the image was not changed: %v", pod.Object)
 	}
 	named(t, result, "ConfigMap", "acme-extra")
@@ -138,8 +138,8 @@ configMapGenerator:
 `,
 	}, "clusters")
 	web := named(t, result, "HelmRelease", "web")
-	if got := values.At(web.Object, "spec", "values", "host"); got != "example.com" || len(web.Unknown) > 0 {
-		t.Errorf("host is %v, unknown %v", got, web.Unknown)
+	if got := values.At(web.Object, "spec", "values", "host"); got != "example.com" {
+		t.Errorf("host is %v", got)
 	}
 }
 

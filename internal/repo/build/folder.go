@@ -104,7 +104,7 @@ func (p *planner) read(f *folder) error {
 		return fmt.Errorf("%s: %w", f.file, err)
 	}
 	f.reads = append(f.reads, f.file)
-	w := &rewriter{planner: p, folder: f, source: source, root: &origin{place: source.place(), at: roots[0], value: roots[0]}}
+	w := &rewriter{planner: p, folder: f, root: &origin{place: source.place(), at: roots[0], value: roots[0]}}
 	return w.rewrite()
 }
 

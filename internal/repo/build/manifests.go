@@ -86,14 +86,12 @@ type Problem struct {
 
 // Resource is an object as it would be applied.
 type Resource struct {
-	// Object holds JSON types: maps, lists, string, int64, float64, bool and nil.
+	// Object holds JSON types: maps, lists, string, int64, float64, bool and nil. A value that only the cluster knows stays as written.
 	Object map[string]any
 	// BuiltBy is what a person calls the build: "Kustomization flux-system/apps" or the folder of an overlay.
 	BuiltBy string
 	// Cluster is the folder from which the build was reached, relative to the folder that was asked for.
 	Cluster string
-	// Unknown are the fields whose value only the cluster knows. Object holds the text that stands in the file.
-	Unknown []values.Path
 	// AppliedBy is the Flux Kustomization, ResourceSet or Application that applies it, nil if none is known.
 	AppliedBy *Resource
 	// Substituted says that Flux replaces the variables of its build.

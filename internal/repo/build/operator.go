@@ -41,7 +41,6 @@ func (r *run) buildResourceSet(set *Resource) {
 		r.add(Resource{
 			Object: object.Content, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs, origins: origins,
 			Substituted: set.Substituted || set.AppliedBy == nil,
-			Unknown:     leaves(object.Content, nil, func(s string) bool { return strings.Contains(s, "${") }),
 		})
 	}
 }

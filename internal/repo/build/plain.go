@@ -63,7 +63,8 @@ func (r *run) addFile(name string, common Resource) {
 	}
 	r.result.Consumed[name], common.Inputs = true, []string{name}
 	for _, found := range source.objects(func(_, kind string) bool { return kind != "" }) {
-		common.Object, common.Unknown, common.origins = found.object, decrypt(found.object), found.origins
+		delete(found.object, "sops")
+		common.Object, common.origins = found.object, found.origins
 		r.add(common)
 	}
 }

@@ -16,9 +16,8 @@ type rewriter struct {
 	*planner
 
 	folder *folder
-	// source and root are the kustomization file, nil for a generated one.
-	source *file
-	root   *origin
+	// root is the kustomization file, nil for a generated one.
+	root *origin
 	// edits replace root while the settings of a controller are added.
 	edits *resourceOrigins
 }

@@ -3,8 +3,6 @@ package build
 import (
 	"encoding/base64"
 	"strings"
-
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // sopsMark starts every value that SOPS encrypted.
@@ -19,10 +17,4 @@ func isEncrypted(value string) bool {
 	}
 	decoded, err := base64.StdEncoding.DecodeString(value)
 	return err == nil && strings.Contains(string(decoded), sopsMark)
-}
-
-// decrypt removes what SOPS adds to an object and returns the values that only the cluster can decrypt.
-func decrypt(object map[string]any) []values.Path {
-	delete(object, "sops")
-	return leaves(object, nil, isEncrypted)
 }

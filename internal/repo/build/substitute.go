@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -30,8 +29,7 @@ func (v variables) apply() bool { return v.always || v.open || len(v.known)+len(
 
 // substituted is what the replacement of variables did to one resource.
 type substituted struct {
-	object  map[string]any
-	unknown []values.Path
+	object map[string]any
 	// undefined are the variables without a value and a default.
 	undefined []string
 	// err says that Flux cannot replace variables in the resource.
@@ -71,7 +69,6 @@ func (v variables) replace(object map[string]any) substituted {
 		if !e.guessed { // a guess can be what makes the text invalid
 			out.err = err
 		}
-		out.unknown = leaves(object, nil, func(s string) bool { return strings.Contains(s, "${") })
 		return out
 	}
 	if out.object = first; !e.guessed {
@@ -81,9 +78,7 @@ func (v variables) replace(object map[string]any) substituted {
 	if err != nil {
 		third = object
 	}
-	restored, unknown := differences(first, second, readable(third, object), nil)
-	out.object, _ = restored.(map[string]any)
-	out.unknown = unknown
+	out.object, _ = differences(first, second, readable(third, object)).(map[string]any)
 	return out
 }
 
@@ -118,36 +113,30 @@ func readable(replaced, written any) any {
 // errSubstitute is behind every error of the replacement.
 var errSubstitute = errors.New("variable substitution failed")
 
-// differences returns the first tree with the text of the file wherever the two differ, and the paths of these places.
-func differences(first, second, written any, path values.Path) (any, []values.Path) {
+// differences returns the first tree with the text of the file wherever the two differ.
+func differences(first, second, written any) any {
 	if reflect.DeepEqual(first, second) {
-		return first, nil
+		return first
 	}
 	a, isMap := first.(map[string]any)
 	b, sameKind := second.(map[string]any)
 	w, wasMap := written.(map[string]any)
 	if isMap && sameKind && wasMap && sameKeys(a, b) && sameKeys(a, w) {
-		var unknown []values.Path
-		for _, key := range sortedKeys(a) {
-			value, below := differences(a[key], b[key], w[key], extend(path, key))
-			a[key] = value
-			unknown = append(unknown, below...)
+		for key := range a {
+			a[key] = differences(a[key], b[key], w[key])
 		}
-		return a, unknown
+		return a
 	}
 	la, isList := first.([]any)
 	lb, sameList := second.([]any)
 	lw, wasList := written.([]any)
 	if isList && sameList && wasList && len(la) == len(lb) && len(la) == len(lw) {
-		var unknown []values.Path
 		for i := range la {
-			value, below := differences(la[i], lb[i], lw[i], extend(path, strconv.Itoa(i)))
-			la[i] = value
-			unknown = append(unknown, below...)
+			la[i] = differences(la[i], lb[i], lw[i])
 		}
-		return la, unknown
+		return la
 	}
-	return written, []values.Path{path}
+	return written
 }
 
 func disabled(object map[string]any) bool {

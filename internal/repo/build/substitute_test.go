@@ -1,7 +1,6 @@
 package build
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,23 +13,22 @@ func TestVariablesAreReplacedAsFluxDoes(t *testing.T) {
 	for name, c := range map[string]struct {
 		postBuild, value string
 		want             any
-		unknown          bool
 		problems         int
 	}{
-		"a version in quotes becomes a number": {`substitute: {V: "1.10"}`, `"${V}"`, 1.1, false, 0},
-		"a default":                            {`substitute: {V: a}`, `${W:=b}`, "b", false, 0},
-		"an escaped variable":                  {`substitute: {V: a}`, `$${V}`, "${V}", false, 0},
-		"nothing without a variable":           {`substitute: {}`, `${V:=b}`, "${V:=b}", false, 0},
-		"a default with Always":                {`substituteStrategy: Always`, `${V:=b}`, "b", false, 0},
-		"an undefined variable":                {`substitute: {V: a}`, `x-${W}`, "x-${W}", true, 1},
-		"a variable of an absent Secret":       {`substituteFrom: [{kind: Secret, name: absent}]`, `x-${W}`, "x-${W}", true, 0},
-		"its default":                          {`substituteFrom: [{kind: Secret, name: absent}]`, `${W:-b}`, "b", false, 0},
-		"a part of an encrypted variable":      {`substituteFrom: [{kind: Secret, name: encrypted}]`, `${SECRET:0:1}`, "${SECRET:0:1}", true, 0},
-		"the length of an encrypted one":       {`substituteFrom: [{kind: Secret, name: encrypted}]`, `${#SECRET}`, "${#SECRET}", true, 0},
-		"known ones beside an unknown one":     {`{substituteFrom: [{kind: Secret, name: encrypted}], substitute: {V: a}}`, `${V}.${SECRET}`, "a.${SECRET}", true, 0},
-		"a plain Secret":                       {`substituteFrom: [{kind: Secret, name: plain}]`, `${OPEN}`, "sesame", false, 0},
-		"inline values win":                    {`{substituteFrom: [{kind: Secret, name: plain}], substitute: {OPEN: a}}`, `${OPEN}`, "a", false, 0},
-		"a text that cannot be parsed":         {`substitute: {V: a}`, `${V`, "${V", true, 1},
+		"a version in quotes becomes a number": {`substitute: {V: "1.10"}`, `"${V}"`, 1.1, 0},
+		"a default":                            {`substitute: {V: a}`, `${W:=b}`, "b", 0},
+		"an escaped variable":                  {`substitute: {V: a}`, `$${V}`, "${V}", 0},
+		"nothing without a variable":           {`substitute: {}`, `${V:=b}`, "${V:=b}", 0},
+		"a default with Always":                {`substituteStrategy: Always`, `${V:=b}`, "b", 0},
+		"an undefined variable":                {`substitute: {V: a}`, `x-${W}`, "x-${W}", 1},
+		"a variable of an absent Secret":       {`substituteFrom: [{kind: Secret, name: absent}]`, `x-${W}`, "x-${W}", 0},
+		"its default":                          {`substituteFrom: [{kind: Secret, name: absent}]`, `${W:-b}`, "b", 0},
+		"a part of an encrypted variable":      {`substituteFrom: [{kind: Secret, name: encrypted}]`, `${SECRET:0:1}`, "${SECRET:0:1}", 0},
+		"the length of an encrypted one":       {`substituteFrom: [{kind: Secret, name: encrypted}]`, `${#SECRET}`, "${#SECRET}", 0},
+		"known ones beside an unknown one":     {`{substituteFrom: [{kind: Secret, name: encrypted}], substitute: {V: a}}`, `${V}.${SECRET}`, "a.${SECRET}", 0},
+		"a plain Secret":                       {`substituteFrom: [{kind: Secret, name: plain}]`, `${OPEN}`, "sesame", 0},
+		"inline values win":                    {`{substituteFrom: [{kind: Secret, name: plain}], substitute: {OPEN: a}}`, `${OPEN}`, "a", 0},
+		"a text that cannot be parsed":         {`substitute: {V: a}`, `${V`, "${V", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			result := buildOf(t, map[string]string{
@@ -57,9 +55,8 @@ data: {OPEN: c2VzYW1l}
 			if got := values.At(web.Object, "spec", "values", "known"); got != int64(1) {
 				t.Errorf("the value beside it became %v", got)
 			}
-			isUnknown := slices.ContainsFunc(web.Unknown, func(p values.Path) bool { return p.String() == "spec.values.value" })
-			if isUnknown != c.unknown || len(result.Problems) != c.problems {
-				t.Errorf("unknown %v, problems %v", web.Unknown, result.Problems)
+			if len(result.Problems) != c.problems {
+				t.Errorf("problems %v", result.Problems)
 			}
 		})
 	}
@@ -92,13 +89,13 @@ func TestAResourceCanRefuseVariables(t *testing.T) {
 	}
 }
 
-func TestEncryptedValuesAreUnknown(t *testing.T) {
+func TestEncryptedValuesStayAsWritten(t *testing.T) {
 	result := buildOf(t, map[string]string{
 		"apps/kustomization.yaml": "resources: [release.yaml]\n",
 		"apps/release.yaml":       release + "    password: ENC[AES256_GCM,data:abc,type:str]\n    open: a\nsops:\n  version: 3.9.0\n",
 	}, "apps")
 	web := named(t, result, "HelmRelease", "web")
-	if diff := cmp.Diff([]values.Path{{"spec", "values", "password"}}, web.Unknown); diff != "" || web.Object["sops"] != nil {
+	if diff := cmp.Diff("ENC[AES256_GCM,data:abc,type:str]", values.At(web.Object, "spec", "values", "password")); diff != "" || web.Object["sops"] != nil {
 		t.Errorf("-want +got:\n%s\n%v", diff, web.Object)
 	}
 }

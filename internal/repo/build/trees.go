@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -15,44 +14,30 @@ func extend(path values.Path, key string) values.Path { return append(slices.Cli
 
 func sortedKeys(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) }
 
-// leaves returns the paths of the strings that match.
-func leaves(value any, path values.Path, matches func(string) bool) []values.Path {
-	var out []values.Path
-	if !anyString(value, matches) { // Most have none, and need neither sorting nor paths.
-		return nil
-	}
-	switch v := value.(type) {
-	case string:
-		out = append(out, path)
-	case map[string]any:
-		for _, key := range sortedKeys(v) {
-			out = append(out, leaves(v[key], extend(path, key), matches)...)
-		}
-	case []any:
-		for i, below := range v {
-			out = append(out, leaves(below, extend(path, strconv.Itoa(i)), matches)...)
+// leaves returns the paths of the strings that match, in order.
+func leaves(value any, matches func(string) bool) (found []values.Path) {
+	for path, text := range values.Strings(value, nil) {
+		if matches(text) {
+			found = append(found, slices.Clone(path))
 		}
 	}
-	return out
+	slices.SortFunc(found, slices.Compare)
+	return found
 }
 
 // mentions reports whether a key or a string of an object contains a text.
 func mentions(value any, part string) bool {
-	return anyString(value, func(s string) bool { return strings.Contains(s, part) })
-}
-
-func anyString(value any, matches func(string) bool) bool {
 	switch v := value.(type) {
 	case string:
-		return matches(v)
+		return strings.Contains(v, part)
 	case map[string]any:
 		for key, below := range v {
-			if matches(key) || anyString(below, matches) {
+			if strings.Contains(key, part) || mentions(below, part) {
 				return true
 			}
 		}
 	case []any:
-		return slices.ContainsFunc(v, func(below any) bool { return anyString(below, matches) })
+		return slices.ContainsFunc(v, func(below any) bool { return mentions(below, part) })
 	}
 	return false
 }
