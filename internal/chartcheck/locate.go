@@ -179,7 +179,7 @@ func (s Symptom) in(other render.Result) bool {
 // counterparts returns the same object in another render, or all of its kind if none has its name: values can change names.
 func counterparts(u *unstructured.Unstructured, other render.Result) []*unstructured.Unstructured {
 	var kind, named []*unstructured.Unstructured
-	for _, candidate := range WithHooks(other) {
+	for _, candidate := range other.WithHooks() {
 		if candidate.GetKind() == u.GetKind() {
 			kind = append(kind, candidate)
 			if candidate.GetName() == u.GetName() {
@@ -191,13 +191,4 @@ func counterparts(u *unstructured.Unstructured, other render.Result) []*unstruct
 		return named
 	}
 	return kind
-}
-
-// WithHooks returns the objects of a render followed by its hooks.
-func WithHooks(result render.Result) []*unstructured.Unstructured {
-	out := slices.Clone(result.Objects)
-	for _, hook := range result.Hooks {
-		out = append(out, hook.Object)
-	}
-	return out
 }

@@ -120,7 +120,7 @@ func (c Checked) holdsSecrets() bool {
 		return leaf.Origin.Sensitive || strings.Contains(fmt.Sprint(values.Concealed(leaf.Path, leaf.Value)), "[masked]")
 	}
 	return slices.ContainsFunc(c.Effective.Leaves(), masked) ||
-		c.Rendered != nil && slices.ContainsFunc(chartcheck.WithHooks(*c.Rendered), func(u *unstructured.Unstructured) bool {
+		c.Rendered != nil && slices.ContainsFunc(c.Rendered.WithHooks(), func(u *unstructured.Unstructured) bool {
 			return u.GetKind() == "Secret" && len(fields(u.Object).sub("data"))+len(fields(u.Object).sub("stringData")) > 0
 		})
 }

@@ -13,7 +13,6 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -33,7 +32,7 @@ type storedChart struct {
 func (o *ObjectChecks) releaseSize(r *Release) []finding.Fault {
 	first, _ := o.chartSizes.LoadOrStore(r.Chart.Digest, sync.OnceValue(func() storedChart { return measure(r.Chart) }))
 	stored := first.(func() storedChart)()
-	objects := chartcheck.WithHooks(*r.Rendered)
+	objects := r.Rendered.WithHooks()
 	content := make([]any, 1+len(objects))
 	content[0] = r.Effective.Values()
 	for i, u := range objects {

@@ -20,7 +20,7 @@ const labelMigrationsCheck = "batched-background-migrations-check"
 // appVersion returns the version of the application: the label of the migrations Job, or what the chart declares.
 func appVersion(r Result, declared string) string {
 	version := declared
-	for _, u := range r.all() {
+	for _, u := range r.WithHooks() {
 		labels := u.GetLabels()
 		target := labels[labelTargetVersion]
 		if u.GetKind() == "Job" && labels["app"] == "migrations" && labels[labelMigrationsCheck] != "true" && target != "" {
@@ -31,8 +31,8 @@ func appVersion(r Result, declared string) string {
 	return strings.TrimPrefix(version, "v")
 }
 
-// all returns the objects and then the objects of the hooks.
-func (r Result) all() []*unstructured.Unstructured {
+// WithHooks returns the objects and then the objects of the hooks.
+func (r Result) WithHooks() []*unstructured.Unstructured {
 	out := slices.Clone(r.Objects)
 	for _, hook := range r.Hooks {
 		out = append(out, hook.Object)

@@ -220,7 +220,7 @@ func TestACopyOfAReleaseSharesNothing(t *testing.T) {
 	}
 	before := listing(t, release)
 	other := release.DeepCopy()
-	for _, u := range other.all() {
+	for _, u := range other.WithHooks() {
 		u.SetName("changed")
 		object.StampRelease(u, object.ReleaseKey{Name: "x", Namespace: "y", Kind: "z"})
 	}
@@ -234,7 +234,7 @@ func TestACopyOfAReleaseSharesNothing(t *testing.T) {
 
 func find(t *testing.T, r Result, kind, name string) *unstructured.Unstructured {
 	t.Helper()
-	for _, u := range r.all() {
+	for _, u := range r.WithHooks() {
 		if u.GetKind() == kind && u.GetName() == name {
 			return u
 		}

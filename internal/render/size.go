@@ -14,7 +14,7 @@ const valueSize = 128
 func (r Result) withinSize(limit int) error {
 	total, largest := 0, 0
 	var name string
-	for _, u := range r.all() {
+	for _, u := range r.WithHooks() {
 		size := sizeOf(u.Object)
 		total += size
 		if size > largest {
@@ -31,7 +31,7 @@ func (r Result) withinSize(limit int) error {
 // Size estimates how many bytes of memory the objects, hooks and texts of a result take.
 func (r Result) Size() int {
 	size := len(r.Notes)
-	for _, u := range r.all() {
+	for _, u := range r.WithHooks() {
 		size += sizeOf(u.Object)
 	}
 	for _, w := range r.Warnings {

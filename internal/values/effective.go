@@ -7,21 +7,14 @@ import (
 // Effective is the merged tree. It is immutable; everything it returns is a copy.
 type Effective struct {
 	layers []Layer
-	root   *entry
-}
-
-// entry is a merged value. A map remembers every layer that has it, a leaf the one layer that set it last.
-type entry struct {
-	table  map[string]*entry // nil for a leaf
-	value  any
-	layers []int // ascending; of a leaf exactly one
+	root   *node
 }
 
 // Merge merges layers, the lowest first, exactly as «helm -f a -f b» merges files: maps merge, a list or scalar
 // replaces, a null replaces and stays in the result, and where a map meets anything else the upper layer wins. The
 // chart's own defaults are no part of it: coalescing before the last layer would bring a nulled default back.
 func Merge(layers ...Layer) Effective {
-	e := Effective{layers: slices.Clone(layers), root: &entry{table: map[string]*entry{}}}
+	e := Effective{layers: slices.Clone(layers), root: &node{table: map[string]*node{}}}
 	for i, layer := range layers {
 		if layer.root != nil && len(layer.root.table) > 0 {
 			e.root.merge(layer.root, i)
@@ -30,7 +23,7 @@ func Merge(layers ...Layer) Effective {
 	return e
 }
 
-func (e *entry) merge(n *node, layer int) {
+func (e *node) merge(n *node, layer int) {
 	e.layers = append(e.layers, layer)
 	for key, upper := range n.table {
 		lower, ok := e.table[key]
@@ -42,10 +35,10 @@ func (e *entry) merge(n *node, layer int) {
 	}
 }
 
-func entryOf(n *node, layer int) *entry {
-	e := &entry{value: n.value, layers: []int{layer}}
+func entryOf(n *node, layer int) *node {
+	e := &node{value: n.value, layers: []int{layer}}
 	if n.table != nil {
-		e.table = make(map[string]*entry, len(n.table))
+		e.table = make(map[string]*node, len(n.table))
 		for key, child := range n.table {
 			e.table[key] = entryOf(child, layer)
 		}
@@ -73,7 +66,7 @@ func (e Effective) Written() map[string]any {
 	return map[string]any{}
 }
 
-func (e Effective) written(at *entry) (any, bool) {
+func (e Effective) written(at *node) (any, bool) {
 	if len(at.table) == 0 {
 		if kind := e.layers[e.leadingLayer(at)].kind; kind != FreeForm && kind != Reference {
 			return nil, false
@@ -94,7 +87,7 @@ func (e Effective) written(at *entry) (any, bool) {
 	return out, out != nil
 }
 
-func (e *entry) plain() any {
+func (e *node) plain() any {
 	if e.table == nil {
 		return normal(e.value)
 	}
@@ -116,18 +109,6 @@ func (e Effective) Lookup(p Path) (any, bool) {
 	}
 	value, ok := Lookup(at.value, tail)
 	return normal(value), ok
-}
-
-// find follows a path as far as there are maps and returns the last entry and what is left of the path.
-func (e *entry) find(p Path) (*entry, Path) {
-	for i, key := range p {
-		child, ok := e.table[key]
-		if !ok {
-			return e, p[i:]
-		}
-		e = child
-	}
-	return e, nil
 }
 
 // Origin returns where the value at a path comes from. Of a leaf it is the layer that set it last; below a list it is
@@ -159,7 +140,7 @@ func (e Effective) SetAnywhere(p Path) bool {
 	return false
 }
 
-func (e Effective) originOf(at *entry, p, tail Path) Origin {
+func (e Effective) originOf(at *node, p, tail Path) Origin {
 	best := e.leadingLayer(at)
 	if best < 0 {
 		return Origin{Kind: ChartDefault, Source: SourceChartDefault}
@@ -170,7 +151,7 @@ func (e Effective) originOf(at *entry, p, tail Path) Origin {
 }
 
 // leadingLayer returns which of the layers that have an entry a person would look at first, or -1 if none has it.
-func (e Effective) leadingLayer(at *entry) int {
+func (e Effective) leadingLayer(at *node) int {
 	best := -1
 	for _, i := range at.layers {
 		if best < 0 || e.layers[i].kind.rank() >= e.layers[best].kind.rank() {
@@ -196,11 +177,11 @@ func (e Effective) Leaves() []Leaf {
 	if e.root != nil {
 		e.collect(e.root, nil, &out)
 	}
-	slices.SortFunc(out, func(a, b Leaf) int { return comparePaths(a.Path, b.Path) })
+	slices.SortFunc(out, func(a, b Leaf) int { return slices.Compare(a.Path, b.Path) })
 	return out
 }
 
-func (e Effective) collect(at *entry, p Path, out *[]Leaf) {
+func (e Effective) collect(at *node, p Path, out *[]Leaf) {
 	if len(at.table) == 0 {
 		if len(p) > 0 {
 			*out = append(*out, Leaf{Path: p, Value: at.plain(), Origin: e.originOf(at, p, nil)})

@@ -16,11 +16,12 @@ type Layer struct {
 	objectKind, objectName string
 }
 
-// node is a value of one layer: a map of nodes, or a leaf. Lists are leaves, since they never merge.
+// node is a value of one layer or of their merge: a map of nodes, or a leaf. Lists are leaves, since they never merge.
 type node struct {
-	table map[string]*node // nil for a leaf
-	value any
-	field string // the structured field, for built layers only
+	table  map[string]*node // nil for a leaf
+	value  any
+	field  string // the structured field, for built layers only
+	layers []int  // in a merged tree, ascending: all that have a map, or the one that set a leaf last
 }
 
 // Tree makes a layer whose fields are the given one followed by the path of the value, such as spec.chart.values.

@@ -46,8 +46,6 @@ func (p Path) child(key string) Path {
 	return out
 }
 
-func comparePaths(a, b Path) int { return slices.Compare(a, b) }
-
 func isIndex(key string) bool {
 	return key != "" && !strings.ContainsFunc(key, func(r rune) bool { return r < '0' || r > '9' })
 }

@@ -105,7 +105,7 @@ func (e Effective) Shadows() []Shadow {
 		out = append(out, s)
 	}
 	slices.SortFunc(out, func(a, b Shadow) int {
-		if c := comparePaths(a.Path, b.Path); c != 0 {
+		if c := slices.Compare(a.Path, b.Path); c != 0 {
 			return c
 		}
 		return cmp.Compare(a.Lower.Field, b.Lower.Field)
@@ -177,7 +177,7 @@ func (e Effective) shadowOf(layer int, at Path, by replacement) (Shadow, bool) {
 	if !s.Lower.userWritten() || (loser.table == nil && upper.table == nil && reflect.DeepEqual(loser.value, upper.value)) {
 		return Shadow{}, false
 	}
-	s.Value = Printable(at, plainNode(upper), s.Upper)
+	s.Value = Printable(at, upper.plain(), s.Upper)
 	if s.Lower.Kind == Derived && loser.table != nil && upper.table == nil {
 		s.Fields = unrelated(loser.fields(nil))
 	}
@@ -218,15 +218,4 @@ func shape(n *node) string {
 		return "a map"
 	}
 	return TypeName(n.value)
-}
-
-func plainNode(n *node) any {
-	if n.table == nil {
-		return n.value
-	}
-	out := make(map[string]any, len(n.table))
-	for key, child := range n.table {
-		out[key] = plainNode(child)
-	}
-	return out
 }

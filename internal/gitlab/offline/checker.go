@@ -117,11 +117,6 @@ func (k *Checker) confirmed(ctx context.Context, release chartcheck.Release, fau
 func outcome(review admit.Review, tools chartcheck.Tools) *lint.Outcome {
 	p := review.Plan
 	return &lint.Outcome{Faults: review.Verdict.Faults, Release: &lint.Release{
-		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Rendered: p.Rendered, Tools: tools,
-		Check: chartcheck.Release{
-			Key: p.Release, Chart: p.Chart, Effective: p.Effective, Capabilities: p.Capabilities.Capabilities,
-			Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
-			Target: objectcheck.Target{VersionAssumed: p.Capabilities.VersionAssumed},
-		},
+		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Rendered: p.Rendered, Tools: tools, Check: p.Check(),
 	}}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // fileFacts reads what a plan refers to from the files of the run. Anything else may be in the cluster, so it is unknown, not
@@ -138,11 +139,7 @@ func (f *fileFacts) holdsSecrets(namespace string) bool {
 
 // hasKey reports whether a Secret has a key, whatever its value is.
 func hasKey(s *repo.Document, key string) bool {
-	for _, field := range []string{"data", "stringData"} {
-		table, _ := s.Object[field].(map[string]any)
-		if _, found := table[key]; found {
-			return true
-		}
-	}
-	return false
+	_, encoded := values.Lookup(s.Object, values.Path{"data", key})
+	_, plain := values.Lookup(s.Object, values.Path{"stringData", key})
+	return encoded || plain
 }

@@ -81,7 +81,7 @@ func (p *Plan) defaults(tools chartcheck.Tools) func() map[string]any {
 
 // checkValues adds the chart's verdict on the effective values.
 func (p *Plan) checkValues(ctx context.Context, tools chartcheck.Tools) error {
-	faults, usable, err := p.release().CheckValues(ctx, tools)
+	faults, usable, err := p.Check().CheckValues(ctx, tools)
 	if err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (p *Plan) render(ctx context.Context, tools chartcheck.Tools) []finding.Fau
 	if !p.complete {
 		return nil
 	}
-	rendered, faults, err := p.release().Render(ctx, tools)
+	rendered, faults, err := p.Check().Render(ctx, tools)
 	faults = p.asWarnings(faults, p.mayResolveRender(err))
 	if err != nil {
 		p.RenderErr = err

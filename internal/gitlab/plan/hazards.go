@@ -55,7 +55,7 @@ func (p *Plan) Hazards(ctx context.Context, tools chartcheck.Tools, applied Appl
 	for i, s := range found {
 		symptoms[i] = s.symptom
 	}
-	for i, path := range p.release().Locate(ctx, tools, symptoms) {
+	for i, path := range p.Check().Locate(ctx, tools, symptoms) {
 		faults[i] = p.placeHazard(found[i].Fault, path)
 	}
 	return faults

@@ -93,8 +93,8 @@ type Plan struct {
 	complete bool
 }
 
-// release is what the chart is checked against.
-func (p *Plan) release() chartcheck.Release {
+// Check is what the chart is checked against.
+func (p *Plan) Check() chartcheck.Release {
 	return chartcheck.Release{
 		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Capabilities: p.Capabilities.Capabilities,
 		Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
@@ -103,7 +103,7 @@ func (p *Plan) release() chartcheck.Release {
 }
 
 // Request returns what the plan renders, so that it can be rendered again with live objects for lookup.
-func (p *Plan) Request() render.Request { return p.release().Request() }
+func (p *Plan) Request() render.Request { return p.Check().Request() }
 
 // Incomplete reports whether values the object needs are not there yet, so that a fault of what is missing may be
 // nobody's fault.

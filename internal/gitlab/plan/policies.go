@@ -33,7 +33,7 @@ func (p *Plan) CheckPolicies(ctx context.Context, tools chartcheck.Tools, object
 		in.Values, _ = tools.Schemas.Complete(p.Chart, p.Effective) // A chart that does not load has said so.
 	}
 	release := enforce.Release{
-		Release: p.release(), Tools: tools, Rendered: p.Rendered, Input: in, Quick: p.Audience != FileOwner,
+		Release: p.Check(), Tools: tools, Rendered: p.Rendered, Input: in, Quick: p.Audience != FileOwner,
 		Undecided: "; not checked until " + p.Resource.missing() + " are known",
 	}
 	if p.Incomplete() {

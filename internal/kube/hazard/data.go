@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
@@ -32,8 +33,8 @@ func Data(u *unstructured.Unstructured) string {
 
 // ScalesVolumesAway reports whether a StatefulSet gets fewer replicas and deletes the claims of those that go.
 func ScalesVolumesAway(before, after *unstructured.Unstructured) bool {
-	from, _ := value(before, "spec", "replicas").(int64)
-	to, set := value(after, "spec", "replicas").(int64)
+	from, _ := values.At(before.Object, "spec", "replicas").(int64)
+	to, set := values.At(after.Object, "spec", "replicas").(int64)
 	return set && to < from && deletesClaims(after, "whenScaled")
 }
 
@@ -58,7 +59,7 @@ func EmptyVolumes(removed, added *unstructured.Unstructured) string {
 // sameApplication compares the first containers, since unrelated workloads share sidecars.
 func sameApplication(a, b *unstructured.Unstructured) bool {
 	first := func(u *unstructured.Unstructured) (name, image string) {
-		if containers := names(value(u, "spec", "template", "spec", "containers"), "name"); len(containers) > 0 {
+		if containers := names(values.At(u.Object, "spec", "template", "spec", "containers"), "name"); len(containers) > 0 {
 			name = containers[0]
 		}
 		image = diff.Images(u)[name]
@@ -80,14 +81,14 @@ func Uses(set, claim *unstructured.Unstructured) bool {
 }
 
 func deletesClaims(u *unstructured.Unstructured, when string) bool {
-	return HasVolumes(u) && value(u, "spec", "persistentVolumeClaimRetentionPolicy", when) == "Delete"
+	return HasVolumes(u) && values.At(u.Object, "spec", "persistentVolumeClaimRetentionPolicy", when) == "Delete"
 }
 
 func claimTemplates(u *unstructured.Unstructured) []string {
 	if !is(u, kindStatefulSet) {
 		return nil
 	}
-	return names(value(u, "spec", "volumeClaimTemplates"), "metadata", "name")
+	return names(values.At(u.Object, "spec", "volumeClaimTemplates"), "metadata", "name")
 }
 
 func names(list any, path ...string) []string {

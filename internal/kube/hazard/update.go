@@ -11,6 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Refusal is a reason why an object cannot be updated. It quotes no value.
@@ -81,12 +82,12 @@ func bound(u *unstructured.Unstructured) *unstructured.Unstructured {
 		return u
 	}
 	u = u.DeepCopy()
-	u.Object["status"] = map[string]any{"phase": "Bound", "capacity": value(u, "spec", "resources", "requests")}
+	u.Object["status"] = map[string]any{"phase": "Bound", "capacity": values.At(u.Object, "spec", "resources", "requests")}
 	return u
 }
 
 func expires(u *unstructured.Unstructured) string {
-	if is(u, "Job.batch") && value(u, "spec", "ttlSecondsAfterFinished") != nil {
+	if is(u, "Job.batch") && values.At(u.Object, "spec", "ttlSecondsAfterFinished") != nil {
 		return "ttlSecondsAfterFinished has deleted it by then"
 	}
 	return ""
@@ -94,15 +95,19 @@ func expires(u *unstructured.Unstructured) string {
 
 // defaultedByCluster finds conflicts with values that the cluster added to the previous manifest.
 func defaultedByCluster(before, after *unstructured.Unstructured, serverSide bool) []Refusal {
-	added := func(path ...string) bool { return value(before, path...) == nil && value(after, path...) != nil }
-	recreates := func(u *unstructured.Unstructured) bool { return value(u, "spec", "strategy", "type") == "Recreate" }
+	added := func(path ...string) bool {
+		return values.At(before.Object, path...) == nil && values.At(after.Object, path...) != nil
+	}
+	recreates := func(u *unstructured.Unstructured) bool {
+		return values.At(u.Object, "spec", "strategy", "type") == "Recreate"
+	}
 	switch {
 	case before.GetUID() != "":
 	case is(after, kindClaim) && added("spec", "storageClassName"):
 		return []Refusal{{Field: "spec.storageClassName", Detail: "field is immutable", Unless: "the claim already got this class by default"}}
 	case is(after, kindClaim) && added("spec", "volumeName"):
 		return []Refusal{{Field: "spec.volumeName", Detail: "field is immutable", Unless: "the claim is already bound to this volume"}}
-	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && value(before, "spec", "strategy", "rollingUpdate") == nil:
+	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
 		return []Refusal{{
 			Field: "spec.strategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
 			Unless: "it is applied client-side",
@@ -140,9 +145,4 @@ func Target(u *unstructured.Unstructured) string {
 
 func is(u *unstructured.Unstructured, groupKind string) bool {
 	return u.GroupVersionKind().GroupKind().String() == groupKind
-}
-
-func value(u *unstructured.Unstructured, path ...string) any {
-	found, _, _ := unstructured.NestedFieldNoCopy(u.Object, path...)
-	return found
 }

@@ -1,6 +1,7 @@
 package object
 
 import (
+	"cmp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,18 +44,7 @@ func rank(kind string) int {
 }
 
 // compareInstall orders two kinds: by rank, and by name among the kinds that are not listed.
-func compareInstall(a, b string) int {
-	ra, rb := rank(a), rank(b)
-	switch {
-	case ra != rb:
-		return ra - rb
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
-}
+func compareInstall(a, b string) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a, b)) }
 
 // SortInstall sorts objects in place into the order they are applied in. Objects of one kind keep the order they came in.
 func SortInstall[T Meta](objects []T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
@@ -132,15 +133,9 @@ func (n *node) destination() string {
 
 func (n *node) ownedBy(kind string) bool { return n.owner != nil && n.owner.id.kind == kind }
 
-func (n *node) value(path ...string) any {
-	found, _, _ := unstructured.NestedFieldNoCopy(n.Object, path...)
-	return found
-}
+func (n *node) value(path ...string) any { return values.At(n.Object, path...) }
 
-func (n *node) text(path ...string) string {
-	text, _ := n.value(path...).(string)
-	return text
-}
+func (n *node) text(path ...string) string { return values.StringAt(n.Object, path...) }
 
 func (n *node) enabled(path ...string) bool {
 	set, _ := n.value(path...).(bool)

@@ -51,7 +51,7 @@ type Finding struct {
 func (r Release) Check(ctx context.Context, policies policy.Set) ([]Finding, error) {
 	var objects []*unstructured.Unstructured
 	if r.Rendered != nil && slices.ContainsFunc(policies.Policies, (*policy.Policy).NeedsObjects) {
-		objects = chartcheck.WithHooks(*r.Rendered)
+		objects = r.Rendered.WithHooks()
 		r.Input.Objects = make([]*unstructured.Unstructured, len(objects))
 		for i, u := range objects {
 			r.Input.Objects[i], _ = apiserver.Default(u)

@@ -61,7 +61,7 @@ func BenchmarkShareOfARun(b *testing.B) {
 			if e.Release == nil || e.Release.Rendered == nil {
 				return fmt.Errorf("%s was not rendered: %v", e.Resource, e.Findings)
 			}
-			for _, u := range chartcheck.WithHooks(*e.Release.Rendered) {
+			for _, u := range e.Release.Rendered.WithHooks() {
 				objects++
 				objectcheck.Check(ctx, u, e.Release.Check.ObjectTarget())
 				objectcheck.Served(u, e.Release.Check.ObjectTarget())

@@ -164,7 +164,7 @@ func likelyRendered(leaves []values.Leaf, baseline *render.Result) []values.Leaf
 // stable returns a digest of a render without the kinds that differ whatever the values are: random Secrets and hashed Jobs.
 func stable(rendered *render.Result) string {
 	var content []any
-	for _, u := range chartcheck.WithHooks(*rendered) {
+	for _, u := range rendered.WithHooks() {
 		if u.GetKind() != "Secret" && u.GetKind() != "Job" {
 			content = append(content, u.Object)
 		}
@@ -204,7 +204,7 @@ func (t trial) compare(name string, path values.Path, refusal error, faults []fi
 
 // dryRun returns the first refusal of a server-side apply. Kinds that the server does not have are left out.
 func (t trial) dryRun(rendered *render.Result) error {
-	for _, u := range chartcheck.WithHooks(*rendered) {
+	for _, u := range rendered.WithHooks() {
 		digest := values.Digest(u.Object)
 		if _, asked := t.answers[digest]; !asked {
 			t.answers[digest] = t.apply(u.DeepCopy())
