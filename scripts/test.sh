@@ -8,7 +8,8 @@ cd "$(dirname "$0")/.."
 export CGO_ENABLED=0
 # scripts/lint.sh runs go vet; a second run here would analyse every dependency again.
 GOFLAGS="$(go env GOFLAGS) -vet=off"
-export GOFLAGS
+# The compiler and the API servers spend much of their time collecting garbage at the default.
+export GOFLAGS GOGC=400
 
 unit() {
   echo "== unit tests"
@@ -23,8 +24,7 @@ envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  # The API servers spend much of their time collecting garbage at the default.
-  GOGC=400 go test -tags bridge -count=1 -p 2 -timeout 45m ./test/envtest/...
+  go test -tags bridge -count=1 -p 2 -timeout 45m ./test/envtest/...
 }
 
 e2e() {

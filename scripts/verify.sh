@@ -2,7 +2,8 @@
 # Fails if a generated file is stale, go.mod is untidy, or a workflow or new code has a lint finding.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-export CGO_ENABLED=0
+# Less garbage collection makes the compiler and the linters faster. The limit is for golangci-lint, which loads every dependency.
+export CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=8GiB
 
 # snapshot prints the id of the work tree's content, using an index of its own.
 snapshot() (
