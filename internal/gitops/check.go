@@ -146,8 +146,8 @@ func variables(effective values.Effective, marked bool) []values.Path {
 }
 
 func undecided(value any, marked bool) bool {
-	return values.AnyScalar(value, nil, func(_ values.Path, scalar any) bool {
-		v, _ := scalar.(string)
+	return values.Any(value, nil, func(_ values.Path, below any) bool {
+		v, _ := below.(string)
 		return encrypted(v) || hasVariable(v) || marked && applicationset.HasMark(v)
 	})
 }

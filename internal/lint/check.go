@@ -88,7 +88,7 @@ func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*
 // belowUnknownValues turns into warnings what the unknown values of an applier or a parent release may resolve. softenGuesses does so
 // below a chart that nothing installs.
 func (e *Entry) belowUnknownValues(faults []finding.Fault) []finding.Fault {
-	if (finding.Verdict{Faults: faults}).Refused() && e.snapshot.MayGetValues(e.Document) {
+	if finding.Refused(faults) && e.snapshot.MayGetValues(e.Document) {
 		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
 	}
 	for above := e.Parent; above != nil && !e.Guessed(); above = above.Parent {

@@ -59,20 +59,12 @@ func complete(schema map[string]any, u *unstructured.Unstructured) map[string]an
 }
 
 // closeObjects removes the keywords of Kubernetes and refuses the fields that an object does not have.
-func closeObjects(node any) {
-	switch node := node.(type) {
-	case map[string]any:
+func closeObjects(schema any) {
+	for _, node := range values.All[map[string]any](schema, nil) {
 		_, free := node["x-kubernetes-preserve-unknown-fields"]
 		if _, typed := node["type"].(string); typed && node["properties"] != nil && !free {
 			node["additionalProperties"] = false
 		}
 		maps.DeleteFunc(node, func(key string, _ any) bool { return strings.HasPrefix(key, "x-kubernetes-") })
-		for _, child := range node {
-			closeObjects(child)
-		}
-	case []any:
-		for _, child := range node {
-			closeObjects(child)
-		}
 	}
 }

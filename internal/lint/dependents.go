@@ -43,7 +43,7 @@ func (f *focus) referable() map[string]bool {
 }
 
 func refersTo(d *repo.Document, names map[string]bool) bool {
-	return len(names) > 0 && values.AnyScalar(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+	return len(names) > 0 && values.Any(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
 		text, _ := leaf.(string)
 		return names[text] && slices.ContainsFunc(at, func(key string) bool {
 			return slices.Contains([]string{"valuesFrom", "substituteFrom", "sourceRef", "chartRef", "versionRef"}, key)
@@ -53,7 +53,7 @@ func refersTo(d *repo.Document, names map[string]bool) bool {
 
 // generatesFrom reports whether a files generator of an ApplicationSet may read one of the names.
 func generatesFrom(d *repo.Document, names []string) bool {
-	return d.GetKind() == "ApplicationSet" && values.AnyScalar(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+	return d.GetKind() == "ApplicationSet" && values.Any(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
 		text, _ := leaf.(string)
 		if text == "" || !slices.Contains(at, "generators") || !slices.Contains(at, "files") {
 			return false

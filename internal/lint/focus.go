@@ -115,7 +115,7 @@ func (f *focus) addWritten(p string, text []byte) {
 		}
 		builds[id] = append(builds[id], d)
 		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) && bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
-		if named || values.AnyScalar(d.Object, nil, func(at values.Path, _ any) bool { return Below(f.name(d.At(at).File), p) }) {
+		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool { return values.IsScalar(v) && Below(f.name(d.At(at).File), p) }) {
 			f.documents[d], traced[id] = true, !isKustomization(p)
 		}
 	}

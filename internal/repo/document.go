@@ -7,6 +7,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
@@ -229,7 +230,7 @@ func (d *Document) items() []*Document {
 		if content["kind"] == nil && content["apiVersion"] == nil && kind != "List" {
 			content["kind"], content["apiVersion"] = strings.TrimSuffix(kind, "List"), version
 		}
-		nested := &Document{File: d.File, text: d.text, offset: d.offset, node: itemNode(d.node, i)}
+		nested := &Document{File: d.File, text: d.text, offset: d.offset, node: build.NodeAt(d.node, "items", strconv.Itoa(i))}
 		nested.Object = content
 		out = append(out, nested.items()...)
 	}

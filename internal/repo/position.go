@@ -80,15 +80,6 @@ func (r *Snapshot) written(d *Document, in values.Source) (Position, bool) {
 	return object.At(append(values.Path{field, key}, values.PathOf(object.Data[key], in.Path)...)), true
 }
 
-func itemNode(list *nodes.Node, i int) *nodes.Node {
-	for k := 0; list != nil && k+1 < len(list.Content); k += 2 {
-		if items := list.Content[k+1]; list.Content[k].Value == "items" && i < len(items.Content) {
-			return items.Content[i]
-		}
-	}
-	return nil
-}
-
 // Duplicates returns a finding for each key that is set again in its map, in the order of the file.
 func (d *Document) Duplicates() []Located {
 	var out []Located

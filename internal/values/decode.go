@@ -77,7 +77,7 @@ func asTree(value any) (map[string]any, error) {
 		return map[string]any{}, nil
 	case map[string]any:
 		switch {
-		case tooDeep(v, NestingLimit):
+		case Any(v, nil, func(at Path, below any) bool { return len(at) >= NestingLimit && !IsScalar(below) }):
 			return nil, &NestingError{Limit: NestingLimit}
 		case keysTooLong(v, PathLimit):
 			return nil, &PathError{}
@@ -86,30 +86,6 @@ func asTree(value any) (map[string]any, error) {
 	default:
 		return nil, &NotMapError{Found: TypeName(v)}
 	}
-}
-
-func tooDeep(value any, levels int) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		if levels == 0 {
-			return true
-		}
-		for _, child := range v {
-			if tooDeep(child, levels-1) {
-				return true
-			}
-		}
-	case []any:
-		if levels == 0 {
-			return true
-		}
-		for _, child := range v {
-			if tooDeep(child, levels-1) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // yamlSyntax keeps the line of a parser's error and its wording only where that is known to quote nothing: a document

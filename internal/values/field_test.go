@@ -32,7 +32,7 @@ func TestAPrintedPathLeadsToItsValue(t *testing.T) {
 			}
 		}
 		var found Path
-		for path := range Strings(tree, nil) {
+		for path := range All[string](tree, nil) {
 			found = slices.Clone(path)
 		}
 		if got := PathOf(tree, found.String()); StringAt(tree, found...) != "leaf" || !slices.Equal(got, found) {

@@ -73,7 +73,7 @@ func FuzzMerge(f *testing.F) {
 			_ = leaf.Text()
 		}
 		for _, s := range e.Shadows() {
-			if problem, remedy := s.Explain(); s.Field() == "" || problem == "" || remedy == "" {
+			if problem, remedy := s.Explain(); s.Origin().Field == "" || problem == "" || remedy == "" {
 				t.Fatalf("the shadow at %s says nothing", s.Path)
 			}
 		}

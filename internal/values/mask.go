@@ -76,7 +76,7 @@ func sensitiveWords() []string {
 // and «[masked]» for texts and numbers under a sensitive key. Booleans, nulls and empty strings give nothing away and
 // are printed.
 func Masked(p Path, value any) string {
-	return shorten(encode(mask(value, sensitivePath(p))))
+	return shorten(encode(mask(value, sensitivePath(p), masked{})))
 }
 
 // Printable is Masked for a value whose origin is known. A value from a Secret is masked whatever its key, and what the
@@ -94,54 +94,38 @@ func Printable(p Path, value any, o Origin) string {
 }
 
 // Concealed returns a value with everything replaced that Masked would not print.
-func Concealed(p Path, value any) any { return concealed(mask(value, sensitivePath(p))) }
-
-func concealed(value any) any {
-	switch v := value.(type) {
-	case masked:
-		return maskText
-	case map[string]any:
-		for key, child := range v {
-			v[key] = concealed(child)
-		}
-	case []any:
-		for i, child := range v {
-			v[i] = concealed(child)
-		}
-	}
-	return value
-}
+func Concealed(p Path, value any) any { return mask(value, sensitivePath(p), maskText) }
 
 func sensitivePath(p Path) bool {
 	return slices.ContainsFunc(p, sensitiveKey)
 }
 
 // mask returns a copy of the value with everything secret in it replaced.
-func mask(value any, hide bool) any {
+func mask(value any, hide bool, with any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		secret := namesSecret(v["name"])
 		for key, child := range v {
-			out[key] = mask(child, hide || sensitiveKey(key) || secret && key == "value")
+			out[key] = mask(child, hide || sensitiveKey(key) || secret && key == "value", with)
 		}
 		return out
 	case []any:
 		out := make([]any, len(v))
 		for i, child := range v {
-			out[i] = mask(child, hide)
+			out[i] = mask(child, hide, with)
 		}
 		return out
 	case nil, bool:
 		return v
 	case string:
 		if hide && v != "" {
-			return masked{}
+			return with
 		}
 		return WithoutCredentials(v)
 	default:
 		if hide {
-			return masked{}
+			return with
 		}
 		return normal(v)
 	}

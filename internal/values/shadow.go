@@ -49,10 +49,7 @@ func (s Shadow) Origin() Origin {
 	return s.Upper
 }
 
-// Field returns the field of Origin.
-func (s Shadow) Field() string { return s.Origin().Field }
-
-// Explain returns what happens to the value, as a predicate of Field, and what to do.
+// Explain returns what happens to the value, as a predicate of the Origin's field, and what to do.
 func (s Shadow) Explain() (problem, remedy string) {
 	switch {
 	case s.Kind == OverrideReplaced:

@@ -154,7 +154,7 @@ func TestShadows(t *testing.T) {
 			var got []seen
 			for _, s := range values.Merge(tc.layers...).Shadows() {
 				problem, remedy := s.Explain()
-				got = append(got, seen{s.Kind, s.Field(), problem + "; " + remedy})
+				got = append(got, seen{s.Kind, s.Origin().Field, problem + "; " + remedy})
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)

@@ -52,36 +52,43 @@ func StringAt(root any, path ...string) string {
 	return text
 }
 
-// AnyScalar reports whether a value that is neither map nor list matches, in no fixed order. The path is valid during the call only.
-func AnyScalar(value any, at Path, matches func(Path, any) bool) bool {
-	switch v := value.(type) {
-	case map[string]any:
-		at = slices.Grow(at, 1)
-		for key, below := range v {
-			if AnyScalar(below, append(at, key), matches) {
-				return true
-			}
+// Any reports whether a value, or one below it, matches. A map comes before its entries, which have no fixed order. The path is valid
+// during the call only.
+func Any(value any, at Path, matches func(Path, any) bool) bool {
+	if matches(at, value) {
+		return true
+	}
+	table, _ := value.(map[string]any)
+	for key, below := range table {
+		if at = slices.Grow(at, 1); Any(below, append(at, key), matches) {
+			return true
 		}
-	case []any:
-		for i, below := range v {
-			if AnyScalar(below, append(at, strconv.Itoa(i)), matches) {
-				return true
-			}
+	}
+	list, _ := value.([]any)
+	for i, below := range list {
+		if at = slices.Grow(at, 1); Any(below, append(at, strconv.Itoa(i)), matches) {
+			return true
 		}
-	default:
-		return matches(at, value)
 	}
 	return false
 }
 
-// Strings yields the strings of a value as AnyScalar visits them.
-func Strings(value any, at Path) iter.Seq2[Path, string] {
-	return func(yield func(Path, string) bool) {
-		AnyScalar(value, slices.Clip(at), func(path Path, scalar any) bool {
-			text, ok := scalar.(string)
-			return ok && !yield(path, text)
+// All yields the values of one type as Any visits them.
+func All[T any](value any, at Path) iter.Seq2[Path, T] {
+	return func(yield func(Path, T) bool) {
+		Any(value, slices.Clip(at), func(path Path, below any) bool {
+			typed, ok := below.(T)
+			return ok && !yield(path, typed)
 		})
 	}
+}
+
+// AnyString reports whether a key, an index or a string of a value matches.
+func AnyString(value any, matches func(string) bool) bool {
+	return Any(value, nil, func(at Path, below any) bool {
+		text, ok := below.(string)
+		return ok && matches(text) || len(at) > 0 && matches(at[len(at)-1])
+	})
 }
 
 // IsScalar reports whether a value is neither a map nor a list.

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // The limits of one schema.
@@ -111,19 +113,9 @@ func knownDialect(named any) bool {
 
 // removeInvalidIDs removes every $id that is no URL. Nothing can refer to it, so nothing is lost.
 func removeInvalidIDs(node any) {
-	switch node := node.(type) {
-	case map[string]any:
-		if id, ok := node["$id"].(string); ok {
-			if _, err := url.Parse(id); err != nil {
-				delete(node, "$id")
-			}
-		}
-		for _, child := range node {
-			removeInvalidIDs(child)
-		}
-	case []any:
-		for _, child := range node {
-			removeInvalidIDs(child)
+	for _, schema := range values.All[map[string]any](node, nil) {
+		if _, err := url.Parse(values.StringAt(schema, "$id")); err != nil {
+			delete(schema, "$id")
 		}
 	}
 }

@@ -3,13 +3,13 @@ package schema
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
 	"net/url"
 	"path"
 	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // kubernetesDocument answers for any URL that ends in _definitions.json, the name under which the schemas of Kubernetes'
@@ -69,7 +69,7 @@ func permissiveDocument(fragments []string) []byte {
 		}
 	}
 	if len(anchors) > 0 {
-		root["$defs"] = merged(root["$defs"], anchors)
+		root = values.MergePatch(root, map[string]any{"$defs": anchors})
 	}
 	text, err := json.Marshal(root)
 	if err != nil {
@@ -87,13 +87,4 @@ func addMaps(root map[string]any, tokens []string) {
 		}
 		root = next
 	}
-}
-
-func merged(into any, more map[string]any) map[string]any {
-	out, ok := into.(map[string]any)
-	if !ok {
-		out = map[string]any{}
-	}
-	maps.Copy(out, more)
-	return out
 }

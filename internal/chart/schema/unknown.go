@@ -204,7 +204,7 @@ func (s *unknownFinder) readsOnlyNames(path values.Path) bool {
 
 // templatesIn returns the texts among values that tpl may evaluate.
 func templatesIn(value any) (found []string) {
-	for _, text := range values.Strings(value, nil) {
+	for _, text := range values.All[string](value, nil) {
 		if strings.Contains(text, "{{") {
 			found = append(found, text)
 		}

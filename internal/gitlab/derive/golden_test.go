@@ -43,7 +43,7 @@ func listing(e values.Effective) string {
 	}
 	for _, s := range e.Shadows() {
 		problem, remedy := s.Explain()
-		fmt.Fprintf(&b, "# warning: %s %s\n", s.Field(), problem+"; "+remedy)
+		fmt.Fprintf(&b, "# warning: %s %s\n", s.Origin().Field, problem+"; "+remedy)
 	}
 	return b.String()
 }

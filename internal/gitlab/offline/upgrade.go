@@ -75,7 +75,7 @@ func (r *upgradeReport) add(e *lint.Entry, found *upgrade) {
 		r.missing = r.missing || slices.ContainsFunc(found.faults, func(f finding.Fault) bool {
 			return f.Code == finding.VersionUnavailable || f.Code == finding.UpgradePathBroken
 		})
-		if (finding.Verdict{Faults: found.faults}).Refused() {
+		if finding.Refused(found.faults) {
 			r.refused = true
 			return
 		}

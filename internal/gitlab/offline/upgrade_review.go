@@ -35,7 +35,7 @@ func (k *Checker) upgrade(ctx context.Context, req lint.Request, from, to string
 	}
 	out := &upgrade{from: core.Status.Version, to: in.Target, faults: in.UpgradeFaults()}
 	switch {
-	case (finding.Verdict{Faults: out.faults}).Refused():
+	case finding.Refused(out.faults):
 		return out, nil
 	case in.Target == "":
 		return nil, fmt.Errorf("the version to upgrade to is not known, set --to: %w", in.VersionErr)

@@ -106,7 +106,7 @@ func (p *Plan) render(ctx context.Context, tools chartcheck.Tools) []finding.Fau
 	return append(faults, releaseFaults(p)...)
 }
 
-func (p *Plan) refused() bool { return finding.Verdict{Faults: p.Faults}.Refused() }
+func (p *Plan) refused() bool { return finding.Refused(p.Faults) }
 
 // factFaults says which facts are missing or unfit. It quotes nothing of their content.
 func factFaults(in Inputs) []finding.Fault {

@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -17,11 +16,7 @@ import (
 func boundaryFaults(p *Plan) []finding.Fault {
 	var out []finding.Fault
 	var written *sources
-	objects := slices.Clone(p.Rendered.Objects)
-	for _, hook := range p.Rendered.Hooks {
-		objects = append(objects, hook.Object)
-	}
-	for _, o := range objects {
+	for _, o := range p.Rendered.WithHooks() {
 		if _, never := object.NeverApplied(o); never {
 			continue
 		}
@@ -59,25 +54,15 @@ func sourcesOf(effective values.Effective) *sources {
 }
 
 func (s *sources) visit(p values.Path, value any) {
-	switch v := value.(type) {
-	case string:
-		note(s.texts, v, p)
-	case []any:
-		for i, item := range v {
-			s.visit(below(p, strconv.Itoa(i)), item)
-		}
-	case map[string]any:
-		metadata, _ := v["metadata"].(map[string]any)
-		if name, named := metadata["name"].(string); named {
-			note(s.objects, fmt.Sprintf("%v/%s", v["kind"], name), p)
-		}
-		for key, child := range v {
-			s.visit(below(p, key), child)
+	for at, text := range values.All[string](value, p) {
+		note(s.texts, text, slices.Clone(at))
+	}
+	for at, v := range values.All[map[string]any](value, p) {
+		if name, named := values.At(v, "metadata", "name").(string); named {
+			note(s.objects, fmt.Sprintf("%v/%s", v["kind"], name), slices.Clone(at))
 		}
 	}
 }
-
-func below(p values.Path, key string) values.Path { return append(slices.Clip(p), key) }
 
 func note(places map[string]values.Path, key string, at values.Path) {
 	if before, known := places[key]; known && !slices.Equal(before, at) {

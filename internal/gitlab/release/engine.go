@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -109,12 +108,8 @@ func (e *Engine) run(owner apply.Owner, token string, retry bool, now time.Time)
 
 // Kinds returns the kinds a release may own, as they are recorded before the first of its objects is applied.
 func (e *Engine) Kinds(release object.ReleaseKey, rendered render.Result) []string {
-	objects := slices.Clone(rendered.Objects)
-	for _, h := range rendered.Hooks {
-		objects = append(objects, h.Object)
-	}
 	engine := apply.Engine{Client: e.Client, Manager: e.Manager}
-	return engine.Kinds(release, objects)
+	return engine.Kinds(release, rendered.WithHooks())
 }
 
 // ApplyObjects applies the objects of a release in their order. An object that fails stops no other; the outcome names all

@@ -24,7 +24,7 @@ func HostValues(e values.Effective) []finding.Fault {
 // hostFaults looks into lists too, such as the sentinels of Redis.
 func hostFaults(e values.Effective, at values.Path, value any) []finding.Fault {
 	var faults []finding.Fault
-	for at, v := range values.Strings(value, at) {
+	for at, v := range values.All[string](value, at) {
 		if text := hostFault(at, v); text != "" {
 			faults = append(faults, finding.Fault{Code: finding.HostInvalid, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(v), Message: text + foundHost(e, at, v)})
 		}

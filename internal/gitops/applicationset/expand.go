@@ -5,13 +5,13 @@
 package applicationset
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxApplications is more than a controller manages; a matrix multiplies what its generators give.
@@ -58,7 +58,7 @@ func Expand(set map[string]any, files Files) Expansion {
 	set = table(replaced(set, strings.NewReplacer(markStart, "[")))
 	spec := table(set["spec"])
 	e := &expansion{renderer: newRenderer(spec), files: files}
-	for i, generator := range list(asRead(spec["generators"])) {
+	for i, generator := range list(values.DeepCopy(spec)["generators"]) { // The copy has float64 numbers, as Argo CD reads them.
 		field := fmt.Sprintf("spec.generators[%d]", i)
 		for _, p := range e.generate(field, table(generator), parameters{}) {
 			if len(e.out.Applications) == maxApplications {
@@ -110,21 +110,13 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 }
 
 // findMissing names the texts whose parameters no generator gives.
-func (e *expansion) findMissing(value any, field string) {
-	switch v := value.(type) {
-	case string:
+func (e *expansion) findMissing(value any, parent string) {
+	for at, v := range values.All[string](value, nil) {
+		field := at.Under(parent)
 		if strings.Contains(v, "<no value>") {
 			e.doubt(field, "has a parameter that no generator gives")
 		} else if field == "spec.template.metadata.name" && strings.Contains(v, "{{") {
 			e.problem(field, "has a parameter that no generator gives: "+v)
-		}
-	case map[string]any:
-		for key, below := range v {
-			e.findMissing(below, field+"."+key)
-		}
-	case []any:
-		for i, below := range v {
-			e.findMissing(below, fmt.Sprintf("%s[%d]", field, i))
 		}
 	}
 }
@@ -176,17 +168,6 @@ func replaced(value any, by *strings.Replacer) any {
 		return out
 	}
 	return value
-}
-
-// asRead returns a value as Argo CD reads it: every number is a float, so that ten million becomes 1e+07 in a text.
-func asRead(value any) any {
-	data, err := json.Marshal(value)
-	if err != nil {
-		return nil
-	}
-	var out any
-	_ = json.Unmarshal(data, &out) // It was written by the line above.
-	return out
 }
 
 func table(value any) map[string]any {

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // parameters are what one Application is rendered with.
@@ -156,23 +158,13 @@ func flattenedElement(element map[string]any) (map[string]any, error) {
 }
 
 // flattened returns nested values by names such as cluster.address, as texts.
-func flattened(values map[string]any) map[string]any {
+func flattened(tree map[string]any) map[string]any {
 	out := map[string]any{}
-	var visit func(name string, value any)
-	visit = func(name string, value any) {
-		switch v := value.(type) {
-		case map[string]any:
-			for key, below := range v {
-				visit(strings.TrimPrefix(name+"."+key, "."), below)
-			}
-		case []any:
-			for i, below := range v {
-				visit(fmt.Sprintf("%s.%d", name, i), below)
-			}
-		default:
-			out[name] = fmt.Sprint(v)
+	values.Any(tree, nil, func(at values.Path, value any) bool {
+		if values.IsScalar(value) {
+			out[strings.Join(at, ".")] = fmt.Sprint(value)
 		}
-	}
-	visit("", values)
+		return false
+	})
 	return out
 }

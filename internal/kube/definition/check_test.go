@@ -264,7 +264,6 @@ func TestOddObjectsNeverPanic(t *testing.T) {
 				t.Errorf("faults: %v", faults)
 			}
 			set.Unknown(c.object)
-			set.Default(c.object)
 		})
 	}
 }

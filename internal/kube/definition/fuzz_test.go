@@ -33,12 +33,6 @@ func FuzzCheck(f *testing.F) {
 		for _, fault := range append(faults, set.Unknown(fresh)...) {
 			sound(t, fault)
 		}
-		if fresh != nil {
-			once := set.Default(fresh)
-			if !reflect.DeepEqual(once, set.Default(once)) {
-				t.Error("defaulting twice changes the object")
-			}
-		}
 	})
 }
 

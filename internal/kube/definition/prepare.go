@@ -26,23 +26,6 @@ const (
 	generatedBase = 58
 )
 
-// Default returns a copy of the object with the defaults of its definition filled in, as the API server stores it.
-// Unknown fields stay. An object the set does not know, or that JSON cannot carry, comes back as it is.
-func (s *Set) Default(u *unstructured.Unstructured) *unstructured.Unstructured {
-	k := s.kindOf(u)
-	if k == nil {
-		return u
-	}
-	object, err := plain(u.Object, 0)
-	if err != nil {
-		return u
-	}
-	content := object.(map[string]any)
-	defaulting.PruneNonNullableNullsWithoutDefaults(content, k.structural)
-	defaulting.Default(content, k.structural)
-	return &unstructured.Unstructured{Object: content}
-}
-
 // prepared is an object in the form the API server validates: unknown fields and senseless nulls dropped, defaults
 // filled in, metadata decoded.
 type prepared struct {
@@ -57,7 +40,7 @@ func (k *kind) prepare(u *unstructured.Unstructured) (prepared, error) {
 	if err != nil {
 		return prepared{}, err
 	}
-	p := prepared{content: wholeNumbers(object).(map[string]any)}
+	p := prepared{content: object.(map[string]any)}
 	p.decodeMetadata(k.namespaced)
 	pruning.Prune(p.content, k.structural, true)
 	defaulting.PruneNonNullableNullsWithoutDefaults(p.content, k.structural)
@@ -168,27 +151,6 @@ func plain(value any, depth int) (any, error) {
 	return plainNumber(value)
 }
 
-// wholeNumbers turns a float without a fraction into the int64 the API server's decoder makes of it, in place. Readers of
-// YAML hand out floats alone, and the CEL rules tell the two apart.
-func wholeNumbers(value any) any {
-	const exact = 1 << 53
-	switch v := value.(type) {
-	case map[string]any:
-		for key, child := range v {
-			v[key] = wholeNumbers(child)
-		}
-	case []any:
-		for i, child := range v {
-			v[i] = wholeNumbers(child)
-		}
-	case float64:
-		if v == math.Trunc(v) && math.Abs(v) <= exact {
-			return int64(v)
-		}
-	}
-	return value
-}
-
 func plainNumber(value any) (any, error) {
 	switch v := value.(type) {
 	case int:
@@ -198,6 +160,10 @@ func plainNumber(value any) (any, error) {
 	case float64:
 		if math.IsNaN(v) || math.IsInf(v, 0) {
 			return nil, errors.New("holds a number that JSON cannot write")
+		}
+		// Readers of YAML return only floats. The API server decodes a whole one as int64, and CEL tells the two apart.
+		if v == math.Trunc(v) && math.Abs(v) <= 1<<53 {
+			return int64(v), nil
 		}
 		return v, nil
 	case json.Number:

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Method is how an object is sent to the API server.
@@ -80,17 +81,7 @@ func (t Target) minor() int {
 // Unresolved reports whether a value holds something that is replaced before it is applied: a variable, an encrypted value,
 // a reference of argocd-vault-plugin, or a parameter that only an ApplicationSet's controller knows.
 func (t Target) Unresolved(value any) bool {
-	switch v := value.(type) {
-	case string:
-		return (!t.Literal && strings.Contains(v, "${")) || strings.Contains(v, "ENC[") || strings.Contains(v, "<path:") || strings.Contains(v, "⟦")
-	case []any:
-		return slices.ContainsFunc(v, t.Unresolved)
-	case map[string]any:
-		for key, child := range v {
-			if t.Unresolved(key) || t.Unresolved(child) {
-				return true
-			}
-		}
-	}
-	return false
+	return values.AnyString(value, func(v string) bool {
+		return !t.Literal && strings.Contains(v, "${") || containsAny(v, "ENC[", "<path:", "⟦")
+	})
 }

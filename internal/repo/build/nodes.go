@@ -59,16 +59,17 @@ func target(n *nodes.Node) *nodes.Node {
 	return n
 }
 
+// NodeAt returns the node at a path, through aliases and merge keys; nil if not found.
+func NodeAt(at *nodes.Node, path ...string) *nodes.Node {
+	for _, key := range path {
+		_, at, _ = child(at, key)
+	}
+	return target(at)
+}
+
 // text returns the string below a map, empty if not found.
 func text(at *nodes.Node, keys ...string) string {
-	for _, key := range keys {
-		_, value, ok := child(at, key)
-		if !ok {
-			return ""
-		}
-		at = target(value)
-	}
-	if at == nil || at.Kind != nodes.ScalarNode {
+	if at = NodeAt(at, keys...); at == nil || at.Kind != nodes.ScalarNode {
 		return ""
 	}
 	return at.Value

@@ -2,7 +2,6 @@ package build
 
 import (
 	"slices"
-	"strconv"
 
 	nodes "go.yaml.in/yaml/v3"
 
@@ -120,34 +119,17 @@ func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
 		return nil, false
 	}
 	first, found := int64(-1), (*origin)(nil)
-	r.visit(value, nil, func(number int64, below values.Path) {
-		if first >= 0 && number > first {
-			return
+	for below, mark := range values.All[string](value, nil) {
+		number, marked := r.marks.find(mark)
+		if !marked || first >= 0 && number > first {
+			continue
 		}
 		o, ok := r.marks.origin(number).ancestor(below)
 		if ok && (o.key == "" || len(path) > 0 && o.key == path[len(path)-1]) {
 			first, found = number, o
 		}
-	})
-	return found, found != nil
-}
-
-// visit calls back for every mark below a value, with the path that leads there.
-func (r *resourceOrigins) visit(value any, path values.Path, found func(int64, values.Path)) {
-	switch v := value.(type) {
-	case string:
-		if number, ok := r.marks.find(v); ok {
-			found(number, path)
-		}
-	case map[string]any:
-		for key, below := range v {
-			r.visit(below, append(slices.Clip(path), key), found)
-		}
-	case []any:
-		for i, below := range v {
-			r.visit(below, append(slices.Clip(path), strconv.Itoa(i)), found)
-		}
 	}
+	return found, found != nil
 }
 
 // written returns the last document that has the whole path, or else the deepest that any has.

@@ -16,7 +16,7 @@ func sortedKeys(m map[string]any) []string { return slices.Sorted(maps.Keys(m)) 
 
 // leaves returns the paths of the strings that match, in order.
 func leaves(value any, matches func(string) bool) (found []values.Path) {
-	for path, text := range values.Strings(value, nil) {
+	for path, text := range values.All[string](value, nil) {
 		if matches(text) {
 			found = append(found, slices.Clone(path))
 		}
@@ -27,19 +27,7 @@ func leaves(value any, matches func(string) bool) (found []values.Path) {
 
 // mentions reports whether a key or a string of an object contains a text.
 func mentions(value any, part string) bool {
-	switch v := value.(type) {
-	case string:
-		return strings.Contains(v, part)
-	case map[string]any:
-		for key, below := range v {
-			if strings.Contains(key, part) || mentions(below, part) {
-				return true
-			}
-		}
-	case []any:
-		return slices.ContainsFunc(v, func(below any) bool { return mentions(below, part) })
-	}
-	return false
+	return values.AnyString(value, func(s string) bool { return strings.Contains(s, part) })
 }
 
 // convert copies a value into another type by way of JSON.
