@@ -22,7 +22,8 @@ func (b *bridge) registerGitLabSecrets(mgr manager.Manager) error {
 	if err != nil {
 		return fmt.Errorf("build a client without a cache: %w", err)
 	}
-	names, err := b.secretNames(mgr)
+	// The manager's own cache cannot tell when any Secret came, changed or went: it sees only those labelled as sources of values.
+	names, err := b.addCache(mgr, "Secret names", cache.Options{DefaultTransform: identityOnly})
 	if err != nil {
 		return err
 	}
@@ -42,23 +43,6 @@ func (b *bridge) registerGitLabSecrets(mgr manager.Manager) error {
 		return fmt.Errorf("add the GitLabSecrets reconciler: %w", err)
 	}
 	return nil
-}
-
-// secretNames is a cache that tells when a Secret came, changed or went, and holds nothing of it but its identity. The
-// manager's own cache cannot tell: it sees only the Secrets whose label lets them be read into values.
-func (b *bridge) secretNames(mgr manager.Manager) (cache.Cache, error) {
-	names, err := cache.New(mgr.GetConfig(), cache.Options{
-		Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(),
-		DefaultNamespaces: namespaces(b.options.Namespaces),
-		DefaultTransform:  identityOnly,
-	})
-	if err != nil {
-		return nil, fmt.Errorf("build the cache of Secret names: %w", err)
-	}
-	if err := mgr.Add(names); err != nil {
-		return nil, fmt.Errorf("add the cache of Secret names: %w", err)
-	}
-	return names, nil
 }
 
 // identityOnly drops what tells more of an object than which one it is, and in which version.

@@ -98,18 +98,20 @@ func (b *bridge) appliedCache(mgr manager.Manager) (cache.Cache, error) {
 	if err != nil {
 		return nil, fmt.Errorf("select applied objects: %w", err)
 	}
-	applied, err := cache.New(mgr.GetConfig(), cache.Options{
-		Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(), DefaultLabelSelector: labelled,
-		DefaultNamespaces: namespaces(b.options.Namespaces),
-		DefaultTransform:  stripManagedFields,
-	})
+	return b.addCache(mgr, "applied objects", cache.Options{DefaultLabelSelector: labelled, DefaultTransform: stripManagedFields})
+}
+
+// addCache starts a further cache of the watched namespaces with the manager.
+func (b *bridge) addCache(mgr manager.Manager, of string, options cache.Options) (cache.Cache, error) {
+	options.Scheme, options.Mapper, options.DefaultNamespaces = mgr.GetScheme(), mgr.GetRESTMapper(), namespaces(b.options.Namespaces)
+	added, err := cache.New(mgr.GetConfig(), options)
+	if err == nil {
+		err = mgr.Add(added)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("build the cache of applied objects: %w", err)
+		return nil, fmt.Errorf("add the cache of %s: %w", of, err)
 	}
-	if err := mgr.Add(applied); err != nil {
-		return nil, fmt.Errorf("add the cache of applied objects: %w", err)
-	}
-	return applied, nil
+	return added, nil
 }
 
 // stripManagedFields drops what makes up most of an object's metadata, where no pass reads it.

@@ -15,6 +15,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -97,16 +98,8 @@ func (c *Charts) Chart(_ context.Context, w chart.Query) (*chart.Chart, error) {
 
 // Start follows the releases until ctx ends.
 func (c *Charts) Start(ctx context.Context) error {
-	ticker := time.NewTicker(followInterval)
-	defer ticker.Stop()
-	for {
-		c.follow(ctx)
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
-	}
+	wait.NonSlidingUntilWithContext(ctx, c.follow, followInterval)
+	return nil
 }
 
 // NeedLeaderElection says that every replica has charts: all of them serve webhooks.
