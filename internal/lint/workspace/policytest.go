@@ -65,7 +65,7 @@ func (w *Workspace) TestPolicies(ctx context.Context, paths []string, done func(
 	}
 	found := false
 	for _, d := range in.Documents {
-		if d.Problem != nil && d.Problem.Severity == finding.Error {
+		if d.Problem != nil && d.Problem.Severity == finding.Error && d.Object == nil && d.FailedBuild == "" {
 			return unreadable(d) // It may hold tests.
 		}
 		if repo.GroupOf(d.GetAPIVersion()) != groupPolicyTest {
