@@ -43,8 +43,7 @@ spec: {project: default, destination: {name: in-cluster, namespace: web}, ` + so
 	return u
 }
 
-// chartWith is a source with the chart and some values. The version is not that of the HelmReleases, whose chart a spec expects to be missing
-// at first.
+// chartWith is a source with the chart and some values.
 func chartWith(values string) string {
 	return `{repoURL: "` + repository.URL + `", chart: web, targetRevision: 1.0.0, helm: {valuesObject: ` + values + `}}`
 }

@@ -98,21 +98,36 @@ var _ = BeforeSuite(func(ctx SpecContext) {
 	}, patience, poll).Should(Succeed())
 })
 
-// namespace makes one with a value of the label of the gate.
+// namespace makes one with a value of the gate label and a HelmRepository, and waits until the webhook's cache has both.
 func namespace(ctx SpecContext, gate string) string {
 	GinkgoHelper()
-	name := w.Namespace(ctx, GinkgoTB())
-	n := &corev1.Namespace{}
-	Expect(w.Live.Get(ctx, client.ObjectKey{Name: name}, n)).To(Succeed())
-	n.Labels[admission.LabelGate] = gate
-	Expect(w.Live.Update(ctx, n)).To(Succeed())
+	n := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "spec-", Labels: map[string]string{admission.LabelGate: gate}}}
+	Expect(w.Live.Create(ctx, n)).To(Succeed())
+	name := n.Name
 	source := read(`apiVersion: source.toolkit.fluxcd.io/v1
 kind: HelmRepository
 metadata: {name: acme}
 spec: {interval: 10m, url: ` + repository.URL + `}`)
 	source.SetNamespace(name)
 	Expect(w.Live.Create(ctx, source)).To(Succeed())
+	answer := ContainElement(ContainSubstring("is not downloaded yet"))
+	if gate == admission.GateOff {
+		answer = BeEmpty()
+	}
+	c, heard := listening()
+	Eventually(func() (warnings, error) {
+		*heard = nil
+		err := c.Create(ctx, atVersion("9.x", release(name, "probe", "1")), client.DryRunAll)
+		return *heard, err
+	}, patience, poll).Should(answer)
 	return name
+}
+
+// atVersion makes a HelmRelease ask for another range of versions.
+func atVersion(version string, u *unstructured.Unstructured) *unstructured.Unstructured {
+	GinkgoHelper()
+	Expect(unstructured.SetNestedField(u.Object, version, "spec", "chart", "spec", "version")).To(Succeed())
+	return u
 }
 
 // release is a HelmRelease of the chart with some replicas.
@@ -139,11 +154,15 @@ func read(text string) *unstructured.Unstructured {
 var _ = Describe("A HelmRelease with a wrong value", func() {
 	It("is refused at its field where the namespace asks for it, once its chart is there", func(ctx SpecContext) {
 		enforced, warned, off := namespace(ctx, admission.GateEnforce), namespace(ctx, ""), namespace(ctx, admission.GateOff)
+		// The specs share one manager and run in any order. No other asks for this range, so its chart is missing at first.
+		fresh := func(namespace, name, replicas string) *unstructured.Unstructured {
+			return atVersion("~1.0", release(namespace, name, replicas))
+		}
 		By("passing as long as the chart is not there: what does not exist yet is never a reason to refuse")
-		Expect(w.Live.Create(ctx, release(enforced, "first", "many"))).To(Succeed())
+		Expect(w.Live.Create(ctx, fresh(enforced, "first", "many"))).To(Succeed())
 		var refusal error
 		Eventually(func() error {
-			refusal = w.Live.Create(ctx, release(enforced, "second", "many"), client.DryRunAll)
+			refusal = w.Live.Create(ctx, fresh(enforced, "second", "many"), client.DryRunAll)
 			return refusal
 		}, patience, poll).ShouldNot(Succeed())
 		Expect(apierrors.IsInvalid(refusal)).To(BeTrue(), refusal.Error())
@@ -153,12 +172,12 @@ var _ = Describe("A HelmRelease with a wrong value", func() {
 		))
 
 		By("leaving right releases and other namespaces alone")
-		Expect(w.Live.Create(ctx, release(enforced, "right", "2"))).To(Succeed())
-		Expect(w.Live.Create(ctx, release(warned, "web", "many"))).To(Succeed())
-		Expect(w.Live.Create(ctx, release(off, "web", "many"))).To(Succeed())
+		Expect(w.Live.Create(ctx, fresh(enforced, "right", "2"))).To(Succeed())
+		Expect(w.Live.Create(ctx, fresh(warned, "web", "many"))).To(Succeed())
+		Expect(w.Live.Create(ctx, fresh(off, "web", "many"))).To(Succeed())
 
 		By("letting a stored release be changed that has the fault already")
-		stored := release(enforced, "first", "many")
+		stored := fresh(enforced, "first", "many")
 		Expect(w.Live.Get(ctx, client.ObjectKeyFromObject(stored), stored)).To(Succeed())
 		Expect(unstructured.SetNestedField(stored.Object, "5m", "spec", "interval")).To(Succeed())
 		Expect(w.Live.Update(ctx, stored)).To(Succeed())
