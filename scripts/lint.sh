@@ -3,7 +3,8 @@
 # Older files are left out, also where they were moved.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-export CGO_ENABLED=0
+# A cache shared with another checkout replays findings under its paths, and they would not count as findings in new files.
+export CGO_ENABLED=0 GOLANGCI_LINT_CACHE=$PWD/.cache/lint
 baseline=67f62d7
 tags=bridge,e2e
 
