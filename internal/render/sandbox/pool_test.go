@@ -77,7 +77,7 @@ func TestNothingATemplateDoesTakesTheParentDown(t *testing.T) {
 		"a text of a gigabyte":                  {`{{ repeat 1000000000 "x" }}`, render.Limit},
 		"a text that doubles again and again":   {`{{ $x := "x" }}{{ range until 40 }}{{ $x = print $x $x }}{{ end }}`, render.Limit},
 		"an include of itself":                  {`{{ define "a" }}{{ include "a" . }}{{ end }}{{ include "a" . }}`, render.Template},
-		"two includes of each other":            {`{{ define "a" }}{{ include "b" . }}{{ end }}{{ define "b" }}{{ include "a" . }}{{ end }}{{ include "a" . }}`, render.Limit},
+		"two includes of each other":            {`{{ define "a" }}{{ include "b" . }}{{ end }}{{ define "b" }}{{ include "a" . }}{{ end }}{{ include "a" . }}`, render.Template},
 		"a template call of itself":             {`{{ define "a" }}{{ template "a" . }}{{ end }}{{ template "a" . }}`, render.Limit},
 		"a tpl of itself":                       {`{{ tpl .Values.self . }}`, render.Template},
 		"a string that no function bounds":      {`{{ $x := repeat 50000000 "x" }}{{ range until 40 }}{{ $x = b64enc $x }}{{ end }}`, render.Limit},

@@ -81,8 +81,9 @@ type run struct {
 	out       Output
 	// held is the size of the finished files and of all open buffers.
 	held int
-	// depth counts the open calls of each named template.
+	// depth counts the open calls of each named template, and calls those of all.
 	depth map[string]int
+	calls int
 	// lookedUp says that the current file called lookup.
 	lookedUp bool
 }
@@ -128,6 +129,9 @@ func (r *run) all(files []file, scopes map[string]any) error {
 // maxDepth is how deep a named template may call itself, as in Helm.
 const maxDepth = 1000
 
+// maxFrames is how many of the outer calls an error names. Each copies the text of the next, so a whole chain takes quadratic memory.
+const maxFrames = 32
+
 func (r *run) execute(t *template.Template, data any) (string, error) {
 	if r.depth[t.Name()] > maxDepth {
 		return "", fmt.Errorf("rendering template has a nested reference name: %s", t.Name())
@@ -137,9 +141,14 @@ func (r *run) execute(t *template.Template, data any) (string, error) {
 	}
 	out := buffer{run: r}
 	r.depth[t.Name()]++
+	r.calls++
 	err := t.Execute(&out, data)
+	r.calls--
 	r.depth[t.Name()]--
 	r.held -= out.text.Len()
+	if inner, ok := errors.AsType[template.ExecError](errors.Unwrap(err)); ok && r.calls >= maxFrames {
+		err = inner
+	}
 	return out.text.String(), err
 }
 
