@@ -21,6 +21,7 @@ const (
 	rolePanic   = "panic-worker"
 	roleMute    = "mute-worker"
 	roleTalk    = "talking-worker"
+	roleFull    = "full-worker"
 	roleStill   = "stillborn-worker"
 )
 
@@ -57,6 +58,11 @@ func play(role string) int {
 		_ = writeFrame(os.Stdout, answer{NeedChart: true})
 		_ = readFrame(os.Stdin, &question{})
 		_ = writeFrame(os.Stdout, answer{NeedChart: true})
+	case roleFull:
+		_ = replyTo(render.Result{}, nil).send(os.Stdout)
+		_ = readFrame(os.Stdin, &question{})
+		fmt.Fprintln(os.Stderr, "fatal error: runtime: cannot allocate memory")
+		return 2
 	case rolePanic:
 		panic("the worker broke")
 	}

@@ -59,11 +59,24 @@ func (w *worker) end() {
 	}
 }
 
-// render puts a question to the process within the limits of the pool. The error is errSpent where the processor time was
-// not enough. The process is gone when it failed to answer.
+// render puts a question to the process within the limits of the pool. An earlier render, possibly another tenant's, can leave
+// the process at its memory limit, so running out of memory counts only in a new process.
 func (w *worker) render(ctx context.Context, config Config, q question, withChart func() question) (render.Result, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, config.Timeout, ErrTimeout)
 	defer cancel()
+	used := w.chart != ""
+	rendered, err := w.renderOnce(ctx, config, q, withChart)
+	if death, died := errors.AsType[*DeathError](err); !used || !died || !death.lacksMemory(config.MemoryLimit) {
+		return rendered, err
+	}
+	if err := w.start(config); err != nil {
+		return render.Result{}, &render.Error{Kind: render.Internal, Text: "no render process can be started", Cause: err}
+	}
+	return w.renderOnce(ctx, config, q, withChart)
+}
+
+// renderOnce returns errSpent where the processor time was not enough. The process is gone when it failed to answer.
+func (w *worker) renderOnce(ctx context.Context, config Config, q question, withChart func() question) (render.Result, error) {
 	ctx, stop := w.process.withProcessorTime(ctx, config.ProcessorTime)
 	defer stop()
 	rendered, err := w.process.ask(ctx, q, withChart)
