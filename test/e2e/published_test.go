@@ -47,8 +47,9 @@ var _ = Describe("The published charts of GitLab", func() {
 		Expect(ready(ctx, ns).Status.Version).To(Equal(first))
 
 		Expect(cluster.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
+		patch := client.MergeFrom(core.DeepCopy())
 		core.Spec.Version.Version = last
-		Expect(cluster.Update(ctx, core)).To(Succeed())
+		Expect(cluster.Patch(ctx, core, patch)).To(Succeed())
 		applied := []string{first}
 		Eventually(func() string {
 			_, runs := at(ctx, ns)

@@ -57,8 +57,9 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 	await(t, core, func() bool {
 		return installed.Live.Get(ctx, client.ObjectKeyFromObject(core), core) == nil && core.Status.Version == "10.5.0"
 	})
+	patch := client.MergeFrom(core.DeepCopy())
 	core.Spec.Chart = &v2alpha1.Chart{Values: build.Values(`{"global":{"hosts":{"https":"perhaps"}}}`)}
-	if err := installed.Live.Update(ctx, core); err == nil || !strings.Contains(err.Error(), "spec.chart.values.global.hosts.https") {
+	if err := installed.Live.Patch(ctx, core, patch); err == nil || !strings.Contains(err.Error(), "spec.chart.values.global.hosts.https") {
 		t.Errorf("values that the pulled chart refuses: %v", err)
 	}
 }

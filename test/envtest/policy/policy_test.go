@@ -63,23 +63,14 @@ var _ = Describe("A policy", func() {
 		known(ctx, "later")
 		change := func(change func(*v2alpha1.GitLabCore)) error {
 			core := &v2alpha1.GitLabCore{}
-			Eventually(func() error {
-				if err := w.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "gitlab"}, core); err != nil {
-					return err
-				}
-				change(core)
-				if err := w.Live.Update(ctx, core); !apierrors.IsConflict(err) {
-					return nil
-				}
-				return errors.New("conflict")
-			}, patience, poll).Should(Succeed())
-			return w.Live.Update(ctx, core, client.DryRunAll)
+			Expect(w.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "gitlab"}, core)).To(Succeed())
+			patch := client.MergeFrom(core.DeepCopy())
+			change(core)
+			return w.Live.Patch(ctx, core, patch)
 		}
 		Expect(change(func(c *v2alpha1.GitLabCore) { c.Spec.Edition = "ce" })).To(Succeed())
-		worse := &v2alpha1.GitLabCore{}
-		Expect(w.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "gitlab"}, worse)).To(Succeed())
-		worse.Spec.Chart = instance(namespace, "0").Spec.Chart
-		Expect(causes(w.Live.Update(ctx, worse, client.DryRunAll))).To(ContainElement(ContainSubstring("found 0, ReleasePolicy later")))
+		worse := change(func(c *v2alpha1.GitLabCore) { c.Spec.Chart = instance(namespace, "0").Spec.Chart })
+		Expect(causes(worse)).To(ContainElement(ContainSubstring("found 0, ReleasePolicy later")))
 	})
 
 	It("tells who may not read a ConfigMap its message, and nothing of the value", func(ctx context.Context) {

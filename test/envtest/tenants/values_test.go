@@ -79,9 +79,10 @@ var _ = Describe("Values that cost more than they weigh", func() {
 		Expect(t.create(ctx, t.instance("first", "{}"))).To(Succeed())
 		judged := And(Satisfy(apierrors.IsInvalid), MatchError(ContainSubstring(string(finding.SchemaViolation)))) // Without an answer in time it is another error.
 		Expect(t.Create(ctx, t.instance("unknown", unknownKeys(0)))).To(judged)
-		core := t.instance("first", unknownKeys(1))
+		core := t.instance("first", "{}")
 		Expect(t.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
+		patch := client.MergeFrom(core.DeepCopy())
 		core.Spec = t.instance("first", unknownKeys(1)).Spec
-		Expect(t.Update(ctx, core)).To(judged)
+		Expect(t.Patch(ctx, core, patch)).To(judged)
 	})
 })
