@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"helm.sh/helm/v3/pkg/helmpath"
@@ -28,8 +29,8 @@ func puller(options cli.PullOptions) replay.Puller {
 	}
 	return once.New(once.Options{
 		Folder: folder, Offline: options.Offline, AllowHTTP: options.PlainHTTP, Logf: options.Logf, Limits: chart.DefaultLimits(),
-		Repositories: settings.Repositories,
-		Keychain:     &once.Logins{HelmFile: helmFile("HELM_REGISTRY_CONFIG", "registry/config.json"), Docker: authn.DefaultKeychain, Logf: options.Logf},
+		Repositories: settings.Repositories, Now: time.Now,
+		Keychain: &once.Logins{HelmFile: helmFile("HELM_REGISTRY_CONFIG", "registry/config.json"), Docker: authn.DefaultKeychain, Logf: options.Logf},
 	})
 }
 

@@ -51,7 +51,8 @@ func (s *Shelf) look(ctx context.Context) {
 	changed := s.lookAtFolder(ctx)
 	keyring := s.options.Keyring.state()
 	s.mu.Lock()
-	if s.cache.prune(s.options.Now(), s.options.CacheTTL) {
+	now, ttl := s.options.Now(), s.options.CacheTTL
+	if s.cache.Prune(func(_ string, used time.Time) bool { return ttl > 0 && now.Sub(used) >= ttl }) {
 		s.merge()
 		changed = true
 	}
@@ -181,23 +182,18 @@ func (s *Shelf) pull(ctx context.Context, key string) {
 	s.mu.Lock()
 	entry, listed := s.index.Find(key)
 	s.mu.Unlock()
-	var opened *chart.Chart
-	var size int64
 	err := ErrMissing
 	if listed {
-		opened, size, err = s.download(ctx, entry)
+		err = s.download(ctx, entry)
 	}
 	if ctx.Err() != nil {
 		return
 	}
 	s.mu.Lock()
-	now := s.options.Now()
 	if err != nil {
-		*s.pulls[key] = attempt{err: err, next: now.Add(pullPause)}
+		*s.pulls[key] = attempt{err: err, next: s.options.Now().Add(pullPause)}
 	} else {
 		delete(s.pulls, key)
-		s.cache.held[key] = &cached{chart: opened, size: size, used: now}
-		s.cache.prune(now, s.options.CacheTTL)
 		s.merge()
 	}
 	s.mu.Unlock()
@@ -210,22 +206,22 @@ func (s *Shelf) pull(ctx context.Context, key string) {
 	s.tell()
 }
 
-func (s *Shelf) download(ctx context.Context, entry Entry) (*chart.Chart, int64, error) {
+func (s *Shelf) download(ctx context.Context, entry Entry) error {
 	var signature []byte
 	if s.options.Keyring != nil {
 		// Without a key or a signature no archive is worth its download.
 		if _, err := s.options.Keyring.keys(); err != nil {
-			return nil, 0, err
+			return err
 		}
 		var err error
 		if signature, err = s.options.Repository.Provenance(ctx, entry); err != nil {
-			return nil, 0, err
+			return err
 		}
 	}
 	packed, err := s.options.Repository.Archive(ctx, entry)
 	if err != nil {
-		return nil, 0, err
+		return err
 	}
-	opened, err := s.cache.write(entry.Ref, packed, signature)
-	return opened, int64(len(packed)), err
+	_, err = s.cache.Put(entry.Ref.Version, packed, signature)
+	return err
 }

@@ -1,160 +1,200 @@
 package pull
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 )
 
-const (
-	// maxCached and maxCachedBytes bound the cache. A resource may ask for any version that is listed.
-	maxCached      = 20
-	maxCachedBytes = 512 << 20
-	// unfinished starts the name of what is being written.
-	unfinished = ".pull-"
-)
+// unfinished starts the name of a file that is being written.
+const unfinished = ".pull-"
 
-// cache is a folder of pulled charts, each <name>-<version>.tgz with its signature beside it. They are held in memory as
-// well, so a file is read once, and checked then. The caller serializes the calls, all but write.
-type cache struct {
-	folder string
-	// keyring checks what is read; nil accepts charts without a signature.
-	keyring *Keyring
-	held    map[string]*cached // by chart.VersionKey
+// ErrFull says that a Cache with KeepOld has no room for another chart.
+var ErrFull = errors.New("the chart cache is full")
+
+// Cache keeps downloaded charts in memory, and their archives in a folder that processes may share. It is safe for concurrent use.
+type Cache struct {
+	// Folder has an archive for each key; empty keeps none.
+	Folder string
+	// Chart names the only chart in the cache, and keys are its versions. Without it, the key of an archive is its SHA-256.
+	Chart string
+	// Keyring verifies each archive when it is stored or read from the folder; nil accepts unsigned ones.
+	Keyring *Keyring
+	// Limits bound one archive.
+	Limits chart.Limits
+	// MaxCharts and MaxBytes bound the cache. The least recently used charts make room, unless KeepOld refuses the new one instead.
+	MaxCharts int
+	MaxBytes  int64
+	KeepOld   bool
+	// Now is the clock.
+	Now func() time.Time
+
+	mu   sync.Mutex
+	held map[string]cached
 }
 
+// cached is an entry. Its chart is nil until the archive is read from the folder.
 type cached struct {
 	chart *chart.Chart
 	size  int64
 	used  time.Time
 }
 
-// openCache reads what an earlier process left. What is not good any more is removed, and is then pulled again.
-func openCache(folder string, keyring *Keyring, now time.Time) (*cache, []chart.Problem) {
-	c := &cache{folder: folder, keyring: keyring, held: map[string]*cached{}}
-	entries, err := os.ReadDir(folder)
-	if err != nil {
-		return c, nil // It is made by the first write.
+// lock returns the unlock function. The first call lists what earlier processes left in the folder.
+func (c *Cache) lock() func() {
+	c.mu.Lock()
+	if c.held != nil {
+		return c.mu.Unlock
 	}
-	var problems []chart.Problem
+	c.held = map[string]cached{}
+	entries, _ := os.ReadDir(c.Folder) // The first write creates it.
 	for _, entry := range entries {
-		name := entry.Name()
-		if strings.HasPrefix(name, unfinished) {
-			_ = os.RemoveAll(filepath.Join(folder, name))
+		key := strings.TrimPrefix(strings.TrimSuffix(entry.Name(), ".tgz"), c.Chart+"-")
+		switch info, err := entry.Info(); {
+		case err != nil:
+		case entry.Name() == filepath.Base(c.file(key)):
+			c.held[key] = cached{size: info.Size(), used: info.ModTime()}
+		case strings.HasPrefix(entry.Name(), unfinished) && c.Now().Sub(info.ModTime()) > time.Minute: // Its writer was killed.
+			_ = os.RemoveAll(filepath.Join(c.Folder, entry.Name()))
 		}
-		version, ours := strings.CutPrefix(strings.TrimSuffix(name, ".tgz"), PulledChart+"-")
-		if !ours || filepath.Ext(name) != ".tgz" {
-			continue
-		}
-		ref := chart.Ref{Name: PulledChart, Version: version}
-		opened, size, err := c.read(folder, ref)
-		if err != nil {
-			problems = append(problems, chart.Problem{Entry: name, Sentence: err.Error(), Cause: err})
-			c.remove(ref)
-			continue
-		}
-		c.held[chart.VersionKey(version)] = &cached{chart: opened, size: size, used: now}
 	}
-	return c, problems
+	return c.mu.Unlock
 }
 
-// fileName is how Helm names the archive of a chart. Signatures are for that name.
-func fileName(ref chart.Ref) string { return ref.Name + "-" + ref.Version + ".tgz" }
+// file returns the path of an archive. That of a version has Helm's name for it, which its signature covers.
+func (c *Cache) file(key string) string {
+	if c.Chart != "" {
+		key = c.Chart + "-" + key
+	}
+	return filepath.Join(c.Folder, key+".tgz")
+}
 
-// read opens the archive of a chart in a folder, from the very bytes that were checked.
-func (c *cache) read(folder string, ref chart.Ref) (*chart.Chart, int64, error) {
-	file := filepath.Join(folder, fileName(ref))
-	var packed []byte
+// Get returns a chart and counts that as a use. An archive that fails its check is removed. The error is chart.ErrNotCached for an unknown key.
+func (c *Cache) Get(key string) (*chart.Chart, error) {
+	unlock := c.lock()
+	entry, ok := c.held[key]
+	if ok {
+		entry.used = c.Now()
+		c.held[key] = entry
+	}
+	unlock()
+	if !ok {
+		return nil, chart.ErrNotCached
+	} else if entry.chart != nil {
+		return entry.chart, nil
+	}
+	_ = os.Chtimes(c.file(key), entry.used, entry.used)
+	packed, _ := os.ReadFile(c.file(key)) // A failure shows as an archive that cannot be opened.
+	return c.open(key, packed)
+}
+
+// Put checks an archive, with its signature if there is one, and stores it.
+func (c *Cache) Put(key string, packed, signature []byte) (*chart.Chart, error) {
+	c.lock()() // The folder is listed before anything is written to it.
 	var err error
-	if c.keyring != nil {
-		packed, err = c.keyring.Verify(file)
-	} else {
-		packed, err = os.ReadFile(file)
+	if c.Folder != "" && signature != nil {
+		err = WriteFile(c.file(key)+provenanceSuffix, signature)
 	}
-	if err != nil {
-		return nil, 0, err //nolint:wrapcheck // the caller names the chart
+	if c.Folder != "" && err == nil {
+		err = WriteFile(c.file(key), packed)
 	}
-	opened, err := chart.FromArchive(packed, chart.DefaultLimits())
-	if err != nil {
-		return nil, 0, fmt.Errorf("the archive cannot be used: %w", err)
-	}
-	if opened.Ref != ref {
-		return nil, 0, fmt.Errorf("%w: the archive holds %s", ErrOtherChart, opened.Ref)
-	}
-	return opened, int64(len(packed)), nil
-}
-
-// write puts an archive and its signature into the folder, once they are checked. The archive comes last and in one step.
-func (c *cache) write(ref chart.Ref, packed, signature []byte) (*chart.Chart, error) {
-	if err := os.MkdirAll(c.folder, 0o700); err != nil {
-		return nil, fmt.Errorf("make the folder of DYNAMIC_CHART_CACHE_DIRECTORY: %w", err)
-	}
-	fresh, err := os.MkdirTemp(c.folder, unfinished)
-	if err != nil {
-		return nil, fmt.Errorf("write to the folder of DYNAMIC_CHART_CACHE_DIRECTORY: %w", err)
-	}
-	defer func() { _ = os.RemoveAll(fresh) }()
-	name := fileName(ref)
-	if err := os.WriteFile(filepath.Join(fresh, name), packed, 0o600); err != nil {
-		return nil, fmt.Errorf("write the archive: %w", err)
-	}
-	if signature != nil {
-		if err := os.WriteFile(filepath.Join(fresh, name+provenanceSuffix), signature, 0o600); err != nil {
-			return nil, fmt.Errorf("write the signature: %w", err)
-		}
-	}
-	opened, _, err := c.read(fresh, ref)
-	if err != nil {
+	if err != nil && c.Keyring != nil { // Helm verifies files. Without a keyring, memory will do.
 		return nil, err
 	}
-	if signature != nil {
-		if err := os.Rename(filepath.Join(fresh, name+provenanceSuffix), filepath.Join(c.folder, name+provenanceSuffix)); err != nil {
-			return nil, fmt.Errorf("put the signature in place: %w", err)
-		}
-	}
-	if err := os.Rename(filepath.Join(fresh, name), filepath.Join(c.folder, name)); err != nil {
-		return nil, fmt.Errorf("put the archive in place: %w", err)
-	}
-	return opened, nil
+	return c.open(key, packed)
 }
 
-func (c *cache) remove(ref chart.Ref) {
-	file := filepath.Join(c.folder, fileName(ref))
-	_ = os.Remove(file)
-	_ = os.Remove(file + provenanceSuffix)
-}
-
-// prune removes the charts that were not used for a while, and beyond the bounds of the cache those whose last use is the
-// longest ago. A ttl of 0 keeps all that fit. It reports whether any went.
-func (c *cache) prune(now time.Time, ttl time.Duration) bool {
-	gone := false
-	for key, held := range c.held {
-		if ttl > 0 && now.Sub(held.used) >= ttl {
+// open checks that an archive is what its key says, and adds the chart.
+func (c *Cache) open(key string, packed []byte) (opened *chart.Chart, err error) {
+	defer func() {
+		if err != nil {
+			defer c.lock()()
 			c.drop(key)
-			gone = true
+		}
+	}()
+	if c.Keyring != nil {
+		if packed, err = c.Keyring.Verify(c.file(key)); err != nil {
+			return nil, err
 		}
 	}
+	if opened, err = chart.FromArchive(packed, c.Limits); err != nil {
+		return nil, fmt.Errorf("the archive cannot be used: %w", err)
+	}
+	if c.Chart != "" && opened.Ref != (chart.Ref{Name: c.Chart, Version: key}) || c.Chart == "" && Digest(packed) != key {
+		return nil, fmt.Errorf("%w: the archive holds %s", ErrOtherChart, opened.Ref)
+	}
+	return opened, c.Add(key, opened, int64(len(packed)))
+}
+
+// Add keeps a chart in memory, in place of the one that has its key. The error is ErrFull.
+func (c *Cache) Add(key string, opened *chart.Chart, size int64) error {
+	defer c.lock()()
+	delete(c.held, key)
 	for {
-		oldest, bytes := "", int64(0)
-		for key, held := range c.held {
-			bytes += held.size
-			if oldest == "" || held.used.Before(c.held[oldest].used) {
-				oldest = key
+		oldest, total := "", size
+		for other, entry := range c.held {
+			if total += entry.size; oldest == "" || entry.used.Before(c.held[oldest].used) {
+				oldest = other
 			}
 		}
-		if len(c.held) <= maxCached && bytes <= maxCachedBytes {
-			return gone
+		if len(c.held) < c.MaxCharts && total <= c.MaxBytes {
+			c.held[key] = cached{chart: opened, size: size, used: c.Now()}
+			return nil
+		} else if c.KeepOld || oldest == "" {
+			return ErrFull
 		}
 		c.drop(oldest)
-		gone = true
 	}
 }
 
-func (c *cache) drop(key string) {
-	c.remove(c.held[key].chart.Ref)
-	delete(c.held, key)
+// Charts returns the charts by key, without counting that as a use. One that Get has not read from the folder yet is nil.
+func (c *Cache) Charts() map[string]*chart.Chart {
+	defer c.lock()()
+	out := make(map[string]*chart.Chart, len(c.held))
+	for key, entry := range c.held {
+		out[key] = entry.chart
+	}
+	return out
+}
+
+// Prune removes the charts that a function selects by key and last use, and reports whether there were any.
+func (c *Cache) Prune(remove func(key string, used time.Time) bool) bool {
+	defer c.lock()()
+	before := len(c.held)
+	for key, entry := range c.held {
+		if remove(key, entry.used) {
+			c.drop(key)
+		}
+	}
+	return len(c.held) < before
+}
+
+func (c *Cache) drop(key string) {
+	if delete(c.held, key); c.Folder != "" {
+		_ = os.Remove(c.file(key))
+		_ = os.Remove(c.file(key) + provenanceSuffix)
+	}
+}
+
+// WriteFile writes a file of a cache, with its folder, so that a reader sees all of it or nothing.
+func WriteFile(file string, content []byte) error {
+	_ = os.MkdirAll(filepath.Dir(file), 0o700) // If that fails, so does the next call.
+	part, err := os.CreateTemp(filepath.Dir(file), unfinished)
+	if err == nil {
+		defer func() { _ = os.Remove(part.Name()) }()
+		_, err = part.Write(content)
+		if err = errors.Join(err, part.Close()); err == nil {
+			err = os.Rename(part.Name(), file)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("write to the chart cache: %w", err)
+	}
+	return nil
 }

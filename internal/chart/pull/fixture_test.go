@@ -124,7 +124,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	w.Header().Set("ETag", `"`+digestOf(file)+`"`)
+	w.Header().Set("ETag", `"`+Digest(file)+`"`)
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(file))
 }
 
@@ -137,7 +137,7 @@ func (s *server) publish(t *testing.T, versions ...string) {
 		s.put(name, archive)
 		s.put(name+".prov", signature)
 		s.entries = append(s.entries, listed{
-			Metadata: &helmchart.Metadata{APIVersion: "v2", Name: PulledChart, Version: version}, URLs: []string{name}, Digest: digestOf(archive),
+			Metadata: &helmchart.Metadata{APIVersion: "v2", Name: PulledChart, Version: version}, URLs: []string{name}, Digest: Digest(archive),
 		})
 	}
 	s.list(t)

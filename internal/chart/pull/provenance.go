@@ -52,7 +52,7 @@ func (k Keyring) Verify(archive string) ([]byte, error) {
 	}
 	found, err := (&provenance.Signatory{KeyRing: keys}).Verify(archive, archive+provenanceSuffix)
 	switch {
-	case err == nil && found.FileHash == "sha256:"+digestOf(packed):
+	case err == nil && found.FileHash == "sha256:"+Digest(packed):
 		return packed, nil
 	case found.SignedBy == nil:
 		return nil, signatureFault(err)

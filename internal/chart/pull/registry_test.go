@@ -47,7 +47,7 @@ func TestAChartComesFromARegistryByItsDigest(t *testing.T) {
 		address, version, digest string
 		want                     error
 	}{
-		"by the digest of the archive":  {address: "/charts/orbit", version: "4.4.0+1", digest: digestOf(archive)},
+		"by the digest of the archive":  {address: "/charts/orbit", version: "4.4.0+1", digest: Digest(archive)},
 		"by the digest of its manifest": {address: "/charts/orbit", version: "4.4.0+1", digest: manifest},
 		"not by another one":            {address: "/charts/orbit", version: "4.4.0+1", digest: image, want: ErrDigest},
 		"not where it is an image":      {address: "/charts/image", version: "1.0.0", digest: image, want: ErrNoChart},
@@ -57,7 +57,7 @@ func TestAChartComesFromARegistryByItsDigest(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			got, err := Registry{AllowHTTP: true}.Archive(t.Context(), RegistryScheme+host+c.address, c.version, c.digest)
-			if !errors.Is(err, c.want) || c.want == nil && digestOf(got) != digestOf(archive) {
+			if !errors.Is(err, c.want) || c.want == nil && Digest(got) != Digest(archive) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
 		})

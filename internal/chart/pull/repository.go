@@ -122,7 +122,7 @@ func (r *Repository) Archive(ctx context.Context, e Entry) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("download the archive: %w", err)
 	}
-	if got := digestOf(packed); e.Digest != "" && got != e.Digest {
+	if got := Digest(packed); e.Digest != "" && got != e.Digest {
 		return nil, fmt.Errorf("%w: the archive has SHA-256 %s, and the index lists %s", ErrDigest, got, e.Digest)
 	}
 	return packed, nil
@@ -164,7 +164,8 @@ func (r *Repository) resolve(address string) (*url.URL, error) {
 	return to, nil
 }
 
-func digestOf(data []byte) string {
+// Digest returns the SHA-256 of an archive in hex, as an index lists it.
+func Digest(data []byte) string {
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:])
 }

@@ -84,7 +84,7 @@ func TestCredentialsGoToTheirHostOnly(t *testing.T) {
 		}
 		return false
 	}
-	if got, err := s.repository(t).Archive(t.Context(), s.entry(t, "10.4.1")); err != nil || digestOf(got) != digestOf(content) {
+	if got, err := s.repository(t).Archive(t.Context(), s.entry(t, "10.4.1")); err != nil || Digest(got) != Digest(content) {
 		t.Errorf("the archive does not come over the redirect: %v", err)
 	}
 }

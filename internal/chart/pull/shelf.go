@@ -1,8 +1,11 @@
 package pull
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -22,6 +25,9 @@ const (
 	pullPause = 10 * time.Minute
 	// maxWaiting is how many pulls can be waiting for their turn. One more is noted when it is asked for again.
 	maxWaiting = 100
+	// maxCached and maxCachedBytes bound the cache. A resource may ask for any version that is listed.
+	maxCached      = 20
+	maxCachedBytes = 512 << 20
 )
 
 // Options say where the charts of a Shelf are.
@@ -53,7 +59,7 @@ type Shelf struct {
 	bundled *chart.Catalogue
 	// listing is the state of the folder that bundled was read in, unsettled another one that was seen once.
 	listing, unsettled string
-	cache              *cache
+	cache              *Cache
 	// keyringState is what the failures of pulls depend on, besides the repository.
 	keyringState string
 	index        *Index
@@ -81,12 +87,16 @@ func NewShelf(options Options) (*Shelf, []chart.Problem) {
 	s.keyringState = options.Keyring.state()
 	var problems []chart.Problem
 	s.bundled, problems = chart.OpenCatalogue(options.Folder, chart.DefaultLimits())
-	s.cache = &cache{}
+	s.cache = &Cache{
+		Chart: PulledChart, Keyring: options.Keyring, Limits: chart.DefaultLimits(), MaxCharts: maxCached, MaxBytes: maxCachedBytes, Now: options.Now,
+	}
 	if options.Repository != nil {
-		var more []chart.Problem
-		s.cache, more = openCache(options.CacheFolder, options.Keyring, options.Now())
-		s.cache.prune(options.Now(), 0)
-		problems = append(problems, more...)
+		s.cache.Folder = options.CacheFolder
+	}
+	for version := range s.cache.Charts() {
+		if _, err := s.cache.Get(version); err != nil && !errors.Is(err, chart.ErrNotCached) {
+			problems = append(problems, chart.Problem{Entry: filepath.Base(s.cache.file(version)), Sentence: err.Error(), Cause: err})
+		}
 	}
 	s.merge()
 	return s, problems
@@ -116,11 +126,13 @@ func (c Charts) Open(ref chart.Ref) (*chart.Chart, error) {
 		return opened, err
 	}
 	key, now := chart.VersionKey(ref.Version), s.options.Now()
-	if held, ok := s.cache.held[key]; ok {
-		if c.pulls {
-			held.used = now
+	for version, held := range s.cache.Charts() {
+		if chart.VersionKey(version) == key {
+			if c.pulls {
+				_, _ = s.cache.Get(version) // That counts as a use.
+			}
+			return held, nil
 		}
-		return held.chart, nil
 	}
 	if s.index != nil {
 		if _, listed := s.index.Find(ref.Version); listed {
@@ -178,9 +190,7 @@ func (c Charts) Versions(name string) ([]string, error) {
 // merge works out the versions of the chart that is pulled. The caller holds the lock, or is the only one.
 func (s *Shelf) merge() {
 	all, _ := s.bundled.Versions(PulledChart)
-	for _, held := range s.cache.held {
-		all = append(all, held.chart.Ref.Version)
-	}
+	all = slices.AppendSeq(all, maps.Keys(s.cache.Charts()))
 	if s.index != nil {
 		all = append(all, s.index.Versions()...)
 	}
@@ -197,10 +207,7 @@ func (s *Shelf) OnDisk() []*chart.Chart {
 			out = append(out, c)
 		}
 	}
-	for _, held := range s.cache.held {
-		out = append(out, held.chart)
-	}
-	return out
+	return slices.AppendSeq(out, maps.Values(s.cache.Charts()))
 }
 
 // Refs names the charts of OnDisk.

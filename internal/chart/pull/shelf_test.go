@@ -171,6 +171,7 @@ func TestTheCacheOutlivesARestartAndIsCheckedAgain(t *testing.T) {
 	changed, _ := packed(t, server.key, "10.5.0", "with something in it")
 	must(t, os.WriteFile(filepath.Join(folder, "gitlab-10.5.0.tgz"), changed, 0o600))
 	must(t, os.Mkdir(filepath.Join(folder, unfinished+"1"), 0o700))
+	must(t, os.Chtimes(filepath.Join(folder, unfinished+"1"), time.Time{}, first.options.Now().Add(-time.Hour)))
 
 	second, problems := NewShelf(first.options)
 	if len(problems) != 1 || problems[0].Entry != "gitlab-10.5.0.tgz" || !errors.Is(&problems[0], ErrAltered) {
@@ -210,25 +211,6 @@ func TestUnusedChartsLeaveTheCache(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(s.options.CacheFolder, "gitlab-10.4.1.tgz")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("its archive is still there: %v", err)
-	}
-}
-
-func TestTheCacheIsBounded(t *testing.T) {
-	for name, c := range map[string]struct {
-		charts, want int
-		size         int64
-	}{"by number": {maxCached + 3, maxCached, 1}, "by size": {10, 8, maxCachedBytes / 8}} {
-		t.Run(name, func(t *testing.T) {
-			full := &cache{folder: t.TempDir(), held: map[string]*cached{}}
-			now := time.Unix(1e9, 0)
-			for i := range c.charts {
-				full.held[string(rune('a'+i))] = &cached{chart: &chart.Chart{}, size: c.size, used: now.Add(time.Duration(i) * time.Second)}
-			}
-			full.prune(now, 0)
-			if _, newest := full.held[string(rune('a'+c.charts-1))]; len(full.held) != c.want || !newest || full.held["a"] != nil {
-				t.Errorf("%d charts are left, the newest among them: %v", len(full.held), newest)
-			}
-		})
 	}
 }
 

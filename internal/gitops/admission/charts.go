@@ -20,6 +20,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull/once"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 )
@@ -60,24 +61,28 @@ type Options struct {
 type Charts struct {
 	options   Options
 	resources client.Reader
+	cache     *pull.Cache
 
-	mu   sync.Mutex
-	held map[wanted]held
+	mu    sync.Mutex
+	tried map[string]attempt // by keyOf
 }
 
 // wanted is a chart as a release asks for it. The version may be a range.
 type wanted = chart.Query
 
-type held struct {
-	chart *chart.Chart
-	size  int
-	err   error
-	until time.Time
+func keyOf(w wanted) string { return fmt.Sprintf("%#v", w) }
+
+// attempt is the last download of a chart, and until when it stands.
+type attempt struct {
+	failed bool
+	until  time.Time
 }
 
 // NewCharts returns the charts of the releases that a cache knows.
 func NewCharts(resources client.Reader, options Options) *Charts {
-	return &Charts{options: options, resources: resources, held: map[wanted]held{}}
+	// A chart that one namespace names must not evict that of another.
+	cache := &pull.Cache{MaxCharts: maxCharts, MaxBytes: maxBytes, KeepOld: true, Now: options.Now}
+	return &Charts{options: options, resources: resources, cache: cache, tried: map[string]attempt{}}
 }
 
 // Chart returns a chart that is in memory. The error is a *gitops.UnreadError for any other.
@@ -85,12 +90,12 @@ func (c *Charts) Chart(_ context.Context, w chart.Query) (*chart.Chart, error) {
 	if !c.lists(hostOf(w.Repository)) {
 		return nil, &gitops.UnreadError{Reason: "the host of its repository is not listed in --release-chart-hosts"}
 	}
+	if found, err := c.cache.Get(keyOf(w)); err == nil {
+		return found, nil
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	switch found := c.held[w]; {
-	case found.chart != nil:
-		return found.chart, nil
-	case found.err != nil:
+	if c.tried[keyOf(w)].failed {
 		return nil, &gitops.UnreadError{Reason: fmt.Sprintf("chart %s cannot be downloaded; the operator log says why", w.Name)}
 	}
 	return nil, &gitops.UnreadError{Reason: fmt.Sprintf("chart %s is not downloaded yet", w.Name)}
@@ -109,63 +114,53 @@ func (*Charts) NeedLeaderElection() bool { return false }
 func (c *Charts) follow(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, passTime)
 	defer cancel()
-	asked, now, changed := c.asked(ctx), c.options.Now(), false
-	puller := once.New(once.Options{Transport: listed{c}, Limits: limits(), AllowHTTP: true})
+	asked, now := c.asked(ctx), c.options.Now()
+	changed := c.keep(asked)
+	puller := once.New(once.Options{Transport: listed{c}, Limits: limits(), AllowHTTP: true, Now: c.options.Now})
 	for _, w := range asked {
-		c.mu.Lock()
-		found := c.held[w]
-		c.mu.Unlock()
-		if now.Before(found.until) || ctx.Err() != nil {
+		if now.Before(c.tried[keyOf(w)].until) || ctx.Err() != nil { // Only this goroutine writes to the map.
 			continue
 		}
-		found = held{until: now.Add(chartLife)}
-		if found.chart, found.err = download(ctx, puller, w); found.err != nil {
+		err := c.download(ctx, puller, w)
+		if err != nil {
+			c.cache.Prune(func(key string, _ time.Time) bool { return key == keyOf(w) })
 			logf.FromContext(ctx).WithName("charts").Info("the chart of a release cannot be downloaded",
-				"host", hostOf(w.Repository), "chart", w.Name, "version", w.Version, "cause", found.err.Error())
+				"host", hostOf(w.Repository), "chart", w.Name, "version", w.Version, "cause", err.Error())
 		}
-		changed = true
-		c.put(w, found)
+		c.mu.Lock()
+		c.tried[keyOf(w)], changed = attempt{failed: err != nil, until: now.Add(chartLife)}, true
+		c.mu.Unlock()
 	}
-	if c.keep(asked) || changed {
-		c.changed()
+	if changed && c.options.Changed != nil {
+		digests := map[string]bool{}
+		for _, held := range c.cache.Charts() {
+			digests[held.Digest] = true
+		}
+		c.options.Changed(digests)
 	}
 }
 
-// put stores a chart, or that there is no room for it.
-func (c *Charts) put(w wanted, next held) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.held, w) // It takes the place of what was there.
-	size := 0
-	for _, h := range c.held {
-		size += h.size
-	}
-	if next.chart != nil {
-		for _, f := range next.chart.Files() {
-			next.size += len(f.Data)
-		}
-	}
-	if size+next.size > maxBytes {
-		next = held{err: errFull, until: next.until}
-	}
-	c.held[w] = next
-}
-
-// errFull says that the charts of other releases need all the memory there is for them.
-var errFull = errors.New("the charts of all releases are too large")
-
-// download gets a chart. What a stranger packed must not end the process.
-func download(ctx context.Context, puller *once.Puller, w wanted) (found *chart.Chart, err error) {
+// download puts a chart into the cache. What a stranger packed must not end the process.
+func (c *Charts) download(ctx context.Context, puller *once.Puller, w wanted) (err error) {
 	defer func() {
 		if broken := recover(); broken != nil {
-			found, err = nil, errBroken
+			err = errBroken
 		}
 	}()
-	found, err = puller.Find(ctx, w)
+	found, err := puller.Find(ctx, w)
 	if err != nil {
-		return nil, fmt.Errorf("download a chart: %w", err)
+		return fmt.Errorf("download a chart: %w", err)
 	}
-	return found, nil
+	return c.add(w, found)
+}
+
+// add counts a chart by its unpacked size, which is what its schemas and defaults cost.
+func (c *Charts) add(w wanted, found *chart.Chart) error {
+	var size int64
+	for _, f := range found.Files() {
+		size += int64(len(f.Data))
+	}
+	return c.cache.Add(keyOf(w), found, size)
 }
 
 // errBroken says that a chart broke what reads it.
@@ -173,30 +168,14 @@ var errBroken = errors.New("the chart cannot be read")
 
 // keep drops the charts that no release asks for, and reports whether there were any.
 func (c *Charts) keep(asked []wanted) (dropped bool) {
-	wants := map[wanted]bool{}
+	wants := map[string]bool{}
 	for _, w := range asked {
-		wants[w] = true
+		wants[keyOf(w)] = true
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before := len(c.held)
-	maps.DeleteFunc(c.held, func(w wanted, _ held) bool { return !wants[w] })
-	return len(c.held) < before
-}
-
-// changed tells the digests of all charts.
-func (c *Charts) changed() {
-	digests := map[string]bool{}
-	c.mu.Lock()
-	for _, h := range c.held {
-		if h.chart != nil {
-			digests[h.chart.Digest] = true
-		}
-	}
-	c.mu.Unlock()
-	if c.options.Changed != nil {
-		c.options.Changed(digests)
-	}
+	maps.DeleteFunc(c.tried, func(key string, _ attempt) bool { return !wants[key] })
+	return c.cache.Prune(func(key string, _ time.Time) bool { return !wants[key] })
 }
 
 // asked returns the charts that releases ask for: one of each namespace, then a second one, so that none takes the place of all others.

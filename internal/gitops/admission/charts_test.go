@@ -1,12 +1,15 @@
 package admission
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 )
 
 // large is a chart that takes more than half of the room there is.
@@ -24,11 +27,15 @@ func large(t *testing.T) *chart.Chart {
 }
 
 func TestAChartThatIsDownloadedAgainTakesItsOwnPlace(t *testing.T) {
-	c, one, other := NewCharts(nil, Options{Hosts: []string{"a"}}), wanted{Repository: "https://a", Version: "1"}, wanted{Repository: "https://a", Version: "2"}
+	c, one, other := NewCharts(nil, Options{Hosts: []string{"a"}, Now: time.Now}), wanted{Repository: "https://a", Version: "1"}, wanted{Repository: "https://a", Version: "2"}
 	for range 2 {
-		c.put(one, held{chart: large(t)})
+		if err := c.add(one, large(t)); err != nil {
+			t.Fatal(err)
+		}
 	}
-	c.put(other, held{chart: large(t)})
+	if err := c.add(other, large(t)); !errors.Is(err, pull.ErrFull) {
+		t.Errorf("a second large chart: %v", err)
+	}
 	if _, err := c.Chart(t.Context(), one); err != nil {
 		t.Errorf("the first chart is gone: %v", err)
 	}

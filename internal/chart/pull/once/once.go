@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 
@@ -34,6 +35,8 @@ type Options struct {
 	Transport http.RoundTripper
 	// Limits bound the archives.
 	Limits chart.Limits
+	// Now is the clock, by which the least recently used archives leave the folder.
+	Now func() time.Time
 	// Logf reports that a cached chart is used because its server did not answer. It may be nil.
 	Logf func(format string, args ...any)
 }
@@ -41,7 +44,8 @@ type Options struct {
 // Puller gets charts from repositories. It is safe for concurrent use; each chart, index and file is asked for once.
 type Puller struct {
 	options Options
-	cache   cache
+	cache   *pull.Cache
+	answers answers
 	charts  memo[chart.Query, *chart.Chart]
 	indexes memo[string, index]
 	files   memo[string, []byte]
@@ -52,7 +56,10 @@ func New(options Options) *Puller {
 	if options.Transport == nil {
 		options.Transport = http.DefaultTransport
 	}
-	return &Puller{options: options, cache: cache(options.Folder)}
+	folder := answers(options.Folder)
+	return &Puller{options: options, answers: folder, cache: &pull.Cache{
+		Folder: folder.in("charts"), Limits: options.Limits, MaxCharts: maxCharts, MaxBytes: maxBytes, Now: options.Now,
+	}}
 }
 
 // Find returns a chart. The error wraps chart.ErrUnavailable if the repository certainly does not have it.
@@ -84,7 +91,7 @@ func (p *Puller) Find(ctx context.Context, q chart.Query) (*chart.Chart, error) 
 
 // cached returns the chart that the query selected when it was last downloaded.
 func (p *Puller) cached(q chart.Query) (*chart.Chart, error) {
-	opened, err := chart.FromArchive(p.cache.selected(q), p.options.Limits)
+	opened, err := p.cache.Get(p.answers.selected(q))
 	if err != nil {
 		return nil, chart.ErrNotCached
 	}
@@ -105,29 +112,27 @@ func (p *Puller) download(ctx context.Context, q chart.Query) (*chart.Chart, err
 	}
 	found, err := locate(ctx, q)
 	if err == nil || errors.Is(err, chart.ErrUnavailable) {
-		p.cache.forgetUnless(q, found.digest)
+		p.answers.remember(q, found.digest)
 	}
 	if err != nil {
 		return nil, err
 	}
-	packed := p.cache.archive(found.digest)
-	if packed == nil {
-		if packed, err = found.download(ctx); err != nil {
-			return nil, err
-		}
+	if cached, err := p.cache.Get(found.digest); err == nil {
+		return cached, nil
 	}
-	opened, err := chart.FromArchive(packed, p.options.Limits)
+	packed, err := found.download(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("open the chart: %w", err)
+		return nil, err
 	}
-	p.cache.keep(q, packed)
-	return opened, nil
+	digest := pull.Digest(packed)
+	p.answers.remember(q, digest)
+	return p.cache.Put(digest, packed, nil)
 }
 
 // File returns what an address has. One whose content never changes, such as what a version of a chart refers to, is kept as the charts are.
 func (p *Puller) File(ctx context.Context, address string, fixed bool) ([]byte, error) {
-	name := "schemas/" + digestOf([]byte(address)) + ".json"
-	if text := p.cache.read(name); fixed && text != nil {
+	name := "schemas/" + pull.Digest([]byte(address)) + ".json"
+	if text := p.answers.read(name); fixed && text != nil {
 		return text, nil
 	}
 	if p.options.Offline {
@@ -139,7 +144,7 @@ func (p *Puller) File(ctx context.Context, address string, fixed bool) ([]byte, 
 			return nil, fmt.Errorf("download %s: %w", values.WithoutCredentials(address), withRemedy(err))
 		}
 		if fixed {
-			p.cache.write(name, text)
+			p.answers.write(name, text)
 		}
 		return text, nil
 	})

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
@@ -35,7 +36,7 @@ func newSite(t *testing.T, prefix string, versions ...string) *site {
 	for _, version := range versions {
 		packed := build.Packed(t, version, "")
 		s.files["/a%2Fb/web:"+version] = packed
-		index = fmt.Appendf(index, "  - {version: %s, digest: %q, urls: [%q]}\n", version, digestOf(packed), prefix+"/web:"+version)
+		index = fmt.Appendf(index, "  - {version: %s, digest: %q, urls: [%q]}\n", version, pull.Digest(packed), prefix+"/web:"+version)
 	}
 	s.files["/a%2Fb/index.yaml"] = index
 	return s
@@ -67,7 +68,7 @@ func (s *site) serve(t *testing.T) string {
 
 func plainOptions(t *testing.T) Options {
 	t.Helper()
-	return Options{Folder: t.TempDir(), Limits: chart.DefaultLimits(), AllowHTTP: true}
+	return Options{Folder: t.TempDir(), Limits: chart.DefaultLimits(), AllowHTTP: true, Now: time.Now}
 }
 
 // finds checks the version that a new run gets.
@@ -127,7 +128,7 @@ func TestTheCacheAnswersOfflineAndWhileTheServerIsDown(t *testing.T) {
 	s.requests.Store(0)
 	finds(t, options, web(address, "~1.0"), "1.0.0")
 	fails(t, options, web(address, "1.x"), chart.ErrNotCached) // 1.0.0 is not what it selects.
-	cache(options.Folder).write(archiveFile(digestOf(s.files["/a%2Fb/web:1.0.0"])), s.files["/a%2Fb/web:1.2.0"])
+	answers(options.Folder).write("charts/"+pull.Digest(s.files["/a%2Fb/web:1.0.0"])+".tgz", s.files["/a%2Fb/web:1.2.0"])
 	fails(t, options, web(address, "~1.0"), chart.ErrNotCached)
 	if _, err := New(options).File(t.Context(), address, false); err == nil || s.requests.Load() > 0 {
 		t.Error("an offline run asks the server")
@@ -164,7 +165,7 @@ func TestHelmsCertificatesAreUsed(t *testing.T) {
 		{CAFile: certFile, CertFile: certFile, KeyFile: keyFile}: true, {SkipTLSVerify: true, CertFile: certFile, KeyFile: keyFile}: true,
 	} {
 		settings.URL = server.URL + "/a%2Fb"
-		options := Options{Limits: chart.DefaultLimits(), Repositories: []Repository{settings}}
+		options := Options{Limits: chart.DefaultLimits(), Repositories: []Repository{settings}, Now: time.Now}
 		if _, err := New(options).Find(t.Context(), web(settings.URL, "")); (err == nil) != works {
 			t.Errorf("%+v: %v", settings, err)
 		}

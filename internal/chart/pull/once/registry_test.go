@@ -63,7 +63,7 @@ func TestARegistryIsAskedByVersionTagAndDigest(t *testing.T) {
 		q.Repository, q.Name = address, "web"
 		finds(t, options, q, want)
 	}
-	for _, q := range []chart.Query{{Version: "9.0.0"}, {Version: "9.x"}, {Tag: "v1.0.0"}, {TagFilter: "("}, {Digest: "sha256:" + digestOf(nil)}} {
+	for _, q := range []chart.Query{{Version: "9.0.0"}, {Version: "9.x"}, {Tag: "v1.0.0"}, {TagFilter: "("}, {Digest: "sha256:" + pull.Digest(nil)}} {
 		q.Repository, q.Name = address, "web"
 		fails(t, options, q, chart.ErrUnavailable)
 	}
