@@ -68,14 +68,16 @@ func Soften(faults []Fault, suffix string, uncertain func(Fault) bool) []Fault {
 
 // WithoutCredentials removes the user information from the URLs in a text. A user name alone may be a token.
 func WithoutCredentials(text string) string {
-	if !strings.Contains(text, "://") || !strings.Contains(text, "@") {
+	if !strings.Contains(text, ":/") || !strings.Contains(text, "@") {
 		return text
 	}
-	// The first form is a password with an unescaped slash, which a port followed by a path is not.
-	return regexp.MustCompile(`://(?:[^/\s:@\[]+:\d*[^\d/\s@][^\s@]*/[^\s@]*|[^/\s]+)@`).ReplaceAllStringFunc(text, func(found string) string {
-		if found == "://[masked]@" {
+	// A URL that was cleaned like a path has one slash. The first form after it is a password with an unescaped slash, which a port
+	// followed by a path is not.
+	url := regexp.MustCompile(`(://|(?:https?|ssh|oci):/)(?:[^/\s:@\[]+:\d*[^\d/\s@][^\s@]*/[^\s@]*|[^/\s]+)@`)
+	return url.ReplaceAllStringFunc(text, func(found string) string {
+		if strings.HasSuffix(found, "/[masked]@") {
 			return found
 		}
-		return "://"
+		return url.ReplaceAllString(found, "$1")
 	})
 }

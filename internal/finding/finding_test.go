@@ -9,6 +9,9 @@ import (
 func TestWithoutCredentials(t *testing.T) {
 	for text, want := range map[string]string{
 		"of https://ci:pw@host/a not found": "of https://host/a not found",
+		"folder https:/ci:pw@host/a":        "folder https:/host/a",
+		"https://[masked]@host":             "https://[masked]@host",
+		"hostPath:/data@2":                  "hostPath:/data@2",
 		"https://token@host":                "https://host",
 		"https://ci:p@w@host":               "https://host",
 		"https://ci:p/w@host":               "https://host",

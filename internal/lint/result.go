@@ -157,7 +157,9 @@ func (e *Entry) AddAt(found ...repo.Located) {
 
 // add takes the identity from the fault as the check reported it, before it was traced through parent releases.
 func (e *Entry) add(reported finding.Fault, f repo.Located) {
-	f.Message, f.Remedy = finding.WithoutCredentials(f.Message), finding.WithoutCredentials(f.Remedy)
+	for _, text := range []*string{&f.Message, &f.Remedy, &f.Field, &f.Object.Field} {
+		*text = finding.WithoutCredentials(*text)
+	}
 	f.Unchecked = cmp.Or(f.Unchecked, map[finding.Code]finding.Cause{
 		finding.ChartPending: finding.ChartUnavailable, finding.NotBuilt: finding.PartNotBuilt, finding.RenderSkipped: finding.NotRendered,
 	}[f.Code])

@@ -32,8 +32,10 @@ func NewMasker(known func(string) string) *Masker {
 	}
 }
 
-// Known removes the known secrets from a name or message.
-func (m *Masker) Known(text string) string { return m.known(text) }
+// Known removes the known secrets and the passwords of URLs from a name or message.
+func (m *Masker) Known(text string) string {
+	return m.userinfo.ReplaceAllString(m.known(text), "${1}"+Masked+"@")
+}
 
 // Credential reports whether a key or variable is named like one whose value is a secret.
 func (m *Masker) Credential(name string) bool {

@@ -3,7 +3,6 @@ package diffreport
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strconv"
@@ -37,10 +36,7 @@ func Write(w io.Writer, format string, d *compare.Diff, options Options) error {
 	var err error
 	switch format {
 	case "json":
-		encoder := json.NewEncoder(w)
-		encoder.SetIndent("", "  ")
-		encoder.SetEscapeHTML(false)
-		err = encoder.Encode(d)
+		return report.WriteJSON(w, d)
 	case "markdown":
 		_, err = io.WriteString(w, markdown(d, cmp.Or(options.MaxBytes, DefaultMaxBytes)))
 	case "html":

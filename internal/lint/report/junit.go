@@ -65,7 +65,7 @@ func writeJUnit(r *report, w io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("write the output: %w", err)
 	}
-	printf(w, "%s%s\n", xml.Header, text)
+	printf(w, "%s%s\n", xml.Header, escape(string(text), "&#x%x;"))
 	return nil
 }
 

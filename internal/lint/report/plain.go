@@ -15,7 +15,7 @@ func Plain(text string) string {
 			line = strings.Replace(line, "::", `\::`, 1)
 		}
 		for _, r := range line {
-			if r != '\n' && r != '\t' && unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+			if isControl(r) {
 				b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 			} else {
 				b.WriteRune(r)
@@ -23,6 +23,10 @@ func Plain(text string) string {
 		}
 	}
 	return strings.ReplaceAll(strings.ReplaceAll(b.String(), "##[", `##\[`), "##vso[", `##vso\[`)
+}
+
+func isControl(r rune) bool {
+	return r != '\n' && r != '\t' && (r < ' ' || r > '~') && unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
 }
 
 // oneLine is Plain for a name, which must not start a new line.

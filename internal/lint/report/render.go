@@ -1,10 +1,7 @@
 package report
 
 import (
-	"fmt"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -47,17 +44,12 @@ func (c Listing) writeObject(o lint.Staged, secrets values.Redactor) error {
 	if !c.ShowSecrets {
 		content = redact(o.Object, secrets)
 	}
-	text, err := yaml.Marshal(content)
-	if err != nil {
-		return fmt.Errorf("write %s %s: %w", o.Object.GetKind(), o.Object.GetName(), err)
-	}
-	printf(c.Out, "%s", text)
-	return nil
+	return writeYAML(c.Out, content)
 }
 
 // redact returns the object without the data of a Secret, and without any text that is known to come from one.
 func redact(u *unstructured.Unstructured, secrets values.Redactor) map[string]any {
-	content, _ := mapLeaves(nil, u.Object, func(_ values.Path, v any) any {
+	content, _ := mapLeaves(u.Object, func(v any) any {
 		if text, ok := v.(string); ok {
 			return secrets.Clean(text)
 		}

@@ -2,7 +2,6 @@
 package report
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 
@@ -82,17 +81,6 @@ func writeResults(r *report, w io.Writer) error {
 		Results []Line  `json:"results"`
 		Summary Summary `json:"summary"`
 	}{fold(r.entries, true), r.summary})
-}
-
-// WriteJSON prints a value as indented JSON.
-func WriteJSON(w io.Writer, value any) error {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	enc.SetIndent("", "  ")
-	if err := enc.Encode(value); err != nil {
-		return fmt.Errorf("write the output: %w", err)
-	}
-	return nil
 }
 
 // printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has

@@ -3,10 +3,9 @@ package report
 import (
 	"fmt"
 	"io"
-	"strconv"
+	"maps"
+	"slices"
 	"text/tabwriter"
-
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -76,23 +75,21 @@ func (c Listing) values(e *lint.Entry) (err error) {
 func (c Listing) writeValues(e *lint.Entry, all []values.Leaf) error {
 	tree := values.NewBuilder(values.FreeForm)
 	for _, l := range all {
-		value := l.Value
-		if !c.ShowSecrets {
-			value = mapLeaves(l.Path, value, func(p values.Path, v any) any {
-				if values.Printable(p, v, l.Origin) == maskText {
-					return maskText
-				}
-				return v
-			})
+		switch {
+		case c.ShowSecrets:
+		case l.Origin.Sensitive:
+			l.Value = mapLeaves(l.Value, func(any) any { return maskText })
+		case l.Origin.Kind != values.Derived && l.Origin.Kind != values.Override:
+			l.Value = values.Concealed(l.Path, l.Value)
 		}
-		tree.Set("", value, l.Path...)
+		tree.Set("", l.Value, l.Path...)
 	}
-	text, err := yaml.Marshal(values.Merge(tree.Layer()).Values())
-	if err != nil {
-		return fmt.Errorf("write the values of %s: %w", e.Resource, err)
+	var merged any = values.Merge(tree.Layer()).Values()
+	if !c.ShowSecrets {
+		merged = mapLeaves(merged, func(v any) any { return v })
 	}
-	printf(c.Out, "%s\n%s", title(e), text)
-	return nil
+	printf(c.Out, "%s\n", title(e))
+	return writeYAML(c.Out, merged)
 }
 
 // writeOrigins prints a table of the values and what set them, with its line. The value is the last column, since it may be long.
@@ -113,7 +110,11 @@ func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
 		if l.Origin.Source == values.SourceOperatorDefault {
 			layer = l.Origin.Source
 		}
-		printf(table, "%s\t%s\t%s\t%s\t%s\n", l.Path, layer, oneLine(field), oneLine(line), oneLine(text))
+		name := l.Path.String()
+		if !c.ShowSecrets {
+			name, field = values.WithoutCredentials(name), values.WithoutCredentials(field)
+		}
+		printf(table, "%s\t%s\t%s\t%s\t%s\n", oneLine(name), layer, oneLine(field), oneLine(line), oneLine(text))
 	}
 	_ = table.Flush() // standard output is checked at the end
 }
@@ -136,22 +137,21 @@ func leaves(effective values.Effective, defaults map[string]any) []values.Leaf {
 // maskText replaces a secret value. A value with this text is printed in quotes.
 const maskText = "[masked]"
 
-// mapLeaves returns a copy of a value with each leaf replaced.
-func mapLeaves(p values.Path, value any, replace func(values.Path, any) any) any {
-	child := func(key string) values.Path { return append(append(values.Path{}, p...), key) }
+// mapLeaves returns a copy of a value with each leaf replaced, and without the credentials in its keys, which can be URLs.
+func mapLeaves(value any, replace func(any) any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		out := make(map[string]any, len(v))
-		for key, item := range v {
-			out[key] = mapLeaves(child(key), item, replace)
+		for _, key := range slices.Sorted(maps.Keys(v)) { // Two keys may differ only in what is masked.
+			out[values.WithoutCredentials(key)] = mapLeaves(v[key], replace)
 		}
 		return out
 	case []any:
 		out := make([]any, len(v))
 		for i, item := range v {
-			out[i] = mapLeaves(child(strconv.Itoa(i)), item, replace)
+			out[i] = mapLeaves(item, replace)
 		}
 		return out
 	}
-	return replace(p, value)
+	return replace(value)
 }
