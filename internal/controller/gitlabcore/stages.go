@@ -118,9 +118,7 @@ func (r *Reconciler) plan(ctx context.Context, p *pass, in plan.Inputs) (plan.Pl
 	if err != nil {
 		return plan.Plan{}, outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
 	}
-	p.Secrets = review.Plan.Effective.Secrets()
-	p.NewStatus.EffectiveValuesDigest = review.Plan.ValuesDigest()
-	o := review.Outcome(p.Ran(), p.NotePolicies(review.Plan)...)
+	o := review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
 	p.NoteWarnings(review.Verdict, review.Plan.Missing, o)
 	return review.Plan, o
 }

@@ -82,8 +82,7 @@ func (r *Reconciler) perform(ctx context.Context, p *release.Pass, orbit *v2alph
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
 	}
-	p.NewStatus.EffectiveValuesDigest = review.Plan.ValuesDigest()
-	never := append(p.NotePolicies(review.Plan), finding.OptionRefused, finding.NoIndexerPool, finding.DuplicateObject)
+	never := append(p.NotePlan(review.Plan), finding.OptionRefused, finding.NoIndexerPool, finding.DuplicateObject)
 	o = review.Outcome(p.Ran(), never...)
 	if p.NoteWarnings(review.Verdict, review.Plan.Missing, o); o.Stops() {
 		return named(o, review.Verdict)

@@ -96,8 +96,7 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
 	}
-	p.NewStatus.EffectiveValuesDigest = review.Plan.ValuesDigest()
-	o = review.Outcome(p.Ran(), p.NotePolicies(review.Plan)...)
+	o = review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
 	if p.NoteWarnings(review.Verdict, review.Plan.Missing, o); o.Stops() {
 		return o
 	}

@@ -287,7 +287,8 @@ func union(a, b []string) []string {
 
 // remember lets the next passes be free, unless this one left something for the next to do.
 func (e *Engine) remember(p *Pass, a Applied) {
-	a.At, a.Digest = p.Now, p.digest
+	// The reconcile that repeats the outcome makes no plan, so it does not know the secrets.
+	a.At, a.Digest, a.Outcome = p.Now, p.digest, p.withoutSecrets(a.Outcome)
 	for _, ref := range e.Memory.Remember(p.Object.GetUID(), a) {
 		e.Events.Eventf(p.Object, nil, corev1.EventTypeWarning, v2alpha1.EventDriftContested, "Apply",
 			"another controller keeps changing %s; the operator leaves it alone for five minutes", ref)

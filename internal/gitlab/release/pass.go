@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -168,6 +169,12 @@ func hooksAgain(initialized outcome.Outcome) bool {
 		return o.Reason == v2alpha1.ReasonHooksFailed || o.Reason == v2alpha1.ReasonApplyFailed
 	}
 	return false
+}
+
+// NotePlan takes the secrets, the digest and the policy results from the plan that the reconcile applies. It returns what NotePolicies does.
+func (p *Pass) NotePlan(pl plan.Plan) []finding.Code {
+	p.Secrets, p.NewStatus.EffectiveValuesDigest = pl.Effective.Secrets(), pl.ValuesDigest()
+	return p.NotePolicies(pl)
 }
 
 // hooksFailed reports whether the last pass recorded a failure of this generation's hooks.
