@@ -124,7 +124,7 @@ func (r *Reconciler) dryRun(ctx context.Context, p *pass, in plan.Inputs) outcom
 		rendering.Objects = append(parts.Objects(step), parts.Job(upgrade.Attempt{Step: step, Version: in.Target, Generation: p.core.Generation}))
 	}
 	if refusal := r.Engine.DryRun(ctx, p.Owner, rendering); refusal != "" {
-		return rejected(in.Target, refusal)
+		return rejected(in.Target, p.Secrets.Clean(refusal)) // Later reconciles repeat it without a plan.
 	}
 	return outcome.Continue{}
 }

@@ -65,24 +65,29 @@ var _ = Describe("A GitLabCore that follows releases", func() {
 				return send()
 			}
 			if asked++; refuse && call.Name == webservice {
-				return apierrors.NewInvalid(schema.GroupKind{Group: "apps", Kind: "Deployment"}, call.Name, nil)
+				return apierrors.NewForbidden(schema.GroupResource{Group: "apps", Resource: "deployments"}, call.Name, errors.New("not with hunter2"))
 			}
 			return send()
 		})
 		i.restart()
+		i.setValues(ctx, `{"global":{"extraEnv":{"PASSWORD":"hunter2"}}}`)
+		i.pass(ctx)
+		i.rolledOut(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
 		})
 		core := i.pass(ctx)
 		message := says(core, v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonPreflightRejected)
-		Expect(message).To(And(ContainSubstring("10.4.1"), ContainSubstring(webservice)))
+		Expect(message).To(And(ContainSubstring("10.4.1"), ContainSubstring(webservice), ContainSubstring("not with [masked]")))
 		Expect(core.Status.RejectedVersion).To(Equal("10.5.0"))
 		Expect([]string{core.Status.Version, core.Status.TargetVersion}).To(Equal([]string{"10.3.0", "10.3.0"}))
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseRunning))
 		says(core, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 
 		first := asked
-		i.pass(ctx)
+		for range 2 {
+			Expect(says(i.pass(ctx), v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonPreflightRejected)).To(Equal(message))
+		}
 		Expect(asked).To(Equal(first), "it is not asked again at once")
 		Expect(i.told(v2alpha1.EventPreflightRejected)).To(HaveLen(1))
 
