@@ -25,7 +25,9 @@ var _ = Describe("A refusal that quotes a credential from the values", func() {
 		const credential = "hunter2-of-the-values"
 		p, refusals := whole(ctx), 0
 		p.siphon(ctx, func(s *v2alpha1.Siphon) { s.Spec.Chart = freeForm(`{"labels": {"token": "` + credential + `"}}`) })
-		p.orbit(ctx, func(o *v2alpha1.Orbit) { o.Spec.Chart = freeForm(`{"podAnnotations": {"token": "` + credential + `"}}`) })
+		p.orbit(ctx, func(o *v2alpha1.Orbit) {
+			o.Spec.Chart = freeForm(`{"podAnnotations": {"token": "` + credential + `"}}`)
+		})
 		c := world.Through(w.Live, func(_ context.Context, call world.Call, send func() error) error {
 			if call.Reads() || call.Name != producer && call.Name != webserver {
 				return send()
