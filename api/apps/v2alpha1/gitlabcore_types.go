@@ -32,7 +32,7 @@ type GitLabCore struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is the instance the person asks for.
+	// Spec is the desired state of the instance.
 	Spec GitLabCoreSpec `json:"spec"`
 	// Status is what the Operator did and found.
 	// +optional

@@ -178,12 +178,12 @@ type SecretStatus struct {
 	Name string `json:"name"`
 	// Ready says that every declared unit is there.
 	Ready bool `json:"ready"`
-	// ReadyUnits are the data-bearing units that were ready once. They are reported when they go missing, never made
-	// again. The record survives every pass while the Secret is declared.
+	// ReadyUnits are the persistent keys, key pairs and fields that have been ready. If one goes missing it is reported, not
+	// regenerated. The list is kept while the Secret is declared.
 	// +listType=set
 	// +optional
 	ReadyUnits []string `json:"readyUnits,omitempty"`
-	// Reported are the units the controller leaves to a person.
+	// Reported are the keys, key pairs and fields that an administrator must fix.
 	// +listType=map
 	// +listMapKey=unit
 	// +optional

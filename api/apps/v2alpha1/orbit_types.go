@@ -32,7 +32,7 @@ type Orbit struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is the knowledge graph the person asks for.
+	// Spec is the desired state of the knowledge graph.
 	Spec OrbitSpec `json:"spec"`
 	// Status is what the Operator did and found.
 	// +optional

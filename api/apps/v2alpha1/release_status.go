@@ -21,7 +21,7 @@ const (
 // ReleaseStatus is what every chart-backed kind reports of its release. Every field describes what was applied, not what
 // was asked for. HooksVersion, HooksGeneration, RenderedKinds, Policies and Version are records the reconcilers read back.
 type ReleaseStatus struct {
-	// ObservedGeneration is the generation the last judged pass looked at.
+	// ObservedGeneration is the last generation that was reconciled.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 	// LastHandledReconcileAt is the value of the annotation reconcile.fluxcd.io/requestedAt that was last acted on.
@@ -47,8 +47,8 @@ type ReleaseStatus struct {
 	// HooksVersion is the chart version whose pre-install hooks completed. The reconciler reads it back.
 	// +optional
 	HooksVersion string `json:"hooksVersion,omitempty"`
-	// HooksGeneration is the generation those hooks completed for; a failed pass takes it back, so that they run again.
-	// The reconciler reads it back, since a wait in between turns Initialized False without a reason to run them twice.
+	// HooksGeneration is the generation those hooks completed for; a failed reconcile resets it, so that they run again.
+	// Waiting for a dependency does not.
 	// +optional
 	HooksGeneration int64 `json:"hooksGeneration,omitempty"`
 	// EffectiveValuesDigest tells one set of effective values from another. It is built over references and their
@@ -64,8 +64,8 @@ type ReleaseStatus struct {
 	// compared so that the warning about them comes once.
 	// +optional
 	SkippedObjectsDigest string `json:"skippedObjectsDigest,omitempty"`
-	// Policies is what the ReleasePolicies of the cluster said of what is applied. The reconciler reads it back, so that a rule that is
-	// written later is reported and stops nothing that runs.
+	// Policies records how the ReleasePolicies evaluated the applied release, so that a rule added later is reported and does not
+	// stop it.
 	// +optional
 	Policies *PolicyStatus `json:"policies,omitempty"`
 	// Conditions are Ready, Initialized, Available and what else the kind has, with Reconciling and Stalled while they
@@ -76,7 +76,7 @@ type ReleaseStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// PolicyStatus is what ReleasePolicies said of what is applied.
+// PolicyStatus records how the ReleasePolicies evaluated the applied release.
 type PolicyStatus struct {
 	// Evaluated are the policies that were evaluated, each with what tells its states apart.
 	// +listType=set

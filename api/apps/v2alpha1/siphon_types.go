@@ -52,7 +52,7 @@ type Siphon struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// Spec is the pipeline the person asks for.
+	// Spec is the desired state of the pipeline.
 	Spec SiphonSpec `json:"spec"`
 	// Status is what the Operator did and found.
 	// +optional

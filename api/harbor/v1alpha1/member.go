@@ -46,7 +46,7 @@ type MemberSpec struct {
 	// Role in the project.
 	// +kubebuilder:validation:Enum=admin;maintainer;developer;guest;limitedGuest
 	Role string `json:"role"`
-	// MemberUser is the person.
+	// MemberUser is the user who is a member.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another Member"
 	// +optional
 	MemberUser *MemberUser `json:"memberUser,omitempty"`

@@ -42,7 +42,7 @@ type UserSpec struct {
 	// +kubebuilder:validation:XValidation:rule="!self.matches('[,\"~#%$]')",message="must not contain any of , \" ~ # % $"
 	// +optional
 	Name string `json:"name,omitempty"`
-	// Email is the address of the person.
+	// Email is the address of the user.
 	// +kubebuilder:validation:Format=email
 	// +kubebuilder:validation:MaxLength=255
 	Email string `json:"email"`
@@ -59,7 +59,7 @@ type UserSpec struct {
 	// that they set themselves. Adoption does not set it. Required unless creationPolicy is Adopt.
 	// +optional
 	PasswordSecretRef SecretKeySelector `json:"passwordSecretRef,omitzero"`
-	// SysAdmin makes the person an administrator of all of Harbor, or takes that away. Absent leaves it as it is.
+	// SysAdmin grants or revokes the Harbor administrator role. Absent leaves it unchanged.
 	// +optional
 	SysAdmin *bool `json:"sysadmin,omitempty"`
 }

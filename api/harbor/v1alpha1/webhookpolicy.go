@@ -31,7 +31,7 @@ type WebhookPolicyList struct {
 	Items           []WebhookPolicy `json:"items"`
 }
 
-// WebhookPolicySpec says who is told of what.
+// WebhookPolicySpec selects events and the targets to notify.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another WebhookPolicy"
 // +kubebuilder:validation:XValidation:rule="has(self.targets) || has(self.creationPolicy) && self.creationPolicy == 'Adopt'",fieldPath=".targets",reason=FieldValueRequired,message="is required unless creationPolicy is Adopt"
@@ -53,7 +53,7 @@ type WebhookPolicySpec struct {
 	// Absent means true, except that an adopted policy keeps its value.
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
-	// EventTypes are what is told.
+	// EventTypes are the events to send.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
@@ -71,7 +71,7 @@ type WebhookPolicySpec struct {
 // +kubebuilder:validation:Enum=PUSH_ARTIFACT;PULL_ARTIFACT;DELETE_ARTIFACT;QUOTA_EXCEED;QUOTA_WARNING;SCANNING_FAILED;SCANNING_STOPPED;SCANNING_COMPLETED;REPLICATION;TAG_RETENTION
 type WebhookEvent string
 
-// WebhookTarget is an address that is told.
+// WebhookTarget is an address to notify.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.authHeader) || !has(self.authHeaderSecretRef)",fieldPath=".authHeaderSecretRef",message="authHeader and authHeaderSecretRef exclude each other: keep one of them"
 // +kubebuilder:validation:XValidation:rule="self.type != 'slack' || !has(self.payloadFormat)",fieldPath=".payloadFormat",message="belongs to type http"

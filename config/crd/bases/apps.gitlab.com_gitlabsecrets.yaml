@@ -714,15 +714,15 @@ spec:
                       type: boolean
                     readyUnits:
                       description: |-
-                        ReadyUnits are the data-bearing units that were ready once. They are reported when they go missing, never made
-                        again. The record survives every pass while the Secret is declared.
+                        ReadyUnits are the persistent keys, key pairs and fields that have been ready. If one goes missing it is reported, not
+                        regenerated. The list is kept while the Secret is declared.
                       items:
                         type: string
                       type: array
                       x-kubernetes-list-type: set
                     reported:
-                      description: Reported are the units the controller leaves to
-                        a person.
+                      description: Reported are the keys, key pairs and fields that
+                        an administrator must fix.
                       items:
                         description: ReportedUnit is a unit that is not there and
                           is not made.

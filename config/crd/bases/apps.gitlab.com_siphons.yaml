@@ -60,7 +60,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: Spec is the pipeline the person asks for.
+            description: Spec is the desired state of the pipeline.
             properties:
               adoptHelmRelease:
                 description: |-
@@ -544,8 +544,8 @@ spec:
                 type: string
               hooksGeneration:
                 description: |-
-                  HooksGeneration is the generation those hooks completed for; a failed pass takes it back, so that they run again.
-                  The reconciler reads it back, since a wait in between turns Initialized False without a reason to run them twice.
+                  HooksGeneration is the generation those hooks completed for; a failed reconcile resets it, so that they run again.
+                  Waiting for a dependency does not.
                 format: int64
                 type: integer
               hooksVersion:
@@ -562,8 +562,7 @@ spec:
                   reconcile.fluxcd.io/requestedAt that was last acted on.
                 type: string
               observedGeneration:
-                description: ObservedGeneration is the generation the last judged
-                  pass looked at.
+                description: ObservedGeneration is the last generation that was reconciled.
                 format: int64
                 type: integer
               phase:
@@ -575,8 +574,8 @@ spec:
                 type: string
               policies:
                 description: |-
-                  Policies is what the ReleasePolicies of the cluster said of what is applied. The reconciler reads it back, so that a rule that is
-                  written later is reported and stops nothing that runs.
+                  Policies records how the ReleasePolicies evaluated the applied release, so that a rule added later is reported and does not
+                  stop it.
                 properties:
                   broken:
                     description: 'Broken are the rules that what is applied breaks,

@@ -140,7 +140,7 @@ spec:
                 - message: 'cannot be changed: create another Member'
                   rule: self == oldSelf
               memberUser:
-                description: MemberUser is the person.
+                description: MemberUser is the user who is a member.
                 properties:
                   userRef:
                     description: UserRef names a User.

@@ -60,7 +60,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: WebhookPolicySpec says who is told of what.
+            description: WebhookPolicySpec selects events and the targets to notify.
             properties:
               creationPolicy:
                 description: CreationPolicy says what happens when Harbor already
@@ -96,7 +96,7 @@ spec:
                   Absent means true, except that an adopted policy keeps its value.
                 type: boolean
               eventTypes:
-                description: EventTypes are what is told.
+                description: EventTypes are the events to send.
                 items:
                   description: WebhookEvent is an event of a project.
                   enum:
@@ -173,7 +173,7 @@ spec:
                 description: Targets receive the events. Required unless creationPolicy
                   is Adopt, where absent keeps those in Harbor.
                 items:
-                  description: WebhookTarget is an address that is told.
+                  description: WebhookTarget is an address to notify.
                   properties:
                     address:
                       description: Address is where the messages go.

@@ -88,7 +88,7 @@ spec:
                 - message: must not be negative
                   rule: duration(self) >= duration('0s')
               email:
-                description: Email is the address of the person.
+                description: Email is the address of the user.
                 format: email
                 maxLength: 255
                 type: string
@@ -157,8 +157,8 @@ spec:
                   Deleting a suspended resource leaves its object in Harbor.
                 type: boolean
               sysadmin:
-                description: SysAdmin makes the person an administrator of all of
-                  Harbor, or takes that away. Absent leaves it as it is.
+                description: SysAdmin grants or revokes the Harbor administrator role.
+                  Absent leaves it unchanged.
                 type: boolean
             required:
             - email
