@@ -15,7 +15,7 @@ vars:
 
 tasks:
   default:
-    desc: List the verbs.
+    desc: List the tasks.
     cmd: '{{.TASK_EXE | default "task"}} --list'
 
   build:
@@ -63,7 +63,7 @@ tasks:
     cmd: bash scripts/test.sh race
 
   test:golden:
-    desc: Rewrite the golden files, docs/cli.md and the table of docs/secrets.md from what the code does now. Read the diff before committing it.
+    desc: Rewrite the golden files, docs/cli.md and the table of docs/secrets-reference.md from what the code does now. Read the diff before committing it.
     cmds:
       - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli/... ./internal/render ./internal/gitlab/secretgen ./webhooks -update
 
@@ -80,7 +80,7 @@ tasks:
     cmd: '{{.GINKGO}} --tags bridge {{.TEST_PKGS}}'
 
   e2e-tests:
-    desc: End-to-end specs of TEST_PKGS against the cluster kubectl points at. They skip without the definitions.
+    desc: End-to-end specs of TEST_PKGS against the cluster kubectl points at. They skip without the CRDs.
     cmd: '{{.GINKGO}} --tags bridge,e2e --timeout 30m {{.TEST_PKGS}}'
 
   check:
@@ -95,7 +95,7 @@ tasks:
     cmd: '{{.CLUSTER}} up'
 
   cluster:down:
-    desc: End the cluster.
+    desc: Stop the cluster.
     cmd: '{{.CLUSTER}} down'
 
   demo:
@@ -103,7 +103,7 @@ tasks:
     cmd: bash scripts/demo.sh
 
   demo:down:
-    desc: End the demo's cluster and manager.
+    desc: Stop the demo's cluster and manager.
     cmd: bash scripts/demo.sh down
 
   retrieve-charts:
@@ -111,14 +111,14 @@ tasks:
     cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts
 
   install_v2alpha1_crds:
-    desc: Install the definitions of the GitLab kinds and of policies, and the role they need.
+    desc: Install the CRDs of the GitLab kinds and of policies, and the role they need.
     cmds:
       - '{{.KUBECTL}} apply --server-side -f config/crd/bases -f config/crd/policy'
       - '{{.KUBECTL}} wait --for=condition=Established -f config/crd/bases -f config/crd/policy --timeout=60s'
       - '{{.KUBECTL}} apply -f config/rbac/gitlab.yaml'
 
   install_harbor_crds:
-    desc: Install the definitions of the Harbor kinds and the role they need. Restart the operator afterwards.
+    desc: Install the CRDs of the Harbor kinds and the role they need.
     cmds:
       - '{{.KUBECTL}} apply --server-side -f config/crd/harbor'
       - '{{.KUBECTL}} wait --for=condition=Established -f config/crd/harbor --timeout=60s'
@@ -174,5 +174,5 @@ tasks:
       - '{{.HELM}} push "dist/harbor-operator-{{.VERSION | default "0.0.0-snapshot"}}.tgz" "oci://{{.REGISTRY}}/charts" {{.CLI_ARGS}}'
 
   clean:
-    desc: End the demo and every cluster of this checkout, and remove what was built and cached.
+    desc: Stop the demo and every cluster of this checkout, and remove what was built and cached.
     cmd: bash scripts/clean.sh

@@ -2,19 +2,19 @@
 
 # The GitLab kinds: GitLabCore, GitLabSecrets, Siphon and Orbit.
 gitlab:
-  # Selects the image that has them, and installs their webhooks, definitions and roles.
+  # Selects the image that has them, and installs their webhooks, CRDs and roles.
   enabled: false
-  # false leaves the definitions to you. Those that are installed stay when the chart is uninstalled.
+  # false leaves the CRDs to you. Installed CRDs stay when the chart is uninstalled.
   definitions: true
 
 # The Harbor kinds, which every image has: projects, robot accounts, quotas and the rest of a registry's configuration.
 harbor:
-  # Installs their definitions and the role that reconciles them.
+  # Installs their CRDs and the role that reconciles them.
   enabled: false
   # As for GitLab.
   definitions: true
 
-# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/check.md says how a namespace has them refused.
+# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/check.md has the namespace label that rejects them.
 releases:
   enabled: false
   # Hosts that their charts are downloaded from, such as ghcr.io. The archives of an index may lie on another host.
@@ -61,7 +61,7 @@ env: []
 # The ConfigMap with the public keys that sign GitLab's charts, in its key "keyring". Without it no chart is pulled.
 chartKeys: portcullis-chart-keys
 
-# Namespaces to look after. Empty: all.
+# Namespaces to watch. Empty: all.
 watchNamespaces: []
 
 # A ServiceAccount of each release's namespace that its objects are applied as. Empty: the operator's own.
@@ -69,9 +69,9 @@ releaseServiceAccount: ""
 
 # By default the operator keeps the certificate of its webhooks itself.
 certManager:
-  # cert-manager issues it, and tells the API server whom to trust.
+  # cert-manager issues it, and injects its CA.
   enabled: false
-  # An Issuer or ClusterIssuer with a certificate authority, as {kind: ..., name: ...}. Empty: one of this chart.
+  # An Issuer or ClusterIssuer with a CA, as {kind: ..., name: ...}. Empty: one of this chart.
   issuerRef: {}
 
 # Settings of all pods.
@@ -102,7 +102,7 @@ networkPolicy:
         matchLabels:
           metrics: enabled
 
-# Each needs the definitions of the Prometheus Operator, but for the dashboard, which is a ConfigMap.
+# These need the Prometheus Operator's CRDs, except the dashboard, which is a ConfigMap.
 monitoring:
   serviceMonitor:
     create: false
