@@ -63,7 +63,7 @@ wait_until() {
 
 # build_command builds the offline command and writes the charts the tests use.
 build_command() {
-  echo "building the offline command (a minute or two the first time) ..." >&2
+  echo "building the offline command (a few minutes the first time) ..." >&2
   mkdir -p bin
   CGO_ENABLED=0 go build -tags bridge -o bin/ ./cmd/portcullis ./test/charts/generate
   charts=$root/.cache/charts

@@ -1,4 +1,4 @@
-# A GitLab instance whose version and part of whose values somebody else owns, in ConfigMaps beside it.
+# A GitLab instance whose version and part of whose values another team owns, in ConfigMaps beside it.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-# The Secrets of a release, in their plainest form: what is missing is made once, what is there keeps its value. The GitLab
+# The Secrets of a release, in their plainest form: what is missing is generated once, what is there keeps its value. The GitLab
 # chart renders a GitLabSecrets of its own (gitlabsecrets_v2alpha1_chart.yaml); this one shows each kind of generator.
 apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabSecrets

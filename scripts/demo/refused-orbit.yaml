@@ -14,7 +14,7 @@ spec:
     passwordSecretRef: {name: orbit-clickhouse, key: datalake}
   graph:
     host: clickhouse.example.com
-    port: 9000                   # the native protocol: refused by the definition
+    port: 9000                   # the native protocol: refused by the CRD
     database: graph
     username: orbit_writer
     passwordSecretRef: {name: orbit-clickhouse, key: graph}

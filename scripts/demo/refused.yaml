@@ -7,9 +7,9 @@ spec:
   version:
     type: Static
     version: 10.5.0
-  hostname: gitlab               # no domain: refused by the definition
-  edition: premium               # neither ce nor ee: refused by the definition
-  networking:                    # two modes at once: refused by a rule of the definition
+  hostname: gitlab               # no domain: refused by the CRD
+  edition: premium               # neither ce nor ee: refused by the CRD
+  networking:                    # two modes at once: refused by a rule of the CRD
     gateway: {name: shared}
     gatewayClass: {name: shared}
   objectStorage:
@@ -18,7 +18,7 @@ spec:
     values:
       global:
         hosts:
-          https: "yes"           # a text where the chart's schema wants a boolean
+          https: "yes"           # a string where the chart's schema wants a boolean
       gitlab:
         webservice:
-          replicaz: 2            # a typing error
+          replicaz: 2            # a typo

@@ -25,7 +25,7 @@ const releases = "https://dl.k8s.io/"
 const patience = 5 * time.Second
 
 // errPublished says that a published program is not to be had.
-var errPublished = errors.New("not to be had")
+var errPublished = errors.New("download failed")
 
 // published is the address of a program of Kubernetes for this machine, empty for none.
 func published(version, name string) string {
