@@ -116,7 +116,7 @@ func lookupOutput(e *Entry) (*unstructured.Unstructured, objectcheck.Problem) {
 // compared reports whether Argo CD compares all of an object with the live one.
 func compared(e *Entry, u *unstructured.Unstructured) bool {
 	return u.GetAnnotations()["argocd.argoproj.io/hook"] == "" &&
-		!slices.ContainsFunc(mapsAt(resourceOf(e).Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
+		!slices.ContainsFunc(mapsAt(e.Installer().Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
 			return (rule["kind"] == u.GetKind() || rule["kind"] == "*") && (rule["name"] == nil || rule["name"] == u.GetName())
 		})
 }

@@ -78,7 +78,7 @@ const revisionSuffix = "+0123456789ab"
 
 // versionSuffix reports what breaks once Flux appends the digest or the commit to the version of the chart.
 func versionSuffix(ctx context.Context, e *Entry) []finding.Fault {
-	r, spec := e.Release, resourceOf(e).Object["spec"]
+	r, spec := e.Release, e.Installer().Object["spec"]
 	byCommit := values.StringAt(spec, "chart", "spec", "reconcileStrategy") == "Revision" && values.StringAt(spec, "chart", "spec", "sourceRef", "kind") != "HelmRepository"
 	if !byCommit && values.StringAt(spec, "chartRef", "kind") != "OCIRepository" && values.StringAt(spec, "chart", "kind") != "OCIRepository" {
 		return nil

@@ -59,7 +59,7 @@ func newInventory(c *Cluster) *inventory {
 			for _, u := range slices.Concat(installedCRDs(e), e.Release.Check.Applied(*e.Release.Rendered)) {
 				at.add(applied{u, e, true})
 			}
-			at.addManagedNamespace(resourceOf(e))
+			at.addManagedNamespace(e.Installer())
 		}
 	}
 	for _, at := range inv.sites {
@@ -145,17 +145,9 @@ func literal(d *repo.Document) bool {
 	return by != nil && by.GetKind() == "Kustomization" && d.Built != nil && !d.Built.Substituted
 }
 
-// resourceOf returns the resource that installs the release of an entry. For an ApplicationSet it is the generated Application.
-func resourceOf(e *Entry) *unstructured.Unstructured {
-	if e.Release != nil && e.Release.GitOps != nil {
-		return cmp.Or(e.Release.GitOps.Resource, e.Object)
-	}
-	return e.Object
-}
-
 // installedCRDs returns the content of the crds folders, unless the release skips them.
 func installedCRDs(e *Entry) []*unstructured.Unstructured {
-	spec, _ := resourceOf(e).Object["spec"].(map[string]any)
+	spec, _ := e.Installer().Object["spec"].(map[string]any)
 	skipped := values.StringAt(spec, "install", "crds") == "Skip" || values.At(spec, "install", "skipCRDs") == true ||
 		values.At(spec, "source", "helm", "skipCrds") == true ||
 		slices.ContainsFunc(mapsAt(spec, "sources"), func(source map[string]any) bool { return values.At(source, "helm", "skipCrds") == true })
@@ -196,7 +188,7 @@ func documentSite(e *Entry) string {
 	return remote(applierOf(e.Document))
 }
 
-func releaseSite(e *Entry) string { return cmp.Or(remote(resourceOf(e)), documentSite(e)) }
+func releaseSite(e *Entry) string { return cmp.Or(remote(e.Installer()), documentSite(e)) }
 
 // scope is equal for entries that are applied together. Files outside any cluster are so only within one folder:
 // the folders may be environments.

@@ -41,7 +41,7 @@ func (inv *inventory) checkOwners() {
 	}
 }
 
-func ownerName(e *Entry) string { return object.RefOf(resourceOf(e)).String() }
+func ownerName(e *Entry) string { return object.RefOf(e.Installer()).String() }
 
 func conflict(u *unstructured.Unstructured, first, second *Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
@@ -50,7 +50,7 @@ func conflict(u *unstructured.Unstructured, first, second *Entry) objectcheck.Pr
 	}
 	strict := false
 	for _, e := range []*Entry{first, second} {
-		spec, _ := resourceOf(e).Object["spec"].(map[string]any)
+		spec, _ := e.Installer().Object["spec"].(map[string]any)
 		// Suspending one is how an object moves between releases.
 		if len(e.Release.Missing) > 0 || spec["suspend"] == true || (applierOf(e.Document) == nil && e.Document.File != first.Document.File) {
 			return p

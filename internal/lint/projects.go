@@ -24,7 +24,7 @@ func (inv *inventory) checkProjects() {
 		return
 	}
 	for _, e := range inv.Entries {
-		for _, p := range known.ofApplication(resourceOf(e)) {
+		for _, p := range known.ofApplication(e.Installer()) {
 			if e.Application() != "" {
 				p.Path = slices.Concat(values.Path{"spec", "template"}, p.Path)
 			}
@@ -36,7 +36,7 @@ func (inv *inventory) checkProjects() {
 		for _, o := range at.objects {
 			application := applierOf(o.entry.Document)
 			if o.rendered {
-				application = resourceOf(o.entry)
+				application = o.entry.Installer()
 			}
 			namespaced, scoped := inv.namespaced(o.Unstructured, at)
 			if p, found := known.ofObject(application, o.Unstructured, namespaced, scoped); found && !slices.Contains(reported[o.entry], p.Rule) {

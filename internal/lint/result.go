@@ -131,6 +131,14 @@ func (e *Entry) Application() string {
 	return e.Release.GitOps.Application
 }
 
+// Installer returns the resource that installs the release. For an ApplicationSet it is the generated Application.
+func (e *Entry) Installer() *unstructured.Unstructured {
+	if e.Release != nil && e.Release.GitOps != nil {
+		return cmp.Or(e.Release.GitOps.Resource, e.Object)
+	}
+	return e.Object
+}
+
 // Locate returns where the value of a fault of the entry's resource was written.
 func (e *Entry) Locate(f finding.Fault) repo.Position { return e.locate(f).Position }
 

@@ -114,7 +114,7 @@ func (r Revision) signature(e *lint.Entry) string {
 func (r Revision) sign(e *lint.Entry) string {
 	sum, release := sha256.New(), e.Release
 	inputs := []any{
-		e.Cluster, r.target(e.Cluster), resourceOf(e).Object, release.Effective.Values(), release.Missing,
+		e.Cluster, r.target(e.Cluster), e.Installer().Object, release.Effective.Values(), release.Missing,
 		r.Snapshot.Cluster(e.Cluster).Resource("", "Namespace", "", release.Key.Namespace),
 	}
 	for at := e; at != nil; at = at.Parent {

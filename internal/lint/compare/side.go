@@ -80,16 +80,8 @@ func (s *side) addDocument(e *lint.Entry) *node {
 	return s.add(n)
 }
 
-// resourceOf returns the resource that declares a release: a generated one rather than its generator.
-func resourceOf(e *lint.Entry) *unstructured.Unstructured {
-	if e.Release.GitOps != nil && e.Release.GitOps.Resource != nil {
-		return e.Release.GitOps.Resource
-	}
-	return e.Object
-}
-
 func (s *side) addRelease(e *lint.Entry, resource *node) *release {
-	if generated := resourceOf(e); generated.GetKind() != resource.GetKind() {
+	if generated := e.Installer(); generated.GetKind() != resource.GetKind() {
 		resource = s.child(resource, generated, e, resource.id.namespace)
 	}
 	r := &release{Release: e.Release, entry: e, resource: resource, signature: s.signature(e)}
