@@ -72,13 +72,14 @@ func TestImportGitLab(t *testing.T) {
 
 func TestImportGitLabMovesCredentialsToASecret(t *testing.T) {
 	run := withStdin(t)
-	written := helmValues + `prometheus: {token: hidden-1, url: "postgres://u:hidden-2@db", env: [{name: DB_PASSWORD, value: hidden-3}]}` + "\n"
+	written := helmValues + `prometheus: {token: hidden-1, url: "postgres://u:hidden-2@db", env: [{name: DB_PASSWORD, value: hidden-3}],
+  containers: "- name: a\n  env:\n  - name: DB_PASSWORD\n    value: hidden-4\n", config: "smtp:\n  password: hidden-5\n"}` + "\n"
 	resource, secret := run(written, importArgs), run(written, importArgs+"--print-secret")
 	if all := resource.stdout + resource.stderr; resource.code != cli.ExitOK || strings.Contains(all, "hidden-") {
 		t.Fatalf("exit code %d:\n%s", resource.code, all)
 	}
 	effective := run(resource.stdout+"---\n"+secret.stdout, "values --show-secrets -f -")
-	if strings.Count(effective.stdout, "hidden-") != 3 {
+	if strings.Count(effective.stdout, "hidden-") != 5 {
 		t.Errorf("the resource and its Secret lost a value:\n%s%s", effective.stdout, effective.stderr)
 	}
 }

@@ -21,6 +21,9 @@ var credentialPatterns = sync.OnceValue(func() []*regexp.Regexp {
 		regexp.MustCompile(`(?i)` + name + `=([^\s"'\\&;$<{\[=` + "`" + `][^\s"'\\&;]*)`),
 		regexp.MustCompile(`(?i)` + name + `(?: ?= ?|\\?": ?)\\?["']([^"'\\$<{\[\n][^"'\\\n]*)`),
 		regexp.MustCompile(`(?i)(?:authorization\\?["']?[:=] *\\?["']?(?:bearer|basic|token)|(?:private-token|x-api-key|x-auth-token):) +(` + token + `+)`),
+		// YAML in a string, as charts take extra containers and configuration files. A value with spaces is more likely a sentence.
+		regexp.MustCompile(`(?i)name: *["']?\w*` + name + `["']?(?:,|\s*\n)\s*value: *["']?([^\s"'$<{\[|>][^\n"'}]*)`),
+		regexp.MustCompile(`(?im)^[ -]*\w*(?:password|passphrase|token|client_?secret|api_?key|secret_access_key): +["']?([^\s"'$<{\[|>*&#][^\s"']{5,})["']?\r?$`),
 		regexp.MustCompile(`\b[Bb]earer +(` + token + `{16,}|` + token + `*[\d_-]` + token + `*)`),
 		regexp.MustCompile(`(?:^|["'])(?:Bearer|Basic) +(` + token + `{6,})(?:$|["'\\])`),
 	}

@@ -13,6 +13,9 @@ func TestInlineCredentialsAreMasked(t *testing.T) {
 		"root:«pw»@tcp(db:3306)/x", "host=db password=«pw» user=u", "Server=db;Pwd=«pw»;User=u", "host=db password='«two words»'",
 		"https://h/x?access_token=«abc»&a=b&sig=«def»", "AWS_SECRET_ACCESS_KEY=«abc»", "client_secret=«abc»", `{"password":"«abc»"}`,
 		`"{\"apiKey\": \"«abc»\"}"`, "Authorization: Basic «dTpwdw==»", "got Bearer «eyJ0.abc.def» here", `header "Bearer «abcdefg»"`, "PRIVATE-TOKEN: «abc»",
+		"env:\n- name: DB_PASSWORD\n  value: «two words»\n", `env: [{name: API_TOKEN, value: "«abc»"}]`, "smtp:\n  password: '«hunter2»'\n  port: 25",
+		"- name: DB_PASSWORD\n  valueFrom: {}", "- name: TOKEN_TTL\n  value: 3600", "automountServiceAccountToken: false\nexistingSecret: smtp-login",
+		"password: ${PASSWORD}", "password:\n  secret: smtp-login",
 		"a Bearer token is required", "use --set auth.password=$PASSWORD or password=<yours>", "--set global.psql.password.secret=name",
 		"ssh://git@host:22/x", "oci://host:5000/chart@sha256:abc", "password: must be set", "postgres://u:[masked]@db",
 	} {
