@@ -1,5 +1,5 @@
 # The list is explicit: every linter is here because it found, or would have found, a fault worth a reader's time.
-# The limits of the house, function and file length, are below; the floors are a test, internal/testing/floors.
+# The limits on complexity and file length are below. The order of imports is a test, internal/testing/floors.
 version: "2"
 run:
   timeout: 30m
@@ -17,11 +17,11 @@ linters:
     - errorlint # errors.Is and errors.As, never comparison or type switch
     - exhaustive # a new outcome, action or kind must be handled everywhere
     - forbidigo # clock, randomness, environment and printing stay in the mains
-    - funlen # the tail is where ugliness grows
     - gocheckcompilerdirectives
-    - gochecknoglobals # no package state
+    - gochecknoglobals # no package state; it allows errors and compiled regular expressions
     - gochecknoinits # nothing happens because a package was imported
     - gochecksumtype # outcome.Outcome is sealed
+    - gocognit # nesting and mixed conditions make a function hard to read, not its length
     - gocritic
     - gosec # faults that archives, keys and servers turn into holes; the set is below
     - godoclint # exported names say what they promise
@@ -89,12 +89,8 @@ linters:
           msg: read YAML with the functions of internal/values, which bound what a short text expands to
         - pattern: ^context\.(Background|TODO)$
           msg: take the context from the caller
-    # Functions are mostly under 35 lines. A few take the lines that their error handling needs, so the limit is 40: past
-    # it a function has two subjects.
-    funlen:
-      lines: 40
-      statements: 40
-      ignore-comments: true
+    gocognit:
+      min-complexity: 30
     # Chosen, not all: paths and commands come from the operator's own settings, so what asks for fixed ones finds nothing.
     gosec:
       includes:
@@ -161,7 +157,7 @@ linters:
       # A table test is as long as its cases, and a file of tests as its subject. A default of a test fails it, and its
       # random numbers are the same every time on purpose.
       - path: (^test/|^internal/testing/|_test\.go$)
-        linters: [funlen, exhaustive, gosec]
+        linters: [gocognit, exhaustive, gosec]
       - path: _test\.go$
         linters: [revive]
         text: file length
