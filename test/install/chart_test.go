@@ -227,6 +227,10 @@ func TestOnlyWatchedNamespacesAreReached(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, rule := range rules {
+				if rule.(map[string]any)["apiGroups"].([]any)[0] == "harbor.harbor-operator.io" {
+					everywhere["the Harbor kinds"] = true // They are finalized after a deleted namespace has lost its RoleBinding.
+					continue
+				}
 				for _, resource := range rule.(map[string]any)["resources"].([]any) {
 					everywhere[resource.(string)] = true
 				}
@@ -236,7 +240,7 @@ func TestOnlyWatchedNamespacesAreReached(t *testing.T) {
 	if diff := cmp.Diff([]string{"team-a", "team-b", install.Namespace}, reached); diff != "" {
 		t.Errorf("namespaces (-want +got):\n%s", diff)
 	}
-	want := []string{"clusterharborconnections", "clusterharborconnections/status", "mutatingwebhookconfigurations", "validatingwebhookconfigurations"}
+	want := []string{"mutatingwebhookconfigurations", "namespaces", "the Harbor kinds", "validatingwebhookconfigurations"}
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(everywhere))); diff != "" {
 		t.Errorf("in the whole cluster (-want +got):\n%s", diff)
 	}

@@ -1,19 +1,16 @@
 {{- /* The ClusterRole of a generated file where only some namespaces are watched: bound in each of them and in that of the release, and in the
-     whole cluster for what has no namespace. */}}
+     whole cluster for the Harbor kinds and the watched namespaces themselves. A namespace that is being deleted loses its RoleBinding
+     before its resources are finalized. Secrets are never reached in the whole cluster. */}}
 {{- define "portcullis.watchedRole" -}}
 {{- range splitList "---\n" (.root.Files.Get .file) }}
 {{- $role := fromYaml . }}
 {{- if $role.kind }}
 {{- $shared := list }}
 {{- range $role.rules }}
-{{- $resources := list }}
-{{- range .resources }}
-{{- if hasPrefix "cluster" . }}
-{{- $resources = append $resources . }}
-{{- end }}
-{{- end }}
-{{- if $resources }}
-{{- $shared = append $shared (merge (dict "resources" $resources) .) }}
+{{- if has "harbor.harbor-operator.io" .apiGroups }}
+{{- $shared = append $shared . }}
+{{- else if has "namespaces" .resources }}
+{{- $shared = append $shared (merge (dict "resourceNames" (append $.root.Values.watchNamespaces $.root.Release.Namespace | uniq)) .) }}
 {{- end }}
 {{- end }}
 ---
