@@ -322,6 +322,20 @@ paths:
       description: Types are 1 LDAP, 2 HTTP, 3 OIDC. A name is unique across types.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}}
       responses: {"201": {description: Location ends in the id}}
+  /users/search:
+    get:
+      description: Finds people by a part of their name in any case. Every account may ask.
+      parameters:
+        - {name: page, in: query, schema: {type: integer}}
+        - {name: page_size, in: query, schema: {type: integer}}
+        - {name: username, in: query, schema: {type: string}}
+      responses: {"200": {description: OK}}
+  /ldap/groups/search:
+    get:
+      description: Shows a group with the DN as the directory spells it. A login stores that DN in lower case.
+      parameters:
+        - {name: groupdn, in: query, schema: {type: string}}
+      responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Group"}}}}}}
   /usergroups/search:
     get:
       description: Finds groups by name for an account that may not list them.

@@ -19,6 +19,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -62,6 +63,16 @@ type Client struct {
 	options Options
 	base    *url.URL
 	http    *http.Client
+	// date is the Date header of the last answer, in Unix seconds.
+	date atomic.Int64
+}
+
+// Date returns the time of the last answer by the server's clock, or the zero time if no answer had one.
+func (c *Client) Date() time.Time {
+	if seconds := c.date.Load(); seconds != 0 {
+		return time.Unix(seconds, 0)
+	}
+	return time.Time{}
 }
 
 // Slots is a limit of requests in flight.
@@ -213,6 +224,9 @@ func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 	}
 	defer func() { _ = resp.Body.Close() }()
 	ended(strconv.Itoa(resp.StatusCode))
+	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
+		c.date.Store(date.Unix())
+	}
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
 	if err != nil {
 		return answer{}, unanswered(r, err)
@@ -222,6 +236,10 @@ func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 	}
 	if resp.StatusCode >= http.StatusMultipleChoices {
 		return answer{}, refused(r, resp, body)
+	}
+	if r.method != http.MethodGet && len(bytes.TrimSpace(body)) > 0 && !json.Valid(body) {
+		// Harbor answers a write with JSON or nothing. This is a page of a proxy, such as its login form.
+		return answer{}, &Error{Method: r.method, Path: r.path, Class: Unavailable, Message: notFromHarbor, Arrived: true}
 	}
 	return answer{header: resp.Header, body: body}, nil
 }

@@ -13,6 +13,12 @@ func Endpoint(at string) string {
 			parts[i] = ":scanner"
 		case i > 0 && parts[i-1] == "projects" && part != "":
 			parts[i] = ":project"
+		case i > 0 && parts[i-1] == "repositories" && part != "":
+			// The name of a repository may have slashes.
+			if strings.HasSuffix(at, "/artifacts") && i < len(parts)-1 {
+				return strings.Join(parts[:i], "/") + "/:repository/artifacts"
+			}
+			return strings.Join(parts[:i], "/") + "/:repository"
 		}
 	}
 	return strings.Join(parts, "/")

@@ -49,3 +49,8 @@ func (c *Client) GetText(ctx context.Context, at string) (string, error) {
 	a, err := c.read(ctx, call{method: http.MethodGet, path: at, header: http.Header{"Accept": {"text/plain, application/json"}}})
 	return string(a.body), err
 }
+
+// Search reads the answer to a query that has no pages.
+func (c *Client) Search(ctx context.Context, at string, query url.Values, out any) error {
+	return c.get(ctx, call{method: http.MethodGet, path: at, query: query}, out)
+}

@@ -125,7 +125,7 @@ type HarborStatus struct {
 	// ResolvedHarborConnection is the connection the remote object was reached with. Another one is refused.
 	// +optional
 	ResolvedHarborConnection *ResolvedConnection `json:"resolvedHarborConnection,omitempty"`
-	// CreationStarted says that Harbor was asked to create the object and its answer is not on record yet: what is there then is ours.
+	// CreationStarted says that Harbor was asked to create the object and its answer is not on record yet.
 	// +optional
 	CreationStarted bool `json:"creationStarted,omitempty"`
 	// AppliedSecretsHash tells the secrets that Harbor has from those it should have: it never shows them. It is salted.
@@ -134,7 +134,7 @@ type HarborStatus struct {
 	// Ownership identifies the object in Harbor beyond its id, and says how the resource came to manage it.
 	// +optional
 	Ownership *Ownership `json:"ownership,omitempty"`
-	// Conditions are Ready, and Reconciling, Stalled, Suspended, SpecWarning or TokenUnavailable while they apply.
+	// Conditions are Ready, and Reconciling, Stalled, Suspended, SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable while they apply.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -55,6 +55,10 @@ const (
 	ConditionSpecWarning = "SpecWarning"
 	// ConditionTokenUnavailable says that the Secret of a Robot has no working token.
 	ConditionTokenUnavailable = "TokenUnavailable"
+	// ConditionUnmanagedFields names fields that are absent from the spec and do not have their default in Harbor.
+	ConditionUnmanagedFields = "UnmanagedFields"
+	// ConditionGroupMismatch says that Harbor stores an LDAP group under another DN than a login uses, so that it grants nothing.
+	ConditionGroupMismatch = "GroupMismatch"
 )
 
 // Further reasons of conditions and events.
@@ -71,6 +75,10 @@ const (
 	ReasonTokenKept = "TokenKept"
 	// ReasonTokenRefused says that Harbor refuses a token, and that replacing it does not help.
 	ReasonTokenRefused = "TokenRefused"
+	// ReasonNotDefault is the reason of UnmanagedFields.
+	ReasonNotDefault = "NotDefault"
+	// ReasonDNNotNormalized is the reason of GroupMismatch.
+	ReasonDNNotNormalized = "DNNotNormalized"
 
 	// EventRecovered (Normal) says that a resource without status found its own object again.
 	EventRecovered = "Recovered"

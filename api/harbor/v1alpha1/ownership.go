@@ -1,5 +1,7 @@
 package v1alpha1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 // SecretTypeOwnership is the type of the Secrets that let resources find their objects again after their status was lost.
 const SecretTypeOwnership = "harbor.harbor-operator.io/ownership"
 
@@ -34,6 +36,42 @@ type Ownership struct {
 	// +optional
 	Fields []string `json:"fields,omitempty"`
 	// Salt is the salt of appliedSecretsHash. Unlike the UID of the resource, it survives a restore of the cluster.
+	// +optional
+	Salt string `json:"salt,omitempty"`
+	// Managed lists the fields that go back to Harbor's default when they are removed from the spec.
+	// +listType=atomic
+	// +optional
+	Managed []string `json:"managed,omitempty"`
+	// CreationRequested is when Harbor was asked to create the object, by Harbor's clock. It is set while creationStarted is.
+	// +optional
+	CreationRequested *metav1.Time `json:"creationRequested,omitempty"`
+	// Previous lists the last objects that the resource managed and that disappeared from Harbor. A backup may bring one back.
+	// +listType=atomic
+	// +optional
+	Previous []PreviousObject `json:"previous,omitempty"`
+}
+
+// PreviousObject identifies an object that a resource managed earlier.
+type PreviousObject struct {
+	// ID is its id in Harbor.
+	ID string `json:"id"`
+	// Origin is Created, Adopted or Migrated.
+	// +optional
+	Origin Origin `json:"origin,omitempty"`
+	// Fingerprint distinguishes the object from another with the same id.
+	// +optional
+	Fingerprint string `json:"fingerprint,omitempty"`
+	// ProjectFingerprint is the creation time of the project that contains the object.
+	// +optional
+	ProjectFingerprint string `json:"projectFingerprint,omitempty"`
+	// Fields lists the fields that the spec had named, for an adopted object or a Configuration.
+	// +listType=atomic
+	// +optional
+	Fields []string `json:"fields,omitempty"`
+	// SecretsHash is the appliedSecretsHash that the object had.
+	// +optional
+	SecretsHash string `json:"secretsHash,omitempty"`
+	// Salt is the salt of secretsHash.
 	// +optional
 	Salt string `json:"salt,omitempty"`
 }

@@ -39,6 +39,7 @@ type RobotList struct {
 // +kubebuilder:validation:XValidation:rule="self.level != 'project' || self.permissions.all(p, p.kind == 'project' && has(p.projectRef))",fieldPath=".permissions",message="a robot of level project needs kind project and a projectRef"
 // +kubebuilder:validation:XValidation:rule="self.level != 'project' || oldSelf.level != 'project' || self.permissions[0].projectRef.name == oldSelf.permissions[0].projectRef.name",fieldPath=".permissions",message="the project of a robot of level project cannot be changed: create another Robot"
 // +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another Robot"
+// +kubebuilder:validation:XValidation:rule="!has(self.tokenFrom) || !has(self.tokenNonce)",fieldPath=".tokenNonce",message="cannot be used with tokenFrom: change the value in that Secret instead"
 type RobotSpec struct {
 	OwnedSpec `json:",inline"`
 	// Name is the name in Harbor, for one that Kubernetes does not allow, such as "ci_push". Defaults to metadata.name. Immutable.
@@ -60,7 +61,7 @@ type RobotSpec struct {
 	// +kubebuilder:validation:MaxItems=100
 	// +listType=atomic
 	Permissions []RobotPermission `json:"permissions"`
-	// Disable keeps it from logging in. Absent leaves it as it is.
+	// Disable keeps it from logging in. Removing it enables the account; if it was never set, Harbor's value stays.
 	// +optional
 	Disable *bool `json:"disable,omitempty"`
 	// Duration is how many days its token is valid, -1 for ever. The Operator replaces the token before it expires.
@@ -82,6 +83,11 @@ type RobotSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	TokenNonce string `json:"tokenNonce,omitempty"`
+	// TokenFrom names an existing Secret whose value becomes the token, in place of one that Harbor generates. The key defaults to secret.
+	// Harbor requires 8 to 128 characters with an upper-case letter, a lower-case letter and a digit. The token is copied into the Secret of
+	// secretRef, and is renewed only when the value changes.
+	// +optional
+	TokenFrom *SecretReference `json:"tokenFrom,omitempty"`
 }
 
 // RobotPermission is what a robot may do in one place.
@@ -111,8 +117,7 @@ type RobotAccess struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	Action string `json:"action"`
-	// Effect is allow.
-	// +kubebuilder:default=allow
+	// Effect is allow, also when absent.
 	// +kubebuilder:validation:Enum=allow
 	// +optional
 	Effect string `json:"effect,omitempty"`

@@ -86,8 +86,8 @@ spec:
                 maxLength: 1024
                 type: string
               disable:
-                description: Disable keeps it from logging in. Absent leaves it as
-                  it is.
+                description: Disable keeps it from logging in. Removing it enables
+                  the account; if it was never set, Harbor's value stays.
                 type: boolean
               driftDetectionInterval:
                 description: |-
@@ -162,8 +162,7 @@ spec:
                             minLength: 1
                             type: string
                           effect:
-                            default: allow
-                            description: Effect is allow.
+                            description: Effect is allow, also when absent.
                             enum:
                             - allow
                             type: string
@@ -258,6 +257,30 @@ spec:
                 description: Suspend stops all requests to Harbor for this resource.
                   Deleting a suspended resource leaves its object in Harbor.
                 type: boolean
+              tokenFrom:
+                description: |-
+                  TokenFrom names an existing Secret whose value becomes the token, in place of one that Harbor generates. The key defaults to secret.
+                  Harbor requires 8 to 128 characters with an upper-case letter, a lower-case letter and a digit. The token is copied into the Secret of
+                  secretRef, and is renewed only when the value changes.
+                properties:
+                  key:
+                    description: Key inside the Secret. Each field that refers to
+                      one says what an absent key means.
+                    maxLength: 253
+                    type: string
+                  name:
+                    description: Name of the Secret.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  namespace:
+                    description: Namespace of the Secret. Absent means that of the
+                      resource.
+                    maxLength: 63
+                    type: string
+                required:
+                - name
+                type: object
               tokenNonce:
                 description: |-
                   TokenNonce revokes the token and writes a new one into the Secret each time it gets a new value. An adopted account keeps its token
@@ -285,6 +308,10 @@ spec:
               message: 'cannot be changed: create another Robot'
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
+            - fieldPath: .tokenNonce
+              message: 'cannot be used with tokenFrom: change the value in that Secret
+                instead'
+              rule: '!has(self.tokenFrom) || !has(self.tokenNonce)'
           status:
             description: RobotStatus is what a Robot reports.
             properties:
@@ -294,7 +321,8 @@ spec:
                 type: string
               conditions:
                 description: Conditions are Ready, and Reconciling, Stalled, Suspended,
-                  SpecWarning or TokenUnavailable while they apply.
+                  SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable
+                  while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -354,9 +382,8 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               creationStarted:
-                description: 'CreationStarted says that Harbor was asked to create
-                  the object and its answer is not on record yet: what is there then
-                  is ours.'
+                description: CreationStarted says that Harbor was asked to create
+                  the object and its answer is not on record yet.
                 type: boolean
               expiresAt:
                 description: ExpiresAt is when its token expires, absent for never.
@@ -379,6 +406,12 @@ spec:
                 description: Ownership identifies the object in Harbor beyond its
                   id, and says how the resource came to manage it.
                 properties:
+                  creationRequested:
+                    description: CreationRequested is when Harbor was asked to create
+                      the object, by Harbor's clock. It is set while creationStarted
+                      is.
+                    format: date-time
+                    type: string
                   fields:
                     description: Fields lists every field that the spec has ever named,
                       for an adopted object or a Configuration.
@@ -390,10 +423,58 @@ spec:
                     description: Fingerprint distinguishes the object from another
                       with the same id. For most kinds it is the creation time.
                     type: string
+                  managed:
+                    description: Managed lists the fields that go back to Harbor's
+                      default when they are removed from the spec.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   origin:
                     description: Origin is Created, Adopted or Migrated. It is absent
                       while the resource manages no object.
                     type: string
+                  previous:
+                    description: Previous lists the last objects that the resource
+                      managed and that disappeared from Harbor. A backup may bring
+                      one back.
+                    items:
+                      description: PreviousObject identifies an object that a resource
+                        managed earlier.
+                      properties:
+                        fields:
+                          description: Fields lists the fields that the spec had named,
+                            for an adopted object or a Configuration.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        fingerprint:
+                          description: Fingerprint distinguishes the object from another
+                            with the same id.
+                          type: string
+                        id:
+                          description: ID is its id in Harbor.
+                          type: string
+                        origin:
+                          description: Origin is Created, Adopted or Migrated.
+                          type: string
+                        projectFingerprint:
+                          description: ProjectFingerprint is the creation time of
+                            the project that contains the object.
+                          type: string
+                        salt:
+                          description: Salt is the salt of secretsHash.
+                          type: string
+                        secretsHash:
+                          description: SecretsHash is the appliedSecretsHash that
+                            the object had.
+                          type: string
+                      required:
+                      - id
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   project:
                     description: Project is the name in Harbor of the project that
                       contains the object.

@@ -80,6 +80,7 @@ func (labels) Desired(ctx context.Context, refs *lifecycle.References, o *v1alph
 
 func labelFields() fields[labelBody] {
 	return fields[labelBody]{
+		nameField(func(b labelBody) string { return b.Name }),
 		plain("description", func(b *labelBody) *string { return &b.Description }),
 		plain("color", func(b *labelBody) *string { return &b.Color }),
 	}

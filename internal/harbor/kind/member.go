@@ -3,7 +3,9 @@ package kind
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,6 +27,9 @@ type memberBody struct {
 	EntityName string `json:"entity_name"`
 
 	project, username string
+	// groupDN is the normalized DN of an LDAP group. groupHidden says that the account may not read the group.
+	groupDN     string
+	groupHidden bool
 }
 
 // newMemberBody is a membership as Harbor takes it. A person goes by name: Harbor does not check whether there is one with an id.
@@ -85,10 +90,19 @@ func memberIdentity(o *v1alpha1.Member) string {
 
 // fingerprint is the person or group: a membership shows no creation time.
 func (m memberBody) fingerprint() string {
-	if m.EntityName == "" {
+	switch {
+	case m.EntityName == "":
 		return ""
+	case m.groupDN != "":
+		return "ldap/" + m.groupDN // The name of an LDAP group can be edited.
 	}
 	return m.EntityType + "/" + m.EntityName
+}
+
+// Recognizes also accepts the name of an LDAP group, which older records have, and any record of the group that the claim names.
+func (members) Recognizes(recorded string, live, want memberBody) bool {
+	claimed := want.groupDN != "" && (live.groupDN == want.groupDN || live.groupHidden && live.EntityID == want.EntityID)
+	return claimed || recorded == live.fingerprint() || recorded == live.EntityType+"/"+live.EntityName
 }
 
 // sameEntity reports whether two memberships are those of one person or group.
@@ -109,7 +123,45 @@ func (m memberBody) sameEntity(want memberBody) bool {
 func (m members) Find(ctx context.Context, id string, want memberBody) (string, memberBody, error) {
 	_, own, _ := strings.Cut(id, "/")
 	want.ID = number(own)
-	return m.part.Find(ctx, id, want)
+	found, live, err := m.part.Find(ctx, id, want)
+	if id == "" && want.username != "" && harborclient.Is(err, harborclient.NotFound) {
+		return m.findOtherSpelling(ctx, want)
+	}
+	if err != nil || live.EntityType != "g" {
+		return found, live, err
+	}
+	var group groupBody
+	err = m.harbor.GetObject(ctx, "/usergroups/"+strconv.FormatInt(live.EntityID, 10), &group)
+	if live.groupHidden = harborclient.Is(err, harborclient.Forbidden); live.groupHidden {
+		return found, live, nil
+	}
+	if group.hasDN() {
+		live.groupDN = normalDN(group.DN)
+	}
+	return found, live, err
+}
+
+// findOtherSpelling finds the membership of a person whose name Harbor has in another case.
+func (m members) findOtherSpelling(ctx context.Context, want memberBody) (string, memberBody, error) {
+	name, err := m.spelling(ctx, want.username)
+	if err != nil || name == want.username {
+		return "", memberBody{}, cmp.Or(err, harborclient.Missing(m.at))
+	}
+	want.username = name
+	return m.part.Find(ctx, "", want)
+}
+
+// spelling returns a name as Harbor has it. It stays as it is unless exactly one account has it in any case: local ones may differ by case alone.
+func (m members) spelling(ctx context.Context, name string) (string, error) {
+	found, err := harborclient.List[memberUserBody](ctx, m.harbor, "/users/search", url.Values{"username": {cmp.Or(searchTerm(name), name)}})
+	if harborclient.Is(err, harborclient.Forbidden) {
+		return name, nil
+	}
+	found = slices.DeleteFunc(found, func(u memberUserBody) bool { return !strings.EqualFold(u.Username, name) })
+	if len(found) != 1 {
+		return name, err
+	}
+	return found[0].Username, nil
 }
 
 // Desired returns the membership that the resource asks for. People and groups may be those of another namespace, where an administrator
@@ -121,8 +173,12 @@ func (m members) Desired(ctx context.Context, refs *lifecycle.References, o *v1a
 	case wait.Stops():
 	case person == nil:
 		var id string
-		id, wait = refs.Remote(ctx, "spec.memberGroup.groupClaimRef", o.Spec.MemberGroup.GroupClaimRef, groupParent(m.harbor))
+		claim := &v1alpha1.UserGroupClaim{}
+		id, wait = refs.Remote(ctx, "spec.memberGroup.groupClaimRef", o.Spec.MemberGroup.GroupClaimRef, groupParent(m.harbor, claim))
 		want.EntityType, want.EntityID = "g", number(id)
+		if group := groupOf(claim); group.hasDN() {
+			want.groupDN = normalDN(group.DN)
+		}
 	case person.Username != "":
 		want.username = person.Username
 	default:
@@ -151,12 +207,20 @@ func roleID(role string) int64 {
 // Create adds the person or the group to the project.
 func (m members) Create(ctx context.Context, want memberBody) (string, error) {
 	body := newMemberBody{RoleID: want.RoleID}
-	if want.username != "" {
-		body.MemberUser = &memberUserBody{want.username}
-	} else {
+	if want.username == "" {
 		body.MemberGroup = &memberGroupBody{want.EntityID}
+		return m.post(ctx, want, body)
 	}
-	return m.post(ctx, want, body)
+	name, err := m.spelling(ctx, want.username)
+	if err != nil {
+		return "", err
+	}
+	body.MemberUser = &memberUserBody{name}
+	id, err := m.post(ctx, want, body)
+	if e, ok := errors.AsType[*harborclient.Error](err); ok && e.Class == harborclient.NotFound {
+		e.Message += "; check the name. With OIDC, a person must log in to Harbor once, and is then added automatically"
+	}
+	return id, err
 }
 
 // Update changes the role.

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 
@@ -13,7 +14,10 @@ import (
 func registryParent(harbor *harborclient.Client) lifecycle.Parent {
 	o := &v1alpha1.Registry{}
 	return lifecycle.Parent{Kind: "Registry", Into: o, Reach: lifecycle.OwnNamespace, Identify: func(ctx context.Context, id string) (string, error) {
-		live, err := getIf(ctx, harbor, "/registries/"+id, func(b registryBody) bool { return b.Name == o.HarborName() })
+		live, err := getIf(ctx, harbor, "/registries/"+id, func(b registryBody) bool {
+			own := o.Status.Ownership
+			return b.Name == o.HarborName() || own != nil && own.Fingerprint != "" && own.Fingerprint == b.fingerprint()
+		})
 		return live.fingerprint(), err
 	}}
 }
@@ -30,8 +34,7 @@ func userParent(harbor *harborclient.Client, o *v1alpha1.User) lifecycle.Parent 
 }
 
 // groupParent is the target of a reference to a UserGroupClaim.
-func groupParent(harbor *harborclient.Client) lifecycle.Parent {
-	o := &v1alpha1.UserGroupClaim{}
+func groupParent(harbor *harborclient.Client, o *v1alpha1.UserGroupClaim) lifecycle.Parent {
 	return lifecycle.Parent{Kind: "UserGroupClaim", Into: o, Reach: lifecycle.AnyNamespace, Identify: func(ctx context.Context, id string) (string, error) {
 		want := groupOf(o)
 		_, err := getIf(ctx, harbor, "/usergroups/"+id, func(b groupBody) bool { return b.is(want) })
@@ -40,7 +43,7 @@ func groupParent(harbor *harborclient.Client) lifecycle.Parent {
 		}
 		// A project's administrator may not read groups, but may search them.
 		const search = "/usergroups/search"
-		found, err := harborclient.List[groupBody](ctx, harbor, search, url.Values{"groupname": {want.Name}})
+		found, err := harborclient.List[groupBody](ctx, harbor, search, url.Values{"groupname": {cmp.Or(searchTerm(want.Name), want.Name)}})
 		if err == nil {
 			_, err = harborclient.First(found, search, func(b groupBody) bool { return b.ID == number(id) && b.Name == want.Name })
 		}

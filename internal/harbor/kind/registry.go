@@ -146,6 +146,7 @@ func (r registries) Preserve(live, want registryBody, named lifecycle.Fields) re
 
 func registryFields() fields[registryBody] {
 	return fields[registryBody]{
+		nameField(func(b registryBody) string { return b.Name }),
 		plain("description", func(b *registryBody) *string { return &b.Description }),
 		compared("url", func(b *registryBody) *string { return &b.URL }, sameURL),
 		plain("insecure", func(b *registryBody) *bool { return &b.Insecure }),

@@ -128,6 +128,7 @@ func (r replications) Update(ctx context.Context, id string, live, want replicat
 
 func replicationFields() fields[replicationBody] {
 	return fields[replicationBody]{
+		nameField(func(b replicationBody) string { return b.Name }),
 		plain("description", func(b *replicationBody) *string { return &b.Description }),
 		compared("sourceRegistryRef", func(b *replicationBody) *replicationSide { return &b.Source }, replicationSide.same, "destinationRegistryRef"),
 		compared("destinationRegistryRef", func(b *replicationBody) *replicationSide { return &b.Destination }, replicationSide.same, "sourceRegistryRef"),

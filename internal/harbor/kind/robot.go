@@ -90,7 +90,11 @@ func (*robots) Desired(ctx context.Context, refs *lifecycle.References, o *v1alp
 		}
 		want.Permissions = append(want.Permissions, permission)
 	}
-	return want, checkSecretNames(o)
+	wait := checkSecretNames(o)
+	if o.Spec.TokenFrom != nil && !wait.Stops() {
+		want.givenToken, wait = refs.Secret(ctx, "spec.tokenFrom", *o.Spec.TokenFrom, "secret")
+	}
+	return want, wait
 }
 
 // Find reads the robot.

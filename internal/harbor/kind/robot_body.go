@@ -25,6 +25,8 @@ type robotBody struct {
 	made time.Time
 	// keepsExpiry says that the account is adopted and its spec has never named a duration.
 	keepsExpiry bool
+	// givenToken is the value of spec.tokenFrom.
+	givenToken string
 }
 
 type robotPermission struct {

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -34,8 +35,10 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 	status := &k.Object.Status
 	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil || k.Object.Spec.TokenNonce != ""
 	switch {
-	case secret == nil, mayRevoke && writable.Stops():
+	case secret == nil, (mayRevoke || k.want.givenToken != "") && writable.Stops():
 		return "", writable
+	case k.want.givenToken != "":
+		return k.useGiven(ctx)
 	case k.account.token != "":
 		return k.account.token, k.store(ctx, k.account.token, k.account.live.Created)
 	case !mayRevoke:
@@ -55,6 +58,23 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 		}
 	}
 	return token, k.keep(ctx, token)
+}
+
+// useGiven makes the value of spec.tokenFrom the token of the account. Only a new value renews the account's lifetime.
+func (k *tokenKeeper) useGiven(ctx context.Context) (string, outcome.Outcome) {
+	token := k.want.givenToken
+	known := string(k.secret.Data[k.key]) == token
+	works := known && k.account.token == ""
+	if k.account.token == "" && k.canLogIn() && (known || len(k.secret.Data) == 0) {
+		var err error
+		if works, err = k.accepts(ctx, token); err != nil {
+			return "", connection.Outcome(err)
+		}
+	}
+	if works {
+		return token, k.keep(ctx, token)
+	}
+	return k.rotate(ctx, "it is the value of spec.tokenFrom")
 }
 
 // canLogIn is false where Harbor refuses even the right token.
@@ -137,10 +157,11 @@ func (k *tokenKeeper) rotate(ctx context.Context, why string) (string, outcome.O
 		}
 	}
 	var made tokenBody
-	if err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{}, &made); err != nil {
+	if err := k.Harbor.Client.Patch(ctx, "/robots/"+k.id, tokenBody{Secret: k.want.givenToken}, &made); err != nil {
 		return "", connection.Outcome(err)
 	}
-	if made.Secret == "" {
+	// Harbor does not repeat a token that it was given.
+	if made.Secret = cmp.Or(made.Secret, k.want.givenToken); made.Secret == "" {
 		return "", outcome.Wait{Reason: v1alpha1.ReasonHarborUnavailable, Message: "Harbor returned no token for the robot account", After: time.Minute}
 	}
 	k.Tell(v1alpha1.EventTokenRotated, "issued a new token for Secret %s: %s", k.secret.Name, why)

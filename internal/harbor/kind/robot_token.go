@@ -39,6 +39,10 @@ func checkSecretNames(o *v1alpha1.Robot) outcome.Outcome {
 	if name, _ := tokenSecret(o); name == o.Spec.PullSecret {
 		return outcome.Refuse{Reason: v1alpha1.ReasonInvalidSpec, Message: "spec.pullSecret: must not be " + name + ": that Secret has the token"}
 	}
+	if name, _ := tokenSecret(o); o.Spec.TokenFrom != nil && (o.Spec.TokenFrom.Name == name || o.Spec.TokenFrom.Name == o.Spec.PullSecret) {
+		return outcome.Refuse{Reason: v1alpha1.ReasonInvalidSpec, Message: "spec.tokenFrom.name: must not be a Secret that this Robot writes; " +
+			"choose another name in spec.secretRef or spec.pullSecret"}
+	}
 	return outcome.Continue{}
 }
 
@@ -53,6 +57,9 @@ func publishToken(ctx context.Context, s *robotScope, id string, want robotBody)
 	}
 	if o.Stops() || token == "" {
 		return 0, o
+	}
+	if r.expired(s.Now()) && want.givenToken != "" {
+		return 0, outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: "the token of spec.tokenFrom has expired; change its value or extend spec.duration"}
 	}
 	if r.expired(s.Now()) {
 		return 0, outcome.Refuse{Reason: v1alpha1.ReasonTokenRefused, Message: "the adopted account has expired; set spec.duration to extend it"}

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -29,7 +30,12 @@ type scannerBody struct {
 	Disabled        bool   `json:"disabled"`
 	// Default is shown, and set by a request of its own.
 	Default bool `json:"is_default,omitempty"`
+	// Created is shown only.
+	Created time.Time `json:"create_time,omitzero"`
 }
+
+// CreationTime is when Harbor created the scanner.
+func (b scannerBody) CreationTime() time.Time { return b.Created }
 
 type scanners struct {
 	collection[scannerBody]
@@ -98,6 +104,7 @@ func (s scanners) Update(ctx context.Context, id string, live, want scannerBody)
 
 func scannerFields() fields[scannerBody] {
 	return fields[scannerBody]{
+		nameField(func(b scannerBody) string { return b.Name }),
 		plain("description", func(b *scannerBody) *string { return &b.Description }),
 		compared("url", func(b *scannerBody) *string { return &b.URL }, sameURL),
 		plain("auth", func(b *scannerBody) *string { return &b.Auth }),

@@ -155,6 +155,15 @@ func (s schedules[P]) Preserve(_, want scheduleBody, named lifecycle.Fields) sch
 	return want
 }
 
+// Reset wants one worker, which is Harbor's default. The other parameters are never left open.
+func (s schedules[P]) Reset(live, want scheduleBody, reset func(field string) bool) scheduleBody {
+	if workers, _ := live.Parameters["workers"].(float64); workers > 1 && want.Parameters != nil && reset("parameters.workers") {
+		want.Parameters = maps.Clone(want.Parameters)
+		want.Parameters["workers"] = 1
+	}
+	return want
+}
+
 // parameterField is the field of the spec for a parameter of a job.
 func parameterField(job, name string) string {
 	if job == "purgeaudit" {

@@ -36,28 +36,35 @@ func userGroupClaim() lifecycle.Registrable {
 			return groups{collection[groupBody]{
 				harbor: c,
 				path:   func(groupBody) string { return "/usergroups" },
-				query: func(want groupBody) url.Values {
-					if want.DN != "" {
-						return url.Values{"ldap_group_dn": {want.DN}}
-					}
-					return url.Values{"group_name": {want.Name}}
-				},
-				is: groupBody.is,
-				id: func(entry groupBody) string { return strconv.FormatInt(entry.ID, 10) },
+				query:  func(want groupBody) url.Values { return url.Values{"group_name": {searchTerm(want.Name)}} },
+				is:     groupBody.is,
+				id:     func(entry groupBody) string { return strconv.FormatInt(entry.ID, 10) },
 			}}
 		},
 		Administrative: func(*v1alpha1.UserGroupClaim) bool { return true },
 		Keeps:          true,
+		Publish:        reportMismatch,
 	}
 }
 
 // is reports whether a group is the one that is meant. Harbor names an LDAP group that logged in first as it likes; its distinguished name
 // tells it.
 func (g groupBody) is(want groupBody) bool {
-	if want.Type == ldapGroup && want.DN != "" {
-		return g.Type == want.Type && strings.EqualFold(g.DN, want.DN)
+	if want.hasDN() {
+		return g.Type == want.Type && normalDN(g.DN) == normalDN(want.DN)
 	}
 	return g.Type == want.Type && g.Name == want.Name
+}
+
+// searchTerm is the longest part of a name that Harbor's search takes literally. It finds nothing for a term with a wildcard of SQL.
+func searchTerm(name string) string {
+	longest := ""
+	for _, part := range strings.FieldsFunc(name, func(r rune) bool { return strings.ContainsRune(`%_\`, r) }) {
+		if len(part) > len(longest) {
+			longest = part
+		}
+	}
+	return longest
 }
 
 // Desired returns the group that the resource names.

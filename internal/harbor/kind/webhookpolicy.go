@@ -92,6 +92,7 @@ func (webhooks) Desired(ctx context.Context, refs *lifecycle.References, o *v1al
 
 func webhookFields() fields[webhookBody] {
 	return fields[webhookBody]{
+		nameField(func(b webhookBody) string { return b.Name }),
 		plain("description", func(b *webhookBody) *string { return &b.Description }),
 		plain("enabled", func(b *webhookBody) *bool { return &b.Enabled }),
 		compared("targets", func(b *webhookBody) *[]webhookTargetBody { return &b.Targets }, sameTargets),

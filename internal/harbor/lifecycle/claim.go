@@ -24,9 +24,7 @@ func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Out
 	}
 	p.acquired = !owns(p.object)
 	if p.acquired {
-		if o := r.recoverOwn(ctx, p); o.Stops() {
-			return o
-		}
+		r.recoverOwn(p)
 	}
 	if !owns(p.object) || r.Kind.Shared {
 		if o := r.takeOver(ctx, p); o.Stops() {
@@ -38,24 +36,14 @@ func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Out
 }
 
 // recoverOwn recognizes an object of the resource that its status does not name.
-func (r *Reconciler[P, R]) recoverOwn(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	status := p.object.GetHarborStatus()
-	if status.CreationStarted && !differ(p.own().ProjectFingerprint, p.refs.project.fingerprint) {
+func (r *Reconciler[P, R]) recoverOwn(p *pass[P, R]) {
+	if r.createdByRequest(p) {
 		p.own().Origin = v1alpha1.OriginCreated
 		p.object.SetRemoteID(p.id)
-		return outcome.Continue{}
+		return
 	}
 	p.forget()
-	saved, err := r.store(p.object, p.harbor).Load(ctx, p.object.GetName())
-	if err != nil {
-		return outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: err}
-	}
-	if saved.ID == p.id && saved.Fingerprint == r.fingerprint(p.live) && saved.ProjectFingerprint == p.refs.project.fingerprint {
-		status.Ownership, status.AppliedSecretsHash = &saved.Ownership, saved.SecretsHash
-		p.object.SetRemoteID(p.id)
-		p.tell(v1alpha1.EventRecovered, "found the object with id %s again through its ownership Secret", p.id)
-	}
-	return outcome.Continue{}
+	r.resume(p)
 }
 
 // takeOver applies the creation policy to what the resource did not create.

@@ -57,6 +57,12 @@ func (r *Reconciler[P, R]) suspend(ctx context.Context, p *pass[P, R]) error {
 			Type: condition.Ready, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonSuspended, Message: message,
 		})
 	}
+	if !apimeta.IsStatusConditionTrue(status.Conditions, condition.Ready) && !apimeta.IsStatusConditionTrue(status.Conditions, condition.Stalled) {
+		// Flux would wait for it until its timeout, and hold back the commit that resumes it.
+		status.Conditions = condition.Merge(status.Conditions, r.at(p), metav1.Condition{
+			Type: condition.Stalled, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonSuspended, Message: message,
+		})
+	}
 	_, err := reconciler.WriteStatus(ctx, r.Client, p.before, p.object)
 	return err
 }

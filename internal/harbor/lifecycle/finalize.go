@@ -64,7 +64,9 @@ func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Re
 // givesUp reports whether the resource goes although its object could not be deleted.
 func (r *Reconciler[P, R]) givesUp(p *pass[P, R], o outcome.Outcome) bool {
 	if p.namespaceDeleted == nil {
-		return p.object.GetPolicy().Harbor.Suspend
+		// A connection that is deleted with its Secret will not work again.
+		abandoned := p.harbor.Deleting && waitsFor(o, v1alpha1.ReasonDependencyNotReady)
+		return p.object.GetPolicy().Harbor.Suspend || abandoned && r.blockedFor(p, p.object.GetDeletionTimestamp().Time, outageGrace)
 	}
 	grace := outageGrace
 	switch wait, _ := o.(outcome.Wait); wait.Reason {
@@ -73,10 +75,14 @@ func (r *Reconciler[P, R]) givesUp(p *pass[P, R], o outcome.Outcome) bool {
 	case v1alpha1.ReasonConflict:
 		grace = inUseGrace
 	}
-	// The time also counts from the first attempt, since the operator may have been down.
+	return r.blockedFor(p, p.namespaceDeleted.Time, grace)
+}
+
+// blockedFor reports whether a grace period has passed. It also counts from the first attempt, since the operator may have been down.
+func (r *Reconciler[P, R]) blockedFor(p *pass[P, R], deleted time.Time, grace time.Duration) bool {
 	ready := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, condition.Ready)
 	return ready != nil && ready.Reason == v1alpha1.ReasonDeletionBlocked &&
-		r.Now().Sub(ready.LastTransitionTime.Time) >= grace && r.Now().Sub(p.namespaceDeleted.Time) >= grace
+		r.Now().Sub(ready.LastTransitionTime.Time) >= grace && r.Now().Sub(deleted) >= grace
 }
 
 // reportLeft tells an administrator of an object that stays. The event is in the operator's namespace, which outlives that of the resource.
@@ -94,8 +100,10 @@ func (r *Reconciler[P, R]) reportLeft(ctx context.Context, p *pass[P, R], cause 
 }
 
 func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	status, policy := p.object.GetHarborStatus(), p.object.GetPolicy()
-	if r.Kind.Keeps || policy.Deletion != v1alpha1.DeletionDelete || status.ResolvedHarborConnection == nil || !owns(p.object) && !status.CreationStarted {
+	policy := p.object.GetPolicy()
+	keeps := r.Kind.Keeps || policy.Deletion != v1alpha1.DeletionDelete || r.Kind.Borrowed != nil && r.Kind.Borrowed(p.object)
+	unfinished := r.Kind.Unfinished != nil && r.Kind.Unfinished(p.object)
+	if keeps && !unfinished || p.object.GetHarborStatus().ResolvedHarborConnection == nil || !p.mayHaveObject() {
 		return outcome.Continue{}
 	}
 	if policy.Harbor.Suspend {
@@ -105,7 +113,7 @@ func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if r.Client.Get(ctx, client.ObjectKey{Name: p.object.GetNamespace()}, &namespace) == nil {
 		p.namespaceDeleted = namespace.DeletionTimestamp
 	}
-	if o := r.connect(ctx, p); o.Stops() || !owns(p.object) && !status.CreationStarted {
+	if o := r.connect(ctx, p); o.Stops() || !p.mayHaveObject() {
 		return o
 	}
 	if err := r.findForDeletion(ctx, p); harborclient.Is(err, harborclient.NotFound) {
@@ -116,33 +124,89 @@ func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if rival, err := r.rival(ctx, p); rival != "" || err != nil {
 		return connection.Outcome(err)
 	}
-	err := p.adapter.Delete(ctx, p.id)
+	if keeps {
+		return connection.Outcome(r.Kind.Undo(ctx, p.harbor.Client, p.id, p.live))
+	}
+	return r.deleteObject(ctx, p)
+}
+
+// mayHaveObject reports whether Harbor may have an object of the resource.
+func (p *pass[P, R]) mayHaveObject() bool {
+	return owns(p.object) || p.object.GetHarborStatus().CreationStarted || len(p.own().Previous) > 0
+}
+
+// deleteObject deletes the object of the pass and reads it again, since an empty answer with status 200 may be that of a proxy.
+func (r *Reconciler[P, R]) deleteObject(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	id := p.id
+	err := p.adapter.Delete(ctx, id)
 	if harborclient.Is(err, harborclient.Forbidden) && p.refs.projectGone() {
 		return outcome.Continue{}
 	}
-	if err == nil && p.namespaceDeleted == nil {
-		r.emit(p.object, corev1.EventTypeNormal, v1alpha1.EventDeleted, "deleted the object with id "+p.id)
+	if err != nil {
+		return connection.Outcome(err)
 	}
-	return connection.Outcome(err)
+	switch err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id, Fingerprint: r.fingerprint(p.live)}); {
+	case err == nil:
+		return outcome.Wait{Reason: v1alpha1.ReasonHarborUnavailable, Message: "the request succeeded, but the object still exists; check any proxy in front of Harbor"}
+	case harborclient.Is(err, harborclient.Unavailable):
+		return connection.Outcome(err)
+	}
+	if p.namespaceDeleted == nil {
+		r.emit(p.object, corev1.EventTypeNormal, v1alpha1.EventDeleted, "deleted the object with id "+id)
+	}
+	return outcome.Continue{}
 }
 
 // findForDeletion identifies the object from the status and Harbor alone: referenced resources and Secrets may be gone.
 func (r *Reconciler[P, R]) findForDeletion(ctx context.Context, p *pass[P, R]) error {
+	err := harborclient.Missing("")
+	switch {
+	case owns(p.object):
+		err = r.findRecorded(ctx, p, p.current())
+	case p.object.GetHarborStatus().CreationStarted:
+		err = r.findRequested(ctx, p)
+	}
+	for _, previous := range p.own().Previous {
+		if harborclient.Is(err, harborclient.NotFound) && (previous.Fingerprint != "" || r.Kind.Fingerprint == nil) {
+			err = r.findRecorded(ctx, p, previous)
+		}
+	}
+	return err
+}
+
+// findRequested finds the object of a creation whose answer was lost.
+func (r *Reconciler[P, R]) findRequested(ctx context.Context, p *pass[P, R]) error {
+	// The comparison needs the values of referenced Secrets, if they still exist.
+	complete, incomplete := p.adapter.Desired(ctx, p.refs, p.object)
+	if err := r.findRecorded(ctx, p, p.current()); err != nil {
+		return err
+	}
+	if !incomplete.Stops() {
+		p.want = complete
+	}
+	if r.createdByRequest(p) {
+		return nil
+	}
+	r.reportLeft(ctx, p, "an object with its name exists, but nothing proves that this resource created it")
+	return harborclient.Missing(p.id)
+}
+
+func (r *Reconciler[P, R]) findRecorded(ctx context.Context, p *pass[P, R], record v1alpha1.PreviousObject) error {
 	p.refs.deleting = true
 	if name := cmp.Or(p.own().Project, r.project(p.object)); name != "" {
 		project, err := readProject(ctx, p.harbor.Client, name)
 		if err != nil && !harborclient.Is(err, harborclient.NotFound) {
 			return err
 		}
-		if p.refs.project = project; err != nil || differ(project.fingerprint, p.own().ProjectFingerprint) {
+		if p.refs.project = project; err != nil || differ(project.fingerprint, record.ProjectFingerprint) {
 			p.refs.project = Project{Name: name}
 		}
 	}
-	if p.refs.projectGone() && (!r.Kind.OutlivesProject || p.own().Fingerprint == "") {
+	if p.refs.projectGone() && (!r.Kind.OutlivesProject || record.Fingerprint == "") {
 		return harborclient.Missing("/projects")
 	}
 	p.want, _ = p.adapter.Desired(ctx, p.refs, p.object)
-	err := r.lookUp(ctx, p, p.object.GetRemoteID())
+	err := r.lookUp(ctx, p, record)
 	if harborclient.Is(err, harborclient.Forbidden) && p.refs.projectGone() {
 		return harborclient.Missing("/projects")
 	}

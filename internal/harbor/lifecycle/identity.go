@@ -63,11 +63,12 @@ func (r *Reconciler[P, R]) migrate(p *pass[P, R]) {
 
 func (p *pass[P, R]) own() *v1alpha1.Ownership { return p.object.GetHarborStatus().Ownership }
 
-// forget drops the record of the object.
+// forget drops the record of the object, and keeps what the resource knows beyond that object.
 func (p *pass[P, R]) forget() {
 	p.object.SetRemoteID("")
 	status := p.object.GetHarborStatus()
-	status.Ownership, status.CreationStarted, status.AppliedSecretsHash = &v1alpha1.Ownership{}, false, ""
+	status.Ownership = &v1alpha1.Ownership{Managed: p.own().Managed, Previous: p.own().Previous}
+	status.CreationStarted, status.AppliedSecretsHash = false, ""
 }
 
 func (r *Reconciler[P, R]) fingerprint(object R) string {
@@ -80,11 +81,26 @@ func (r *Reconciler[P, R]) fingerprint(object R) string {
 // differ reports whether two fingerprints are both known and not equal.
 func differ(a, b string) bool { return a != "" && b != "" && a != b }
 
-// lookUp reads the object with an id into the pass, or for an empty id the one with the wanted name. An object that only has the id of the
-// recorded one is NotFound.
-func (r *Reconciler[P, R]) lookUp(ctx context.Context, p *pass[P, R], id string) error {
-	p.id = ""
-	found, live, err := p.adapter.Find(ctx, id, p.want)
+// recognizes reports whether a recorded fingerprint is that of an object. An unknown one contradicts nothing.
+func (r *Reconciler[P, R]) recognizes(p *pass[P, R], recorded string, live R) bool {
+	if recognizer, ok := p.adapter.(Recognizer[R]); ok && recorded != "" {
+		return recognizer.Recognizes(recorded, live, p.want)
+	}
+	// Where the content is the fingerprint, the answer to an update may have been lost.
+	return !differ(r.fingerprint(live), recorded) || r.fingerprint(live) == r.fingerprint(p.want)
+}
+
+// lookUp reads the object of a record into the pass, or for a record without an id the one with the wanted name. An object that only has the
+// id of the recorded one is NotFound.
+func (r *Reconciler[P, R]) lookUp(ctx context.Context, p *pass[P, R], record v1alpha1.PreviousObject) error {
+	var none R
+	p.id, p.live = "", none
+	id, find := record.ID, p.adapter.Find
+	// The name does not matter where the fingerprint, or an id that is never reused, tells the object.
+	if renamable, ok := p.adapter.(Renamable[R]); ok && id != "" && (record.Fingerprint != "" || r.Kind.Fingerprint == nil) {
+		find = renamable.FindRenamed
+	}
+	found, live, err := find(ctx, id, p.want)
 	if id != "" && harborclient.Is(err, harborclient.Forbidden) {
 		// The id may now belong to a project that this account cannot see.
 		if named, _, failed := p.adapter.Find(ctx, "", p.want); harborclient.Is(failed, harborclient.NotFound) || failed == nil && named != id {
@@ -94,9 +110,7 @@ func (r *Reconciler[P, R]) lookUp(ctx context.Context, p *pass[P, R], id string)
 	if err != nil {
 		return fmt.Errorf("find the object: %w", err)
 	}
-	// Where the content is the fingerprint, the answer to an update may have been lost.
-	replaced := differ(r.fingerprint(live), p.own().Fingerprint) && r.fingerprint(live) != r.fingerprint(p.want)
-	if id != "" && (replaced || differ(p.refs.project.fingerprint, p.own().ProjectFingerprint)) {
+	if id != "" && (!r.recognizes(p, record.Fingerprint, live) || differ(p.refs.project.fingerprint, record.ProjectFingerprint)) {
 		return harborclient.Missing(id)
 	}
 	p.id, p.live = found, live
@@ -106,7 +120,7 @@ func (r *Reconciler[P, R]) lookUp(ctx context.Context, p *pass[P, R], id string)
 // find looks for the recorded object, then for one with the wanted name. It leaves the id of the pass empty where there is none.
 func (r *Reconciler[P, R]) find(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	recorded := p.object.GetRemoteID()
-	err := r.lookUp(ctx, p, recorded)
+	err := r.lookUp(ctx, p, p.current())
 	if harborclient.Is(err, harborclient.Unavailable) || harborclient.Is(err, harborclient.Unauthorized) {
 		return connection.Outcome(err)
 	}
@@ -118,8 +132,14 @@ func (r *Reconciler[P, R]) find(ctx context.Context, p *pass[P, R]) outcome.Outc
 	}
 	if harborclient.Is(err, harborclient.NotFound) && recorded != "" && recorded != singletonID {
 		p.tell(v1alpha1.EventDriftCorrected, "the object with id %s is gone from Harbor", recorded)
+		p.remember(p.current())
 		p.forget()
-		err = r.lookUp(ctx, p, "")
+		err = r.lookUp(ctx, p, v1alpha1.PreviousObject{})
+	}
+	if !owns(p.object) && (err == nil || harborclient.Is(err, harborclient.NotFound)) {
+		if o := r.findPrevious(ctx, p); o.Stops() || p.id != "" {
+			return o
+		}
 	}
 	if harborclient.Is(err, harborclient.NotFound) && recorded != singletonID {
 		return outcome.Continue{}
@@ -132,6 +152,7 @@ func (r *Reconciler[P, R]) identify(p *pass[P, R]) {
 	p.object.SetRemoteID(p.id)
 	p.object.GetHarborStatus().CreationStarted = false
 	own := p.own()
+	own.CreationRequested, own.Managed = nil, p.named.union(own.Managed)
 	own.Fingerprint, own.Salt = r.fingerprint(p.live), cmp.Or(own.Salt, string(p.object.GetUID()))
 	own.Project, own.ProjectFingerprint = p.refs.project.Name, cmp.Or(p.refs.project.fingerprint, own.ProjectFingerprint)
 	if own.Origin == v1alpha1.OriginAdopted || r.Kind.Shared {

@@ -60,6 +60,36 @@ type Defaulted[R any] interface {
 	Foreign(ctx context.Context, live, want R, managed Fields) (string, error)
 }
 
+// Resetter is an Adapter whose Desired leaves fields open that the spec leaves out.
+type Resetter[R any] interface {
+	// Reset returns what is wanted with Harbor's default in each open field that reset selects. It does not modify want.
+	Reset(live, want R, reset func(field string) bool) R
+}
+
+// Marker is an Adapter whose Create marks the object. The mark is then the only evidence that a request with a lost answer created it.
+type Marker[R any] interface {
+	// Marked reports whether the object has the mark of this resource.
+	Marked(live, want R) bool
+}
+
+// Staged is an Adapter whose Create leaves fields to the Update after it.
+type Staged interface {
+	// SetAfterCreation names those fields as Diff does.
+	SetAfterCreation() []string
+}
+
+// Recognizer is an Adapter whose objects may have more than one fingerprint.
+type Recognizer[R any] interface {
+	// Recognizes reports whether a recorded fingerprint, which is never empty, is that of the object.
+	Recognizes(recorded string, live, want R) bool
+}
+
+// Renamable is an Adapter whose objects can be renamed in Harbor. They keep their id and fingerprint, and Update renames them back.
+type Renamable[R any] interface {
+	// FindRenamed is Find with an id, whatever name the object has.
+	FindRenamed(ctx context.Context, id string, want R) (found string, live R, err error)
+}
+
 // Kind is one kind of resource: a row of the table of kinds.
 type Kind[P Managed, R any] struct {
 	// Name is the kind, such as Project.
@@ -97,14 +127,25 @@ type Kind[P Managed, R any] struct {
 	HasSecrets func(live, want R) bool
 	// WithoutSecrets returns what is wanted without them. Update gets that where Harbor has them already; nil means that it always gets them.
 	WithoutSecrets func(R) R
+	// BeforeWrite may stop the creation or an update of the object. The id is empty for a creation. It may be nil.
+	BeforeWrite func(ctx context.Context, s *Scope[P, R], id string, want R) outcome.Outcome
+	// Borrowed says that the resource has not changed its object for good, so that deleting it leaves the object. It may be nil.
+	Borrowed func(P) bool
+	// Unfinished says that the object may have a temporary change, which Undo takes back before the object is left in Harbor. Both may be nil.
+	Unfinished func(P) bool
+	Undo       func(ctx context.Context, harbor *harborclient.Client, id string, live R) error
 	// Publish writes what Harbor gave into the cluster; nil for nothing. It returns when it wants to be called again, zero for never.
 	Publish func(ctx context.Context, s *Scope[P, R], id string, want R) (again Again, o outcome.Outcome)
 }
 
-// Scope is what Publish may use.
+// Scope is what BeforeWrite and Publish may use.
 type Scope[P Managed, R any] struct {
 	// Object is the resource, whose status it may change.
 	Object P
+	// Live is the object as it was read at the start of the pass, zero for none.
+	Live R
+	// Record writes the status at once.
+	Record func(context.Context) outcome.Outcome
 	// Harbor is the connection.
 	Harbor connection.Connection
 	// Client reads live and writes.

@@ -111,11 +111,16 @@ func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.O
 	if o.Stops() || r.Kind.Publish == nil {
 		return o
 	}
-	p.again, o = r.Kind.Publish(ctx, &Scope[P, R]{
-		Object: p.object, Harbor: p.harbor, Client: r.Client, Adapter: p.adapter, References: p.refs, Now: r.Now, Tell: p.tell,
-		Flag: func(conditionType, reason, message string) { r.flag(p, conditionType, reason, message) },
-	}, p.id, p.want)
+	p.again, o = r.Kind.Publish(ctx, r.scope(p), p.id, p.want)
 	return o
+}
+
+func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {
+	return &Scope[P, R]{
+		Object: p.object, Live: p.live, Harbor: p.harbor, Client: r.Client, Adapter: p.adapter, References: p.refs, Now: r.Now, Tell: p.tell,
+		Flag:   func(conditionType, reason, message string) { r.flag(p, conditionType, reason, message) },
+		Record: func(ctx context.Context) outcome.Outcome { return r.record(ctx, p) },
+	}
 }
 
 func (r *Reconciler[P, R]) desired(ctx context.Context, p *pass[P, R]) (o outcome.Outcome) {
@@ -160,6 +165,7 @@ func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.O
 	if bound != nil && !p.harbor.Administrative && (bound.Kind != found.Kind || bound.Name != found.Name) {
 		// An id that another Harbor gave could be that of anything here.
 		p.forget()
+		p.own().Previous = nil
 	}
 	status.ResolvedHarborConnection = &found
 	return r.record(ctx, p)
@@ -173,14 +179,22 @@ func (r *Reconciler[P, R]) project(o P) string {
 	return r.Kind.Project(o)
 }
 
-// resolve reads the connection. A namespace that is being deleted may have lost the Secrets first, and then uses the last credentials seen.
+// resolve reads the connection. A resource that is deleted together with the Secrets may lose them first, and then uses the last
+// credentials seen.
 func (r *Reconciler[P, R]) resolve(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	var o outcome.Outcome
 	p.harbor, o = r.Connections.Resolve(ctx, p.object.GetNamespace(), p.object.GetPolicy().Harbor.HarborConnectionRef)
-	if o.Stops() && p.namespaceDeleted != nil && p.harbor.Home == p.object.GetNamespace() {
+	secretGone := p.object.GetDeletionTimestamp() != nil && waitsFor(o, v1alpha1.ReasonDependencyNotReady)
+	ownSecret := p.harbor.Home == p.object.GetNamespace()
+	if secretGone && (ownSecret || p.harbor.Deleting) || o.Stops() && ownSecret && p.namespaceDeleted != nil {
 		if p.harbor.Client = r.Connections.LastClient(p.harbor); p.harbor.Client != nil {
 			return outcome.Continue{}
 		}
 	}
 	return o
+}
+
+func waitsFor(o outcome.Outcome, reason outcome.Reason) bool {
+	wait, ok := o.(outcome.Wait)
+	return ok && wait.Reason == reason
 }

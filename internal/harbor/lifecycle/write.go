@@ -5,6 +5,8 @@ import (
 	"context"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -19,27 +21,40 @@ func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if o := refuseMisread(p.object); o.Stops() {
 		return o
 	}
+	if o := r.beforeWrite(ctx, p); o.Stops() {
+		return o
+	}
 	status := p.object.GetHarborStatus()
 	status.CreationStarted = true
-	status.Ownership = &v1alpha1.Ownership{Project: p.refs.project.Name, ProjectFingerprint: p.refs.project.fingerprint}
+	status.Ownership = &v1alpha1.Ownership{
+		Project: p.refs.project.Name, ProjectFingerprint: p.refs.project.fingerprint, CreationRequested: &metav1.Time{Time: r.harborTime(p)},
+		Managed: p.named.union(p.own().Managed), Previous: p.own().Previous,
+	}
 	if o := r.record(ctx, p); o.Stops() {
 		return o
 	}
 	id, err := p.adapter.Create(ctx, p.want)
-	if e, answered := asError(err); answered && !e.Arrived {
-		status.CreationStarted = false
-	}
 	if err != nil {
+		if r.createdNothing(ctx, p, err) {
+			status.CreationStarted, p.own().CreationRequested = false, nil
+		}
 		return connection.Outcome(err)
 	}
 	p.tell(v1alpha1.EventCreated, "created the object with id %s", id)
 	status.AppliedSecretsHash = r.hash(p, p.want)
-	if err := r.lookUp(ctx, p, id); err != nil {
+	if err := r.lookUp(ctx, p, v1alpha1.PreviousObject{ID: id}); err != nil {
 		return connection.Outcome(err)
 	}
 	p.created, p.own().Origin = true, v1alpha1.OriginCreated
 	r.identify(p)
 	return r.record(ctx, p)
+}
+
+func (r *Reconciler[P, R]) beforeWrite(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if r.Kind.BeforeWrite == nil {
+		return outcome.Continue{}
+	}
+	return r.Kind.BeforeWrite(ctx, r.scope(p), p.id, p.want)
 }
 
 // preserved returns what is wanted, with Harbor's values in the fields that are not named.
@@ -60,6 +75,7 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if p.own().Origin == v1alpha1.OriginAdopted {
 		p.want = r.preserved(p, p.own().Fields)
 	}
+	r.resetRemoved(p)
 	changed, want := Fields(p.adapter.Diff(p.live, p.want)), p.want
 	switch {
 	case status.AppliedSecretsHash != hash:
@@ -70,6 +86,9 @@ func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Ou
 		want = r.Kind.WithoutSecrets(want)
 	}
 	if o := p.refs.Verify(ctx); o.Stops() {
+		return o
+	}
+	if o := r.beforeWrite(ctx, p); o.Stops() {
 		return o
 	}
 	if err := p.adapter.Update(ctx, p.id, p.live, want); err != nil {

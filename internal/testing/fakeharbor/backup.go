@@ -29,6 +29,21 @@ func (h *Harbor) stamp(sort string, o Object) {
 	if !slices.Contains([]string{"projects", "labels", "quotas", "registries", "replications", "users", "webhooks"}, sort) {
 		return
 	}
-	h.created++
-	o["creation_time"] = time.Date(2026, 1, 1, 0, 0, h.created, 0, time.UTC).Format("2006-01-02T15:04:05.000Z")
+	now := h.now().Truncate(time.Millisecond)
+	if !now.After(h.created) {
+		now = h.created.Add(time.Millisecond)
+	}
+	h.created = now
+	o["creation_time"] = now.Format("2006-01-02T15:04:05.000Z")
+}
+
+// Advance moves Harbor's clock forward.
+func (h *Harbor) Advance(by time.Duration) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.ahead += by
+}
+
+func (h *Harbor) now() time.Time {
+	return time.Now().Add(h.ahead).UTC()
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // Prefix is what every path of the API begins with.
@@ -42,9 +43,13 @@ type Harbor struct {
 	faults []*Fault
 	// objects are those of each sort by their id, such as objects["labels"][3].
 	objects map[string]map[int64]Object
-	// sequences has the last id of each sort, and created counts the creation times given out.
+	// sequences has the last id of each sort, and created is the last creation time given out.
 	sequences map[string]int64
-	created   int
+	created   time.Time
+	// scannersMade never goes back, so that no UUID is given out twice.
+	scannersMade int
+	// ahead is how far Harbor's clock is ahead.
+	ahead time.Duration
 	// login is the password that is accepted.
 	login string
 	// behind has the objects where this one only stands before a real Harbor.
@@ -162,6 +167,9 @@ func (h *Harbor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	at := strings.TrimPrefix(r.URL.Path, Prefix)
 	h.log = append(h.log, r.Method+" "+at)
+	if h.behind == nil {
+		w.Header().Set("Date", h.now().Format(http.TimeFormat))
+	}
 	fault := h.hit(r.Method, at)
 	if fault != nil && !fault.After {
 		fail(w, fault)

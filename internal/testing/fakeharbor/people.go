@@ -4,7 +4,6 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -15,6 +14,15 @@ func (h *Harbor) people() {
 			all = append(all, person(o))
 		}
 		list(w, r, all, func(Object) bool { return true })
+	})
+	h.handle("GET /users/search", func(w http.ResponseWriter, r *http.Request) {
+		found := []Object{}
+		for _, o := range h.sorted("users") {
+			if fuzzy(text(o, "username"), r.URL.Query().Get("username")) {
+				found = append(found, Object{"user_id": o["user_id"], "username": o["username"]})
+			}
+		}
+		send(w, found)
 	})
 	h.handle("POST /users", h.addPerson)
 	h.handle("GET /users/{id}", func(w http.ResponseWriter, r *http.Request) {
@@ -116,35 +124,4 @@ func refuseProfile(w http.ResponseWriter, o Object) bool {
 	}
 	refuse(w, http.StatusBadRequest, message)
 	return true
-}
-
-func (h *Harbor) groups() {
-	h.handle("GET /usergroups/search", func(w http.ResponseWriter, r *http.Request) {
-		other := func(o Object) bool { return !strings.Contains(text(o, "group_name"), r.URL.Query().Get("groupname")) }
-		send(w, slices.DeleteFunc(h.sorted("groups"), other))
-	})
-	h.handle("GET /usergroups", func(w http.ResponseWriter, r *http.Request) {
-		name := strings.ToLower(r.URL.Query().Get("group_name"))
-		list(w, r, h.sorted("groups"), func(o Object) bool { return strings.Contains(strings.ToLower(text(o, "group_name")), name) })
-	})
-	h.handle("POST /usergroups", func(w http.ResponseWriter, r *http.Request) {
-		o, ok := body(w, r)
-		switch {
-		case !ok:
-		case text(o, "group_name") == "" || whole(o, "group_type") == 1 && text(o, "ldap_group_dn") == "":
-			refuse(w, http.StatusBadRequest, "LDAP Group DN is not found, or no name")
-		case h.taken("groups", o, 0, "group_name"):
-			refuse(w, http.StatusConflict, "duplicate user group, group name:"+text(o, "group_name"))
-		default:
-			created(w, r, h.add("groups", o))
-		}
-	})
-	// A single group is shown without its id.
-	h.handle("GET /usergroups/{id}", func(w http.ResponseWriter, r *http.Request) {
-		if o, _, ok := h.find(w, r, "groups"); ok {
-			shown := maps.Clone(o)
-			delete(shown, "id")
-			send(w, shown)
-		}
-	})
 }

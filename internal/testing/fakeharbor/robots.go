@@ -40,6 +40,9 @@ func (h *Harbor) robots() {
 			return
 		}
 		if chosen := text(change, "secret"); chosen != "" {
+			if refusePassword(w, chosen) {
+				return
+			}
 			o["secret"] = chosen
 			send(w, Object{})
 			return
@@ -104,7 +107,7 @@ func (h *Harbor) createRobot(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusConflict, "robot "+name+" already exists")
 		return
 	}
-	now := time.Now().UTC()
+	now := h.now().UTC()
 	o["secret"], o["disable"], o["editable"], o["creation_time"] = rand.Text(), false, true, now.Format(time.RFC3339Nano)
 	expire(o)
 	id := h.add("robots", o)

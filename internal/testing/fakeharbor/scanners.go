@@ -30,8 +30,8 @@ func (h *Harbor) scanners() {
 		}
 		o["is_default"] = len(h.objects["scanners"]) == 0
 		h.add("scanners", o)
-		h.created++ // A UUID does not come back after a restore.
-		o["uuid"] = fmt.Sprintf("00000000-0000-4000-8000-%012d", h.created)
+		h.scannersMade++
+		o["uuid"] = fmt.Sprintf("00000000-0000-4000-8000-%012d", h.scannersMade)
 		w.Header().Set("Location", r.URL.Path+"/"+text(o, "uuid"))
 		w.WriteHeader(http.StatusCreated)
 	})

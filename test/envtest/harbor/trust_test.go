@@ -193,11 +193,8 @@ var _ = Describe("What is deleted together", func() {
 		s.ready(ctx, "Project", it.object)
 		Expect(w.Live.Delete(ctx, &corev1.Secret{ObjectMeta: s.at("harbor")})).To(Succeed())
 		Expect(w.Live.Delete(ctx, it.object)).To(Succeed())
-		_, err := s.pass(ctx, "Project", it.object)
-		Expect(err).NotTo(HaveOccurred())
-		says(it.object, metav1.ConditionUnknown, v1alpha1.ReasonDeletionBlocked)
 		Expect(w.Live.Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.namespace}})).To(Succeed())
-		_, err = s.pass(ctx, "Project", it.object)
+		_, err := s.pass(ctx, "Project", it.object)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(apierrors.IsNotFound(w.Live.Get(ctx, client.ObjectKeyFromObject(it.object), it.object))).To(BeTrue())
 		Expect(s.harbor.Objects("projects")).To(BeEmpty())
@@ -235,6 +232,7 @@ var _ = Describe("A resource", func() {
 						o[field] = "x" + was + "x"
 					}
 				}
+				o["creation_time"] = time.Now().Add(time.Hour).UTC().Format(time.RFC3339Nano)
 			}
 			s.harbor.Change(it.sort, rename)
 			others := s.harbor.Objects(it.sort)

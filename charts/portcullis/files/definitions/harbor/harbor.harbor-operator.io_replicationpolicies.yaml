@@ -292,7 +292,8 @@ spec:
                 type: string
               conditions:
                 description: Conditions are Ready, and Reconciling, Stalled, Suspended,
-                  SpecWarning or TokenUnavailable while they apply.
+                  SpecWarning, UnmanagedFields, GroupMismatch or TokenUnavailable
+                  while they apply.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -352,9 +353,8 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               creationStarted:
-                description: 'CreationStarted says that Harbor was asked to create
-                  the object and its answer is not on record yet: what is there then
-                  is ours.'
+                description: CreationStarted says that Harbor was asked to create
+                  the object and its answer is not on record yet.
                 type: boolean
               harborReplicationPolicyID:
                 description: HarborReplicationPolicyID is the id in Harbor.
@@ -368,6 +368,12 @@ spec:
                 description: Ownership identifies the object in Harbor beyond its
                   id, and says how the resource came to manage it.
                 properties:
+                  creationRequested:
+                    description: CreationRequested is when Harbor was asked to create
+                      the object, by Harbor's clock. It is set while creationStarted
+                      is.
+                    format: date-time
+                    type: string
                   fields:
                     description: Fields lists every field that the spec has ever named,
                       for an adopted object or a Configuration.
@@ -379,10 +385,58 @@ spec:
                     description: Fingerprint distinguishes the object from another
                       with the same id. For most kinds it is the creation time.
                     type: string
+                  managed:
+                    description: Managed lists the fields that go back to Harbor's
+                      default when they are removed from the spec.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                   origin:
                     description: Origin is Created, Adopted or Migrated. It is absent
                       while the resource manages no object.
                     type: string
+                  previous:
+                    description: Previous lists the last objects that the resource
+                      managed and that disappeared from Harbor. A backup may bring
+                      one back.
+                    items:
+                      description: PreviousObject identifies an object that a resource
+                        managed earlier.
+                      properties:
+                        fields:
+                          description: Fields lists the fields that the spec had named,
+                            for an adopted object or a Configuration.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        fingerprint:
+                          description: Fingerprint distinguishes the object from another
+                            with the same id.
+                          type: string
+                        id:
+                          description: ID is its id in Harbor.
+                          type: string
+                        origin:
+                          description: Origin is Created, Adopted or Migrated.
+                          type: string
+                        projectFingerprint:
+                          description: ProjectFingerprint is the creation time of
+                            the project that contains the object.
+                          type: string
+                        salt:
+                          description: Salt is the salt of secretsHash.
+                          type: string
+                        secretsHash:
+                          description: SecretsHash is the appliedSecretsHash that
+                            the object had.
+                          type: string
+                      required:
+                      - id
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   project:
                     description: Project is the name in Harbor of the project that
                       contains the object.
