@@ -42,6 +42,9 @@ type ConfigurationSpec struct {
 	// +kubebuilder:validation:MaxProperties=100
 	// +optional
 	Settings map[string]ConfigurationValue `json:"settings,omitempty"`
+	// CVEAllowlist is the system allowlist, which projects use unless they have their own. Removing the field empties the list.
+	// +optional
+	CVEAllowlist *CVEAllowlist `json:"cve_allowlist,omitempty"`
 }
 
 // ConfigurationValue is a value, or where it is: one of the two.
@@ -68,4 +71,7 @@ type ConfigurationSource struct {
 // ConfigurationStatus is what a Configuration reports.
 type ConfigurationStatus struct {
 	HarborStatus `json:",inline"`
+	// CVEAllowlistApplied says that the system allowlist is that of the spec.
+	// +optional
+	CVEAllowlistApplied bool `json:"cveAllowlistApplied,omitempty"`
 }

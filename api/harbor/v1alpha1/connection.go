@@ -49,21 +49,29 @@ type HarborConnectionSpec struct {
 	// CABundleSecretRef names a Secret with certificate authorities. An absent key means ca.crt.
 	// +optional
 	CABundleSecretRef *SecretReference `json:"caBundleSecretRef,omitempty"`
+	// HeadersSecretRef names a Secret with further HTTP headers for a proxy in front of Harbor, one "Name: value" a line. An absent key
+	// means headers.
+	// +optional
+	HeadersSecretRef *SecretReference `json:"headersSecretRef,omitempty"`
 }
 
 // CredentialsType is how a connection logs in.
 //
-// +kubebuilder:validation:Enum=basic
+// +kubebuilder:validation:Enum=basic;bearer
 type CredentialsType string
 
 // CredentialsBasic is a user name, or that of a robot account, with its password.
 const CredentialsBasic CredentialsType = "basic"
 
+// CredentialsBearer is a token, such as an ID token of Harbor's OIDC provider.
+const CredentialsBearer CredentialsType = "bearer"
+
 // Credentials log in to Harbor as a person or as a robot account.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.username) != has(self.usernameSecretRef)",fieldPath=".username",message="exactly one of username and usernameSecretRef is needed"
+// +kubebuilder:validation:XValidation:rule="has(self.type) && self.type == 'bearer' || has(self.username) != has(self.usernameSecretRef)",fieldPath=".username",message="exactly one of username and usernameSecretRef is needed"
+// +kubebuilder:validation:XValidation:rule="!has(self.type) || self.type != 'bearer' || !has(self.username) && !has(self.usernameSecretRef)",fieldPath=".type",message="a bearer token takes no username"
 type Credentials struct {
-	// Type is basic.
+	// Type is basic, or bearer for a token in place of username and password.
 	// +kubebuilder:default=basic
 	// +optional
 	Type CredentialsType `json:"type,omitempty"`
@@ -75,7 +83,7 @@ type Credentials struct {
 	// UsernameSecretRef names a Secret with it. An absent key means username.
 	// +optional
 	UsernameSecretRef *SecretReference `json:"usernameSecretRef,omitempty"`
-	// PasswordSecretRef names a Secret with the password. An absent key means access_secret.
+	// PasswordSecretRef names a Secret with the password or the bearer token. An absent key means access_secret.
 	PasswordSecretRef SecretReference `json:"passwordSecretRef"`
 }
 
@@ -120,6 +128,7 @@ type ClusterHarborConnectionList struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.credentials) || has(self.credentials.passwordSecretRef.__namespace__)",fieldPath=".credentials.passwordSecretRef",message="namespace is needed: a ClusterHarborConnection has none of its own"
 // +kubebuilder:validation:XValidation:rule="!has(self.credentials) || !has(self.credentials.usernameSecretRef) || has(self.credentials.usernameSecretRef.__namespace__)",fieldPath=".credentials.usernameSecretRef",message="namespace is needed: a ClusterHarborConnection has none of its own"
 // +kubebuilder:validation:XValidation:rule="!has(self.caBundleSecretRef) || has(self.caBundleSecretRef.__namespace__)",fieldPath=".caBundleSecretRef",message="namespace is needed: a ClusterHarborConnection has none of its own"
+// +kubebuilder:validation:XValidation:rule="!has(self.headersSecretRef) || has(self.headersSecretRef.__namespace__)",fieldPath=".headersSecretRef",message="namespace is needed: a ClusterHarborConnection has none of its own"
 type ClusterHarborConnectionSpec struct {
 	HarborConnectionSpec `json:",inline"`
 	// AllowedNamespaces may use the connection: they create projects in Harbor, and manage what they created. Absent means all.

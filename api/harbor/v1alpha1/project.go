@@ -50,14 +50,14 @@ type ProjectSpec struct {
 	// +kubebuilder:validation:MaxLength=255
 	// +optional
 	Owner string `json:"owner,omitempty"`
-	// Metadata are further settings. What is absent stays as Harbor has it.
+	// Metadata are further settings. One that was never set stays as Harbor has it, and a removed one returns to its default.
 	// +optional
 	Metadata *ProjectMetadata `json:"metadata,omitempty"`
 	// CVEAllowlist lists vulnerabilities that do not keep an image from being pulled.
 	// A list with items makes metadata.reuse_sys_cve_allowlist default to "false", without which Harbor ignores it.
 	// +optional
 	CVEAllowlist *CVEAllowlist `json:"cve_allowlist,omitempty"`
-	// StorageLimit is the quota in bytes the project begins with, -1 for none. A Quota changes it later.
+	// StorageLimit is the quota in bytes of the project, -1 for none. A change is applied unless a Quota or a person has set another limit.
 	// +kubebuilder:validation:XValidation:rule="self == -1 || self > 0 && self <= 1125899906842624",message="must be -1 for no limit, or a number of bytes up to 1125899906842624 (1024 TiB)"
 	// +optional
 	StorageLimit *int64 `json:"storage_limit,omitempty"`
@@ -65,6 +65,10 @@ type ProjectSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="cannot be changed: create another project for another registry"
 	// +optional
 	RegistryRef *ResourceReference `json:"registryRef,omitempty"`
+	// Scanner is the name in Harbor of the scanner for this project, such as Trivy. Absent leaves the choice as it is.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	Scanner string `json:"scanner,omitempty"`
 }
 
 // Switch is "true" or "false".
@@ -104,6 +108,24 @@ type ProjectMetadata struct {
 	// +kubebuilder:validation:MaxLength=10
 	// +optional
 	ProxySpeedKB string `json:"proxy_speed_kb,omitempty"`
+	// MaxUpstreamConn limits the connections of a proxy cache to its registry, per artifact; -1 for no limit.
+	// +kubebuilder:validation:Pattern=`^(-1|[0-9]{1,9})$`
+	// +optional
+	MaxUpstreamConn string `json:"max_upstream_conn,omitempty"`
+	// ProxyCacheLocalOnNotFound lets a proxy cache serve images that its registry no longer has.
+	// +optional
+	ProxyCacheLocalOnNotFound Switch `json:"proxy_cache_local_on_not_found,omitempty"`
+	// ProxyReferrerAPI lets a proxy cache forward requests of the OCI referrers API.
+	// +optional
+	ProxyReferrerAPI Switch `json:"proxy_referrer_api,omitempty"`
+	// ProxyCacheFilterPattern limits a proxy cache to the repositories that match.
+	// +kubebuilder:validation:MaxLength=255
+	// +optional
+	ProxyCacheFilterPattern string `json:"proxy_cache_filter_pattern,omitempty"`
+	// ProxyCacheFilterKind is the syntax of that pattern. Absent means doublestar.
+	// +kubebuilder:validation:Enum=doublestar;regex
+	// +optional
+	ProxyCacheFilterKind string `json:"proxy_cache_filter_kind,omitempty"`
 }
 
 // CVEAllowlist lists vulnerabilities.
@@ -134,4 +156,10 @@ type ProjectStatus struct {
 	// HarborProjectID is the id in Harbor.
 	// +optional
 	HarborProjectID int64 `json:"harborProjectID,omitempty"`
+	// StorageLimit is spec.storage_limit as it was last reconciled, 0 for none. It tells an edit from a limit that was never applied.
+	// +optional
+	StorageLimit *int64 `json:"storageLimit,omitempty"`
 }
+
+// ConditionStorageLimitIgnored is present while the quota in Harbor is not the spec.storage_limit of a Project. It does not affect Ready.
+const ConditionStorageLimitIgnored = "StorageLimitIgnored"

@@ -51,10 +51,15 @@ type RetentionPolicySpec struct {
 	// Trigger says when. Absent means by hand.
 	// +optional
 	Trigger *RetentionTrigger `json:"trigger,omitempty"`
-	// DryRun stores the rules in Harbor without a schedule, starts Harbor's dry run once per generation, and reports in status.dryRun what
-	// the rules would delete.
+	// DryRun starts Harbor's dry run of the rules once per generation, and reports in status.dryRun what they would delete. The project
+	// keeps the rules and the schedule that it had.
 	// +optional
 	DryRun bool `json:"dryRun,omitempty"`
+	// AcceptRules applies rules that are held because one of them matches nothing. Copy the value from status.held.digest. It accepts only
+	// those rules, so a later change is checked again.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	AcceptRules string `json:"acceptRules,omitempty"`
 }
 
 // RetentionRule keeps some tags.
@@ -116,13 +121,33 @@ type RetentionPolicyStatus struct {
 	// DryRun is the latest dry run, while spec.dryRun is set.
 	// +optional
 	DryRun *RetentionDryRun `json:"dryRun,omitempty"`
+	// Held describes rules that are not applied, because one of them matches nothing and they would delete artifacts.
+	// +optional
+	Held *RetentionHold `json:"held,omitempty"`
+	// PreviewOnly says that the resource has only made dry runs on a policy that existed before. Deleting it leaves that policy.
+	// +optional
+	PreviewOnly bool `json:"previewOnly,omitempty"`
+}
+
+// ReasonRetentionHeld says that the rules of a RetentionPolicy wait for spec.acceptRules.
+const ReasonRetentionHeld = "RetentionHeld"
+
+// RetentionHold says why retention rules are not applied.
+type RetentionHold struct {
+	RetentionResult `json:",inline"`
+	// Digest is the value of spec.acceptRules that applies the rules.
+	Digest string `json:"digest"`
+	// UnmatchedRules are the indexes in spec.rules of the rules that match no artifact.
+	// +listType=atomic
+	// +optional
+	UnmatchedRules []int32 `json:"unmatchedRules,omitempty"`
 }
 
 // RetentionDryRun is one dry run in Harbor.
 type RetentionDryRun struct {
 	// ObservedGeneration is the generation whose rules were run.
 	ObservedGeneration int64 `json:"observedGeneration"`
-	// ExecutionID is the id of the run in Harbor, whose logs list every artifact.
+	// ExecutionID is the id of the run in Harbor, whose logs list every artifact. It is 0 until the run has started.
 	ExecutionID int64 `json:"executionID"`
 	// Result is absent until the run has succeeded.
 	// +optional

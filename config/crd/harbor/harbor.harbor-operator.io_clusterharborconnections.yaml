@@ -119,8 +119,8 @@ spec:
                   is checked.
                 properties:
                   passwordSecretRef:
-                    description: PasswordSecretRef names a Secret with the password.
-                      An absent key means access_secret.
+                    description: PasswordSecretRef names a Secret with the password
+                      or the bearer token. An absent key means access_secret.
                     properties:
                       key:
                         description: Key inside the Secret. Each field that refers
@@ -142,9 +142,11 @@ spec:
                     type: object
                   type:
                     default: basic
-                    description: Type is basic.
+                    description: Type is basic, or bearer for a token in place of
+                      username and password.
                     enum:
                     - basic
+                    - bearer
                     type: string
                   username:
                     description: Username is the name of the account.
@@ -179,7 +181,35 @@ spec:
                 x-kubernetes-validations:
                 - fieldPath: .username
                   message: exactly one of username and usernameSecretRef is needed
-                  rule: has(self.username) != has(self.usernameSecretRef)
+                  rule: has(self.type) && self.type == 'bearer' || has(self.username)
+                    != has(self.usernameSecretRef)
+                - fieldPath: .type
+                  message: a bearer token takes no username
+                  rule: '!has(self.type) || self.type != ''bearer'' || !has(self.username)
+                    && !has(self.usernameSecretRef)'
+              headersSecretRef:
+                description: |-
+                  HeadersSecretRef names a Secret with further HTTP headers for a proxy in front of Harbor, one "Name: value" a line. An absent key
+                  means headers.
+                properties:
+                  key:
+                    description: Key inside the Secret. Each field that refers to
+                      one says what an absent key means.
+                    maxLength: 253
+                    type: string
+                  name:
+                    description: Name of the Secret.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  namespace:
+                    description: Namespace of the Secret. Absent means that of the
+                      resource.
+                    maxLength: 63
+                    type: string
+                required:
+                - name
+                type: object
             required:
             - baseURL
             type: object
@@ -197,6 +227,10 @@ spec:
               message: 'namespace is needed: a ClusterHarborConnection has none of
                 its own'
               rule: '!has(self.caBundleSecretRef) || has(self.caBundleSecretRef.__namespace__)'
+            - fieldPath: .headersSecretRef
+              message: 'namespace is needed: a ClusterHarborConnection has none of
+                its own'
+              rule: '!has(self.headersSecretRef) || has(self.headersSecretRef.__namespace__)'
             - fieldPath: .caBundleSecretRef
               message: 'caBundle and caBundleSecretRef exclude each other: keep one
                 of them'

@@ -65,6 +65,35 @@ spec:
                 - Adopt
                 - CreateOrAdopt
                 type: string
+              cve_allowlist:
+                description: CVEAllowlist is the system allowlist, which projects
+                  use unless they have their own. Removing the field empties the list.
+                properties:
+                  expires_at:
+                    description: ExpiresAt is when the list ends, in seconds since
+                      1970. Absent means never.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                  items:
+                    description: Items are the vulnerabilities.
+                    items:
+                      description: CVE names a vulnerability.
+                      properties:
+                        cve_id:
+                          description: CVEID is its name, such as CVE-2024-1234.
+                          maxLength: 64
+                          minLength: 1
+                          type: string
+                      required:
+                      - cve_id
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - cve_id
+                    x-kubernetes-list-type: map
+                type: object
               deletionPolicy:
                 default: Delete
                 description: DeletionPolicy says what becomes of the remote object
@@ -224,6 +253,10 @@ spec:
               creationStarted:
                 description: CreationStarted says that Harbor was asked to create
                   the object and its answer is not on record yet.
+                type: boolean
+              cveAllowlistApplied:
+                description: CVEAllowlistApplied says that the system allowlist is
+                  that of the spec.
                 type: boolean
               observedGeneration:
                 description: ObservedGeneration is the generation the conditions describe.

@@ -136,8 +136,8 @@ spec:
                 - name
                 type: object
               metadata:
-                description: Metadata are further settings. What is absent stays as
-                  Harbor has it.
+                description: Metadata are further settings. One that was never set
+                  stays as Harbor has it, and a removed one returns to its default.
                 properties:
                   auto_sbom_generation:
                     description: AutoSBOMGeneration makes an SBOM of each image when
@@ -164,9 +164,40 @@ spec:
                     - "true"
                     - "false"
                     type: string
+                  max_upstream_conn:
+                    description: MaxUpstreamConn limits the connections of a proxy
+                      cache to its registry, per artifact; -1 for no limit.
+                    pattern: ^(-1|[0-9]{1,9})$
+                    type: string
                   prevent_vul:
                     description: PreventVul refuses pulls of images with vulnerabilities
                       of Severity or worse.
+                    enum:
+                    - "true"
+                    - "false"
+                    type: string
+                  proxy_cache_filter_kind:
+                    description: ProxyCacheFilterKind is the syntax of that pattern.
+                      Absent means doublestar.
+                    enum:
+                    - doublestar
+                    - regex
+                    type: string
+                  proxy_cache_filter_pattern:
+                    description: ProxyCacheFilterPattern limits a proxy cache to the
+                      repositories that match.
+                    maxLength: 255
+                    type: string
+                  proxy_cache_local_on_not_found:
+                    description: ProxyCacheLocalOnNotFound lets a proxy cache serve
+                      images that its registry no longer has.
+                    enum:
+                    - "true"
+                    - "false"
+                    type: string
+                  proxy_referrer_api:
+                    description: ProxyReferrerAPI lets a proxy cache forward requests
+                      of the OCI referrers API.
                     enum:
                     - "true"
                     - "false"
@@ -246,9 +277,15 @@ spec:
                 - message: 'cannot be changed: create another project for another
                     registry'
                   rule: self == oldSelf
+              scanner:
+                description: Scanner is the name in Harbor of the scanner for this
+                  project, such as Trivy. Absent leaves the choice as it is.
+                maxLength: 128
+                type: string
               storage_limit:
-                description: StorageLimit is the quota in bytes the project begins
-                  with, -1 for none. A Quota changes it later.
+                description: StorageLimit is the quota in bytes of the project, -1
+                  for none. A change is applied unless a Quota or a person has set
+                  another limit.
                 format: int64
                 type: integer
                 x-kubernetes-validations:
@@ -459,6 +496,11 @@ spec:
                 - name
                 - uid
                 type: object
+              storageLimit:
+                description: StorageLimit is spec.storage_limit as it was last reconciled,
+                  0 for none. It tells an edit from a limit that was never applied.
+                format: int64
+                type: integer
             type: object
         required:
         - spec

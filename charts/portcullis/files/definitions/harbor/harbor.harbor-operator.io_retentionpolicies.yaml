@@ -63,6 +63,12 @@ spec:
             description: RetentionPolicySpec are rules and when they are applied.
               What no rule keeps is deleted.
             properties:
+              acceptRules:
+                description: |-
+                  AcceptRules applies rules that are held because one of them matches nothing. Copy the value from status.held.digest. It accepts only
+                  those rules, so a later change is checked again.
+                maxLength: 64
+                type: string
               creationPolicy:
                 description: CreationPolicy must be Adopt or CreateOrAdopt to replace
                   anything but Harbor's defaults. Absent means the Operator's default.
@@ -89,8 +95,8 @@ spec:
                   rule: duration(self) >= duration('0s')
               dryRun:
                 description: |-
-                  DryRun stores the rules in Harbor without a schedule, starts Harbor's dry run once per generation, and reports in status.dryRun what
-                  the rules would delete.
+                  DryRun starts Harbor's dry run of the rules once per generation, and reports in status.dryRun what they would delete. The project
+                  keeps the rules and the schedule that it had.
                 type: boolean
               harborConnectionRef:
                 description: HarborConnectionRef names the connection. It may be left
@@ -350,7 +356,7 @@ spec:
                 properties:
                   executionID:
                     description: ExecutionID is the id of the run in Harbor, whose
-                      logs list every artifact.
+                      logs list every artifact. It is 0 until the run has started.
                     format: int64
                     type: integer
                   observedGeneration:
@@ -393,6 +399,43 @@ spec:
                 description: HarborRetentionID is the id of the policy.
                 format: int64
                 type: integer
+              held:
+                description: Held describes rules that are not applied, because one
+                  of them matches nothing and they would delete artifacts.
+                properties:
+                  artifacts:
+                    description: Artifacts names up to 100 of those, as REPOSITORY:TAGS
+                      or REPOSITORY@DIGEST.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  digest:
+                    description: Digest is the value of spec.acceptRules that applies
+                      the rules.
+                    type: string
+                  total:
+                    description: Total is the number of artifacts in the repositories
+                      that the rules select.
+                    format: int64
+                    type: integer
+                  unmatchedRules:
+                    description: UnmatchedRules are the indexes in spec.rules of the
+                      rules that match no artifact.
+                    items:
+                      format: int32
+                      type: integer
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  wouldDelete:
+                    description: WouldDelete is how many of them would be deleted.
+                    format: int64
+                    type: integer
+                required:
+                - digest
+                - total
+                - wouldDelete
+                type: object
               observedGeneration:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
@@ -482,6 +525,10 @@ spec:
                       UID of the resource, it survives a restore of the cluster.
                     type: string
                 type: object
+              previewOnly:
+                description: PreviewOnly says that the resource has only made dry
+                  runs on a policy that existed before. Deleting it leaves that policy.
+                type: boolean
               resolvedHarborConnection:
                 description: ResolvedHarborConnection is the connection the remote
                   object was reached with. Another one is refused.
