@@ -74,7 +74,7 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 
 // operators returns the checkers of the GitLab and Harbor kinds that this build has.
 func operators(w *workspace.Workspace) lint.Checkers {
-	return append(gitlabCheckers(w), lint.Admitted(harborv1alpha1.Kinds(), rules.NewReviewer, crd.Harbor, "ClusterHarborConnection"))
+	return append(gitlabCheckers(w), harborChecker{lint.Admitted(harborv1alpha1.Kinds(), rules.NewReviewer, crd.Harbor, "ClusterHarborConnection")})
 }
 
 // Build holds the versions of the program and of what it was built with.

@@ -41,16 +41,16 @@ func checkKind(u *unstructured.Unstructured) []finding.Fault {
 	case "GCSchedule", "PurgeAuditSchedule", "ScanAllSchedule":
 		return cronFaults(u, false, "spec", "schedule", "cron")
 	case "RetentionPolicy":
-		return append(cronFaults(u, false, "spec", "trigger", "settings", "cron"), withSpec(u, checkRetention)...)
+		return slices.Concat(cronFaults(u, false, "spec", "trigger", "settings", "cron"), withSpec(u, checkRetention), withSpec(u, checkPullOnly))
 	case "ImmutableTagRule":
 		return withSpec(u, checkImmutable)
 	case "ReplicationPolicy":
 		return append(cronFaults(u, true, "spec", "trigger", "settings", "cron"), withSpec(u, checkReplication)...)
 	case "Robot":
 		secrets := func(spec v1alpha1.RobotSpec) []finding.Fault { return checkRobotSecrets(u.GetName(), spec) }
-		return append(permissionFaults(u), withSpec(u, secrets)...)
+		return slices.Concat(permissionFaults(u), checkPushWithoutPull(u), withSpec(u, secrets))
 	case "Project":
-		return withSpec(u, checkProject)
+		return append(withSpec(u, checkProject), withSpec(u, checkProxySettings)...)
 	case "Registry":
 		return withSpec(u, checkRegistry)
 	case "HarborConnection", "ClusterHarborConnection":

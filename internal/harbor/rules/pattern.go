@@ -25,6 +25,9 @@ func checkPattern(field, pattern string, of subject) []finding.Fault {
 	if err := globError(pattern, of); err != nil {
 		return advise(reject(finding.RuleMisread, field, "Harbor misreads the pattern %q: %v", pattern, err), "%s", correction(pattern, of))
 	}
+	if found := append(checkBraces(field, pattern), checkSingleStar(field, pattern, of)...); len(found) > 0 {
+		return found
+	}
 	for _, part := range alternatives(pattern) {
 		if regexpWildcard.MatchString(part) {
 			return advise(warn(finding.RuleMisread, field, "%q is a glob, so its dot matches only a dot", part),
