@@ -104,6 +104,11 @@ networkPolicy:
 
 # These need the Prometheus Operator's CRDs, except the dashboard, which is a ConfigMap.
 monitoring:
+  # Serves the metrics over TLS, and only to accounts that may get /metrics, such as through the ClusterRole portcullis-metrics-reader.
+  secure:
+    enabled: false
+    # A Secret with tls.crt, tls.key and ca.crt for portcullis-metrics.NAMESPACE.svc. Empty means a self-signed certificate.
+    certificateSecret: ""
   serviceMonitor:
     create: false
     labels: {}

@@ -65,6 +65,8 @@ func (s *settings) flags() *flag.FlagSet {
 	flags.StringVar(&s.watch, "watch-namespaces", "", "namespaces to watch, separated by commas; empty watches all")
 	flags.StringVar(&s.options.HealthAddress, "health-probe-bind-address", ":8081", "address of the health and readiness probes")
 	flags.StringVar(&s.options.MetricsAddress, "metrics-bind-address", ":8080", "address of the metrics; 0 serves none")
+	flags.BoolVar(&s.options.MetricsSecure, "metrics-secure", false, "serve the metrics over TLS, and only to callers that the API server allows to get /metrics")
+	flags.StringVar(&s.options.MetricsCertDir, "metrics-cert-dir", "", "folder with tls.crt and tls.key for --metrics-secure; empty: a self-signed certificate")
 	flags.BoolVar(&s.options.LeaderElection, "leader-elect", false, "elect one of several replicas to reconcile; all of them serve webhooks")
 	flags.BoolVar(&s.controllers, "controllers", true, "reconcile resources; false serves the webhooks only, beside a Deployment that reconciles with --webhook-port 0")
 	flags.StringVar(&s.options.TenantAccount, "default-service-account", "", "ServiceAccount of each release's namespace that its objects are applied as; empty: the manager's own")
@@ -180,6 +182,7 @@ func (s *settings) check() []error {
 	if name := s.options.TenantAccount; name != "" && !valid(validation.IsDNS1123Subdomain, name) {
 		mistakes = append(mistakes, fmt.Errorf("--default-service-account must be the name of a ServiceAccount, not %q", name))
 	}
+	mistakes = append(mistakes, s.checkMetrics()...)
 	return append(append(mistakes, s.checkHarbor()...), s.checkWebhooks()...)
 }
 

@@ -21,7 +21,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
@@ -67,6 +66,10 @@ type Options struct {
 	RenderMemory int64
 	// HealthAddress and MetricsAddress are where health and metrics are served; "0" serves none.
 	HealthAddress, MetricsAddress string
+	// MetricsSecure serves the metrics over TLS, and only to authorized callers.
+	MetricsSecure bool
+	// MetricsCertDir has their tls.crt and tls.key; empty means a self-signed certificate.
+	MetricsCertDir string
 	// LeaderElection lets one of several replicas reconcile. All of them serve webhooks.
 	LeaderElection bool
 	// Namespace is the one the manager runs in: of its lease and its certificate authority.
@@ -191,7 +194,7 @@ const shutdownPatience = 20 * time.Second
 func managerOptions(scheme *runtime.Scheme, options Options, gate *gate, cached map[client.Object]cache.ByObject) manager.Options {
 	return manager.Options{
 		Scheme:                        scheme,
-		Metrics:                       server.Options{BindAddress: options.MetricsAddress},
+		Metrics:                       metricsOptions(options),
 		HealthProbeBindAddress:        options.HealthAddress,
 		LeaderElection:                options.LeaderElection && !options.WebhooksOnly,
 		LeaderElectionID:              leaseName,

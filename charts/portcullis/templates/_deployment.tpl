@@ -2,6 +2,8 @@
 {{- define "portcullis.deployment" -}}
 {{- $values := .root.Values }}
 {{- $gitlab := and $values.gitlab.enabled (not .plain) }}
+{{- $secure := ($values.monitoring.secure).enabled }}
+{{- $metricsCertificate := and $secure $values.monitoring.secure.certificateSecret }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -35,6 +37,12 @@ spec:
             {{- end }}
             {{- with $values.watchNamespaces }}
             - --watch-namespaces={{ join "," . }}
+            {{- end }}
+            {{- if $secure }}
+            - --metrics-secure
+            {{- end }}
+            {{- if $metricsCertificate }}
+            - --metrics-cert-dir=/etc/portcullis/metrics-certificate
             {{- end }}
             {{- range .settings.args }}
             - {{ . | quote }}
@@ -80,8 +88,13 @@ spec:
           resources:
             {{- include "portcullis.resources" . | nindent 12 }}
           {{- $certificate := and .webhooks $values.certManager.enabled }}
-          {{- if or $gitlab $certificate }}
+          {{- if or $gitlab $certificate $metricsCertificate }}
           volumeMounts:
+            {{- if $metricsCertificate }}
+            - name: metrics-certificate
+              mountPath: /etc/portcullis/metrics-certificate
+              readOnly: true
+            {{- end }}
             {{- if $gitlab }}
             - name: pulled-charts
               mountPath: /tmp/gitlab-operator-charts
@@ -95,8 +108,13 @@ spec:
               readOnly: true
             {{- end }}
           {{- end }}
-      {{- if or $gitlab $certificate }}
+      {{- if or $gitlab $certificate $metricsCertificate }}
       volumes:
+        {{- with $metricsCertificate }}
+        - name: metrics-certificate
+          secret:
+            secretName: {{ . | quote }}
+        {{- end }}
         {{- if $gitlab }}
         - name: pulled-charts
           emptyDir:

@@ -32,6 +32,20 @@ spec:
     - port: metrics
       # The metrics name namespaces themselves.
       honorLabels: true
+      {{- if ($.Values.monitoring.secure).enabled }}
+      scheme: https
+      bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
+      tlsConfig:
+        {{- with $.Values.monitoring.secure.certificateSecret }}
+        serverName: portcullis-metrics.{{ $.Release.Namespace }}.svc
+        ca:
+          secret:
+            name: {{ . | quote }}
+            key: ca.crt
+        {{- else }}
+        insecureSkipVerify: true
+        {{- end }}
+      {{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.monitoring.alerts }}
