@@ -41,27 +41,35 @@ type taskBody struct {
 }
 
 // publishDryRun starts Harbor's dry run once per generation and reports its result.
-func publishDryRun(ctx context.Context, s *retentionScope, id string, _ retentionBody) (lifecycle.Again, outcome.Outcome) {
+func publishDryRun(ctx context.Context, s *retentionScope, id string, want retentionBody) (lifecycle.Again, outcome.Outcome) {
 	status := &s.Object.Status
-	if run := status.DryRun; run != nil && run.ObservedGeneration != s.Object.Generation {
-		status.DryRun = nil
+	if !want.dryRun {
+		status.DryRun, status.PreviewOnly = nil, false
+		return 0, outcome.Continue{}
 	}
-	if !s.Object.Spec.DryRun || status.DryRun != nil && status.DryRun.Result != nil {
+	status.PreviewOnly = status.PreviewOnly && s.Live.Trigger.Settings.Owner != want.owner
+	if status.DryRun == nil || status.DryRun.ObservedGeneration != s.Object.Generation {
+		status.DryRun = &v1alpha1.RetentionDryRun{ObservedGeneration: s.Object.Generation}
+	}
+	if status.DryRun.Result != nil {
 		return 0, outcome.Continue{}
 	}
 	if o := s.References.Verify(ctx); o.Stops() {
 		return 0, o
 	}
-	_, own, _ := strings.Cut(id, "/")
-	at := "/retentions/" + own + "/executions"
-	if status.DryRun == nil {
-		execution, err := s.Harbor.Client.Post(ctx, at, executionBody{DryRun: true}, nil)
+	if status.DryRun.ExecutionID == 0 {
+		// While the status has a run without an id, deleting the resource first looks for trial rules.
+		if o := s.Record(ctx); o.Stops() {
+			return 0, o
+		}
+		execution, err := startTrial(ctx, s.Harbor.Client, id, s.Live, want.Rules)
 		if err != nil {
 			return 0, connection.Outcome(err)
 		}
-		status.DryRun = &v1alpha1.RetentionDryRun{ObservedGeneration: s.Object.Generation, ExecutionID: number(execution)}
+		status.DryRun.ExecutionID = number(execution)
 	}
-	return 0, awaitDryRun(ctx, s, at)
+	_, own, _ := strings.Cut(id, "/")
+	return 0, awaitDryRun(ctx, s, "/retentions/"+own+"/executions")
 }
 
 func awaitDryRun(ctx context.Context, s *retentionScope, at string) outcome.Outcome {
@@ -119,12 +127,17 @@ func deletedIn(repository, log string) []string {
 		if len(cells) < 3 || strings.TrimSpace(cells[len(cells)-1]) != "DEL" {
 			continue
 		}
-		name := repository + "@" + strings.TrimSpace(cells[0])
-		if tags := strings.TrimSpace(cells[1]); tags != "" {
-			name = repository + ":" + tags
-		}
-		names = append(names, fmt.Sprintf("%.*s", maxArtifactName, name))
+		names = append(names, artifactName(repository, strings.TrimSpace(cells[0]), strings.TrimSpace(cells[1])))
 	}
 	slices.Sort(names)
 	return names
+}
+
+// artifactName is how a status names an artifact.
+func artifactName(repository, digest, tags string) string {
+	name := repository + "@" + digest
+	if tags != "" {
+		name = repository + ":" + tags
+	}
+	return fmt.Sprintf("%.*s", maxArtifactName, name)
 }

@@ -1,10 +1,11 @@
 package kind
 
 import (
-	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
@@ -23,10 +24,12 @@ type retentionBody struct {
 	Trigger   retentionTriggerBody `json:"trigger"`
 	Scope     retentionScopeBody   `json:"scope"`
 
-	project string
-	// owner is the marker for a policy that is created.
+	project, projectName string
+	// owner is the marker that a written policy gets.
 	owner  string
 	dryRun bool
+	// interrupted says that Harbor still has the trial rules of a dry run in place of these.
+	interrupted bool
 }
 
 type retentionScopeBody struct {
@@ -51,16 +54,37 @@ type retentionTriggerBody struct {
 
 type retentionSettingsBody struct {
 	Cron *string `json:"cron,omitempty"`
-	// Owner marks a policy that a resource created. Harbor stores unknown settings, and its web page sends them back.
+	// Saved is a savedPolicy, while a dry run has replaced it.
+	Saved string `json:"portcullis_saved,omitempty"`
+	// Owner marks a policy that a resource wrote. Harbor stores unknown settings, and its web page sends them back.
 	Owner string `json:"portcullis_owner,omitempty"`
 }
 
 // fingerprint tells a policy from one that got its id in the same project: a policy has neither name nor creation time.
 func (b retentionBody) fingerprint() string {
-	if b.ID == 0 {
-		return ""
+	switch {
+	case b.ID == 0 && b.dryRun:
+		return "" // A dry run leaves the marker as it is.
+	case b.ID == 0:
+		return b.owner
+	case b.Trigger.Settings.Owner != "":
+		return fmt.Sprintf("%.64s", b.Trigger.Settings.Owner)
 	}
-	return fmt.Sprintf("%.64s", cmp.Or(b.Trigger.Settings.Owner, "unmarked"))
+	return "rules-" + digestOf(b.Rules)
+}
+
+// unmarked is the fingerprint that earlier versions recorded for every policy without a marker.
+const unmarked = "unmarked"
+
+func sameRules(a, b []retentionRuleBody) bool { return slices.EqualFunc(a, b, retentionRuleBody.same) }
+
+// digestOf identifies rules by what they do.
+func digestOf(rules []retentionRuleBody) string {
+	sum := sha256.New()
+	for _, r := range rules {
+		_, _ = fmt.Fprintf(sum, "%t %q %v %q %q\n", r.Disabled, r.Template, r.Params, r.Tags, r.Scope)
+	}
+	return fmt.Sprintf("sha-%x", sum.Sum(nil)[:6])
 }
 
 // scheduled is a trigger with a cron. An empty one is sent as well: Harbor accepts a schedule without the key, and ends its process when the

@@ -3,7 +3,6 @@ package kind
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -31,8 +30,14 @@ func retentionPolicy() lifecycle.Registrable {
 		},
 		Identity:    func(*v1alpha1.RetentionPolicy) string { return "" },
 		Fingerprint: retentionBody.fingerprint,
+		BeforeWrite: holdUnmatched,
 		Publish:     publishDryRun,
-		Project:     func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
+		Borrowed:    func(o *v1alpha1.RetentionPolicy) bool { return o.Status.PreviewOnly },
+		Unfinished: func(o *v1alpha1.RetentionPolicy) bool {
+			return o.Status.DryRun != nil && o.Status.DryRun.ExecutionID == 0
+		},
+		Undo:    undoTrial,
+		Project: func(o *v1alpha1.RetentionPolicy) string { return o.Spec.ProjectRef.Name },
 	}
 }
 
@@ -47,9 +52,16 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 	if refused.Stops() {
 		wait = refused
 	}
+	o.Status.Held = nil // The check before a write sets it again.
+	if own := o.Status.Ownership; own != nil && own.Fingerprint == "" && o.GetRemoteID() != "" {
+		own.Fingerprint = unmarked // Without a fingerprint, the id alone would count.
+	}
+	if o.GetRemoteID() == "" {
+		o.Status.PreviewOnly = o.Spec.DryRun
+	}
 	return retentionBody{
 		Algorithm: "or", Rules: rules, Trigger: scheduled(cron), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
-		project: project.ID, owner: string(o.UID), dryRun: o.Spec.DryRun,
+		project: project.ID, projectName: project.Name, owner: string(o.UID), dryRun: o.Spec.DryRun,
 	}, wait
 }
 
@@ -63,7 +75,7 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 			if failed == nil && live.Scope.Ref != want.Scope.Ref {
 				return "", live, harborclient.Missing("/retentions/" + own)
 			}
-			return want.project + "/" + own, live, failed
+			return want.project + "/" + own, live.withoutTrial(), failed
 		}
 	}
 	current, err := r.current(ctx, want.project)
@@ -76,7 +88,18 @@ func (r retentions) Find(ctx context.Context, id string, want retentionBody) (st
 		return "", live, harborclient.Missing("/retentions/" + own)
 	}
 	err = r.harbor.GetObject(ctx, "/retentions/"+current, &live)
-	return want.project + "/" + current, live, err
+	return want.project + "/" + current, live.withoutTrial(), err
+}
+
+// Marked reports whether the resource created the policy.
+func (retentions) Marked(live, want retentionBody) bool {
+	return live.Trigger.Settings.Owner == want.owner
+}
+
+// Recognizes reports whether a policy is the recorded one. One without a marker is known by its rules: those on record, or else those of the spec.
+func (r retentions) Recognizes(recorded string, live, want retentionBody) bool {
+	return recorded == live.fingerprint() || r.Marked(live, want) ||
+		recorded == unmarked && live.Trigger.Settings.Owner == "" && sameRules(live.Rules, want.Rules)
 }
 
 // current returns the id of the policy that a project has, empty for none.
@@ -86,8 +109,11 @@ func (r retentions) current(ctx context.Context, project string) (string, error)
 	return live.Metadata["retention_id"], err
 }
 
-// Create makes the policy.
+// Create makes the policy. A dry run needs one to exist, and gets one without rules, which deletes nothing.
 func (r retentions) Create(ctx context.Context, want retentionBody) (string, error) {
+	if want.dryRun {
+		want.Rules = []retentionRuleBody{}
+	}
 	want.Trigger.Settings.Owner = want.owner
 	id, err := r.harbor.Post(ctx, "/retentions", want, nil)
 	if err != nil {
@@ -96,19 +122,39 @@ func (r retentions) Create(ctx context.Context, want retentionBody) (string, err
 	return want.project + "/" + id, nil
 }
 
-// Update changes the policy. Harbor fails to change a schedule that has no cron, and to set an empty one where there was no schedule: both go by
-// way of a policy without a trigger.
+// Diff names the fields that differ. A dry run wants nothing changed, except that its trial rules are gone.
+func (r retentions) Diff(live, want retentionBody) []string {
+	var names []string
+	if !want.dryRun {
+		names = r.fields.Diff(live, want)
+	}
+	if live.interrupted {
+		names = append(names, "dryRun")
+	}
+	return names
+}
+
+// Update changes the policy and marks it.
 func (r retentions) Update(ctx context.Context, id string, live, want retentionBody) error {
+	if want.dryRun {
+		return undoTrial(ctx, r.harbor, id, live)
+	}
+	want.Trigger.Settings.Owner = want.owner
+	return putRetention(ctx, r.harbor, id, live.Trigger, want)
+}
+
+// putRetention replaces a policy. Harbor fails to change a schedule that has no cron, and to set an empty one where there was no schedule:
+// both go by way of a policy without a trigger.
+func putRetention(ctx context.Context, harbor *harborclient.Client, id string, was retentionTriggerBody, want retentionBody) error {
 	_, own, _ := strings.Cut(id, "/")
-	want.Trigger.Settings.Owner = live.Trigger.Settings.Owner
-	if live.Trigger.broken() || live.Trigger.Kind != onSchedule && want.Trigger.cron() == "" {
+	if was.broken() || was.Kind != onSchedule && want.Trigger.cron() == "" {
 		without := want
 		without.Trigger.Kind, without.Trigger.Settings.Cron = "", new("")
-		if err := r.harbor.Put(ctx, "/retentions/"+own, without); err != nil || want.Trigger.cron() == "" {
+		if err := harbor.Put(ctx, "/retentions/"+own, without); err != nil || want.Trigger.cron() == "" {
 			return err
 		}
 	}
-	return r.harbor.Put(ctx, "/retentions/"+own, want)
+	return harbor.Put(ctx, "/retentions/"+own, want)
 }
 
 // Delete deletes the policy. Harbor calls it a bad request if the policy does not exist.
@@ -126,9 +172,7 @@ func (r retentions) Delete(ctx context.Context, id string) error {
 
 func retentionFields() fields[retentionBody] {
 	return fields[retentionBody]{
-		compared("rules", func(b *retentionBody) *[]retentionRuleBody { return &b.Rules }, func(live, want []retentionRuleBody) bool {
-			return slices.EqualFunc(live, want, retentionRuleBody.same)
-		}),
+		compared("rules", func(b *retentionBody) *[]retentionRuleBody { return &b.Rules }, sameRules),
 		compared("trigger", func(b *retentionBody) *retentionTriggerBody { return &b.Trigger }, func(live, want retentionTriggerBody) bool {
 			return !live.broken() && live.cron() == want.cron()
 		}),

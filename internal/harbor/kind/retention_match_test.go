@@ -1,0 +1,66 @@
+package kind
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+)
+
+func TestRetentionRulesAreEvaluatedAsInHarbor(t *testing.T) {
+	now := time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC)
+	image := func(digest string, age int, tags ...string) artifact {
+		a := artifact{Digest: digest, activity: activity{Pushed: now.AddDate(0, 0, -age)}}
+		for _, tag := range tags {
+			a.Tags = append(a.Tags, artifactTag{Name: tag})
+		}
+		return a
+	}
+	artifacts := []artifact{image("a", 20, "v1.2.3"), image("b", 10, "v1.2.3-alpine", "latest"), image("c", 1)}
+	artifacts[0].Tags[0].Pulled = now
+	for _, c := range []struct {
+		template   string
+		n          float64
+		tags       v1alpha1.Selector
+		repository string
+		deleted    string
+	}{
+		{template: "always", tags: v1alpha1.Selector{Pattern: "v*.*.*{,-alpine}"}, deleted: "a"},
+		{template: "always", tags: v1alpha1.Selector{Pattern: "v{1..9}.*"}, deleted: "ab"},
+		{template: "always", tags: v1alpha1.Selector{Pattern: "v*", Extras: `{"untagged":false}`}, deleted: "c"},
+		{template: "always", tags: v1alpha1.Selector{Pattern: "v*", Decoration: "excludes"}, deleted: "a"},
+		{template: "always", tags: v1alpha1.Selector{Pattern: "v*", Decoration: "excludes", Extras: `{"untagged":true}`}, deleted: "ac"},
+		{template: "latestPushedK", n: 1, repository: "*"},
+		{template: "latestPushedK", n: 1, repository: "team/*", deleted: "ab"},
+		{template: "latestPulledN", n: 1, deleted: "bc"},
+		{template: "latestActiveK", n: 2, deleted: "b"},
+		{template: "nDaysSinceLastPush", n: 15, deleted: "a"},
+		{template: "nDaysSinceLastPull", n: 90, deleted: "bc"},
+	} {
+		rule := retentionRuleBody{
+			Template: c.template, Params: map[string]any{c.template: c.n},
+			selectorsBody: selectorsOf([]v1alpha1.Selector{c.tags}, map[string][]v1alpha1.Selector{repository: {{Pattern: c.repository}}}),
+		}
+		m := newMatcher(t.Context())
+		var got []string
+		for _, a := range m.deleted([]retentionRuleBody{rule}, "team/web", artifacts, now, []bool{false}) {
+			got = append(got, a.Digest)
+		}
+		if slices.Sort(got); strings.Join(got, "") != c.deleted || m.err != nil {
+			t.Errorf("%+v: deletes %q, error %v", c, got, m.err)
+		}
+	}
+}
+
+func TestAPatternThatBacktracksForLongIsNotEvaluated(t *testing.T) {
+	for pattern, refused := range map[string]bool{
+		strings.Repeat("*a", 30) + "b": true, strings.Repeat("{a,a}", 60) + "b": true, "{v*.*.*,v*.*.*-alpine,*-rc.*}": false,
+	} {
+		m := newMatcher(t.Context())
+		if m.match(pattern, strings.Repeat("a", 128)); (m.err != nil) != refused {
+			t.Errorf("%s: error %v", pattern, m.err)
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package kind
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/harborclient"
+)
+
+// savedPolicy is what a dry run replaced. It is stored in the trial policy, in the same write, so no crash or restore can separate the two.
+type savedPolicy struct {
+	Rules []retentionRuleBody `json:"rules"`
+	Cron  string              `json:"cron"`
+	// Trial is the digest of the rules that replaced them.
+	Trial string `json:"trial"`
+}
+
+// withoutTrial returns the policy as it was before an interrupted dry run. Rules or a schedule that were set in Harbor since then stay.
+func (b retentionBody) withoutTrial() retentionBody {
+	var saved savedPolicy
+	if json.Unmarshal([]byte(b.Trigger.Settings.Saved), &saved) != nil {
+		return b
+	}
+	b.interrupted, b.Trigger.Settings.Saved = true, ""
+	if saved.Trial != digestOf(b.Rules) {
+		return b
+	}
+	if b.Rules = saved.Rules; b.Trigger.cron() == "" {
+		b.Trigger.Settings.Cron = &saved.Cron
+	}
+	if b.Trigger.Kind != onSchedule && saved.Cron != "" {
+		b.Trigger.Kind = onSchedule
+	}
+	return b
+}
+
+// startTrial starts a dry run of other rules and puts the policy back. Harbor reads the policy before it answers, so the run does not need
+// the rules to stay. It returns the id of the run.
+func startTrial(ctx context.Context, harbor *harborclient.Client, id string, live retentionBody, rules []retentionRuleBody) (string, error) {
+	_, own, _ := strings.Cut(id, "/")
+	run := func() (string, error) {
+		return harbor.Post(ctx, "/retentions/"+own+"/executions", executionBody{DryRun: true}, nil)
+	}
+	if sameRules(live.Rules, rules) {
+		return run()
+	}
+	saved, err := json.Marshal(savedPolicy{Rules: live.Rules, Cron: live.Trigger.cron(), Trial: digestOf(rules)})
+	if err != nil {
+		return "", fmt.Errorf("save the retention policy: %w", err)
+	}
+	trial := live
+	trial.Rules, trial.Trigger = rules, scheduled("")
+	trial.Trigger.Settings.Owner, trial.Trigger.Settings.Saved = live.Trigger.Settings.Owner, string(saved)
+	execution := ""
+	if err = putRetention(ctx, harbor, id, live.Trigger, trial); err == nil {
+		execution, err = run()
+	}
+	// A failed write may have arrived, and a manager that shuts down still finishes this.
+	return execution, errors.Join(err, restoreRetention(context.WithoutCancel(ctx), harbor, id))
+}
+
+// undoTrial puts back the policy that an interrupted dry run replaced, if there was one.
+func undoTrial(ctx context.Context, harbor *harborclient.Client, id string, live retentionBody) error {
+	if !live.interrupted {
+		return nil
+	}
+	return restoreRetention(ctx, harbor, id)
+}
+
+func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string) error {
+	_, own, _ := strings.Cut(id, "/")
+	var stored retentionBody
+	if err := harbor.GetObject(ctx, "/retentions/"+own, &stored); err != nil {
+		return err
+	}
+	earlier := stored.withoutTrial()
+	if !earlier.interrupted {
+		return nil
+	}
+	return harbor.Put(ctx, "/retentions/"+own, earlier)
+}
