@@ -67,6 +67,44 @@ paths:
     delete:
       description: Answers 412 while the project has repositories. Its quota and retention policy go with it.
       responses: {"200": {description: OK}}
+  /projects/{project}/repositories:
+    parameters:
+      - {name: project, in: path, required: true, schema: {type: string}}
+    get:
+      description: Names include the project.
+      parameters:
+        - {name: page, in: query, schema: {type: integer}}
+        - {name: page_size, in: query, schema: {type: integer}}
+      responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {type: object}}}}}}
+  /projects/{project}/repositories/{repository}/artifacts:
+    parameters:
+      - {name: project, in: path, required: true, schema: {type: string}}
+      - {name: repository, in: path, required: true, schema: {type: string}}
+    get:
+      description: Lists what a retention run considers. The repository is named without its project and URL-encoded twice.
+      parameters:
+        - {name: page, in: query, schema: {type: integer}}
+        - {name: page_size, in: query, schema: {type: integer}}
+      responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {type: object}}}}}}
+  /projects/{project}/scanner:
+    parameters:
+      - {name: project, in: path, required: true, schema: {type: string}}
+    get:
+      description: Gives the chosen scanner, or else the default one.
+      responses: {"200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Scanner"}}}}}
+    put:
+      description: Chooses a scanner. The choice cannot be removed.
+      requestBody: {content: {application/json: {schema: {type: object, properties: {uuid: {type: string}}}}}}
+      responses: {"200": {description: OK}}
+  /projects/{project}/scanner/candidates:
+    parameters:
+      - {name: project, in: path, required: true, schema: {type: string}}
+    get:
+      description: Lists the scanners, also for a project admin.
+      parameters:
+        - {name: page, in: query, schema: {type: integer}}
+        - {name: page_size, in: query, schema: {type: integer}}
+      responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {type: object}}}}}}
   /projects/{project}/members:
     parameters:
       - {name: project, in: path, required: true, schema: {type: string}}
@@ -429,6 +467,14 @@ paths:
     delete:
       description: Deletes a scanner.
       responses: {"200": {description: OK}}
+  /system/CVEAllowlist:
+    get:
+      description: Any logged-in account may read it.
+      responses: {"200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/Allowlist"}}}}}
+    put:
+      description: Replaces the list and its expiry.
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Allowlist"}}}}
+      responses: {"200": {description: OK}}
   /system/gc/schedule:
     get:
       description: An empty body means no schedule. job_parameters is JSON in a string, without dry_run.
@@ -635,6 +681,7 @@ components:
       properties:
         cron: {type: string}
         portcullis_owner: {type: string}
+        portcullis_saved: {type: string}
     Filter:
       type: object
       properties:

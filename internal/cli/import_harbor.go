@@ -17,13 +17,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
 )
 
-const maxPassword = 4096
+const maxPassword = 64 << 10
 
 // harborImportFlags are the flags of import harbor.
 type harborImportFlags struct {
 	importer.Options
 
 	passwordStdin                         bool
+	headersFile                           string
 	caFile, connection, clusterConnection string
 }
 
@@ -41,6 +42,8 @@ func (c *command) importHarborCommand() *cobra.Command {
 	flags.StringVar(&f.URL, "url", "", "`URL` of Harbor (default $HARBOR_URL)")
 	flags.StringVarP(&f.Username, "username", "u", "", "`NAME` of the account (default $HARBOR_USERNAME, or admin)")
 	flags.BoolVar(&f.passwordStdin, "password-stdin", false, "read the password from standard input")
+	flags.BoolVar(&f.Bearer, "bearer", false, "send the password as a bearer token, without a username")
+	flags.StringVar(&f.headersFile, "headers-file", "", "`FILE` with further HTTP headers, one \"Name: value\" a line")
 	flags.StringVar(&f.caFile, "ca-file", "", "PEM `FILE` with the CA of Harbor's certificate")
 	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the resources")
 	flags.StringSliceVar(&f.Projects, "project", nil, "import only the projects in `LIST` and what they refer to")
@@ -78,6 +81,13 @@ func (c *command) harborImportOptions(f harborImportFlags) (importer.Options, er
 		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.connection}
 	case f.clusterConnection != "":
 		o.Connection = &v1alpha1.HarborConnectionReference{Name: f.clusterConnection, Kind: v1alpha1.KindClusterHarborConnection}
+	}
+	if f.headersFile != "" {
+		headers, err := fs.ReadFile(c.DirFS(filepath.Dir(f.headersFile)), filepath.Base(f.headersFile))
+		if err != nil {
+			return o, fmt.Errorf("read --headers-file: %w", err)
+		}
+		o.Headers = string(headers)
 	}
 	if f.caFile != "" {
 		bundle, err := fs.ReadFile(c.DirFS(filepath.Dir(f.caFile)), filepath.Base(f.caFile))

@@ -185,10 +185,20 @@ func (r *Resolver) dial(ctx context.Context, d described) (*harborclient.Client,
 			options.Password, o = r.secret(ctx, d, credentials.PasswordSecretRef, "access_secret")
 		}
 	}
+	var headers, token string
+	if d.spec.HeadersSecretRef != nil && !o.Stops() {
+		headers, o = r.secret(ctx, d, *d.spec.HeadersSecretRef, "headers")
+	}
 	if o.Stops() {
 		return nil, o
 	}
+	if d.spec.Credentials != nil && d.spec.Credentials.Type == v1alpha1.CredentialsBearer {
+		token, options.Password = options.Password, ""
+	}
 	transport, err := r.transports.get(d.identity.UID, bundle, r.Guard)
+	if err == nil {
+		transport, err = harborclient.WithHeaders(transport, headers, token)
+	}
 	if err == nil {
 		options.Transport = transport
 		var made *harborclient.Client

@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
@@ -93,8 +95,18 @@ func (b *builder) admit(ctx context.Context, id identity, u *unstructured.Unstru
 		}
 		return errors.New(strings.Join(lines, "; "))
 	}
-	for _, f := range verdict.Faults {
+	for _, f := range rules.WithReferences(u, verdict.Faults, b.imported) {
 		b.warn(id, f.Line())
+	}
+	return nil
+}
+
+// imported returns a resource that was added before, or nil.
+func (b *builder) imported(kind, _, name string) map[string]any {
+	for _, u := range slices.Backward(b.Resources) {
+		if u.GetKind() == kind && u.GetName() == name {
+			return u.Object
+		}
 	}
 	return nil
 }
@@ -119,10 +131,17 @@ func (b *builder) addConnection(ctx context.Context) {
 	if b.options.Connection != nil {
 		return
 	}
-	b.add(ctx, b.identify("HarborConnection", nil, ConnectionName), &v1alpha1.HarborConnectionSpec{
+	spec := &v1alpha1.HarborConnectionSpec{
 		BaseURL: strings.TrimRight(b.options.URL, "/"), CABundle: b.options.CABundle,
 		Credentials: &v1alpha1.Credentials{Username: b.options.Username, PasswordSecretRef: v1alpha1.SecretReference{Name: SecretName, Key: SecretKey}},
-	})
+	}
+	if b.options.Bearer {
+		spec.Credentials.Type, spec.Credentials.Username = v1alpha1.CredentialsBearer, ""
+	}
+	if b.options.Headers != "" {
+		spec.HeadersSecretRef = &v1alpha1.SecretReference{Name: SecretName, Key: HeadersKey}
+	}
+	b.add(ctx, b.identify("HarborConnection", nil, ConnectionName), spec)
 }
 
 // unlessZero returns nil for a zero value, which keeps the field out of the output.

@@ -45,16 +45,18 @@ func (s settings) imported(name string) bool {
 }
 
 // addConfiguration imports only known settings: one of a later Harbor may be a secret.
-func (b *builder) addConfiguration(ctx context.Context, s settings) {
+func (b *builder) addConfiguration(ctx context.Context, s settings, allowlist v1alpha1.CVEAllowlist) {
 	values := map[string]v1alpha1.ConfigurationValue{}
 	for _, name := range rules.SettingNames() {
 		if s.imported(name) {
 			values[name] = v1alpha1.ConfigurationValue{Value: new(s[name].Value)}
 		}
 	}
-	if len(values) > 0 {
-		b.add(ctx, b.identify("Configuration", nil, "settings"), &v1alpha1.ConfigurationSpec{
-			SettingsSpec: b.adopting().SettingsSpec, CreationPolicy: v1alpha1.CreationAdopt, Settings: values,
-		})
+	spec := &v1alpha1.ConfigurationSpec{SettingsSpec: b.adopting().SettingsSpec, CreationPolicy: v1alpha1.CreationAdopt, Settings: values}
+	if len(allowlist.Items) > 0 {
+		spec.CVEAllowlist = &allowlist
+	}
+	if len(values) > 0 { // An account that may not read the settings cannot use a Configuration.
+		b.add(ctx, b.identify("Configuration", nil, "settings"), spec)
 	}
 }

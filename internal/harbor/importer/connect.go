@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -30,12 +31,19 @@ func connect(ctx context.Context, options Options) (*harborclient.Client, error)
 	if strings.Contains(options.CABundle, "PRIVATE KEY") {
 		return nil, errors.New("the CA file contains a private key; it is copied into the HarborConnection, so pass only certificates")
 	}
+	token := ""
+	if options.Bearer {
+		token, options.Username = options.Password, ""
+	}
+	transport, err := harborclient.WithHeaders(&http.Transport{
+		Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: projectsAtOnce, IdleConnTimeout: requestTimeout,
+		TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+	}, options.Headers, token)
+	if err != nil {
+		return nil, err
+	}
 	client, err := harborclient.New(harborclient.Options{
-		BaseURL: options.URL, Username: options.Username, Password: options.Password, Timeout: requestTimeout,
-		Transport: &http.Transport{
-			Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: projectsAtOnce, IdleConnTimeout: requestTimeout,
-			TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
-		},
+		BaseURL: options.URL, Username: options.Username, Password: options.Password, Timeout: requestTimeout, Transport: transport,
 	})
 	if err == nil {
 		err = client.CheckLogin(ctx)
@@ -44,7 +52,7 @@ func connect(ctx context.Context, options Options) (*harborclient.Client, error)
 		err = errors.New("the certificate is not trusted; pass its CA with --ca-file")
 	}
 	if err != nil {
-		return nil, fmt.Errorf("log in to %s as %q: %w", options.URL, options.Username, err)
+		return nil, fmt.Errorf("log in to %s as %q: %w", options.URL, cmp.Or(options.Username, "bearer token"), err)
 	}
 	return client, nil
 }

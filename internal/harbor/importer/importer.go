@@ -21,12 +21,17 @@ const (
 	ConnectionName = "harbor"
 	SecretName     = "harbor-credentials"
 	SecretKey      = "password"
+	HeadersKey     = "headers"
 )
 
 // Options say which Harbor to read and where its resources go.
 type Options struct {
 	// URL, Username and Password reach Harbor. CABundle holds further trusted CAs in PEM format.
 	URL, Username, Password, CABundle string
+	// Bearer says that Password is a bearer token.
+	Bearer bool
+	// Headers are sent with every request, one "Name: value" a line.
+	Headers string
 	// Namespace is that of the resources; empty leaves it to kubectl or the GitOps controller.
 	Namespace string
 	// Connection is an existing connection to refer to; nil generates a HarborConnection.
@@ -95,5 +100,8 @@ func (r *Result) Log(options Options, logf func(format string, args ...any)) {
 	logf("resources written: %d, not imported: %d", len(r.Resources), len(r.Omitted))
 	if options.Connection == nil {
 		logf("the connection reads its password from key %q of Secret %q; create it in the same namespace", SecretKey, SecretName)
+		if options.Headers != "" {
+			logf("it reads its headers from key %q of that Secret", HeadersKey)
+		}
 	}
 }

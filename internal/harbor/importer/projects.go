@@ -24,6 +24,7 @@ type project struct {
 	webhooks       []webhook
 	immutableRules []immutableRule
 	retention      retention
+	scanner        scanner
 }
 
 func (p project) harborName() string { return p.Name }
@@ -65,6 +66,9 @@ func (b *builder) addProject(ctx context.Context, id identity, p project) *v1alp
 		b.omit(id, "it is a proxy cache of a registry that is not imported")
 		return nil
 	}
+	if !p.scanner.Default {
+		spec.Scanner = p.scanner.Name
+	}
 	// Naming a list that is not in effect would switch it on.
 	if p.Metadata["reuse_sys_cve_allowlist"] == "false" && len(p.Allowlist.Items) > 0 {
 		spec.CVEAllowlist = &p.Allowlist
@@ -81,12 +85,20 @@ func (p project) metadata() v1alpha1.ProjectMetadata {
 		return ""
 	}
 	flag := func(key string) v1alpha1.Switch { return v1alpha1.Switch(oneOf(key, "true", "false")) }
-	return v1alpha1.ProjectMetadata{
+	m := v1alpha1.ProjectMetadata{
 		EnableContentTrust: flag("enable_content_trust"), EnableContentTrustCosign: flag("enable_content_trust_cosign"),
 		PreventVul: flag("prevent_vul"), Severity: oneOf("severity", "none", "low", "medium", "high", "critical"),
 		AutoScan: flag("auto_scan"), AutoSBOMGeneration: flag("auto_sbom_generation"),
-		ReuseSysCVEAllowlist: flag("reuse_sys_cve_allowlist"), ProxySpeedKB: p.Metadata["proxy_speed_kb"],
+		ReuseSysCVEAllowlist: flag("reuse_sys_cve_allowlist"),
 	}
+	if p.RegistryID > 0 {
+		m.ProxySpeedKB, m.MaxUpstreamConn = p.Metadata["proxy_speed_kb"], p.Metadata["max_upstream_conn"]
+		m.ProxyCacheLocalOnNotFound, m.ProxyReferrerAPI = flag("proxy_cache_local_on_not_found"), flag("proxy_referrer_api")
+		if m.ProxyCacheFilterKind = oneOf("proxy_cache_filter_kind", "doublestar", "regex"); m.ProxyCacheFilterKind != "" {
+			m.ProxyCacheFilterPattern = p.Metadata["proxy_cache_filter_pattern"]
+		}
+	}
+	return m
 }
 
 func (b *builder) addContent(ctx context.Context, ref *v1alpha1.ResourceReference, p project) {

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
@@ -25,6 +26,7 @@ type state struct {
 	replications       []replication
 	scanners           []scanner
 	settings           settings
+	allowlist          v1alpha1.CVEAllowlist
 	gc, purge, scanAll schedule
 	// unread says what Harbor refused to show.
 	unread []string
@@ -71,6 +73,7 @@ func (r *reader) system(ctx context.Context, s *state) {
 	if s.settings.text("auth_mode") == "db_auth" { // Other users belong to the identity provider.
 		s.users = list[user](ctx, r, "users", "/users", nil)
 	}
+	r.note("system CVE allowlist", r.client.Get(ctx, "/system/CVEAllowlist", &s.allowlist))
 	s.robots = list[robot](ctx, r, "system robots", "/robots", nil)
 	s.labels = list[label](ctx, r, "global labels", "/labels", url.Values{"scope": {"g"}})
 	s.replications = list[replication](ctx, r, "replication policies", "/replication/policies", nil)
@@ -119,6 +122,7 @@ func (r *reader) content(ctx context.Context, p *project) {
 	p.labels = list[label](ctx, r, "labels"+of, "/labels", url.Values{"scope": {"p"}, "project_id": {id}})
 	p.webhooks = list[webhook](ctx, r, "webhooks"+of, at+"/webhook/policies", nil)
 	p.immutableRules = list[immutableRule](ctx, r, "immutable tag rules"+of, at+"/immutabletagrules", nil)
+	r.note("scanner"+of, r.client.Get(ctx, at+"/scanner", &p.scanner))
 	var err error
 	p.quotas, err = harborclient.List[quota](ctx, r.client, "/quotas", url.Values{"reference": {"project"}, "reference_id": {id}})
 	r.note("quota"+of, err)

@@ -32,7 +32,7 @@ func (b *builder) addSystem(ctx context.Context, s *state) {
 		b.addScanner(ctx, scanner)
 	}
 	b.addSchedules(ctx, s)
-	b.addConfiguration(ctx, s.settings)
+	b.addConfiguration(ctx, s.settings, s.allowlist)
 }
 
 type scanner struct {

@@ -60,7 +60,8 @@ type retention struct {
 	Trigger struct {
 		Kind     string `json:"kind"`
 		Settings struct {
-			Cron *string `json:"cron"`
+			Cron  *string `json:"cron"`
+			Saved string  `json:"portcullis_saved"`
 		} `json:"settings"`
 	} `json:"trigger"`
 }
@@ -70,6 +71,10 @@ func (b *builder) addRetention(ctx context.Context, project *v1alpha1.ResourceRe
 		return // Removing the last rule leaves a policy that does nothing.
 	}
 	id := b.identify("RetentionPolicy", nil, project.Name)
+	if policy.Trigger.Settings.Saved != "" {
+		b.omit(id, "it has the trial rules of a dry run; import again when the operator has put the earlier ones back")
+		return
+	}
 	spec := v1alpha1.RetentionPolicySpec{SettingsSpec: b.adopting().SettingsSpec, CreationPolicy: v1alpha1.CreationAdopt, ProjectRef: *project}
 	for _, rule := range policy.Rules {
 		if !rule.complete() || rule.Action != "retain" {

@@ -8,8 +8,10 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// plainAddress has no credentials, no query, and only short lower-case words in its path. Chat and CI services put tokens in all three.
-var plainAddress = regexp.MustCompile(`^https?://[^/?#@]+(/([a-z_.-]{0,15}|v\d))*$`)
+// plainAddress has no credentials and no query, and its path has only words that say nothing of the sender. A token can look like any other
+// word, and services that catch requests put it into the host name.
+var plainAddress = regexp.MustCompile(`^https?://(([a-z]{1,15}\d{0,2}|\d{1,3})[.-])*([a-z]{1,15}\d{0,2}|\d{1,3})(:\d+)?` +
+	`(/(api|v\d|harbor|registry|(web)?hooks?|events?|notify|notifications?|[_-])*)*$`)
 
 type webhook struct {
 	object

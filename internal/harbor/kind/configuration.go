@@ -56,6 +56,7 @@ func configuration() lifecycle.Registrable {
 		},
 		Identity:       func(*v1alpha1.Configuration) string { return "" },
 		Administrative: func(*v1alpha1.Configuration) bool { return true },
+		Publish:        publishAllowlist,
 		Keeps:          true,
 		Shared:         true,
 		SecretField:    "a password in settings",
@@ -93,13 +94,21 @@ func (configurations) Desired(ctx context.Context, refs *lifecycle.References, o
 		}
 		want[name] = setting{Value: value}
 	}
+	if o.Spec.CVEAllowlist != nil || o.Status.CVEAllowlistApplied {
+		want[systemAllowlist] = setting{Value: allowlistOf(o.Spec.CVEAllowlist)}
+	}
 	return want, outcome.Continue{}
 }
 
 // Find reads the settings that Harbor shows.
-func (c configurations) Find(ctx context.Context, id string, _ configurationBody) (string, configurationBody, error) {
+func (c configurations) Find(ctx context.Context, id string, want configurationBody) (string, configurationBody, error) {
 	var live configurationBody
 	err := c.harbor.GetObject(ctx, "/configurations", &live)
+	if err == nil && want.allowlist() != nil {
+		list := &allowlistBody{}
+		err = c.harbor.Get(ctx, systemAllowlistPath, list)
+		live[systemAllowlist] = setting{Value: list}
+	}
 	return id, live, err
 }
 
@@ -113,6 +122,7 @@ func (c configurations) Update(ctx context.Context, _ string, live, want configu
 	for _, name := range slices.Sorted(maps.Keys(want)) {
 		is, shown := live[name]
 		switch {
+		case name == systemAllowlist && want.allowlist() != nil:
 		case isHidden(name):
 			body[name] = textOf(want[name].Value)
 		case !shown:
@@ -134,7 +144,10 @@ func (c configurations) Update(ctx context.Context, _ string, live, want configu
 			"auth_mode is fixed once there are users, and everything is where CONFIG_OVERWRITE_JSON is set"
 		return refused
 	}
-	return c.harbor.Put(ctx, "/configurations", body)
+	if err := c.harbor.Put(ctx, "/configurations", body); err != nil || !allowlistDiffers(live, want) {
+		return err
+	}
+	return c.harbor.Put(ctx, systemAllowlistPath, want.allowlist())
 }
 
 // Delete leaves the settings as they are.
@@ -144,9 +157,15 @@ func (configurations) Delete(context.Context, string) error { return nil }
 func (configurations) Diff(live, want configurationBody) []string {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(want)) {
+		if name == systemAllowlist && want.allowlist() != nil {
+			continue
+		}
 		if is, shown := live[name]; !isHidden(name) && (!shown || !sameSetting(is.Value, want[name].Value)) {
 			names = append(names, "settings."+name)
 		}
+	}
+	if allowlistDiffers(live, want) {
+		names = append(names, allowlistField)
 	}
 	return names
 }

@@ -48,6 +48,12 @@ func isDefaultSetting(name string, value any) bool {
 func (configurations) Foreign(_ context.Context, live, want configurationBody, managed lifecycle.Fields) (string, error) {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(want)) {
+		if name == systemAllowlist {
+			if list := live.allowlist(); list != nil && len(list.Items) > 0 && !managed.Has(allowlistField) {
+				names = append(names, allowlistField)
+			}
+			continue
+		}
 		visible := cmp.Or(accountOf(name), name)
 		if is, shown := live[visible]; shown && !isDefaultSetting(visible, is.Value) && !managed.Has("settings."+name) && !managed.Has("settings."+visible) {
 			names = append(names, name)

@@ -30,6 +30,9 @@ type projectBody struct {
 	Metadata     map[string]string `json:"metadata,omitempty"`
 	// CVEAllowlist is ignored when the project is created. Absent leaves it as it is.
 	CVEAllowlist *allowlistBody `json:"cve_allowlist,omitempty"`
+
+	// scanner is the name of the project's scanner. It is read only where one is wanted.
+	scanner string
 }
 
 type allowlistBody struct {
@@ -55,6 +58,7 @@ func project() lifecycle.Registrable {
 			return projects{harbor: c}
 		},
 		Fingerprint: projectBody.fingerprint,
+		Publish:     publishStorageLimit,
 		Identity:    func(o *v1alpha1.Project) string { return o.HarborName() },
 		Incompatible: func(live, want projectBody) string {
 			if want.RegistryID == 0 || live.RegistryID == want.RegistryID {
@@ -69,7 +73,7 @@ func project() lifecycle.Registrable {
 
 // Desired returns the project that the resource asks for, with the metadata it names.
 func (p projects) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Project) (projectBody, outcome.Outcome) {
-	want := projectBody{ProjectName: o.HarborName(), StorageLimit: o.Spec.StorageLimit, Metadata: map[string]string{}}
+	want := projectBody{ProjectName: o.HarborName(), StorageLimit: o.Spec.StorageLimit, Metadata: map[string]string{}, scanner: o.Spec.Scanner}
 	if o.Spec.Metadata != nil {
 		written, _ := harborclient.Flat(o.Spec.Metadata).(map[string]any)
 		for key, value := range written {
@@ -77,12 +81,11 @@ func (p projects) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 		}
 	}
 	want.Metadata["public"] = strconv.FormatBool(o.Spec.Public)
+	if want.Metadata["proxy_cache_filter_pattern"] != "" {
+		want.Metadata["proxy_cache_filter_kind"] = cmp.Or(want.Metadata["proxy_cache_filter_kind"], "doublestar") // Harbor demands it.
+	}
 	if list := o.Spec.CVEAllowlist; list != nil {
-		want.CVEAllowlist = &allowlistBody{ExpiresAt: list.ExpiresAt, Items: []cveBody{}}
-		for _, item := range list.Items {
-			want.CVEAllowlist.Items = append(want.CVEAllowlist.Items, cveBody{item.CVEID})
-		}
-		if len(list.Items) > 0 {
+		if want.CVEAllowlist = allowlistOf(list); len(list.Items) > 0 {
 			want.Metadata[reuseAllowlist] = cmp.Or(want.Metadata[reuseAllowlist], "false")
 		}
 	}
@@ -103,7 +106,14 @@ func (p projects) Find(ctx context.Context, id string, want projectBody) (string
 	if id != "" && number(id) != live.ID {
 		return "", live, harborclient.Missing("/projects/" + id)
 	}
-	return strconv.FormatInt(live.ID, 10), live, nil
+	id = strconv.FormatInt(live.ID, 10)
+	var scanner scannerChoice
+	var err error
+	if want.scanner != "" {
+		err = p.harbor.Get(ctx, "/projects/"+id+"/scanner", &scanner)
+	}
+	live.scanner = scanner.Name
+	return id, live, err
 }
 
 // Create makes the project.
@@ -113,8 +123,12 @@ func (p projects) Create(ctx context.Context, want projectBody) (string, error) 
 }
 
 // Update changes the metadata that the resource names, and the allowlist where it has one.
-func (p projects) Update(ctx context.Context, id string, _, want projectBody) error {
-	return p.harbor.Put(ctx, "/projects/"+id, projectBody{Metadata: want.Metadata, CVEAllowlist: want.CVEAllowlist})
+func (p projects) Update(ctx context.Context, id string, live, want projectBody) error {
+	err := p.harbor.Put(ctx, "/projects/"+id, projectBody{Metadata: want.Metadata, CVEAllowlist: want.CVEAllowlist})
+	if err != nil || want.scanner == "" || want.scanner == live.scanner {
+		return err
+	}
+	return p.chooseScanner(ctx, id, want.scanner)
 }
 
 // Delete deletes the project. Harbor refuses that as long as it has repositories.
@@ -128,6 +142,7 @@ func (projects) Diff(live, want projectBody) []string {
 	for _, key := range slices.Sorted(maps.Keys(want.Metadata)) {
 		switch {
 		case sameMetadata(key, live.Metadata[key], want.Metadata[key]):
+		case live.RegistryID == 0 && (strings.HasPrefix(key, "proxy_") || key == "max_upstream_conn"): // Harbor drops these.
 		case key == "public":
 			names = append(names, key)
 		default:
@@ -135,7 +150,10 @@ func (projects) Diff(live, want projectBody) []string {
 		}
 	}
 	if want.CVEAllowlist != nil && !sameAllowlist(live.CVEAllowlist, want.CVEAllowlist) {
-		names = append(names, "cve_allowlist")
+		names = append(names, allowlistField)
+	}
+	if want.scanner != "" && want.scanner != live.scanner {
+		names = append(names, "scanner")
 	}
 	return names
 }
@@ -162,6 +180,33 @@ func (projects) Preserve(live, want projectBody, named lifecycle.Fields) project
 	}
 	if !named.Has("cve_allowlist.items") {
 		list.Items = live.CVEAllowlist.Items
+	}
+	want.CVEAllowlist = &list
+	return want
+}
+
+// Reset gives removed metadata its default, and empties a removed allowlist, after which the project uses the system's again.
+func (projects) Reset(live, want projectBody, reset func(field string) bool) projectBody {
+	want.Metadata = maps.Clone(want.Metadata)
+	for key, value := range map[string]string{
+		"enable_content_trust": "false", "enable_content_trust_cosign": "false", "prevent_vul": "false", "auto_scan": "false",
+		"auto_sbom_generation": "false", reuseAllowlist: "true", "proxy_speed_kb": "-1", "max_upstream_conn": "-1",
+		"proxy_cache_local_on_not_found": "false", "proxy_referrer_api": "false", "proxy_cache_filter_pattern": "",
+	} {
+		removed := reset("metadata."+key) || key == reuseAllowlist && reset(allowlistField)
+		if _, wanted := want.Metadata[key]; removed && !wanted && live.Metadata[key] != "" {
+			want.Metadata[key] = value
+		}
+	}
+	if want.CVEAllowlist == nil && !reset(allowlistField) {
+		return want
+	}
+	list := *cmp.Or(want.CVEAllowlist, allowlistOf(nil))
+	if reset(allowlistField + ".items") {
+		list.Items = []cveBody{}
+	}
+	if reset(allowlistField + ".expires_at") {
+		list.ExpiresAt = nil
 	}
 	want.CVEAllowlist = &list
 	return want

@@ -7,6 +7,8 @@ import (
 )
 
 func (h *Harbor) projects() {
+	h.artifacts()
+	h.scanning()
 	h.open("GET /projects", func(w http.ResponseWriter, r *http.Request) {
 		shown := h.sorted("projects")
 		for i, o := range shown {
