@@ -47,7 +47,7 @@ func publishDryRun(ctx context.Context, s *retentionScope, id string, want reten
 		status.DryRun, status.PreviewOnly = nil, false
 		return 0, outcome.Continue{}
 	}
-	status.PreviewOnly = status.PreviewOnly && s.Live.Trigger.Settings.Owner != want.owner
+	status.PreviewOnly = status.PreviewOnly && s.Live.Trigger.Settings.Owner != string(s.Object.UID)
 	if status.DryRun == nil || status.DryRun.ObservedGeneration != s.Object.Generation {
 		status.DryRun = &v1alpha1.RetentionDryRun{ObservedGeneration: s.Object.Generation}
 	}

@@ -52,7 +52,7 @@ func startTrial(ctx context.Context, harbor *harborclient.Client, id string, liv
 		return "", fmt.Errorf("save the retention policy: %w", err)
 	}
 	trial := live
-	trial.Rules, trial.Trigger = rules, scheduled("")
+	trial.ID, trial.Rules, trial.Trigger = 0, rules, scheduled("")
 	trial.Trigger.Settings.Owner, trial.Trigger.Settings.Saved = live.Trigger.Settings.Owner, string(saved)
 	execution := ""
 	if err = putRetention(ctx, harbor, id, live.Trigger, trial); err == nil {
@@ -80,5 +80,6 @@ func restoreRetention(ctx context.Context, harbor *harborclient.Client, id strin
 	if !earlier.interrupted {
 		return nil
 	}
+	earlier.ID = 0
 	return harbor.Put(ctx, "/retentions/"+own, earlier)
 }

@@ -179,9 +179,10 @@ func retentionFields() fields[retentionBody] {
 	}
 }
 
-// Preserve keeps a schedule that is not named, except in a dry run, whose rules must not be run for real.
+// Preserve keeps the marker of an adopted policy, and a schedule that is not named.
 func (retentions) Preserve(live, want retentionBody, named lifecycle.Fields) retentionBody {
-	if !named.Has("trigger") && !want.dryRun {
+	want.owner = cmp.Or(live.Trigger.Settings.Owner, want.owner)
+	if !named.Has("trigger") {
 		want.Trigger = scheduled(live.Trigger.cron())
 	}
 	return want
