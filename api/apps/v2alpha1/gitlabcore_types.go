@@ -36,6 +36,7 @@ type GitLabCore struct {
 	Spec GitLabCoreSpec `json:"spec"`
 	// Status is what the Operator did and found.
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status GitLabCoreStatus `json:"status,omitempty"`
 }
 

@@ -23,6 +23,7 @@ type GitLabSecrets struct {
 	Spec GitLabSecretsSpec `json:"spec"`
 	// Status is what is there, and the record of what was there once.
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status GitLabSecretsStatus `json:"status,omitempty"`
 }
 

@@ -36,6 +36,7 @@ type Orbit struct {
 	Spec OrbitSpec `json:"spec"`
 	// Status is what the Operator did and found.
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status OrbitStatus `json:"status,omitempty"`
 }
 

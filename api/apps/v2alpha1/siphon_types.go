@@ -56,6 +56,7 @@ type Siphon struct {
 	Spec SiphonSpec `json:"spec"`
 	// Status is what the Operator did and found.
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status SiphonStatus `json:"status,omitempty"`
 }
 

@@ -20,6 +20,7 @@ type Configuration struct {
 
 	Spec ConfigurationSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ConfigurationStatus `json:"status,omitempty"`
 }
 

@@ -18,6 +18,7 @@ type HarborConnection struct {
 
 	Spec HarborConnectionSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ConnectionStatus `json:"status,omitempty"`
 }
 
@@ -111,6 +112,7 @@ type ClusterHarborConnection struct {
 
 	Spec ClusterHarborConnectionSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ConnectionStatus `json:"status,omitempty"`
 }
 

@@ -19,6 +19,7 @@ type ImmutableTagRule struct {
 
 	Spec ImmutableTagRuleSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ImmutableTagRuleStatus `json:"status,omitempty"`
 }
 

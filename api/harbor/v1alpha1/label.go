@@ -20,6 +20,7 @@ type Label struct {
 
 	Spec LabelSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status LabelStatus `json:"status,omitempty"`
 }
 

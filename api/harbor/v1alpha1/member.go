@@ -22,6 +22,7 @@ type Member struct {
 
 	Spec MemberSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status MemberStatus `json:"status,omitempty"`
 }
 

@@ -20,6 +20,7 @@ type Project struct {
 
 	Spec ProjectSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ProjectStatus `json:"status,omitempty"`
 }
 

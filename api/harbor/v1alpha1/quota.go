@@ -19,6 +19,7 @@ type Quota struct {
 
 	Spec QuotaSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status QuotaStatus `json:"status,omitempty"`
 }
 

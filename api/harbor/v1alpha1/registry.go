@@ -20,6 +20,7 @@ type Registry struct {
 
 	Spec RegistrySpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status RegistryStatus `json:"status,omitempty"`
 }
 

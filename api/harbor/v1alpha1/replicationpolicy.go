@@ -23,6 +23,7 @@ type ReplicationPolicy struct {
 
 	Spec ReplicationPolicySpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ReplicationPolicyStatus `json:"status,omitempty"`
 }
 

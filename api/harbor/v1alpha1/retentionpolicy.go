@@ -22,6 +22,7 @@ type RetentionPolicy struct {
 
 	Spec RetentionPolicySpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status RetentionPolicyStatus `json:"status,omitempty"`
 }
 

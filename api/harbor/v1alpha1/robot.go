@@ -21,6 +21,7 @@ type Robot struct {
 
 	Spec RobotSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status RobotStatus `json:"status,omitempty"`
 }
 

@@ -20,6 +20,7 @@ type ScannerRegistration struct {
 
 	Spec ScannerRegistrationSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ScannerRegistrationStatus `json:"status,omitempty"`
 }
 

@@ -32,6 +32,7 @@ type GCSchedule struct {
 
 	Spec GCScheduleSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status GCScheduleStatus `json:"status,omitempty"`
 }
 
@@ -97,6 +98,7 @@ type PurgeAuditSchedule struct {
 
 	Spec PurgeAuditScheduleSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status PurgeAuditScheduleStatus `json:"status,omitempty"`
 }
 
@@ -158,6 +160,7 @@ type ScanAllSchedule struct {
 
 	Spec ScanAllScheduleSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ScanAllScheduleStatus `json:"status,omitempty"`
 }
 

@@ -18,6 +18,7 @@ type User struct {
 
 	Spec UserSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status UserStatus `json:"status,omitempty"`
 }
 

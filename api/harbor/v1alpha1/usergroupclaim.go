@@ -19,6 +19,7 @@ type UserGroupClaim struct {
 
 	Spec UserGroupClaimSpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status UserGroupClaimStatus `json:"status,omitempty"`
 }
 

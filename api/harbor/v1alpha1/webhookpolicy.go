@@ -19,6 +19,7 @@ type WebhookPolicy struct {
 
 	Spec WebhookPolicySpec `json:"spec"`
 	// +optional
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status WebhookPolicyStatus `json:"status,omitempty"`
 }
 

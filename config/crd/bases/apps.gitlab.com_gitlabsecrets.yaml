@@ -628,6 +628,8 @@ spec:
               rule: '!has(self.certificates) || !has(self.secrets) || self.certificates.all(c,
                 self.secrets.all(s, s.name != c.chainSecret))'
           status:
+            default:
+              observedGeneration: -1
             description: Status is what is there, and the record of what was there
               once.
             properties:

@@ -367,6 +367,8 @@ spec:
             - version
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: Status is what the Operator did and found.
             properties:
               appliedReferences:

@@ -182,6 +182,8 @@ spec:
                 type: boolean
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: ConfigurationStatus is what a Configuration reports.
             properties:
               appliedSecretsHash:

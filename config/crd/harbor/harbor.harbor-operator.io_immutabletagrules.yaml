@@ -226,6 +226,8 @@ spec:
             - projectRef
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: ImmutableTagRuleStatus is what a ImmutableTagRule reports.
             properties:
               appliedSecretsHash:

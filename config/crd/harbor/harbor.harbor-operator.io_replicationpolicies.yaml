@@ -284,6 +284,8 @@ spec:
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: ReplicationPolicyStatus is what a ReplicationPolicy reports.
             properties:
               appliedSecretsHash:

@@ -144,6 +144,8 @@ spec:
             - schedule
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: ScanAllScheduleStatus is what a ScanAllSchedule reports.
             properties:
               appliedSecretsHash:

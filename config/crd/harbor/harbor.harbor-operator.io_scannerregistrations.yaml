@@ -203,6 +203,8 @@ spec:
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: ScannerRegistrationStatus is what a ScannerRegistration reports.
             properties:
               appliedSecretsHash:

@@ -129,6 +129,8 @@ spec:
               message: belongs to groupType 1 (LDAP)
               rule: '!has(self.ldapGroupDN) || self.groupType == 1'
           status:
+            default:
+              observedGeneration: -1
             description: UserGroupClaimStatus is what a UserGroupClaim reports.
             properties:
               appliedSecretsHash:

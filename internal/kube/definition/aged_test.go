@@ -25,10 +25,10 @@ func TestANameOfYesterday(t *testing.T) {
 		fresh, old *unstructured.Unstructured
 		want       []finding.Severity
 	}{
-		"a new one is refused":                                          {fresh: named(static, ""), want: []finding.Severity{finding.Error}},
-		"a status in a file does not help a new one":                    {fresh: named(static, status), want: []finding.Severity{finding.Error}},
-		"one with a status is warned of":                                {fresh: named(static+"  edition: ce\n", ""), old: named(static, status), want: []finding.Severity{finding.Warning}},
-		"one without a status is refused, as the API server refuses it": {fresh: named(static+"  edition: ce\n", ""), old: named(static, ""), want: []finding.Severity{finding.Error}},
+		"a new one is refused":                                       {fresh: named(static, ""), want: []finding.Severity{finding.Error}},
+		"a status in a file does not help a new one":                 {fresh: named(static, status), want: []finding.Severity{finding.Error}},
+		"one with a status is warned of":                             {fresh: named(static+"  edition: ce\n", ""), old: named(static, status), want: []finding.Severity{finding.Warning}},
+		"one without a status has the default one, and is warned of": {fresh: named(static+"  edition: ce\n", ""), old: named(static, ""), want: []finding.Severity{finding.Warning}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

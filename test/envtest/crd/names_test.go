@@ -82,12 +82,10 @@ var _ = Describe("A name of yesterday", func() {
 			}
 			Expect(cluster.Update(ctx, edited(reported), client.DryRunAll)).To(Succeed())
 
-			faults := offline.Check(ctx, edited(silent), silent)
-			Expect(faults).To(HaveLen(1))
-			Expect(faults[0].Severity).To(Equal(finding.Error))
-			err := cluster.Update(ctx, edited(silent), client.DryRunAll)
-			Expect(apierrors.IsInvalid(err)).To(BeTrue(), "%v", err)
-			Expect(err.Error()).To(ContainSubstring("must be at most"))
+			// The default status marks it as stored, also before its first reconcile.
+			Expect(finding.Refused(offline.Check(ctx, edited(silent), silent))).To(BeFalse())
+			Expect(cluster.Update(ctx, edited(silent), client.DryRunAll)).To(Succeed())
+			Expect(cluster.Create(ctx, named(kind, "bad.new"), client.DryRunAll)).To(MatchError(ContainSubstring("must be at most")))
 
 			reported.Object["status"] = map[string]any{"phase": "Failed"}
 			Expect(cluster.Status().Update(ctx, reported)).To(Succeed())

@@ -236,6 +236,8 @@ spec:
                 of them'
               rule: '!has(self.caBundle) || !has(self.caBundleSecretRef)'
           status:
+            default:
+              observedGeneration: -1
             description: ConnectionStatus is what a connection reports.
             properties:
               appliedSecretsHash:

@@ -163,6 +163,8 @@ spec:
             - schedule
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: GCScheduleStatus is what a GCSchedule reports.
             properties:
               appliedSecretsHash:

@@ -171,6 +171,8 @@ spec:
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: LabelStatus is what a Label reports.
             properties:
               appliedSecretsHash:

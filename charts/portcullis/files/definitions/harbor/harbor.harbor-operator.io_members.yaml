@@ -221,6 +221,8 @@ spec:
               message: 'cannot be changed: create another Member'
               rule: has(self.memberUser) == has(oldSelf.memberUser)
           status:
+            default:
+              observedGeneration: -1
             description: MemberStatus is what a Member reports.
             properties:
               appliedSecretsHash:

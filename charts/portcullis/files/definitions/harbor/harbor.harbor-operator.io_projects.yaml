@@ -309,6 +309,8 @@ spec:
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: ProjectStatus is what a Project reports.
             properties:
               appliedSecretsHash:

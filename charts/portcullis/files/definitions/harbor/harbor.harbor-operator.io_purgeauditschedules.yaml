@@ -171,6 +171,8 @@ spec:
             - schedule
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: PurgeAuditScheduleStatus is what a PurgeAuditSchedule reports.
             properties:
               appliedSecretsHash:

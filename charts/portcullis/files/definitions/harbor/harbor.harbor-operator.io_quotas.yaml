@@ -152,6 +152,8 @@ spec:
             - projectRef
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: QuotaStatus is what a Quota reports.
             properties:
               appliedSecretsHash:

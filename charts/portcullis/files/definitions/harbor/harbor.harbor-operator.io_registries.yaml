@@ -257,6 +257,8 @@ spec:
               rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
                 == oldSelf.name)
           status:
+            default:
+              observedGeneration: -1
             description: RegistryStatus is what a Registry reports.
             properties:
               appliedSecretsHash:

@@ -279,6 +279,8 @@ spec:
             - rules
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: RetentionPolicyStatus is what a RetentionPolicy reports.
             properties:
               appliedSecretsHash:

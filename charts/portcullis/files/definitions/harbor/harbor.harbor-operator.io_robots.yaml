@@ -313,6 +313,8 @@ spec:
                 instead'
               rule: '!has(self.tokenFrom) || !has(self.tokenNonce)'
           status:
+            default:
+              observedGeneration: -1
             description: RobotStatus is what a Robot reports.
             properties:
               appliedSecretsHash:

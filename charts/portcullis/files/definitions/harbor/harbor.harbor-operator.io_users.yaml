@@ -174,6 +174,8 @@ spec:
               rule: has(self.passwordSecretRef) || has(self.creationPolicy) && self.creationPolicy
                 == 'Adopt'
           status:
+            default:
+              observedGeneration: -1
             description: UserStatus is what a User reports.
             properties:
               appliedSecretsHash:

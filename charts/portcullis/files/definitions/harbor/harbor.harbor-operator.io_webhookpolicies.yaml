@@ -255,6 +255,8 @@ spec:
               rule: has(self.targets) || has(self.creationPolicy) && self.creationPolicy
                 == 'Adopt'
           status:
+            default:
+              observedGeneration: -1
             description: WebhookPolicyStatus is what a WebhookPolicy reports.
             properties:
               appliedSecretsHash:
