@@ -18,6 +18,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -36,6 +37,8 @@ type change struct {
 	data       map[string][]byte
 	keys       []string
 	labels     map[string]string
+	// annotations keep Argo CD from pruning a Secret because of those labels.
+	annotations map[string]string
 }
 
 // generate returns what is made for every unit that can be made. What takes long is generated in the background; while that is
@@ -76,15 +79,26 @@ func (p *pass) changes(made map[string]secretgen.Generated) []change {
 		if c.create {
 			c.labels = p.copiedLabels()
 		}
+		c.annotations = p.missingProtection(w.Secret)
 		out = append(out, c)
 		written[w.Secret] = true
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.live)) {
-		if labels := p.missingLabels(name); !written[name] && len(labels) > 0 {
-			out = append(out, change{name: name, labels: labels})
+		c := change{name: name, labels: p.missingLabels(name), annotations: p.missingProtection(name)}
+		if !written[name] && len(c.labels)+len(c.annotations) > 0 {
+			out = append(out, c)
 		}
 	}
 	return out
+}
+
+// missingProtection returns the annotations that a Secret needs because of the labels it gets from the resource.
+func (p *pass) missingProtection(name string) map[string]string {
+	var annotations map[string]string
+	if secret := p.live[name]; secret != nil {
+		annotations = secret.Annotations
+	}
+	return object.PruneProtection(p.copiedLabels(), annotations)
 }
 
 // write makes the changes. One that fails stops no other, but for the certificate set, which is written whole: its
@@ -191,6 +205,7 @@ func (r *Reconciler) send(ctx context.Context, p *pass, c change, dry bool) erro
 	var err error
 	if c.create {
 		secret.Labels, secret.Type, secret.Data = c.labels, corev1.SecretType(c.kind), c.data
+		secret.Annotations = c.annotations
 		options := []client.CreateOption{client.FieldOwner(Manager)}
 		if dry {
 			options = append(options, client.DryRunAll)
@@ -227,6 +242,9 @@ func patch(secret *corev1.Secret, c change) ([]byte, error) {
 	metadata := map[string]any{"resourceVersion": secret.ResourceVersion, "uid": secret.UID}
 	if len(c.labels) > 0 {
 		metadata["labels"] = c.labels
+	}
+	if len(c.annotations) > 0 {
+		metadata["annotations"] = c.annotations
 	}
 	body := map[string]any{"metadata": metadata}
 	if len(c.data) > 0 {

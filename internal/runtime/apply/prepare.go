@@ -2,6 +2,7 @@ package apply
 
 import (
 	"encoding/base64"
+	"maps"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -32,6 +33,12 @@ func prepare(u *unstructured.Unstructured, owner Owner, at place) *unstructured.
 	}
 	object.StampRelease(out, owner.Release)
 	setController(out, owner, at)
+	if missing := object.PruneProtection(out.GetLabels(), out.GetAnnotations()); len(missing) > 0 && keptWithoutOwner(out, at) {
+		annotations := map[string]string{}
+		maps.Copy(annotations, out.GetAnnotations())
+		maps.Copy(annotations, missing)
+		out.SetAnnotations(annotations)
+	}
 	switch out.GroupVersionKind().GroupKind() {
 	case schema.GroupKind{Group: "batch", Kind: "Job"}:
 		// A Job that removes itself would be made again by the next pass, and run again, for ever.
