@@ -37,7 +37,7 @@ func (a advisory) handle(ctx context.Context, req admission.Request) admission.R
 	}
 	response := admission.Allowed("")
 	if verdict.Refused() {
-		response = refusal(next, verdict)
+		response = withoutForcedDeletion(req, refusal(next, verdict))
 	}
 	return response.WithWarnings(warnings(verdict)...)
 }

@@ -62,6 +62,10 @@ type Handler struct {
 
 // Handle answers one request. It never changes the object: what the definition can default, it defaults itself.
 func (h *Handler) Handle(ctx context.Context, req admission.Request) admission.Response {
+	return withoutForcedDeletion(req, h.handle(ctx, req))
+}
+
+func (h *Handler) handle(ctx context.Context, req admission.Request) admission.Response {
 	switch req.Operation {
 	case admissionv1.Create, admissionv1.Update:
 	case admissionv1.Delete, admissionv1.Connect:
@@ -79,15 +83,19 @@ func (h *Handler) Handle(ctx context.Context, req admission.Request) admission.R
 	if err != nil {
 		return unanswered(http.StatusBadRequest, metav1.StatusReasonBadRequest, err)
 	}
-	if untouched(next, stored) {
+	if untouched(next, stored) && !becomesRecreated(next, stored) {
 		return admission.Allowed("")
 	}
 	if gvk := next.GroupVersionKind(); !h.Reviewer.Handles(gvk) {
 		return unanswered(http.StatusBadRequest, metav1.StatusReasonBadRequest,
 			fmt.Errorf("this operator cannot validate %s of %s: update it, or its webhook configuration", gvk.Kind, gvk.GroupVersion()))
 	}
-	verdict, err := h.Verdicts.get(ctx, next, stored, h.Warn, func(ctx context.Context) (finding.Verdict, error) {
-		return h.Reviewer.Verdict(ctx, next, stored)
+	check, variant := h.Reviewer.Verdict, ""
+	if staged, ok := h.Reviewer.(StagedReviewer); ok && req.DryRun != nil && *req.DryRun && fromGitOps(req) {
+		check, variant = staged.StagedVerdict, "staged"
+	}
+	verdict, err := h.Verdicts.get(ctx, variant, next, stored, h.Warn, func(ctx context.Context) (finding.Verdict, error) {
+		return check(ctx, next, stored)
 	})
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "the check could not be made", "kind", next.GetKind(), "namespace", next.GetNamespace(), "name", next.GetName())

@@ -164,7 +164,7 @@ func TestRequestsThatCannotBeAnsweredSaySo(t *testing.T) {
 		"metadata that is a text is a fault":  {admissionv1.Create, `{"apiVersion":"apps.gitlab.com/v2alpha1","kind":"GitLabCore","metadata":"x","spec":{}}`, "", 422, "metadata"},
 		"a spec that is a list is a fault":    {admissionv1.Create, `{"apiVersion":"apps.gitlab.com/v2alpha1","kind":"GitLabCore","metadata":{"name":"x"},"spec":[]}`, "", 422, "spec"},
 		"a missing spec is a fault":           {admissionv1.Create, `{"apiVersion":"apps.gitlab.com/v2alpha1","kind":"GitLabCore","metadata":{"name":"x"}}`, "", 422, "spec"},
-		"an update that drops spec is caught": {admissionv1.Update, `{"apiVersion":"apps.gitlab.com/v2alpha1","kind":"GitLabCore","metadata":{"name":"x"}}`, string(raw(t, object(t, good)).Raw), 422, "spec"},
+		"an update that drops spec is caught": {admissionv1.Update, `{"apiVersion":"apps.gitlab.com/v2alpha1","kind":"GitLabCore","metadata":{"name":"x"}}`, string(raw(t, object(t, good)).Raw), 403, "spec"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
+	kubeobject "github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // ConfigurationName is the name of both webhook configurations.
@@ -81,6 +82,19 @@ func conditions() []admissionregistrationv1.MatchCondition {
 	}
 }
 
+// ownConditions are the conditions for our own kinds. A change of the metadata alone is sent too if it adds the options with which
+// Argo CD deletes the object, and the operator does not wait for its own webhook to update the GitLabSecrets that it renders.
+func ownConditions() []admissionregistrationv1.MatchCondition {
+	recreated := func(object string) string {
+		return "['Force=true', 'Replace=true'].all(option, " + object + ".metadata.?annotations[?'" + kubeobject.AnnotationSyncOptions + "'].orValue('').contains(option))"
+	}
+	out := conditions()
+	out[1].Expression += " || " + recreated("object") + " && !" + recreated("oldObject")
+	return append(out, admissionregistrationv1.MatchCondition{
+		Name: "not-rendered", Expression: "request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)",
+	})
+}
+
 // Configurations returns both webhook configurations, with one entry for each API group of the resources and one for the policies about them: every
 // further one costs the callers of the API server latency. They spell out every field the API server would default, so that a GitOps tool
 // sees no difference between what is written and what is stored.
@@ -103,10 +117,20 @@ func Configurations(
 	}
 	for _, version := range slices.SortedFunc(maps.Keys(resources), func(a, b schema.GroupVersion) int { return strings.Compare(a.String(), b.String()) }) {
 		rules := rule(version, resources[version])
-		mutating.Webhooks = append(mutating.Webhooks, mutate(version.Group, target, rules))
+		mutating.Webhooks = append(mutating.Webhooks, mutate(version.Group, target, slices.Concat(rules, secretsRule(version))))
 		validating.Webhooks = append(validating.Webhooks, validate(version.Group, target, rules))
 	}
 	return mutating, validating
+}
+
+// secretsRule matches the updates of a GitLabSecrets. Its CRD has all its rules, but would refuse an update as Invalid.
+func secretsRule(version schema.GroupVersion) []admissionregistrationv1.RuleWithOperations {
+	if version.Group != "apps.gitlab.com" {
+		return nil
+	}
+	rules := rule(version, []string{"gitlabsecrets"})
+	rules[0].Operations = []admissionregistrationv1.OperationType{admissionregistrationv1.Update}
+	return rules
 }
 
 func mutate(group string, target Target, rules []admissionregistrationv1.RuleWithOperations) admissionregistrationv1.MutatingWebhook {
@@ -120,7 +144,7 @@ func mutate(group string, target Target, rules []admissionregistrationv1.RuleWit
 		TimeoutSeconds:          new(int32(TimeoutSeconds)),
 		AdmissionReviewVersions: []string{"v1"},
 		ReinvocationPolicy:      new(admissionregistrationv1.NeverReinvocationPolicy),
-		MatchConditions:         conditions(),
+		MatchConditions:         ownConditions(),
 	}
 }
 

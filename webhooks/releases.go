@@ -73,6 +73,10 @@ func (h *ReleaseHandler) Handle(ctx context.Context, req admission.Request) admi
 			if untouched(next, stored) {
 				return finding.Verdict{}, nil
 			}
+			// Flux writes a HelmRelease before its source, so the real write meets the old source as well.
+			if staged, ok := h.Reviewer.(StagedReviewer); ok && fromGitOps(req) {
+				return staged.StagedVerdict(ctx, next, stored)
+			}
 			return h.Reviewer.Verdict(ctx, next, stored)
 		},
 	}.handle(ctx, req)

@@ -76,13 +76,15 @@ type remembered struct {
 
 // get returns the verdict on an object in front of what is stored: from the check where it is to be fresh, else from
 // memory if there is one. It returns when ctx ends; a check that others wait for goes on without this caller.
+// Checks of different variants share no verdict.
 func (v *Verdicts) get(
-	ctx context.Context, next, stored *unstructured.Unstructured, fresh bool, check func(context.Context) (finding.Verdict, error),
+	ctx context.Context, variant string, next, stored *unstructured.Unstructured, fresh bool, check func(context.Context) (finding.Verdict, error),
 ) (finding.Verdict, error) {
 	key, err := digest(next, stored)
 	if err != nil {
 		return finding.Verdict{}, err
 	}
+	key += variant
 	if verdict, ok := v.recall(key); ok && !fresh {
 		return verdict, nil
 	}

@@ -70,7 +70,7 @@ func TestWhatIsRemembered(t *testing.T) {
 			check := &counting{verdict: c.verdict, err: c.err}
 			for _, a := range []ask{c.first, c.then} {
 				now = now.Add(a.after)
-				got, err := v.get(t.Context(), a.next, a.stored, a.fresh, check.check)
+				got, err := v.get(t.Context(), "", a.next, a.stored, a.fresh, check.check)
 				if !errors.Is(err, c.err) || (err == nil && got.Refused() != c.verdict.Refused()) {
 					t.Fatalf("answered with %v, %v", got, err)
 				}
@@ -87,7 +87,7 @@ func TestOnlySoManyVerdictsAreRemembered(t *testing.T) {
 	for i := range 1000 {
 		u := object(t, good)
 		u.SetName(fmt.Sprintf("gitlab-%d", i))
-		if _, err := v.get(t.Context(), u, nil, true, (&counting{verdict: passes}).check); err != nil {
+		if _, err := v.get(t.Context(), "", u, nil, true, (&counting{verdict: passes}).check); err != nil {
 			t.Fatal(err)
 		}
 		if len(v.known) > v.Limit {
@@ -111,7 +111,7 @@ func TestEqualRequestsShareOneCheck(t *testing.T) {
 		var all sync.WaitGroup
 		for range 50 {
 			all.Go(func() {
-				if got, err := v.get(t.Context(), object(t, good), nil, true, slow); err != nil || !got.Refused() {
+				if got, err := v.get(t.Context(), "", object(t, good), nil, true, slow); err != nil || !got.Refused() {
 					t.Errorf("answered with %v, %v", got, err)
 				}
 			})
@@ -137,13 +137,13 @@ func TestACallerWhoLeavesDoesNotTakeTheCheckFromTheOthers(t *testing.T) {
 		hasty, cancel := context.WithCancel(t.Context())
 		left := make(chan error)
 		go func() {
-			_, err := v.get(hasty, object(t, good), nil, true, slow)
+			_, err := v.get(hasty, "", object(t, good), nil, true, slow)
 			left <- err
 		}()
 		synctest.Wait()
 		stayed := make(chan error)
 		go func() {
-			_, err := v.get(t.Context(), object(t, good), nil, true, slow)
+			_, err := v.get(t.Context(), "", object(t, good), nil, true, slow)
 			stayed <- err
 		}()
 		synctest.Wait()
@@ -161,7 +161,7 @@ func TestACheckWithoutAnEndEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := &Verdicts{TTL: time.Minute, Limit: 10, Now: time.Now}
 		start := time.Now()
-		_, err := v.get(t.Context(), object(t, good), nil, true, func(ctx context.Context) (finding.Verdict, error) {
+		_, err := v.get(t.Context(), "", object(t, good), nil, true, func(ctx context.Context) (finding.Verdict, error) {
 			<-ctx.Done()
 			return finding.Verdict{}, ctx.Err()
 		})

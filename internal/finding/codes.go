@@ -11,6 +11,8 @@ const (
 	FieldUnknown Code = "FieldUnknown"
 	// RuleViolated is a fault against a CEL rule of the resource definition.
 	RuleViolated Code = "RuleViolated"
+	// RecreatedOnSync is a resource that Argo CD deletes before it applies it.
+	RecreatedOnSync Code = "RecreatedOnSync"
 	// SchemaViolation is an effective value the chart's values.schema.json refuses.
 	SchemaViolation Code = "SchemaViolation"
 	// SchemaUnreadable is a schema, or a part of one, that could not be used and so was not checked.

@@ -96,7 +96,7 @@ func eventually(ctx context.Context, poll any) AsyncAssertion {
 // answer returns the verdict on a write. It tries again while the webhook is starting or too busy, and never after a refusal.
 func answer(ctx context.Context, write func() error) (err error) {
 	GinkgoHelper()
-	eventually(ctx, func() error { err = write(); return err }).Should(Or(Succeed(), Satisfy(apierrors.IsInvalid)))
+	eventually(ctx, func() error { err = write(); return err }).Should(Or(Succeed(), Satisfy(apierrors.IsInvalid), Satisfy(apierrors.IsForbidden)))
 	return err
 }
 

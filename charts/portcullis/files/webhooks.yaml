@@ -20,8 +20,12 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec
+      || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
+      object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
     name: spec-changed
+  - expression: request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)
+    name: not-rendered
   matchPolicy: Equivalent
   name: mutate.apps.gitlab.com
   namespaceSelector: {}
@@ -40,6 +44,15 @@ webhooks:
     - siphons
     - orbits
     scope: '*'
+  - apiGroups:
+    - apps.gitlab.com
+    apiVersions:
+    - v2alpha1
+    operations:
+    - UPDATE
+    resources:
+    - gitlabsecrets
+    scope: '*'
   sideEffects: None
   timeoutSeconds: 10
 - admissionReviewVersions:
@@ -55,8 +68,12 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec
+      || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
+      object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
     name: spec-changed
+  - expression: request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)
+    name: not-rendered
   matchPolicy: Equivalent
   name: mutate.harbor.harbor-operator.io
   namespaceSelector: {}
@@ -106,8 +123,12 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec
+      || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
+      object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
     name: spec-changed
+  - expression: request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)
+    name: not-rendered
   matchPolicy: Equivalent
   name: mutate.portcullis.dev
   namespaceSelector: {}

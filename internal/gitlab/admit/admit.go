@@ -77,6 +77,7 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 	}
 	review, err := r.reviewWithRatchet(ctx, req)
 	review.Verdict.Add(sizes...)
+	review.Verdict.Add(definition.Recreation(req.New.GetAnnotations())...)
 	return review.listed(), err
 }
 

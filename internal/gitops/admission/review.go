@@ -102,6 +102,17 @@ func (r *Reviewer) begin() (end func()) {
 
 // Verdict checks a release in front of the one that is stored, nil for a new one.
 func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
+	return r.verdict(ctx, next, stored, false)
+}
+
+// StagedVerdict is Verdict for a release whose source may be about to change with it. A chartRef leaves the chart's version to
+// the source, so what that chart says is a warning; Helm still checks the values before it installs anything. Policies refuse as ever.
+func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
+	spec, _ := next.Object["spec"].(map[string]any)
+	return r.verdict(ctx, next, stored, spec["chartRef"] != nil)
+}
+
+func (r *Reviewer) verdict(ctx context.Context, next, stored *unstructured.Unstructured, chartMayChange bool) (finding.Verdict, error) {
 	defer r.begin()()
 	gate, err := r.gate(ctx, next.GetNamespace())
 	if err != nil || gate == GateOff {
@@ -118,6 +129,7 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 		}
 		faults, violations = finding.Ratchet(before, faults), finding.Ratchet(existing, violations)
 	}
+	finding.Soften(faults, "; the same commit may change the chart that spec.chartRef names", func(finding.Fault) bool { return chartMayChange })
 	faults = append(faults, violations...)
 	if gate != GateEnforce {
 		finding.Soften(faults, "", func(finding.Fault) bool { return true })

@@ -3,6 +3,7 @@ package definition
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -40,5 +41,5 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 		before, err = r.Rules(stored)
 		ruled = finding.Ratchet(before, ruled)
 	}
-	return finding.Verdict{Faults: append(defined, ruled...)}.Sorted(), err
+	return finding.Verdict{Faults: slices.Concat(defined, ruled, Recreation(next.GetAnnotations()))}.Sorted(), err
 }

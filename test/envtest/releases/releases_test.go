@@ -182,7 +182,7 @@ var _ = Describe("A HelmRelease with a wrong value", func() {
 		Expect(unstructured.SetNestedField(stored.Object, "5m", "spec", "interval")).To(Succeed())
 		Expect(w.Live.Update(ctx, stored)).To(Succeed())
 		Expect(unstructured.SetNestedField(stored.Object, "more", "spec", "values", "replicas")).To(Succeed())
-		Expect(apierrors.IsInvalid(w.Live.Update(ctx, stored))).To(BeTrue())
+		Expect(apierrors.IsForbidden(w.Live.Update(ctx, stored))).To(BeTrue())
 	})
 
 	It("passes where its source does not exist yet", func(ctx SpecContext) {

@@ -83,6 +83,6 @@ var _ = Describe("Values that cost more than they weigh", func() {
 		Expect(t.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
 		patch := client.MergeFrom(core.DeepCopy())
 		core.Spec = t.instance("first", unknownKeys(1)).Spec
-		Expect(t.Patch(ctx, core, patch)).To(judged)
+		Expect(t.Patch(ctx, core, patch)).To(And(Satisfy(apierrors.IsForbidden), MatchError(ContainSubstring(string(finding.SchemaViolation)))))
 	})
 })

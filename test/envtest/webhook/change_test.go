@@ -70,13 +70,13 @@ var _ = Describe("A stored GitLabCore that today's rules refuse", func() {
 		err := change(ctx, wrongYesterday, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Chart.Values = with(core, `{global: {hosts: {https: "yes"}}, gitlab: {webservice: {minReplicas: two}}}`).Spec.Chart.Values
 		})
-		Expect(refusal(err)).To(HaveExactElements(HaveField("Field", "spec.chart.values.gitlab.webservice.minReplicas")))
+		Expect(refusedUpdate(err)).To(HaveExactElements(HaveField("Field", "spec.chart.values.gitlab.webservice.minReplicas")))
 		Expect(w.warned.take()).To(ContainElement(HavePrefix(old)))
 
 		err = change(ctx, wrongYesterday, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Chart.Values = with(core, `global: {hosts: {https: "no"}}`).Spec.Chart.Values
 		})
-		Expect(refusal(err)).To(HaveExactElements(HaveField("Field", "spec.chart.values.global.hosts.https")), "another wrong value is a new fault")
+		Expect(refusedUpdate(err)).To(HaveExactElements(HaveField("Field", "spec.chart.values.global.hosts.https")), "another wrong value is a new fault")
 		Expect(change(ctx, wrongYesterday, func(core *v2alpha1.GitLabCore) { core.Spec.Chart = nil })).To(Succeed())
 		Expect(w.warned.take()).NotTo(ContainElement(ContainSubstring("https")))
 	})
@@ -113,7 +113,7 @@ var _ = Describe("A change of a GitLabCore that ran", func() {
 			downgrade(core)
 			core.Status.Version = "10.3.0"
 		})
-		Expect(refusal(err)).To(HaveExactElements(HaveField("Code", "VersionDowngrade")))
+		Expect(refusedUpdate(err)).To(HaveExactElements(HaveField("Code", "VersionDowngrade")))
 		Expect(err.Error()).To(And(ContainSubstring("10.4.0"), ContainSubstring("10.4.1")))
 	})
 
@@ -122,7 +122,7 @@ var _ = Describe("A change of a GitLabCore that ran", func() {
 			downgrade(core)
 			*core = *with(core, `gitlab: {webservice: {minReplicas: two}}`)
 		})
-		Expect(refusal(err)).To(HaveExactElements(
+		Expect(refusedUpdate(err)).To(HaveExactElements(
 			HaveField("Code", "SchemaViolation"), HaveField("Code", "VersionDowngrade")))
 	})
 
@@ -131,7 +131,7 @@ var _ = Describe("A change of a GitLabCore that ran", func() {
 		Expect(w.Live.Get(ctx, client.ObjectKey{Namespace: ranLater, Name: "gitlab"}, core)).To(Succeed())
 		u := untyped(core)
 		delete(u.Object, "spec")
-		Expect(refusal(w.Live.Update(ctx, u))).To(ContainElement(And(HaveField("Field", "spec"), HaveField("Message", "is required and missing"))))
+		Expect(refusedUpdate(w.Live.Update(ctx, u))).To(ContainElement(And(HaveField("Field", "spec"), HaveField("Message", "is required and missing"))))
 	})
 
 	It("by server-side apply with a field nobody knows is answered by the API server itself", func(ctx SpecContext) {

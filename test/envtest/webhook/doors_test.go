@@ -87,13 +87,24 @@ func ask(ctx context.Context, e corpus.Example) error {
 	return w.Live.Update(ctx, fresh, client.DryRunAll, strict)
 }
 
-// refusal reads the faults off the API server's answer.
+// refusal reads the faults off the API server's answer to a creation.
 func refusal(err error) []corpus.Fault {
+	GinkgoHelper()
+	return refusedAs(metav1.StatusReasonInvalid, err)
+}
+
+// refusedUpdate reads them off its answer to an update.
+func refusedUpdate(err error) []corpus.Fault {
+	GinkgoHelper()
+	return refusedAs(metav1.StatusReasonForbidden, err)
+}
+
+func refusedAs(reason metav1.StatusReason, err error) []corpus.Fault {
 	GinkgoHelper()
 	var status apierrors.APIStatus
 	Expect(errors.As(err, &status)).To(BeTrue(), "not an answer of the API server: %v", err)
-	Expect(status.Status().Reason).To(Equal(metav1.StatusReasonInvalid), "%v", err)
-	Expect(status.Status().Code).To(BeEquivalentTo(422))
+	Expect(status.Status().Reason).To(Equal(reason), "%v", err)
+	Expect(status.Status().Code).To(Equal(map[metav1.StatusReason]int32{metav1.StatusReasonInvalid: 422, metav1.StatusReasonForbidden: 403}[reason]))
 	Expect(status.Status().Details).NotTo(BeNil())
 	var out []corpus.Fault
 	for _, c := range status.Status().Details.Causes {
@@ -162,7 +173,11 @@ var _ = Describe("A broken resource", func() {
 					Expect(answer).NotTo(HaveOccurred())
 					Expect(wanted).To(BeEmpty())
 				default:
-					Expect(refusal(answer)).To(Equal(wanted), "the webhook and the check without a cluster")
+					causes := refusal
+					if e.Old != nil {
+						causes = refusedUpdate
+					}
+					Expect(causes(answer)).To(Equal(wanted), "the webhook and the check without a cluster")
 					Expect(wanted).To(ContainElements(errorsOf(e.Want.Faults)), "every fault in one answer")
 				}
 				if e.Want.By == corpus.Chart {

@@ -1,0 +1,51 @@
+package admit
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+)
+
+// StagedVerdict checks an object whose ConfigMaps and dependencies may be about to change with it. Flux and Argo CD dry-run
+// a whole commit against the old cluster, so an error that rests on those is only a warning. The write that follows is checked in full.
+func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
+	verdict, err := r.Verdict(ctx, next, stored)
+	if err != nil || !verdict.Refused() {
+		return verdict, err
+	}
+	resource, _, err := read(next)
+	if err != nil || resource == nil {
+		return verdict, err
+	}
+	alone := *r
+	alone.Facts = stagedFacts{Facts: r.Facts, configMaps: plan.ConfigMapsOf(resource)}
+	certain, err := alone.Verdict(ctx, next, stored)
+	if err != nil || certain.Refused() {
+		return verdict, err
+	}
+	faults := finding.Soften(slices.Clone(verdict.Faults),
+		"; the same commit may change what this depends on, so it is checked again when it is applied",
+		func(finding.Fault) bool { return true })
+	return finding.Verdict{Faults: faults}, nil
+}
+
+// stagedFacts know nothing of the objects that a commit can change together with a resource. The version record is not one of them.
+type stagedFacts struct {
+	plan.Facts
+	configMaps []string
+}
+
+func (f stagedFacts) ConfigMap(ctx context.Context, namespace, name string) (plan.Content, error) {
+	if slices.Contains(f.configMaps, name) {
+		return plan.Content{Presence: plan.Unknown}, nil
+	}
+	return f.Facts.ConfigMap(ctx, namespace, name)
+}
+
+func (stagedFacts) Resource(context.Context, string, string, plan.Object) (plan.Presence, error) {
+	return plan.Unknown, nil
+}

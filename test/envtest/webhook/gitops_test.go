@@ -1,0 +1,67 @@
+package webhook_test
+
+import (
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+)
+
+var _ = Describe("A commit that a GitOps controller applies", func() {
+	It("passes its dry run against the old ConfigMap, and is checked against the new one", func(ctx SpecContext) {
+		in := w.namespace(ctx, "staged")
+		source := &corev1.ConfigMap{
+			ObjectMeta: metav1.ObjectMeta{Namespace: in, Name: "values", Labels: map[string]string{object.LabelConfigSource: "true"}},
+			Data:       map[string]string{"values.yaml": `global: {hosts: {https: "yes"}}`},
+		}
+		Expect(w.Live.Create(ctx, source)).To(Succeed())
+		apply := func(values, manager string, options ...client.ApplyOption) error {
+			core := with(good(in), values)
+			core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceConfigMap, Name: source.Name}}
+			return w.Live.Apply(ctx, client.ApplyConfigurationFromUnstructured(untyped(core)), append(options, client.FieldOwner(manager))...)
+		}
+		for _, controller := range []string{"kustomize-controller", "argocd-controller"} {
+			w.warned.take()
+			Expect(apply("{}", controller, client.DryRunAll)).To(Succeed())
+			Expect(w.warned.take()).To(ContainElement(ContainSubstring("checked again when it is applied")))
+			Expect(apply("{}", controller)).To(Satisfy(apierrors.IsInvalid), "the ConfigMap stayed wrong")
+			Expect(apply("gitlab: {webservice: {minReplicas: two}}", controller, client.DryRunAll)).To(Satisfy(apierrors.IsInvalid), "no ConfigMap corrects it")
+		}
+		Expect(apply("{}", "kubectl", client.DryRunAll)).To(Satisfy(apierrors.IsInvalid))
+
+		source.Data["values.yaml"] = `global: {hosts: {https: true}}`
+		Expect(w.Live.Update(ctx, source)).To(Succeed())
+		Expect(apply("{}", "kustomize-controller")).To(Succeed())
+		Expect(apply("gitlab: {webservice: {minReplicas: two}}", "kustomize-controller", client.DryRunAll)).To(Satisfy(apierrors.IsForbidden))
+	})
+
+	It("is refused as Forbidden where the CRD of a GitLabSecrets refuses the update", func(ctx SpecContext) {
+		secrets := testfile.Object(GinkgoTB(), `{apiVersion: apps.gitlab.com/v2alpha1, kind: GitLabSecrets, metadata: {name: own},
+			spec: {secrets: [{name: token, generators: [{type: random, key: token, charset: alphanumeric, length: 32}]}]}}`)
+		secrets.SetNamespace(w.namespace(ctx, "own-secrets"))
+		Expect(w.Live.Create(ctx, secrets)).To(Succeed())
+		Expect(secrets.Object).To(HaveKeyWithValue("status", HaveKeyWithValue("observedGeneration", BeEquivalentTo(-1))), "Flux would take it for healthy")
+		length := func(value string) error {
+			return w.Live.Patch(ctx, secrets, client.RawPatch(types.JSONPatchType,
+				[]byte(`[{"op":"replace","path":"/spec/secrets/0/generators/0/length","value":`+value+`}]`)))
+		}
+		Expect(length("64")).To(Succeed())
+		Expect(length("-1")).To(And(Satisfy(apierrors.IsForbidden), MatchError(ContainSubstring("generators[0].length"))))
+	})
+
+	It("is warned when only the options are added with which Argo CD deletes first", func(ctx SpecContext) {
+		in := w.namespace(ctx, "replaced")
+		Expect(w.Live.Create(ctx, good(in))).To(Succeed())
+		Expect(change(ctx, in, func(core *v2alpha1.GitLabCore) {
+			core.Annotations = map[string]string{object.AnnotationSyncOptions: "Force=true,Replace=true"}
+		})).To(Succeed())
+		Expect(w.warned.take()).To(ContainElement(HaveSuffix("[RecreatedOnSync]")))
+	})
+})
