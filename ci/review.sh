@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs validate and diff for the GitHub action or the GitLab component, and exits as validate does.
+# Runs validate once, with the diff among its reports, for the GitHub action or the GitLab component, and exits as validate does.
 # Usage: review.sh github|gitlab, with their inputs in PATHS, CHARTS, FLAGS, BASE and COMMENT.
 set -uo pipefail
 
@@ -34,24 +34,30 @@ else
   base=none
 fi
 
-status=0
+markdown=$reports/portcullis-diff.md html=$reports/portcullis-diff.html quality=gl-code-quality-report.json
 if [[ $platform == github ]]; then
-  portcullis validate -o github "${arguments[@]}" || status=$?
+  arguments+=(-o github)
 else
-  portcullis validate "${arguments[@]}" || status=$?
-  report=$(portcullis validate -o codequality "${arguments[@]}" 2>/dev/null)
-  echo "${report:-[]}" >gl-code-quality-report.json
+  rm -f "$quality"
+  arguments+=(--report "codequality=$quality")
 fi
+if [[ $base != none ]]; then
+  rm -f "$markdown" "$html"
+  arguments+=(--max-bytes "$max_bytes" --report "diff-markdown=$markdown" --report "diff-html=$html")
+fi
+
+status=0
+portcullis validate "${arguments[@]}" || status=$?
+[[ $platform == github || -s $quality ]] || echo "[]" >"$quality"
 [[ $base != none ]] || exit "$status"
 
-markdown=$reports/portcullis-diff.md
 comment=(--id "${PATHS:-.}")
-if portcullis diff -o markdown --max-bytes "$max_bytes" "${arguments[@]}" >"$markdown" && grep -q '^No changes' "$markdown"; then
+if grep -qs '^No changes' "$markdown"; then
   comment+=(--update-only)
 fi
 # The diff of an earlier commit must not stay in the comment.
 [[ -s $markdown ]] || echo "Portcullis could not compare this commit. See the job log." >"$markdown"
-portcullis diff -o html "${arguments[@]}" >"$reports/portcullis-diff.html" 2>/dev/null
+[[ -e $html ]] || : >"$html"
 [[ $platform != github ]] || cat "$markdown" >>"$GITHUB_STEP_SUMMARY"
 
 if [[ ${COMMENT:-} == true && -n $request ]]; then

@@ -17,10 +17,10 @@ func TestANamedFileReportsTheBuildThatItBreaks(t *testing.T) {
 		"prod/kustomization.yaml": "resources: [../base]\npatches: [{path: edit.yaml}]", "prod/edit.yaml": namedConfigMap("old"),
 		"other/kustomization.yaml": "resources: [a.yaml]", "other/a.yaml": namedConfigMap("a"),
 	}
-	for applier, code := range map[string]int{fluxKustomization("prod"): 1, argoApp("prod", "prod", "null"): 1, "": 2} {
+	for _, applier := range []string{fluxKustomization("prod"), argoApp("prod", "prod", "null"), ""} {
 		files["clusters/one/prod.yaml"] = applier
 		for _, name := range []string{".", "base/a.yaml", "base/kustomization.yaml", "prod/edit.yaml", "prod/kustomization.yaml"} {
-			files.expect(t, "validate "+name, code, "no resource matches")
+			files.expect(t, "validate "+name, 1, "^prod/edit.yaml:1:.*no resource matches")
 		}
 		files.expect(t, "validate other/a.yaml", 0, "!no resource matches")
 	}

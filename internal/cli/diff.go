@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -22,30 +21,32 @@ func (c *command) diffCommand() *cobra.Command {
 	_ = cmd.MarkFlagRequired("base")
 	c.addOutputFlag(cmd, diffreport.Formats()...)
 	exitCode := cmd.Flags().Bool("exit-code", false, "exit with 1 if there are differences")
-	maxBytes := cmd.Flags().Int("max-bytes", diffreport.DefaultMaxBytes, "limit of the Markdown output in `BYTES`")
 	// A pipeline passes the same flags to both commands.
 	cmd.Flags().AddFlagSet(c.validateCommand().Flags())
-	for _, name := range []string{"no-render", "fail-on-warning", "shard"} {
+	for _, name := range []string{"no-render", "fail-on-warning", "shard", "report"} {
 		_ = cmd.Flags().MarkHidden(name)
 	}
 	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
 		if len(paths) == 0 {
 			paths = []string{"."}
 		}
-		return c.diff(ctx, paths, *maxBytes, *exitCode)
+		return c.diff(ctx, paths, *exitCode)
 	})
 	return cmd
 }
 
-func (c *command) diff(ctx context.Context, paths []string, maxBytes int, exitCode bool) (int, error) {
-	if maxBytes < diffreport.MinBytes {
-		return 0, fmt.Errorf("invalid --max-bytes %d; use at least %d", maxBytes, diffreport.MinBytes)
+func (c *command) diff(ctx context.Context, paths []string, exitCode bool) (int, error) {
+	if err := c.checkMaxBytes(); err != nil {
+		return 0, err
 	}
-	found, err := c.work.Diff(ctx, paths)
+	result, found, err := c.work.Review(ctx, paths)
+	if err == nil {
+		err = c.writeReports(result, found)
+	}
 	if err != nil {
 		return 0, err
 	}
-	err = diffreport.Write(c.Stdout, c.output, found, diffreport.Options{Colour: c.colour(), MaxBytes: maxBytes})
+	err = diffreport.Write(c.Stdout, c.output, found, diffreport.Options{Colour: c.colour(), MaxBytes: c.maxBytes})
 	switch {
 	case !c.allowUnchecked && slices.ContainsFunc(found.Hazards, func(h compare.Hazard) bool { return h.Incomplete }):
 		return ExitFailure, err

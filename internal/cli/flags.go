@@ -29,6 +29,8 @@ type options struct {
 	listing                                  report.Listing
 	failOnWarning, allowUnchecked, plainHTTP bool
 	output, from, to, chartVersion           string
+	reports                                  []reportFile
+	maxBytes                                 int
 	files, existing                          []string
 }
 

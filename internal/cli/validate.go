@@ -32,13 +32,14 @@ func (c *command) validateCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&c.Policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
 	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped")
+	c.addReportFlags(cmd)
 	return cmd
 }
 
 // validate prints the findings of every resource in the given paths.
 func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 	run := func(out io.Writer) (int, error) { return c.printFindings(ctx, paths, out) }
-	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin {
+	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin || len(c.reports) > 0 {
 		return run(c.Stdout)
 	}
 	return c.work.Replay(ctx, fmt.Appendf(nil, "%q %q %q %t", c.Name, c.WorkingDir, c.args, c.colour()), c.Stdout, run)
@@ -49,12 +50,15 @@ func (c *command) printFindings(ctx context.Context, paths []string, out io.Writ
 	if c.StderrTerminal {
 		c.Stderr, c.work.Progress = progress, progress.Step
 	}
-	result, err := c.work.Validate(ctx, paths)
+	result, change, err := c.findings(ctx, paths)
 	printf(progress, "")
 	if err != nil {
 		return 0, err
 	}
 	summary, err := report.Write(out, c.output, result, report.Options{FailOnWarning: c.failOnWarning, Colour: c.colour(), Version: c.Build.Version})
+	if err == nil {
+		err = c.writeReports(result, change)
+	}
 	return c.exitCode(summary), err
 }
 

@@ -18,6 +18,8 @@ import (
 type valueFile struct {
 	name string
 	text []byte
+	// decrypted says that helm-secrets reads it.
+	decrypted bool
 }
 
 func isGlob(name string) bool { return strings.ContainsAny(name, "*?[") }
@@ -39,13 +41,37 @@ func (v argoValues) addFiles(out *layers) {
 				continue
 			}
 			added[file.name] = true
-			if tree, err := values.DecodeFile(file.text); err != nil {
-				out.invalidFile(field, file.name, err)
-			} else {
-				out.add(values.ReferenceTree(field, file.name, false, tree))
-			}
+			file.addTo(out, field)
 		}
 	}
+}
+
+func (f valueFile) addTo(out *layers, field string) {
+	tree, err := values.DecodeFile(f.text)
+	switch {
+	case err != nil:
+		out.invalidFile(field, f.name, err)
+	case f.decrypted && tree["sops"] == nil: // Another backend decides what its values become.
+		out.lacks("file " + f.name)
+	default:
+		if f.decrypted {
+			delete(tree, "sops")
+		}
+		out.add(values.ReferenceTree(field, f.name, f.decrypted, tree))
+	}
+}
+
+// secretsFile returns the file behind a URL of helm-secrets: secrets://FILE, or secrets+age-import://KEY?FILE and its relatives.
+// A question mark before the file makes it optional.
+func secretsFile(url string) (name string, optional, ok bool) {
+	scheme, name, _ := strings.Cut(url, "://")
+	if strings.HasPrefix(scheme, "secrets+") && strings.Contains(scheme, "-import") {
+		_, name, _ = strings.Cut(name, "?")
+	} else if scheme != "secrets" {
+		return "", false, false
+	}
+	name, optional = strings.CutPrefix(name, "?")
+	return name, optional, name != "" && !strings.Contains(name, "://") && !strings.Contains(name, "!")
 }
 
 // filePattern is an entry of valueFiles with the files that it is looked up in.
@@ -85,6 +111,16 @@ func (v argoValues) resolve(name string) (filePattern, error) {
 
 // open reads the files that an entry stands for.
 func (v argoValues) open(out *layers, field, name string) []valueFile {
+	if file, optional, ok := secretsFile(name); ok {
+		if pattern, err := v.resolve(file); optional && err == nil && pattern.in != nil && len(pattern.in.match(pattern.name)) == 0 {
+			return nil
+		}
+		found := v.open(out, field, file)
+		for i := range found {
+			found[i].decrypted = true
+		}
+		return found
+	}
 	pattern, err := v.resolve(name)
 	switch {
 	case strings.Contains(name, "://"):
@@ -129,7 +165,7 @@ func (v argoValues) read(out *layers, field string, pattern filePattern) []value
 		if pattern.tree.Files == nil {
 			name = v.chart.Ref.Name + ":" + name // The repository may have a file of the same name.
 		}
-		found = append(found, valueFile{pattern.tree.Label(name), applicationset.Unmarked(text)})
+		found = append(found, valueFile{name: pattern.tree.Label(name), text: applicationset.Unmarked(text)})
 	}
 	return found
 }

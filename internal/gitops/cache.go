@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -29,6 +32,7 @@ type Store interface {
 
 // Cache reuses the check of a release that has the same chart, values, settings and cluster capabilities. Nil caches nothing.
 type Cache struct {
+	// Store may be nil; results then last for this run only.
 	Store Store
 	// TimedOut says that a render ran out of time, so that another run may find something else.
 	TimedOut atomic.Bool
@@ -57,7 +61,7 @@ func (r Release) cacheKey(req Request, known Values) ([]byte, error) {
 	}
 	type request struct {
 		Request
-		Tools, Chart omitted
+		Tools, Chart, Secrets omitted
 	}
 	key, err := json.Marshal([]any{
 		release{r, source{Source: r.Chart}}, r.overrides, request{Request: req},
@@ -93,7 +97,7 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values)
 	}
 	if err == nil && ctx.Err() == nil && !watch.timedOut.Load() && !slices.ContainsFunc(out.Faults, transient) {
 		if data, err := json.Marshal(storedOf(out)); err == nil {
-			c.put(key, data, out.holdsSecrets())
+			c.put(key, data, out.holdsSecrets(req.Secrets) || refersToRemoteSchema(req.Chart))
 		}
 	}
 	return out, err
@@ -103,11 +107,14 @@ func (c *Cache) get(key []byte) ([]byte, bool) {
 	if data, ok := c.private.Load(sha256.Sum256(key)); ok {
 		return data.([]byte), true
 	}
+	if c.Store == nil {
+		return nil, false
+	}
 	return c.Store.Get(key)
 }
 
 func (c *Cache) put(key, data []byte, private bool) {
-	if !private {
+	if !private && c.Store != nil {
 		c.Store.Put(key, data)
 	} else if c.privateSize.Add(int64(len(data))) <= maxPrivate {
 		c.private.Store(sha256.Sum256(key), data)
@@ -115,14 +122,29 @@ func (c *Cache) put(key, data []byte, private bool) {
 }
 
 // holdsSecrets reports whether a release reads values from a Secret, has a value that outputs mask, or renders a Secret with data.
-func (c Checked) holdsSecrets() bool {
+func (c Checked) holdsSecrets(secrets values.Redactor) bool {
 	masked := func(leaf values.Leaf) bool {
+		if values.AnyString(leaf.Value, func(text string) bool { return secrets.Clean(text) != text }) {
+			return true
+		}
 		return leaf.Origin.Sensitive || strings.Contains(fmt.Sprint(values.Concealed(leaf.Path, leaf.Value)), "[masked]")
 	}
 	return slices.ContainsFunc(c.Effective.Leaves(), masked) ||
 		c.Rendered != nil && slices.ContainsFunc(c.Rendered.WithHooks(), func(u *unstructured.Unstructured) bool {
 			return u.GetKind() == "Secret" && len(fields(u.Object).sub("data"))+len(fields(u.Object).sub("stringData")) > 0
 		})
+}
+
+var remoteReference = regexp.MustCompile(`"\$ref"\s*:\s*"https?:`)
+
+// refersToRemoteSchema reports whether a check depends on a document that can change while the chart stays the same.
+func refersToRemoteSchema(c *chart.Chart) bool {
+	for _, file := range c.AllFiles() {
+		if path.Base(file.Name) == "values.schema.json" && remoteReference.Match(file.Data) {
+			return true
+		}
+	}
+	return false
 }
 
 type probingRenderer interface {

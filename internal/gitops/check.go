@@ -26,6 +26,8 @@ type Request struct {
 	KubeVersionAssumed bool
 	// NoRender leaves the templates out.
 	NoRender bool
+	// Secrets knows the secrets that may stand in any value. A release with one is not stored in the Cache.
+	Secrets values.Redactor
 }
 
 // defaultReleaseName stands in for a name that is not known, as in "helm template".
@@ -148,7 +150,7 @@ func variables(effective values.Effective, marked bool) []values.Path {
 func undecided(value any, marked bool) bool {
 	return values.Any(value, nil, func(_ values.Path, below any) bool {
 		v, _ := below.(string)
-		return encrypted(v) || hasVariable(v) || marked && applicationset.HasMark(v)
+		return values.HasSecretReference(v) || values.HasVariable(v) || marked && applicationset.HasMark(v)
 	})
 }
 

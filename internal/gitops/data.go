@@ -2,7 +2,6 @@ package gitops
 
 import (
 	"encoding/base64"
-	"regexp"
 	"strings"
 )
 
@@ -46,20 +45,12 @@ func textOf(data fields, key string) (string, state) {
 	switch {
 	case !there:
 		return "", absent
-	case encrypted(text) || onlyVariable(text):
+	case strings.HasPrefix(text, "ENC[") || strings.HasPrefix(text, "<path:") || onlyVariable(text):
 		return "", concealed
 	}
 	return text, known
 }
 
-// encrypted reports whether SOPS encrypted a text.
-func encrypted(text string) bool { return strings.HasPrefix(text, "ENC[") }
-
 func onlyVariable(text string) bool {
 	return strings.HasPrefix(text, "${") && strings.IndexByte(text, '}') == len(strings.TrimSpace(text))-1
-}
-
-// hasVariable reports whether a text has a variable that is replaced before the cluster gets it: ${name}, with or without a default.
-func hasVariable(text string) bool {
-	return strings.Contains(text, "${") && regexp.MustCompile(`\$\{[A-Za-z_]\w*([:=/#%,^-][^}]*)?\}`).MatchString(text)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const (
@@ -53,7 +54,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 	var refused error
 	r.Chart, refused = fluxChart(spec, u.GetNamespace(), facts)
 	r.Chart.Flux = true
-	if c := r.Chart; hasVariable(c.Repository + c.Name + c.Path + c.Version + c.Tag + c.Digest + strings.Join(c.ValuesFiles, "")) {
+	if c := r.Chart; values.HasVariable(c.Repository + c.Name + c.Path + c.Version + c.Tag + c.Digest + strings.Join(c.ValuesFiles, "")) {
 		r.Chart = c.withVariables()
 	}
 	r.layers = func(*chart.Chart) layers {
@@ -68,7 +69,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 
 // withVariables returns what is known of a source whose variables are not. Only its address may be unknown for --charts to have the chart.
 func (s Source) withVariables() Source {
-	if hasVariable(s.Name + s.Path + s.Version + s.Tag + s.Digest + strings.Join(s.ValuesFiles, "")) {
+	if values.HasVariable(s.Name + s.Path + s.Version + s.Tag + s.Digest + strings.Join(s.ValuesFiles, "")) {
 		s = Source{Flux: true}
 	}
 	s.Unresolved, s.Cause = "the chart or its source has a variable whose value is not known", "variable in a chart source"

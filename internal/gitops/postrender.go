@@ -19,6 +19,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // PostRender is what changes the objects of a chart before they are applied.
@@ -164,7 +165,7 @@ func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, e
 		return out, err
 	}
 	ofObject := func(f finding.Fault) bool { return f.Object != finding.Object{} }
-	undecided := hasVariable(fmt.Sprint(r.PostRender.Steps))
+	undecided := values.HasVariable(fmt.Sprint(r.PostRender.Steps))
 	if renderer.failure == nil {
 		out.Faults = finding.Soften(out.Faults, "; this may change once the variables of the patches are known", func(f finding.Fault) bool {
 			return undecided && ofObject(f) && strings.Contains(f.Message+f.Value, "${")

@@ -37,7 +37,7 @@ func (r *run) document(ctx context.Context, d *repo.Document) ([]*Entry, error) 
 	case r.Checkers.For(d.GroupVersionKind()) == nil:
 		e.AddAt(d.Duplicates()...)
 		e.Add(unsupportedFault(d.GroupVersionKind(), r.kinds))
-	case slices.ContainsFunc(r.selections, func(s Selection) bool { return !s.Opens(d) }):
+	case !r.whole[d.Cluster] && slices.ContainsFunc(r.selections, func(s Selection) bool { return !s.Opens(d) }):
 		e.Object, e.Unchanged = r.Checkers.InNamespace(e.Object), true
 	default:
 		e.AddAt(d.Duplicates()...)
@@ -116,7 +116,8 @@ func (r *run) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	req.Skip = func(release *Release) bool {
 		timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
 		one := e.with(release)
-		return r.checkedByItself(one) || !r.selected(one) && !release.RendersReleases() || r.Skip != nil && r.Skip(one)
+		leftOut := !r.whole[e.Cluster] && !r.selected(one) && !release.RendersReleases()
+		return leftOut || r.checkedByItself(one) || r.Skip != nil && r.Skip(one)
 	}
 	return until(ctx, timer.C, r.Checkers.For(e.Object.GroupVersionKind()), req)
 }

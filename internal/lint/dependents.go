@@ -18,9 +18,13 @@ import (
 // standsAlone reports whether no build reads the paths, and they hold a user of each of their ConfigMaps, Secrets and sources that has any.
 func (f *focus) standsAlone() bool {
 	files, unused := map[string]bool{}, f.referable()
+	environment := f.repeatsOtherFiles()
 	for d, selected := range f.documents {
 		if !selected {
 			continue
+		}
+		if !environment && d.Data == nil && !repo.IsOperatorGroup(d.GroupVersionKind().Group) {
+			return false // The CRDs, namespaces and releases of other files decide about it too.
 		}
 		if d.Built != nil || d.Cluster != "" || !f.named(f.name(d.File)) {
 			return false
@@ -29,6 +33,20 @@ func (f *focus) standsAlone() bool {
 		maps.DeleteFunc(unused, func(name string, _ bool) bool { return refersTo(d, map[string]bool{name: true}) })
 	}
 	return len(files) == len(f.paths) && !slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool { return refersTo(d, unused) })
+}
+
+// repeatsOtherFiles reports whether another file has a ConfigMap or Secret of the same name as a selected one. The files then belong to
+// different environments, although nothing declares their clusters.
+func (f *focus) repeatsOtherFiles() bool {
+	own := map[object.Ref]bool{}
+	for d, selected := range f.documents {
+		if selected && d.Data != nil {
+			own[object.RefOf(&d.Unstructured)] = true
+		}
+	}
+	return slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool {
+		return d.Data != nil && !f.documents[d] && own[object.RefOf(&d.Unstructured)]
+	})
 }
 
 // referable returns the names of the selected ConfigMaps, Secrets and sources.

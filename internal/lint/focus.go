@@ -29,7 +29,11 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 	if !isManifest(text) || above(files, name, "Chart.yaml", "kustomization.yaml", "kustomization.yml", "Kustomization") != "" {
 		return true
 	}
-	return checkout && regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text) || checkout && strings.Contains(name, "patch")
+	if !checkout {
+		return false
+	}
+	ofOperator := regexp.MustCompile(`apiVersion"?: *"?(apps\.gitlab\.com|harbor\.harbor-operator\.io|portcullis\.dev)/`).Match(text)
+	return !ofOperator || strings.Contains(name, "patch") || regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text)
 }
 
 // OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.

@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -25,6 +26,9 @@ func (inv *inventory) checkOwners() {
 		at, near, reported := releaseSite(e), scope(e), map[*Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
 			id := identity{at, near, u.GroupVersionKind().GroupKind().String(), "", u.GetName()}
+			if standIn := r.Check.Key.Name; standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.
+				id.name = strings.ReplaceAll(id.name, standIn, r.Key.Name)
+			}
 			if namespaced, _ := inv.namespaced(u, inv.sites[at]); namespaced {
 				id.namespace = namespaceOf(u, r.Key.Namespace)
 			}

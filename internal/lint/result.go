@@ -166,7 +166,7 @@ func (e *Entry) AddAt(found ...repo.Located) {
 // add takes the identity from the fault as the check reported it, before it was traced through parent releases.
 func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	for _, text := range []*string{&f.Message, &f.Remedy, &f.Field, &f.Object.Field} {
-		*text = finding.WithoutCredentials(*text)
+		*text = finding.WithoutCredentials(e.Secrets().Clean(*text))
 	}
 	f.Unchecked = cmp.Or(f.Unchecked, map[finding.Code]finding.Cause{
 		finding.ChartPending: finding.ChartUnavailable, finding.NotBuilt: finding.PartNotBuilt, finding.RenderSkipped: finding.NotRendered,
@@ -189,6 +189,14 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
 	}))
 	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message, reported})
+}
+
+// Secrets masks the values that Flux substitutes from Secrets. They can stand in any field or chart value.
+func (e *Entry) Secrets() values.Redactor {
+	if e == nil || e.snapshot == nil {
+		return values.Redactor{}
+	}
+	return e.snapshot.Secrets
 }
 
 // Refused reports whether the entry has an error.

@@ -73,7 +73,9 @@ type run struct {
 	// charts are the folders whose Chart.yaml is among the documents.
 	charts     map[string]bool
 	selections []Selection
-	unread     []UnreadValues
+	// whole are the clusters with a selected entry. Selections only filter what is reported of them.
+	whole  map[string]bool
+	unread []UnreadValues
 }
 
 // pending is a cluster with the indexes of its documents, and how many of them are not checked yet.
@@ -86,6 +88,31 @@ type pending struct {
 // Run checks a snapshot.
 func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result, error) {
 	r := newRun(snapshot, options)
+	if options.Select != nil {
+		var err error
+		if r.whole, err = selectedClusters(ctx, snapshot, options); err != nil {
+			return nil, err
+		}
+	}
+	return r.all(ctx)
+}
+
+// selectedClusters returns the clusters that have a selected entry. It renders only the charts that may declare further releases.
+func selectedClusters(ctx context.Context, snapshot *repo.Snapshot, options Options) (map[string]bool, error) {
+	options.Steps, options.Progress, options.Policies = nil, nil, nil
+	options.Skip = func(e *Entry) bool { return !e.Release.RendersReleases() }
+	result, err := newRun(snapshot, options).all(ctx)
+	if err != nil {
+		return nil, err
+	}
+	clusters := map[string]bool{}
+	for _, e := range result.Entries {
+		clusters[e.Cluster] = true
+	}
+	return clusters, nil
+}
+
+func (r *run) all(ctx context.Context) (*Result, error) {
 	if r.Select != nil {
 		r.selections = append(r.selections, r.Select)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Selection limits a run to some entries. The Steps see the others as Unchanged, and the result does not have them.
+// Selection limits the result to some entries. Their clusters are checked whole.
 type Selection interface {
 	// Opens reports whether the charts of a document must be opened to decide on its entries.
 	Opens(d *repo.Document) bool
@@ -29,10 +29,9 @@ type shard struct {
 func (s shard) Opens(d *repo.Document) bool { return s.opensAll || s.documents[d] }
 func (s shard) Has(e *Entry) bool           { return s.documents[e.Document] }
 
-// split deals out whole clusters, the largest first, since some checks compare the releases of a cluster. Only a cluster that is far
-// larger than a shard is dealt out by resource.
+// split deals out whole clusters, the largest first, since some checks compare the releases of a cluster.
 func (r *run) split() shard {
-	weights, total := map[string]int{}, 0
+	weights := map[string]int{}
 	weight := func(d *repo.Document) int {
 		if slices.Contains(r.kinds, d.GroupVersionKind()) {
 			return 50 // A render costs far more than a plain manifest.
@@ -41,23 +40,16 @@ func (r *run) split() shard {
 	}
 	for _, d := range r.documents {
 		weights[d.Cluster] += weight(d)
-		total += weight(d)
 	}
 	out, loads := shard{documents: map[*repo.Document]bool{}}, make([]int, r.Shard.Count)
 	lightest := func() int { return slices.Index(loads, slices.Min(loads)) }
 	for _, name := range slices.SortedFunc(maps.Keys(weights), func(a, b string) int { return cmp.Or(weights[b]-weights[a], cmp.Compare(a, b)) }) {
-		c, to, divided := r.clusters[name], lightest(), 2*weights[name]*r.Shard.Count > 3*total
+		c, to := r.clusters[name], lightest()
 		for _, i := range c.documents {
 			d := r.documents[i]
-			if divided {
-				to = lightest()
-			}
 			loads[to] += weight(d)
 			out.documents[d] = to == r.Shard.Index-1
 			out.opensAll = out.opensAll || out.documents[d] && d.Cluster == "" && d.ChartFolder != ""
-		}
-		if divided && len(c.documents) > 1 {
-			c.Notes = append(c.Notes, "cluster "+cmp.Or(name, ".")+" is split between shards, so releases are compared only with others of this shard")
 		}
 	}
 	return out

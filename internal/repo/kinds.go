@@ -44,6 +44,9 @@ func (r *Snapshot) inspect(built *build.Result) {
 		if d.GetKind() == "ResourceSet" && d.Built == nil && (d.File == stdin || !inside) {
 			f = finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: "a ResourceSet is rendered only from a file of the repository"}
 		}
+		if d.GetKind() == "HelmChart" && GroupOf(d.GetAPIVersion()) == "helm.cattle.io" {
+			f = otherToolFault("the release of k3s", "helm template CHART -f VALUES")
+		}
 		if f.Code != "" {
 			d.Problem = &Located{d.Position(f.Field), f}
 		}

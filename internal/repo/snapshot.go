@@ -16,6 +16,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Options are what Load cannot read from the files.
@@ -45,6 +46,9 @@ type Snapshot struct {
 	Files fs.FS
 	// Documents are those of the files that no build consumed, followed by what was built.
 	Documents []*Document
+	// SecretVariables are the values that Flux substitutes from Secrets, except the names of objects. Secrets masks them.
+	SecretVariables []any
+	Secrets         values.Redactor
 
 	options  Options
 	clusters map[string]*Cluster
@@ -76,7 +80,21 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.Documents = append(r.parse(r.withoutBuilt(sources, built)), r.builtDocuments(built)...)
 	r.inspect(built)
 	r.index()
+	r.keepSecrets(built.SecretVariables)
 	return r, nil
+}
+
+func (r *Snapshot) keepSecrets(variables []string) {
+	names := map[string]bool{}
+	for _, d := range r.Documents {
+		names[d.GetName()], names[d.GetNamespace()] = true, true
+	}
+	for _, value := range variables {
+		if !names[value] {
+			r.SecretVariables = append(r.SecretVariables, value)
+		}
+	}
+	r.Secrets = values.NewRedactor(r.SecretVariables...)
 }
 
 // Read returns the documents of paths as they are written, without building anything. It reads through Options.Outside.
@@ -92,6 +110,9 @@ func (r *Snapshot) parse(sources []source) []*Document {
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, s := range sources {
 		group.Go(func() error {
+			if parsed[i] = otherToolReleases(s); parsed[i] != nil || s.found && path.Ext(s.name) == ".gotmpl" {
+				return nil
+			}
 			if parsed[i] = documents(s); s.chart {
 				parsed[i] = r.chartFolder(s.name, parsed[i])
 			}

@@ -88,6 +88,7 @@ func (r *Snapshot) readPath(p string, add func(source)) error {
 		case inside && r.consumed[full] && !entry.IsDir():
 			found++
 			return nil
+		case !entry.IsDir() && isHelmfile(name) && path.Ext(name) == ".gotmpl":
 		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)):
 			return nil
 		}

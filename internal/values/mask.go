@@ -25,7 +25,7 @@ func sensitiveKey(key string) bool {
 			return true
 		}
 	}
-	return namesPass(key)
+	return namesPass(key) || strings.HasSuffix(lower, "authorization") || strings.HasSuffix(lower, "dsn")
 }
 
 // namesPass finds the short form of password as a word of its own or at the end: DB_PASS, passFile, userpass. Anywhere else
@@ -65,7 +65,7 @@ func namesSecret(name any) bool {
 // plainKeys hold one of the sensitive words and are known to hold settings: masking those would blank plain words, such
 // as the name of an algorithm, in every message.
 func plainKeys() []string {
-	return []string{"shared-secrets", "keyalgorithm", "keysize"}
+	return []string{"shared-secrets", "keyalgorithm", "keysize", "secretname", "topologykey"}
 }
 
 func sensitiveWords() []string {
@@ -113,7 +113,7 @@ func mask(value any, hide bool, with any) any {
 	case []any:
 		out := make([]any, len(v))
 		for i, child := range v {
-			out[i] = mask(child, hide, with)
+			out[i] = mask(child, hide || FollowsCredentialFlag(v, i), with)
 		}
 		return out
 	case nil, bool:
@@ -122,7 +122,7 @@ func mask(value any, hide bool, with any) any {
 		if hide && v != "" {
 			return with
 		}
-		return WithoutCredentials(v)
+		return MaskSettings(v)
 	default:
 		if hide {
 			return with

@@ -20,6 +20,23 @@ type Redactor struct {
 	// starts are the first minSecret bytes of the texts, and pairs the first two of them: most of a message ends there.
 	starts map[string]struct{}
 	pairs  []bool
+	// short are too short to search for. They are masked as a whole text or in quotes.
+	short map[string]bool
+}
+
+// NewRedactor returns a Redactor of the scalars in some values, all of which are secret.
+func NewRedactor(secrets ...any) Redactor {
+	const shortest = 3
+	texts, short := map[string]bool{}, map[string]bool{}
+	scalars(secrets, true, func(value any, _ bool) {
+		addForms(texts, value)
+		if text, _ := value.(string); len(text) >= shortest && len(text) < minSecret && text != "true" && text != "false" {
+			short[text] = true
+		}
+	})
+	r := newRedactor(slices.Collect(maps.Keys(texts)))
+	r.short = short
+	return r
 }
 
 func newRedactor(texts []string) Redactor {
@@ -43,6 +60,18 @@ func newRedactor(texts []string) Redactor {
 // Clean returns the text with every known secret replaced, in whatever common encoding it stands there. Overlapping ones
 // leave no rest behind.
 func (r Redactor) Clean(text string) string {
+	if r.short[text] {
+		return maskText
+	}
+	if len(r.short) > 0 && strings.Contains(text, `"`) {
+		parts := strings.Split(text, `"`)
+		for i := 1; i < len(parts)-1; i++ {
+			if r.short[parts[i]] {
+				parts[i] = maskText
+			}
+		}
+		text = strings.Join(parts, `"`)
+	}
 	if len(r.texts) == 0 {
 		return text
 	}
@@ -93,6 +122,9 @@ func (r Redactor) known(text string) int {
 	if _, ok := r.starts[text[:minSecret]]; !ok {
 		return 0
 	}
+	if size := r.shortened(text); size > 0 {
+		return size
+	}
 	at, found := slices.BinarySearch(r.texts, text)
 	if !found {
 		at-- // Whatever the text starts with is this one, or a start of it.
@@ -112,6 +144,18 @@ func (r Redactor) known(text string) int {
 	return 0
 }
 
+// shortened returns the length of the start of a secret that a message has cut off.
+func (r Redactor) shortened(text string) int {
+	start, _, cut := strings.Cut(text[:min(len(text), 5*maxPrinted)], "…")
+	if !cut {
+		return 0
+	}
+	if at, _ := slices.BinarySearch(r.texts, start); at < len(r.texts) && strings.HasPrefix(r.texts[at], start) {
+		return len(start)
+	}
+	return 0
+}
+
 // Secrets returns a Redactor for this tree. It knows every scalar of every layer that came from a Secret, also where a
 // higher layer replaced it, and those under sensitive keys of the layers people write, with the credentials inside their strings.
 // The given names are no secrets.
@@ -125,10 +169,8 @@ func (e Effective) Secrets(names ...string) Redactor {
 			if layer.sensitive || hide && !isWord(value, words) {
 				addForms(texts, value)
 			}
-			text, _ := value.(string)
-			for _, span := range inlineCredentials(text) {
-				// A password that is also the scheme, user or host would blank that word everywhere.
-				if secret := text[span[0]:span[1]]; !isWord(secret, words) && !strings.Contains(text[max(0, span[0]-maxPrinted):span[0]], secret) {
+			for _, secret := range credentialsInString(value) {
+				if !isWord(secret, words) {
 					addForms(texts, secret)
 				}
 			}
@@ -159,8 +201,8 @@ func scalars(value any, hide bool, visit func(any, bool)) {
 			scalars(child, hide || sensitiveKey(key) || secret && key == "value", visit)
 		}
 	case []any:
-		for _, child := range v {
-			scalars(child, hide, visit)
+		for i, child := range v {
+			scalars(child, hide || FollowsCredentialFlag(v, i), visit)
 		}
 	default:
 		visit(v, hide)
@@ -202,6 +244,14 @@ func addForms(texts map[string]bool, value any) {
 	for _, form := range forms {
 		if form = strings.TrimSpace(form); len(form) >= minSecret {
 			texts[form] = true
+			// Templates change the case of values. That of a short word would mask unrelated names.
+			if len(form) >= 2*minSecret || strings.ContainsAny(form, "0123456789") {
+				for _, other := range []string{strings.ToUpper(form), strings.ToLower(form)} {
+					if len(other) >= minSecret {
+						texts[other] = true
+					}
+				}
+			}
 		}
 	}
 }

@@ -105,8 +105,11 @@ func TestSecretsAppearInNoFormat(t *testing.T) {
 
 func TestUnchangedReleasesAreNotRendered(t *testing.T) {
 	files := Flux(`{{ if .Values.broken }}{{ fail "rendered" }}{{ end }}`, "values: {broken: true}").
-		With(Files{"apps/other.yaml": HelmRelease("other", "values: {<<|broken: false>>}")})
-	// A render of the broken release would count as an existing finding.
+		With(Files{
+			"clusters/test/sync.yaml": Cluster("test") + Kustomization("apps", "./test", "prune: true"),
+			"test/other.yaml":         HelmRelease("other", "values: {<<|broken: false>>}"),
+		})
+	// The change does not reach the cluster of the broken release, whose render would count as an existing finding.
 	if out, code := Run(t, files.Write(t), "validate", "-o", "json"); code != 0 || !strings.Contains(out, `"unchanged": 1`) || strings.Contains(out, `"existing"`) {
 		t.Errorf("exit code %d:\n%s", code, out)
 	}

@@ -24,7 +24,7 @@ func (m *Masker) Lines(kind string, f Field) []string {
 		a, b = before, after
 	}
 	if slices.Equal(a, b) {
-		return slices.Concat(prefixed("-", before), prefixed("+", after))
+		return replaced(before, after)
 	}
 	start, groups := hunks(a, b)
 	before, after = before[start:], after[start:]
@@ -37,7 +37,7 @@ func (m *Masker) Lines(kind string, f Field) []string {
 			if op.Tag == 'e' {
 				out = append(out, prefixed(" ", after[op.J1:op.J2])...)
 			} else {
-				out = append(append(out, prefixed("-", before[op.I1:op.I2])...), prefixed("+", after[op.J1:op.J2])...)
+				out = append(out, replaced(before[op.I1:op.I2], after[op.J1:op.J2])...)
 			}
 		}
 	}
@@ -92,7 +92,7 @@ func textLines(value any) []string {
 func prefixed(sign string, lines []string) []string {
 	out := make([]string, len(lines))
 	for i, line := range lines {
-		out[i] = sign + " " + line
+		out[i] = sign + " " + shortened(line)
 	}
 	return out
 }

@@ -82,6 +82,6 @@ func (t Target) minor() int {
 // a reference of argocd-vault-plugin, or a parameter that only an ApplicationSet's controller knows.
 func (t Target) Unresolved(value any) bool {
 	return values.AnyString(value, func(v string) bool {
-		return !t.Literal && strings.Contains(v, "${") || containsAny(v, "ENC[", "<path:", "⟦")
+		return !t.Literal && strings.Contains(v, "${") || values.HasSecretReference(v) || containsAny(v, "⟦")
 	})
 }

@@ -106,6 +106,9 @@ func (u *upgrade) changedDefaults(ctx context.Context) []string {
 	if len(u.bumps()) == 0 {
 		return nil
 	}
+	if _, local := u.after.folder(); local && len(u.bumps()) == 1 && u.bumps()[0].to == u.after.Chart.Ref.Version {
+		return nil // The change itself edits these defaults.
+	}
 	_, defaults := u.changedValues()
 	defaults = slices.DeleteFunc(defaults, func(in input) bool {
 		key := strings.ToLower(in.path[len(in.path)-1])

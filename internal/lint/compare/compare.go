@@ -49,17 +49,14 @@ type change struct {
 	random int
 }
 
-// Run checks what differs between two revisions. It renders the releases whose inputs changed, and those needed to judge them.
+// Run checks what differs between two revisions. A cluster that a changed input reaches is checked whole on both sides.
 func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 	base.digests, head.digests = &sync.Map{}, &sync.Map{}
-	selected, err := survey(ctx, base)
+	selected, err := selectClusters(ctx, base, head)
 	if err != nil {
 		return nil, err
 	}
 	c, err := check(ctx, base, head, selected)
-	if err == nil && selected.widen(c) {
-		c, err = check(ctx, base, head, selected)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +71,11 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 }
 
 func check(ctx context.Context, base, head Revision, selected *selection) (*Comparison, error) {
-	before, after, err := selected.run(ctx, base, head)
+	after, err := selected.run(ctx, head)
+	if err != nil {
+		return nil, err
+	}
+	before, err := selected.run(ctx, base)
 	if err != nil {
 		return nil, err
 	}

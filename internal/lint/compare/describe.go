@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
@@ -51,13 +52,22 @@ func (c *Comparison) describe(ctx context.Context, ch *change, all *folder) (fol
 	}
 	applied := slices.DeleteFunc(slices.Clone(ch.fields), ignoredDifferences(n))
 	shown := slices.DeleteFunc(slices.Clone(applied), diff.Field.Noise)
-	for _, f := range shown {
+	single, schema := splitSchema(n, shown)
+	if len(schema) > 0 {
+		one, lines := object, diff.SchemaSummary(schema)
+		for i := range lines {
+			lines[i] = known(lines[i])
+		}
+		one.Fields = []Field{{Path: "spec.versions[].schema", Lines: lines, Causes: c.causesOf(c.causes(ctx, ch, &schema[0]))}}
+		all.add(cluster, item{group: in, object: &one})
+	}
+	for _, f := range single {
 		if c.shownByRelease(n, f) {
 			continue
 		}
 		one, edits := object, c.causes(ctx, ch, &f)
 		// A secret may be too short to search for, or encoded by the chart.
-		f.Secret = slices.ContainsFunc(edits, func(e edit) bool { return e.origin.Sensitive || secretPath(e.value, c.masker()) })
+		f.Secret = slices.ContainsFunc(edits, func(e edit) bool { return e.origin.Sensitive || secretPath(e.value) })
 		one.Fields = []Field{{Path: known(f.Name), Lines: c.masker().Lines(n.GetKind(), f), Causes: c.causesOf(edits)}}
 		if f.Reordered {
 			one.Fields[0].Path += " (order)"
@@ -71,6 +81,22 @@ func (c *Comparison) describe(ctx context.Context, ch *change, all *folder) (fol
 		all.add(cluster, item{group: in, restart: object.String()})
 	}
 	return ch.random + len(ch.fields) - len(shown)
+}
+
+// splitSchema takes out the changes of a CRD's schema if they are too many to show one by one.
+func splitSchema(n *node, fields []diff.Field) (single, schema []diff.Field) {
+	const maxSingle = 5
+	for _, f := range fields {
+		if n.id.kind == kindCRD && diff.InSchema(f) {
+			schema = append(schema, f)
+		} else {
+			single = append(single, f)
+		}
+	}
+	if len(schema) <= maxSingle {
+		return fields, nil
+	}
+	return single, schema
 }
 
 func (c *Comparison) describeWhole(ctx context.Context, ch *change) (kind string, fields []Field) {
@@ -118,6 +144,9 @@ func (c *Comparison) groupOf(n *node) (in group, cluster string) {
 	case n.owner != nil:
 		in.name = n.owner.String()
 	}
+	if n.unapplied() {
+		in.name += ", not applied by any known cluster"
+	}
 	if u := c.upgradeOf(n); u != nil {
 		in.chart = u.bumpText()
 	}
@@ -145,7 +174,38 @@ func imageChanges(ch *change, f diff.Field) []Image {
 		}
 		return []Image{{Container: name, From: before[name], To: after[name]}}
 	}
-	return nil
+	return customImage(ch.after, f)
+}
+
+// customImage returns the image that a field of a custom resource tells its operator to run. The field stands for the container.
+func customImage(n *node, f diff.Field) []Image {
+	if apiserver.Knows(n.GroupVersionKind()) || n.id.kind == kindCRD || len(f.Path) < 2 || holdsValues(f) {
+		return nil
+	}
+	key, parent := strings.ToLower(f.Key()), f.Path[len(f.Path)-2]
+	isImage := strings.HasSuffix(key, "image") || key == "imagename" || parent == "image" && slices.Contains([]string{"repository", "tag", "digest"}, key)
+	from, _ := f.Before.(string)
+	to, _ := f.After.(string)
+	switch {
+	case !isImage || from == to:
+		return nil
+	case f.Secret:
+		from, to = diff.Masked, diff.Masked
+	}
+	return []Image{{Container: f.Name, From: from, To: to}}
+}
+
+// unapplied reports whether an object comes from a file that is left out by the Flux Kustomizations which apply its repository.
+func (n *node) unapplied() bool {
+	d := n.entry.Document
+	if d.Cluster != "" || d.Built != nil || d.AppliedBy() != nil || d.ChartFolder != "" {
+		return false
+	}
+	// What starts a cluster is applied by hand.
+	if kind := identify(d.Object).kind; kind != kindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
+		return false
+	}
+	return n.side.appliedByFlux()
 }
 
 // restarts reports whether the fields change the pod template of a workload, once defaults are applied.

@@ -158,6 +158,9 @@ func (r *release) fieldEdit(field string) edit {
 
 // whole returns the edit that adds or removes a written object: its own lines, or the line that lists its file or folder.
 func (n *node) whole() edit {
+	if at, ok := n.generatorEdit(); ok {
+		return at
+	}
 	name := n.entry.Document.Position("metadata.name")
 	for _, p := range []repo.Position{name, n.entry.Document.Position("metadata.namespace")} {
 		if _, edited := n.side.editedValue(p, nil); edited {
@@ -176,4 +179,21 @@ func (n *node) whole() edit {
 		return found
 	}
 	return editAt(name, n.side.isBase)
+}
+
+// generatorEdit returns the edit of the ApplicationSet that adds or removes an Application.
+func (n *node) generatorEdit() (edit, bool) {
+	if !n.implied || !n.ownedBy(kindApplicationSet) || n.owner.twin == nil || n.owner.implied || n.owner.release != nil {
+		return edit{}, false
+	}
+	set := n.owner
+	if set.side.isBase {
+		set = set.twin
+	}
+	for _, f := range diff.Fields(set.twin.Object, set.Object) {
+		if f.Name == "spec.template.metadata.name" || diff.Within(f.Name, "spec.generators") {
+			return set.written(f), true
+		}
+	}
+	return edit{}, false
 }

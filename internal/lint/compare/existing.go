@@ -6,6 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // subject is what a finding is about in both revisions.
@@ -37,7 +38,8 @@ func (c *Comparison) dropExisting() {
 		of, found := c.head.subject(e), e.Findings
 		e.Findings = nil
 		for i, f := range found {
-			if !existed[of][i] || e.Failure != nil || f.Unchecked != "" && changed[e] {
+			edited := f.Unchecked == repo.OtherTool && e.Resource == nil && len(c.head.editedLines(f.File)) > 0
+			if edited || !existed[of][i] || e.Failure != nil || f.Unchecked != "" && changed[e] {
 				e.Findings = append(e.Findings, f)
 			} else if c.Result.Existing++; f.Unchecked != "" {
 				unchecked++

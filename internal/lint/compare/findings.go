@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // reportHazard adds a finding about an object of either side. It is an error unless a condition can prevent the harm.
@@ -31,6 +32,9 @@ func (c *Comparison) reportHazard(n *node, at edit, f finding.Fault, unless stri
 	}
 	f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.id.namespace, Name: c.masker().Known(n.id.name), Field: f.Object.Field}
 	c.report(e, at, f)
+	if n.release == nil && !n.implied && e.Object.GetNamespace() == "" && n.id.namespace != "" {
+		e.Resource.Namespace = n.id.namespace // Its Application puts it there.
+	}
 }
 
 func acceptance(n *node, at edit) string {
@@ -85,5 +89,5 @@ func (c *Comparison) doubt(n *node, fields []diff.Field) string {
 func (n *node) placeholder(value any) bool {
 	text, d := fmt.Sprint(value), n.entry.Document
 	substituted := d.AppliedBy() == nil || d.Built != nil && d.Built.Substituted
-	return substituted && strings.Contains(text, "${") || strings.Contains(text, "ENC[") || applicationset.HasMark(text)
+	return substituted && strings.Contains(text, "${") || values.HasSecretReference(text) || applicationset.HasMark(text)
 }

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -9,93 +8,93 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"regexp"
+	"reflect"
 	"strings"
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// selection decides which releases are rendered.
+// selection decides which releases are rendered: all those of a cluster that a changed input reaches.
 type selection struct {
-	// inBase holds the signatures of the base's releases, and needed those that are rendered although they are unchanged.
-	inBase, needed sync.Map
-	// charts maps the digest of a chart to the function that returns its contents.
+	reached map[string]bool
+	// charts maps the digest of a chart to the function that says whether it may declare releases.
 	charts sync.Map
 }
 
-// survey collects the signatures of the base. It renders only the charts that may declare further releases.
-func survey(ctx context.Context, base Revision) (*selection, error) {
-	s, options := &selection{}, base.Options
-	options.Steps = nil
+// selectClusters finds the clusters whose documents, or the inputs of whose releases, differ between the revisions.
+func selectClusters(ctx context.Context, base, head Revision) (*selection, error) {
+	s := &selection{reached: map[string]bool{}}
+	before, err := s.survey(ctx, base)
+	if err != nil {
+		return nil, err
+	}
+	after, err := s.survey(ctx, head)
+	if err != nil {
+		return nil, err
+	}
+	for _, inputs := range []map[string]*clusterInputs{before, after} {
+		for name := range inputs {
+			s.reached[name] = !reflect.DeepEqual(before[name], after[name])
+		}
+	}
+	return s, nil
+}
+
+// clusterInputs is all that the checks of a cluster depend on.
+type clusterInputs struct {
+	documents []documentInputs
+	// signatures counts the releases with each signature.
+	signatures map[string]int
+}
+
+type documentInputs struct {
+	file            string
+	object, applier map[string]any
+}
+
+// survey returns the inputs of each cluster. It renders only the charts that may declare further releases.
+func (s *selection) survey(ctx context.Context, revision Revision) (map[string]*clusterInputs, error) {
+	clusters := map[string]*clusterInputs{}
+	of := func(name string) *clusterInputs {
+		if clusters[name] == nil {
+			clusters[name] = &clusterInputs{signatures: map[string]int{}}
+		}
+		return clusters[name]
+	}
+	for _, d := range revision.Snapshot.Documents {
+		inputs := documentInputs{file: d.File, object: d.Object}
+		if by := d.AppliedBy(); by != nil {
+			inputs.applier = by.Object
+		}
+		of(d.Cluster).documents = append(of(d.Cluster).documents, inputs)
+	}
+	options := revision.Options
+	options.Steps, options.Policies, options.Keep = nil, nil, true
 	options.Only = func(d *repo.Document) bool {
 		group := repo.GroupOf(d.GetAPIVersion())
 		return group == repo.GroupApps || !repo.IsOperatorGroup(group)
 	}
-	options.Skip = func(e *lint.Entry) bool {
-		s.inBase.Store(base.signature(e), true)
-		return !s.declaresReleases(e.Release)
+	options.Skip = func(e *lint.Entry) bool { return !s.declaresReleases(e.Release) }
+	result, err := lint.Run(ctx, revision.Snapshot, options)
+	if err != nil {
+		return nil, err
 	}
-	_, err := lint.Run(ctx, base.Snapshot, options)
-	return s, err
+	for _, e := range result.Entries {
+		if e.Release != nil {
+			of(e.Cluster).signatures[revision.signature(e)]++
+		}
+	}
+	return clusters, nil
 }
 
-func (s *selection) run(ctx context.Context, base, head Revision) (before, after *lint.Result, err error) {
-	var skipped sync.Map
-	base.Options.Keep, head.Options.Keep = true, true
-	head.Options.Skip = func(e *lint.Entry) bool {
-		signature := head.signature(e)
-		_, unchanged := s.inBase.Load(signature)
-		if _, needed := s.needed.Load(signature); needed || !unchanged || s.declaresReleases(e.Release) {
-			return false
-		}
-		skipped.Store(signature, true)
-		return true
-	}
-	base.Options.Skip = func(e *lint.Entry) bool {
-		_, ok := skipped.Load(base.signature(e))
-		return ok
-	}
-	if after, err = lint.Run(ctx, head.Snapshot, head.Options); err == nil {
-		before, err = lint.Run(ctx, base.Snapshot, base.Options)
-	}
-	return before, after, err
-}
-
-// widen adds the unchanged releases that the changes must be checked against, and reports whether there are any: those with the CRD
-// of a changed resource, with resources of a changed CRD, or in a namespace where they may already own an added object.
-func (s *selection) widen(c *Comparison) bool {
-	type inCluster struct{ cluster, name string }
-	resources, crds, namespaces := map[inCluster]bool{}, map[inCluster]bool{}, map[inCluster]bool{}
-	for _, ch := range c.changes {
-		n := cmp.Or(ch.after, ch.before)
-		if n.id.kind == kindCRD {
-			crds[inCluster{n.cluster(), n.text("spec", "group")}] = true
-		} else if gvk := n.GroupVersionKind(); !apiserver.Knows(gvk) && len(n.installs) == 0 {
-			resources[inCluster{n.cluster(), gvk.Group}] = true
-		}
-		if ch.before == nil && n.release != nil && n.role == regular {
-			namespaces[inCluster{n.cluster(), n.id.namespace}] = true
-		}
-	}
-	widened := false
-	for _, r := range c.head.releases {
-		if !r.entry.Unchanged || r.Chart == nil {
-			continue
-		}
-		needed := namespaces[inCluster{r.entry.Cluster, r.Key.Namespace}]
-		for group, defines := range s.scan(r.Chart).groups {
-			needed = needed || crds[inCluster{r.entry.Cluster, group}] || defines && resources[inCluster{r.entry.Cluster, group}]
-		}
-		if needed {
-			widened = true
-			s.needed.Store(r.signature, true)
-		}
-	}
-	return widened
+func (s *selection) run(ctx context.Context, revision Revision) (*lint.Result, error) {
+	options := revision.Options
+	options.Keep = true
+	options.Skip = func(e *lint.Entry) bool { return !s.reached[e.Cluster] && !s.declaresReleases(e.Release) }
+	return lint.Run(ctx, revision.Snapshot, options)
 }
 
 // signature is equal for releases with the same inputs that the same chain of resources applies.
@@ -162,45 +161,24 @@ func writeFolder(sum io.Writer, files fs.FS, folder string) {
 	})
 }
 
-// contents is what the text of a chart says that it may render.
-type contents struct {
-	// groups has the API groups that it names, with true for those that it may define.
-	groups   map[string]bool
-	releases bool
-}
-
 // declaresReleases reports whether a release may render others. Those have inputs of their own, so it is never skipped.
 func (s *selection) declaresReleases(r *lint.Release) bool {
-	return r.Chart == nil || s.scan(r.Chart).releases || namesRelease(fmt.Sprint(r.Effective.Values()))
+	return r.Chart == nil || s.scan(r.Chart) || namesRelease(fmt.Sprint(r.Effective.Values()))
 }
 
 func namesRelease(text string) bool {
 	return strings.Contains(text, "helm.toolkit.fluxcd.io/v") || strings.Contains(text, "argoproj.io/v") && strings.Contains(text, "Application")
 }
 
-func (s *selection) scan(c *chart.Chart) *contents {
-	stored, _ := s.charts.LoadOrStore(c.Digest, sync.OnceValue(func() *contents {
-		found := &contents{groups: map[string]bool{}}
-		group := regexp.MustCompile(`^(?:- )?(apiVersion|group): *["']?([a-z0-9-]+\.[a-z0-9.-]+)`)
+func (s *selection) scan(c *chart.Chart) bool {
+	stored, _ := s.charts.LoadOrStore(c.Digest, sync.OnceValue(func() bool {
 		for _, file := range c.AllFiles() {
-			if ext := path.Ext(file.Name); ext != ".tgz" && ext != ".md" && path.Base(file.Name) != "values.schema.json" {
-				found.add(string(file.Data), group)
+			ext := path.Ext(file.Name)
+			if ext != ".tgz" && ext != ".md" && path.Base(file.Name) != "values.schema.json" && namesRelease(string(file.Data)) {
+				return true
 			}
 		}
-		return found
+		return false
 	}))
-	return stored.(func() *contents)()
-}
-
-func (c *contents) add(text string, group *regexp.Regexp) {
-	defines := strings.Contains(text, "CustomResourceDefinition")
-	c.releases = c.releases || namesRelease(text)
-	for line := range strings.Lines(text) {
-		if !strings.Contains(line, "apiVersion:") && !strings.Contains(line, "group:") {
-			continue
-		}
-		if found := group.FindStringSubmatch(strings.TrimSpace(line)); found != nil {
-			c.groups[strings.Clone(found[2])] = c.groups[found[2]] || defines && found[1] == "group"
-		}
-	}
+	return stored.(func() bool)()
 }

@@ -30,10 +30,17 @@ type side struct {
 	renamed map[string]string
 	// edited maps a file to its editedLines.
 	edited sync.Map
+	// appliedByFlux says that a Flux Kustomization applies some document.
+	appliedByFlux func() bool
 }
 
 func newSide(revision Revision, result *lint.Result) *side {
 	s := &side{Revision: revision, entries: result.Entries, named: map[identity][]*node{}}
+	s.appliedByFlux = sync.OnceValue(func() bool {
+		return slices.ContainsFunc(s.Snapshot.Documents, func(d *repo.Document) bool {
+			return d.AppliedBy() != nil && identify(d.AppliedBy().Object).kind == kindKustomization
+		})
+	})
 	written, releases := map[*repo.Document]*node{}, map[*lint.Entry]*release{}
 	for _, e := range s.entries {
 		if e.Resource == nil || e.Object.GetKind() == "" || e.Object.GetAPIVersion() == "" {

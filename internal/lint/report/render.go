@@ -1,10 +1,12 @@
 package report
 
 import (
+	"fmt"
+	"strconv"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // objects prints what is applied, in order, and logs what is not.
@@ -21,12 +23,13 @@ func (c Listing) objects(e *lint.Entry) error {
 		heading += " (application " + oneLine(version) + ")"
 	}
 	printf(c.Out, "%s, %d objects\n", heading, len(m.Objects))
-	secrets := e.Release.Effective.Secrets()
+	ofValues := e.Release.Effective.Secrets()
+	clean := func(text string) string { return ofValues.Clean(e.Secrets().Clean(text)) }
 	for i, o := range m.Objects {
 		if i > 0 {
 			printf(c.Out, "---\n")
 		}
-		if err := c.writeObject(o, secrets); err != nil {
+		if err := c.writeObject(o, clean); err != nil {
 			return err
 		}
 	}
@@ -36,25 +39,20 @@ func (c Listing) objects(e *lint.Entry) error {
 	return nil
 }
 
-func (c Listing) writeObject(o lint.Staged, secrets values.Redactor) error {
+func (c Listing) writeObject(o lint.Staged, clean func(string) string) error {
 	if o.Stage != "" {
 		printf(c.Out, "# %s\n", o.Stage)
 	}
 	content := o.Object.Object
 	if !c.ShowSecrets {
-		content = redact(o.Object, secrets)
+		content = redact(o.Object, clean)
 	}
 	return writeYAML(c.Out, content)
 }
 
 // redact returns the object without the data of a Secret, and without any text that is known to come from one.
-func redact(u *unstructured.Unstructured, secrets values.Redactor) map[string]any {
-	content, _ := mapLeaves(u.Object, func(v any) any {
-		if text, ok := v.(string); ok {
-			return secrets.Clean(text)
-		}
-		return v
-	}).(map[string]any)
+func redact(u *unstructured.Unstructured, clean func(string) string) map[string]any {
+	content, _ := cleaned(u.Object, clean).(map[string]any)
 	// A Secret that holds whole objects must not mask the kind of every object.
 	content["apiVersion"], content["kind"] = u.GetAPIVersion(), u.GetKind()
 	if u.GroupVersionKind().Group != "" || u.GetKind() != "Secret" {
@@ -67,4 +65,18 @@ func redact(u *unstructured.Unstructured, secrets values.Redactor) map[string]an
 		}
 	}
 	return content
+}
+
+// cleaned returns a copy of a value with each string cleaned.
+func cleaned(value any, clean func(string) string) any {
+	return mapLeaves(value, func(v any) any {
+		text := fmt.Sprint(v)
+		if number, ok := v.(float64); ok { // A variable without quotes may have become one.
+			text = strconv.FormatFloat(number, 'f', -1, 64)
+		}
+		if masked := clean(text); masked != text {
+			return masked
+		}
+		return v
+	})
 }

@@ -65,6 +65,11 @@ func (c Listing) values(e *lint.Entry) (err error) {
 		}
 	}
 	all := leaves(e.Release.Effective, defaults)
+	if !c.ShowSecrets {
+		for i := range all {
+			all[i].Value = cleaned(all[i].Value, e.Secrets().Clean)
+		}
+	}
 	if c.Origins {
 		c.writeOrigins(e, all)
 		return nil

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -32,13 +33,14 @@ func (w *Workspace) lintChange(ctx context.Context, paths []string) (result *lin
 	return result, err
 }
 
-// Diff returns what has changed in the rendered objects since the Base.
-func (w *Workspace) Diff(ctx context.Context, paths []string) (found *compare.Diff, err error) {
+// Review returns the new findings and what has changed in the rendered objects since the Base, from one comparison.
+func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Result, found *compare.Diff, err error) {
 	err = w.withComparison(ctx, paths, func(comparison *compare.Comparison) error {
+		result = comparison.Result
 		found, err = comparison.Diff(ctx)
 		return err
 	})
-	return found, err
+	return result, found, err
 }
 
 // withComparison compares the paths with --base. The base can be read until the function returns.
@@ -55,6 +57,9 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	}
 	if paths, err = w.withUsers(paths); err != nil { // Only what changed is checked, so no focus is needed.
 		return err
+	}
+	if w.Cache == nil { // Both sides share the releases that did not change.
+		w.Cache = &gitops.Cache{}
 	}
 	var head compare.Revision
 	if head.Snapshot, err = w.load(ctx, paths); err != nil {

@@ -149,7 +149,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		object := runtime.DeepCopyJSON(resource.object)
 		delete(object, "sops") // Flux drops it when it decrypts.
 		k.addMetadata(object)
-		replaced, out := variables.replace(object), common
+		replaced, out := r.substitutions.replace(variables, object), common
 		out.Object, out.origins = replaced.object, resource.origins
 		r.report(out, object, replaced)
 		r.add(out)
@@ -171,7 +171,7 @@ func (r *run) report(resource Resource, written map[string]any, replaced substit
 		if !r.first(fmt.Sprint("variable ", name, path)) {
 			continue
 		}
-		at, _ := resource.Position(path)
+		at := resource.variablePosition(path, name)
 		r.problem(Problem{
 			File: at.File, Line: at.Line, Name: resource.BuiltBy, Passes: true,
 			Message: fmt.Sprintf("variable %q is not set and has no default, which kustomize-controller refuses since 1.9", name),

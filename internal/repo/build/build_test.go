@@ -182,8 +182,8 @@ func TestABuildThatFailsLeavesItsFilesToTheCaller(t *testing.T) {
 	if web := named(t, result, "HelmRelease", "web"); web.Cluster != "a" {
 		t.Errorf("cluster %q", web.Cluster)
 	}
-	if len(result.Skipped) != 1 || !strings.Contains(result.Skipped[0].Reason, "Pod") || result.Consumed["clusters/a/apps.yaml"] {
-		t.Errorf("skipped %v, consumed %v", result.Skipped, result.Consumed)
+	if len(result.Problems) != 1 || !strings.Contains(result.Problems[0].Message, "Pod") || result.Consumed["clusters/a/apps.yaml"] {
+		t.Errorf("problems %v, consumed %v", result.Problems, result.Consumed)
 	}
 }
 

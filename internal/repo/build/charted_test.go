@@ -46,7 +46,7 @@ func TestAKustomizationFileWithChartsIsAResourceOfItsOwn(t *testing.T) {
 	if pod := result.Resources[0].Object; values.StringAt(pod, "spec", "restartPolicy") != "Never" {
 		t.Errorf("the patch of the pod is lost: %v", pod)
 	}
-	if len(result.Problems) > 0 || len(result.Skipped) != 1 {
+	if len(result.Problems) != 1 || len(result.Skipped) > 0 {
 		t.Errorf("problems %v, skipped %v", result.Problems, result.Skipped)
 	}
 	if web.Object["namespace"] != "apps" {

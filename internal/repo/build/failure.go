@@ -21,13 +21,12 @@ const (
 	remedyVariable = "give the cluster its variables in .portcullis.yaml"
 )
 
-// fail reports a build that failed. That is an error if a controller applies the folder and Kustomize saw all that the controller does.
+// fail reports a build that failed. That is an error if Kustomize saw all the inputs that a controller does.
 // The Flux Kustomizations in its files are built as they stand there.
 func (r *run) fail(b kustomized, common Resource, at Position) {
 	r.consume(b)
 	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs}
-	_, declared := r.objects.declared[common.Cluster]
-	stop.certain = (common.AppliedBy != nil && !common.AppliedBy.assumed || declared && common.BuiltBy == b.folders[0].dir) &&
+	stop.certain = (common.AppliedBy != nil && !common.AppliedBy.assumed || common.AppliedBy == nil && common.BuiltBy == b.folders[0].dir) &&
 		!errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
 	absent := ""
 	for _, f := range b.folders {
@@ -40,6 +39,10 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
 		root := b.folders[0]
 		at, common.BuiltBy, stop.cause = Position{File: cmp.Or(root.file, at.File), Line: 1}, root.dir, causeIncomplete
+	} else if errors.Is(b.err, errBuild) {
+		if patch, found := failedPatch(b); found {
+			at = patch
+		}
 	}
 	r.stopped(at, common.BuiltBy, stop)
 	for _, name := range b.inputs {

@@ -56,6 +56,8 @@ type Result struct {
 	Skipped []Skipped
 	// Problems are faults that stop Flux, although the build went on here. They are in the order of files and lines.
 	Problems []Problem
+	// SecretVariables are the values that Flux substitutes from Secrets.
+	SecretVariables []string
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
 	Suspects map[Position][]string
 }

@@ -26,6 +26,8 @@ type objects struct {
 	injected bool
 	// declared are the variables that the user gave each cluster.
 	declared map[string]map[string]string
+	// secrets are the values that variables have taken from Secrets.
+	secrets map[string]bool
 	// ofKind indexes known.
 	ofKind map[string][]objectKey
 }
@@ -91,6 +93,9 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 			for name, value := range data {
 				text, _ := value.(string)
 				v.set(name, text, reference.Kind == "Secret" && field == "data")
+				if known := v.known[name]; known != "" && reference.Kind == "Secret" {
+					o.secrets[known] = true
+				}
 			}
 		}
 	}

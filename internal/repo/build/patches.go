@@ -2,6 +2,7 @@ package build
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
@@ -55,6 +56,7 @@ func (w *rewriter) patch(patch types.Patch, field ...string) {
 	}
 	patch.Path = copyPath(patchRoot, full)
 	w.add(patch.Path, source, roots, asPatch)
+	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, Position{File: source.label, Line: 1}})
 	k.Patches = append(k.Patches, patch)
 }
 
@@ -73,6 +75,7 @@ func (w *rewriter) inline(patch types.Patch, o *origin) {
 	patch.Path = copyPath(patchRoot, path.Join(w.folder.dir, "inline-patch-"+index(len(w.folder.copied))))
 	patch.Patch = ""
 	w.folder.copied[patch.Path] = content
+	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, o.position()})
 	k.Patches = append(k.Patches, patch)
 }
 

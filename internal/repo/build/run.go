@@ -29,7 +29,8 @@ type run struct {
 	unreadable []Skipped
 	objects    *objects
 	// builds are those of Kustomize; several clusters and passes share them.
-	builds map[string]kustomized
+	builds        map[string]kustomized
+	substitutions substitutions
 
 	progress
 }
@@ -66,7 +67,10 @@ func newRun(files fs.FS, options Options) *run {
 			marks:      newMarks(), folders: map[string]*folder{}, generated: map[[2]string]*folder{}, ignores: map[[2]string]*remote.Ignore{},
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
-		objects: &objects{known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, ofKind: map[string][]objectKey{}, declared: declared},
+		substitutions: substitutions{},
+		objects: &objects{
+			known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, ofKind: map[string][]objectKey{}, declared: declared, secrets: map[string]bool{},
+		},
 	}
 }
 
@@ -96,6 +100,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 	}
 	maps.Copy(r.result.Consumed, r.patchFiles())
 	r.addCharted()
+	r.result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
 	r.result.sort()
 	return r.result, nil
 }

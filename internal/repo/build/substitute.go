@@ -169,3 +169,18 @@ func uses(text, name string) bool {
 func isNameCharacter(c byte) bool {
 	return c == '_' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
 }
+
+// variablePosition returns the line that uses a variable in a field, whose text may have many lines or be a whole file.
+func (r Resource) variablePosition(field values.Path, name string) Position {
+	o := r.origins.origin(field)
+	if o == nil {
+		return Position{}
+	}
+	at := o.position()
+	for i, line := range strings.Split(string(o.source), "\n") {
+		if i+1 >= at.Line && uses(line, name) {
+			return Position{File: at.File, Line: i + 1, Column: 1}
+		}
+	}
+	return at
+}

@@ -5,6 +5,7 @@ package once
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -129,22 +130,27 @@ func (p *Puller) download(ctx context.Context, q chart.Query) (*chart.Chart, err
 	return p.cache.Put(digest, packed, nil)
 }
 
-// File returns what an address has. One whose content never changes, such as what a version of a chart refers to, is kept as the charts are.
-func (p *Puller) File(ctx context.Context, address string, fixed bool) ([]byte, error) {
+// File returns what an address has. A JSON schema, which keep asks for, is stored for runs that are offline or get no answer.
+func (p *Puller) File(ctx context.Context, address string, keep bool) ([]byte, error) {
 	name := "schemas/" + pull.Digest([]byte(address)) + ".json"
-	if text := p.answers.read(name); fixed && text != nil {
-		return text, nil
-	}
-	if p.options.Offline {
-		return nil, chart.ErrNotCached
-	}
 	return p.files.get(address, func() ([]byte, error) {
-		text, err := pull.File(ctx, address, p.options.AllowHTTP, p.options.Transport)
-		if err != nil {
-			return nil, fmt.Errorf("download %s: %w", values.WithoutCredentials(address), withRemedy(err))
+		err := chart.ErrNotCached
+		if !p.options.Offline {
+			var text []byte
+			if text, err = pull.File(ctx, address, p.options.AllowHTTP, p.options.Transport); err == nil {
+				if keep && json.Valid(text) {
+					p.answers.write(name, text)
+				}
+				return text, nil
+			}
+			err = fmt.Errorf("download %s: %w", values.WithoutCredentials(address), withRemedy(err))
 		}
-		if fixed {
-			p.answers.write(name, text)
+		text := p.answers.read(name)
+		if !keep || !json.Valid(text) {
+			return nil, err
+		}
+		if !p.options.Offline && p.options.Logf != nil {
+			p.options.Logf("warning: using the cached schema: %v", err)
 		}
 		return text, nil
 	})

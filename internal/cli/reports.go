@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/diffreport"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+)
+
+// diffPrefix marks the formats of --report that are those of the diff command.
+const diffPrefix = "diff-"
+
+// reportFile is one value of --report.
+type reportFile struct{ format, name string }
+
+func (r reportFile) isDiff() bool { return strings.HasPrefix(r.format, diffPrefix) }
+
+func (c *command) addReportFlags(cmd *cobra.Command) {
+	formats := report.Formats()
+	for _, format := range diffreport.Formats() {
+		formats = append(formats, diffPrefix+format)
+	}
+	cmd.Flags().Func("report", "also write `FORMAT=FILE`: a format of --output, or of diff as in diff-markdown; repeatable",
+		func(value string) error {
+			format, name, _ := strings.Cut(value, "=")
+			if name == "" || !slices.Contains(formats, format) {
+				return fmt.Errorf("use FORMAT=FILE with the format %s", joinWords(formats))
+			}
+			c.reports = append(c.reports, reportFile{format, name})
+			return nil
+		})
+	cmd.Flags().IntVar(&c.maxBytes, "max-bytes", diffreport.DefaultMaxBytes, "limit of the Markdown diff in `BYTES`")
+}
+
+func (c *command) checkMaxBytes() error {
+	if c.maxBytes < diffreport.MinBytes {
+		return fmt.Errorf("invalid --max-bytes %d; use at least %d", c.maxBytes, diffreport.MinBytes)
+	}
+	return nil
+}
+
+// findings checks the paths, and describes the change if a report needs that.
+func (c *command) findings(ctx context.Context, paths []string) (*lint.Result, *compare.Diff, error) {
+	for _, r := range c.reports {
+		if _, err := fs.Stat(c.DirFS(filepath.Dir(r.name)), filepath.Base(r.name)); err == nil {
+			return nil, nil, fmt.Errorf("--report: %q already exists", r.name)
+		}
+	}
+	if !slices.ContainsFunc(c.reports, reportFile.isDiff) {
+		result, err := c.work.Validate(ctx, paths)
+		return result, nil, err
+	}
+	if c.Base == "" {
+		return nil, nil, errors.New("--report: the formats of a diff need --base")
+	}
+	if err := c.checkMaxBytes(); err != nil {
+		return nil, nil, err
+	}
+	return c.work.Review(ctx, paths)
+}
+
+func (c *command) writeReports(result *lint.Result, change *compare.Diff) error {
+	for _, r := range c.reports {
+		var text bytes.Buffer
+		var err error
+		if r.isDiff() {
+			err = diffreport.Write(&text, strings.TrimPrefix(r.format, diffPrefix), change, diffreport.Options{MaxBytes: c.maxBytes})
+		} else {
+			_, err = report.Write(&text, r.format, result, report.Options{FailOnWarning: c.failOnWarning, Version: c.Build.Version})
+		}
+		if err == nil {
+			err = c.CreateFile(r.name, text.Bytes())
+		}
+		if err != nil {
+			return fmt.Errorf("--report: %w", err)
+		}
+	}
+	return nil
+}

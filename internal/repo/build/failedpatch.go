@@ -1,0 +1,42 @@
+package build
+
+import (
+	"slices"
+	"sort"
+
+	"sigs.k8s.io/kustomize/api/types"
+)
+
+// writtenPatch is a patch of the copy with the place where it was written.
+type writtenPatch struct {
+	path string
+	at   Position
+}
+
+// failedPatch returns the patch that stops a build. Kustomize does not name it, so the build is repeated with fewer patches.
+func failedPatch(b kustomized) (Position, bool) {
+	var patches []writtenPatch
+	for _, f := range slices.Backward(b.folders) {
+		patches = append(patches, f.writtenPatches...)
+	}
+	failsWithFirst := func(count int) bool {
+		folders := make([]*folder, len(b.folders))
+		for i, f := range b.folders {
+			fewer := *f
+			fewer.kustomization.Patches = slices.DeleteFunc(slices.Clone(f.kustomization.Patches), func(p types.Patch) bool {
+				return slices.ContainsFunc(patches[count:], func(later writtenPatch) bool { return later.path == p.Path })
+			})
+			folders[i] = &fewer
+		}
+		_, err := copiedBuild(folders[0], folders, func(c copied) []byte { return c.text })
+		return err != nil && err.Error() == b.err.Error()
+	}
+	if len(patches) == 0 || failsWithFirst(0) {
+		return Position{}, false
+	}
+	i := sort.Search(len(patches), func(i int) bool { return failsWithFirst(i + 1) })
+	if i == len(patches) {
+		return Position{}, false
+	}
+	return patches[i].at, patches[i].at.File != ""
+}

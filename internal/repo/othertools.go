@@ -1,0 +1,80 @@
+package repo
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// OtherTool is the cause of releases that helmfile, Fleet or the Helm controller of k3s install.
+const OtherTool finding.Cause = "release of another tool"
+
+var (
+	topLevelKind     = regexp.MustCompile(`(?m)^kind:`)
+	fleetChart       = regexp.MustCompile(`(?m)^helm:`)
+	helmfileSettings = regexp.MustCompile(`(?m)^(helmDefaults|repositories):`)
+	releaseName      = regexp.MustCompile(`^(?:- +\{? *)?name: *["']?([\w.-]+)`)
+)
+
+func otherToolFault(what, command string) finding.Fault {
+	return finding.Fault{
+		Severity: finding.Warning, Code: finding.NotBuilt, Unchecked: OtherTool,
+		Message: what + " is not checked", Remedy: "run: " + command + " | portcullis validate -",
+	}
+}
+
+func isHelmfile(name string) bool {
+	return strings.HasPrefix(path.Base(name), "helmfile") || path.Base(path.Dir(name)) == "helmfile.d"
+}
+
+// otherToolReleases returns a document for each release in a file of helmfile or Fleet. It reads lines, since a helmfile may be a template.
+func otherToolReleases(s source) []*Document {
+	var out []*Document
+	add := func(line int, f finding.Fault) {
+		out = append(out, &Document{File: s.name, Problem: &Located{Position{s.name, line, 1}, f}})
+	}
+	switch base, text := path.Base(s.name), string(s.text); {
+	case (base == "fleet.yaml" || base == "fleet.yml") && !topLevelKind.MatchString(text):
+		if at := fleetChart.FindStringIndex(text); at != nil {
+			add(1+strings.Count(text[:at[0]], "\n"), otherToolFault("the Fleet release", "helm template CHART -f VALUES"))
+		}
+	case strings.Contains(text, "releases:") && !topLevelKind.MatchString(text) && (isHelmfile(s.name) || helmfileSettings.MatchString(text)):
+		for _, r := range helmfileReleases(text) {
+			add(r.line, otherToolFault("helmfile release "+cmp.Or(r.name, "with a templated name"), "helmfile template"))
+		}
+	}
+	return out
+}
+
+type helmfileRelease struct {
+	name string
+	line int
+}
+
+// helmfileReleases returns the items of the top-level lists named releases.
+func helmfileReleases(text string) []helmfileRelease {
+	var out []helmfileRelease
+	inList, itemIndent := false, -1
+	for i, line := range strings.Split(text, "\n") {
+		content := strings.TrimSpace(line)
+		indent := len(line) - len(strings.TrimLeft(line, " "))
+		if content == "" || content[0] == '#' || strings.HasPrefix(content, "{{") {
+			continue
+		}
+		isItem := content == "-" || strings.HasPrefix(content, "- ")
+		if indent == 0 && !isItem {
+			inList, itemIndent = strings.HasPrefix(content, "releases:"), -1
+		}
+		if inList && isItem && (itemIndent < 0 || indent == itemIndent) {
+			itemIndent, out = indent, append(out, helmfileRelease{line: i + 1})
+		}
+		ownField := indent == itemIndent || indent == itemIndent+2 && !isItem
+		if name := releaseName.FindStringSubmatch(content); name != nil && itemIndent >= 0 && ownField {
+			out[len(out)-1].name = name[1]
+		}
+	}
+	return out
+}

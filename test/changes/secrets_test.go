@@ -1,0 +1,123 @@
+package changes
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+)
+
+// runAtRoot runs a command line as it is in a directory from Write.
+func runAtRoot(t *testing.T, dir string, args ...string) (string, int) {
+	t.Helper()
+	var out strings.Builder
+	code := cli.Run(t.Context(), cli.Env{
+		Name: "portcullis", Stdout: &out, Stderr: &out, WorkingDir: dir, Lookup: func(string) (string, bool) { return "", false },
+		CreateFile: func(name string, content []byte) error { return os.WriteFile(filepath.Join(dir, name), content, 0o600) },
+		DirFS: func(name string) fs.FS {
+			if !filepath.IsAbs(name) {
+				name = filepath.Join(dir, name)
+			}
+			return os.DirFS(name)
+		},
+	}, args)
+	return out.String(), code
+}
+
+// TestNoCommandPrintsACredential gives each to a release that renders it and to one that fails with it.
+func TestNoCommandPrintsACredential(t *testing.T) {
+	const template = `{{ if .Values.fail }}{{ fail (print "refused " (toJson .Values.given) (upper (toJson .Values.given))) }}{{ end }}
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: '{{ .Release.Name }}'}
+data:
+  given: {{ toJson .Values.given | quote }}
+  loud: {{ toJson .Values.given | upper | quote }}`
+	for name, given := range map[string]string{
+		"connection string":    `"app:zq81zq81@tcp(db)/x"`,
+		"token as a user":      `"https://zq81zq81zq81zq81zq81@host/x"`,
+		"signed URL":           `"https://host/x?sig=zq81zq81"`,
+		"ssh key":              `{sshKey: zq81zq81}`,
+		"authorization":        `{authorization: zq81zq81}`,
+		"PEM":                  `"-----BEGIN RSA PRIVATE KEY-----\nzq81zq81\n-----END RSA PRIVATE KEY-----"`,
+		"flag in a line":       `"serve --db-password zq81zq81"`,
+		"flag in a list":       `[--db-password, zq81zq81]`,
+		"Redis configuration":  `"requirepass zq81zq81"`,
+		"blanks around =":      `"host=db password = zq81zq81"`,
+		"variable of a Secret": `"${hook}"`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := Flux(template, "values: {given: <<none|"+given+">>}").With(Files{
+				"apps/failing.yaml": HelmRelease("failing", "values: {<<|fail: true, >>given: <<none|"+given+">>}"),
+				"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}") +
+					Object("v1", "Secret", "vars, namespace: flux-system", "stringData: {hook: zq81hook}"),
+				".git/HEAD": "ref: refs/heads/main\n",
+			}).Write(t)
+			var outputs []string
+			for _, line := range []string{"values -f new", "values --origins -f new", "render -f new"} {
+				out, _ := runAtRoot(t, dir, strings.Fields(line)...)
+				outputs = append(outputs, line+"\n"+out)
+			}
+			formats := strings.Fields("text json sarif junit codequality github status diff-text diff-json diff-markdown diff-html")
+			args := []string{"validate", "--base", "old", "new"}
+			for _, format := range formats {
+				args = append(args, "--report", format+"="+format)
+			}
+			if out, code := runAtRoot(t, dir, args...); code != cli.ExitFaults {
+				t.Fatalf("exit code %d:\n%s", code, out)
+			}
+			for _, format := range formats {
+				text, err := os.ReadFile(filepath.Join(dir, format))
+				if err != nil {
+					t.Fatal(err)
+				}
+				outputs = append(outputs, format+"\n"+string(text))
+			}
+			for _, out := range outputs {
+				if strings.Contains(strings.ToLower(out), "zq81") || !strings.Contains(out, "masked") {
+					t.Errorf("%.1500s", out)
+				}
+			}
+		})
+	}
+}
+
+func TestReportsEqualTheOutputOfTheirCommands(t *testing.T) {
+	dir := web("values: {tag: <<v1|v2>>}").Write(t)
+	args := []string{"validate", "--base", "old", "new", "--report", "diff-markdown=diff.md"}
+	if out, code := runAtRoot(t, dir, args...); code != cli.ExitOK {
+		t.Fatalf("exit code %d:\n%s", code, out)
+	}
+	want, _ := Run(t, dir, "diff", "-o", "markdown")
+	if got, err := os.ReadFile(filepath.Join(dir, "diff.md")); string(got) != want {
+		t.Errorf("got %s (%v), want %s", got, err, want)
+	}
+	if out, code := runAtRoot(t, dir, args...); code != cli.ExitFailure || !strings.Contains(out, `"diff.md" already exists`) {
+		t.Errorf("an existing file gives exit code %d:\n%s", code, out)
+	}
+}
+
+func TestReleasesOfOtherToolsAreCounted(t *testing.T) {
+	dir := Files{
+		"helmfile.yaml.gotmpl": "releases:\n{{ if .Values.a }}\n- name: one\n  set:\n  - name: x\n{{ end }}\n- chart: a/b\n  name: two\n",
+		"web/fleet.yaml":       "helm: {chart: web}\n",
+		"k3s.yaml":             Object("helm.cattle.io/v1", "HelmChart", "web", "spec: {chart: web}"),
+		"chart-values.yaml":    "releases:\n- {name: x, chart: y}\n",
+	}.Write(t)
+	out, code := runAtRoot(t, dir, "validate", "new")
+	for _, want := range []string{"release one", "release two", "Fleet", "k3s", "helmfile template | portcullis validate -", " 4 not checked"} {
+		if code != cli.ExitFailure || !strings.Contains(out, want) {
+			t.Fatalf("exit code %d, want %q in:\n%s", code, want, out)
+		}
+	}
+}
+
+func TestManySchemaChangesAreSummarized(t *testing.T) {
+	dir := Flux(CRD("example.com", "<<old: {type: string}|a: {type: string}, b: {type: string}, c: {type: string}, d: {type: string}, e: {type: string}>>"), "").Write(t)
+	if out, _ := Run(t, dir, "diff"); !strings.Contains(out, "- v1 spec.old") || !strings.Contains(out, "1 removed, 0 changed, 5 added") {
+		t.Error(out)
+	}
+}
