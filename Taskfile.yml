@@ -37,7 +37,7 @@ tasks:
     cmd: bash scripts/lint.sh
 
   test:
-    desc: Every test, in order. Builds the API server and the cluster the first time.
+    desc: Every test. Builds the API server and the cluster the first time.
     cmd: bash scripts/test.sh
 
   test:unit:

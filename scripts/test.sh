@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Every test, in order: those that need no cluster (unit), the suites against a real API server (envtest), and those against a
-# whole cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four,
-# or the race detector (race), which needs a C compiler.
+# Every test: those that need no cluster (unit), the suites against a real API server (envtest), and those against a whole
+# cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four, or the
+# race detector (race), which needs a C compiler. The output has the time of each package and stage, and ends with what was skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
@@ -11,12 +11,34 @@ GOFLAGS="$(go env GOFLAGS) -vet=off"
 # The compiler and the API servers spend much of their time collecting garbage at the default.
 export GOFLAGS GOGC=400
 
+results=$PWD/.cache/test-results
+gotestsum=$(go tool -modfile=tools/gotestsum/go.mod -n gotestsum)
+
+# record NAME ARGUMENT ... is go test, which also keeps its results for the summary.
+record() {
+  "$gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$results/$1.json" -- "${@:2}"
+}
+
+summary() {
+  echo "== tests that were skipped or failed, and why"
+  "$gotestsum" --format none --raw-command -- cat "$results"/*.json
+  [[ -n ${PUBLISHED_CHARTS:-} ]] || echo "The end-to-end specs ran on stand-ins only: PUBLISHED_CHARTS is not set."
+  [[ -n ${HARBOR_URL:-} ]] || echo "The Harbor specs ran on the simulator only: HARBOR_URL is not set."
+}
+
+# timed STAGE runs a stage and prints how long it took.
+timed() {
+  local start=$SECONDS
+  "$1"
+  echo "== $1 took $((SECONDS - start)) s"
+}
+
 unit() {
   echo "== unit tests"
   # shellcheck disable=SC2046 # a list of packages
-  go test -tags bridge $(go list -tags bridge ./... | grep -v /test/envtest)
-  go test -C test/cluster ./...
-  go test -C test/releases ./...
+  record unit -tags bridge -timeout 30m $(go list -tags bridge ./... | grep -v /test/envtest)
+  (cd test/cluster && record cluster ./...)
+  (cd test/releases && record releases ./...)
   bash scripts/lib_test.sh
 }
 
@@ -24,7 +46,7 @@ envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  go test -tags bridge -count=1 -p 2 -timeout 45m ./test/envtest/...
+  record envtest -tags bridge -count=1 -p 3 -timeout 45m ./test/envtest/...
 }
 
 e2e() {
@@ -53,14 +75,35 @@ race() {
   with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|ImportHarbor' ./internal/cli
 }
 
+# The stages with a cluster wait for much of their time, so the unit tests run beside them. Every stage runs even if another fails.
+all() {
+  local failed=0 beside
+  rm -rf "$results" && mkdir -p "$results"
+  # Jobs in the background ignore Ctrl-C, so it is passed on to them.
+  trap 'trap "" TERM; kill 0; wait; exit 130' INT
+  timed unit >"$results/unit.log" 2>&1 &
+  beside=$!
+  (
+    timed e2e
+    timed demo
+  ) &
+  wait $! || failed=1
+  wait "$beside" || failed=1
+  cat "$results/unit.log"
+  timed envtest &
+  wait $! || failed=1
+  summary
+  return "$failed"
+}
+
 case ${1:-all} in
-all)
-  for stage in unit envtest e2e demo; do
-    "$stage"
-    echo "== $stage done after $SECONDS s"
-  done
+all) all ;;
+unit | envtest)
+  rm -rf "$results" && mkdir -p "$results"
+  timed "$1"
+  summary
   ;;
-unit | envtest | e2e | demo | race) "$1" ;;
+e2e | demo | race) timed "$1" ;;
 compile-race) with_race build "${concurrent[@]}" ./internal/cli ;;
 *)
   echo "usage: bash scripts/test.sh [unit|envtest|e2e|demo|race]" >&2
