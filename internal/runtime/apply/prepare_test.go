@@ -9,6 +9,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
+func TestArgoCDIsToldToLeaveKeptObjects(t *testing.T) {
+	for kind, want := range map[string]string{"PersistentVolumeClaim": "Prune=false,Delete=false", "ConfigMap": ""} {
+		given := testfile.Object(t, "{apiVersion: v1, kind: "+kind+", metadata: {name: x, labels: {app.kubernetes.io/instance: git}}}")
+		if got := prepare(given, acme, place{namespaced: true}).GetAnnotations()["argocd.argoproj.io/sync-options"]; got != want {
+			t.Errorf("%s: sync options %q, want %q", kind, got, want)
+		}
+	}
+}
+
 func TestPrepareSetsNamespaceAndController(t *testing.T) {
 	namespaced := place{namespaced: true}
 	tests := map[string]struct {

@@ -116,6 +116,19 @@ var _ = Describe("A declared Secret", func() {
 		Expect(i.secret(ctx, "made").Labels).To(HaveKeyWithValue("team", "platform"))
 	})
 
+	It("that gets an instance label is protected from Argo CD's pruning in the same write", func(ctx context.Context) {
+		i := create(ctx, entry("before", random("a", 32)))
+		ready(i.settle(ctx))
+		i.edit(ctx, func(s *v2alpha1.GitLabSecrets) {
+			s.Labels["app.kubernetes.io/instance"] = "git"
+			s.Spec.Secrets = append(s.Spec.Secrets, entry("after", random("a", 32)))
+		})
+		ready(i.settle(ctx))
+		for _, name := range []string{"before", "after"} {
+			Expect(i.secret(ctx, name).Annotations).To(HaveKeyWithValue("argocd.argoproj.io/sync-options", "Prune=false,Delete=false"), name)
+		}
+	})
+
 	It("that another GitLabSecrets declares too keeps its labels, and a warning tells so once", func(ctx context.Context) {
 		i := create(ctx, entry("shared", random("a", 32)), entry("own", random("a", 32)))
 		i.store(ctx, "shared", map[string]string{"a": "mine"}, func(s *corev1.Secret) { s.Labels = map[string]string{"app": "another"} })
