@@ -22,3 +22,7 @@ spec:
     username: gitlab
     passwordSecretRef: {name: gitlab-clickhouse, key: password}
   orbitRef: {name: graph}
+  chart:
+    values:
+      global:
+        ingress: {enabled: true, class: nginx}

@@ -16,3 +16,12 @@ spec:
     passwordSecretRef: {name: gitlab-redis, key: password}
   objectStorage:
     connectionSecretRef: {name: gitlab-object-storage, key: connection}
+  chart:
+    values:
+      global:
+        ingress: {enabled: true, class: nginx}
+      gitlab:
+        toolbox:
+          backups:
+            objectStorage:
+              config: {secret: gitlab-object-storage, key: s3cfg}

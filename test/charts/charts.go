@@ -36,6 +36,8 @@ var source embed.FS
 type Chart struct {
 	name     string
 	versions []string
+	// published are the versions that are compared with the published chart. They can be made, also where versions lacks them.
+	published []string
 	// application is the version of what a chart version deploys, as AppVersion returns it.
 	application func(*semver.Version) string
 	// prefix stands before that version in Chart.yaml.
@@ -45,8 +47,9 @@ type Chart struct {
 // GitLab returns the chart of a GitLab instance.
 func GitLab() Chart {
 	return Chart{
-		name:     Name,
-		versions: []string{"10.2.0", "10.2.1", "10.3.0", "10.4.0", "10.4.1", "10.5.0", "11.0.0"},
+		name:      Name,
+		published: []string{"9.11.4", "10.0.2", "10.1.2", "10.2.1", "10.2.4", "10.3.0"},
+		versions:  []string{"10.2.0", "10.2.1", "10.3.0", "10.4.0", "10.4.1", "10.5.0", "11.0.0"},
 		application: func(v *semver.Version) string {
 			return fmt.Sprintf("%d.%d.%d", v.Major()+majorsAhead, v.Minor(), v.Patch())
 		},
@@ -123,6 +126,10 @@ func (c Chart) Files(version string) (map[string][]byte, error) {
 // Versions lists the versions of the GitLab chart, oldest first.
 func Versions() []string { return GitLab().Versions() }
 
+// Published lists the versions of the GitLab chart that stand in for a published one, oldest first. Those that Versions lacks are
+// made only where they are asked for by name.
+func Published() []string { return GitLab().published }
+
 // AppVersion returns the GitLab version that a version of the GitLab chart deploys, without a leading v.
 func AppVersion(version string) (string, error) { return GitLab().AppVersion(version) }
 
@@ -177,7 +184,7 @@ func notBefore(at *semver.Version, version string) (bool, error) {
 }
 
 func (c Chart) known(version string) (*semver.Version, error) {
-	if !slices.Contains(c.versions, version) {
+	if !slices.Contains(c.versions, version) && !slices.Contains(c.published, version) {
 		return nil, fmt.Errorf("%w %s: %q, there are %s", ErrUnknownVersion, c.name, version, strings.Join(c.versions, ", "))
 	}
 	return semver.StrictNewVersion(version)

@@ -71,7 +71,7 @@ nginx-ingress-geo: {enabled: true}
 haproxy: {install: true}
 traefik: {install: true}
 prometheus: {kubeSystemService: {enabled: true}}
-gitlab: {webservice: {networkPolicy: {enabled: true}}}
+gitlab: {webservice: {networkPolicy: {enabled: true}}, toolbox: {backups: {objectStorage: {config: {secret: backups}}}}}
 `
 
 func decodes(decoder runtime.Decoder, o object) error {

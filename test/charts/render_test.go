@@ -22,6 +22,7 @@ nginx-ingress-geo: {enabled: false}
 haproxy: {install: false}
 traefik: {install: false}
 registry: {enabled: false}
+gitlab: {toolbox: {backups: {objectStorage: {config: {secret: backups}}}}}
 shared-secrets:
   rbac: {create: false}
   serviceAccount: {create: false, name: gitlab-manager}
@@ -36,7 +37,7 @@ shared-secrets:
 	connection = `
   appConfig: {object_store: {enabled: true, connection: {secret: storage, key: connection}}}
 `
-	unrouted = "  gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}\n"
+	unrouted = "  gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}\n  ingress: {enabled: true}\n"
 	routed   = "  gatewayApi: {enabled: true, installEnvoy: false, configureEnvoy: true, configureCertmanager: false}\n"
 	ownClass = `
 gatewayApiResources:

@@ -24,7 +24,7 @@ func TestWhatTheSchemasRefuse(t *testing.T) {
 		"a schema behind a public $id":                            {"10.4.1", "gitlab: {sidekiq: {concurrency: 0}}", "/concurrency"},
 		"an aliased subchart":                                     {"10.4.1", "certmanager: {webhok: 1}", "certmanager"},
 		"an unversioned schema":                                   {"10.4.1", "prometheus: {replicas: two}", "/replicas"},
-		"a class before it existed":                               {"10.3.0", "gatewayApiResources: {class: {name: a}}", "/gatewayApiResources"},
+		"Envoy before it existed":                                 {"10.3.0", "gatewayApiResources: {envoy: {proxy: {}}}", "/gatewayApiResources"},
 		"orbit before it existed":                                 {"10.3.0", "global: {appConfig: {orbit: {enabled: true}}}", "/global/appConfig"},
 		"a value 10.5 has dropped":                                {"10.5.0", "global: {appConfig: {defaultTheme: 2}}", "/global/appConfig"},
 		"a value 10.5 has brought":                                {"10.4.1", "global: {appConfig: {sessionExpireMinutes: 2}}", "/global/appConfig"},

@@ -20,7 +20,7 @@ import (
 // certificates and ingress controller are off, as nothing here runs a container.
 const publishedValues = `{
 	"certmanager-issuer": {"email": "admin@example.com"}, "installCertmanager": false, "postgresql": {"install": false}, "redis": {"install": false},
-	"global": {"minio": {"enabled": false}, "ingress": {"configureCertmanager": false, "tls": {"secretName": "tls"}}},
+	"global": {"minio": {"enabled": false}, "ingress": {"enabled": true, "configureCertmanager": false, "tls": {"secretName": "tls"}}},
 	"registry": {"enabled": false}, "nginx-ingress": {"enabled": false},
 	"gitlab": {"toolbox": {"backups": {"objectStorage": {"config": {"secret": "storage", "key": "connection"}}}}}
 }`

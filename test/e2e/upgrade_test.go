@@ -59,11 +59,15 @@ func (j *jobs) all() []string {
 	return slices.Sorted(maps.Values(j.seen))
 }
 
+// backupStorage are the values of toolbox that charts 10.0 to 10.2 ask for.
+const backupStorage = `{"backups":{"objectStorage":{"config":{"secret":"storage","key":"s3cfg"}}}}`
+
 // change writes values of the migrations' pods and a version into the spec.
 func change(ctx context.Context, namespace, version string, podAnnotations map[string]string) {
 	GinkgoHelper()
 	values, err := json.Marshal(map[string]any{"gitlab": map[string]any{
 		"gitaly": map[string]any{"persistence": map[string]any{"enabled": false}}, "migrations": map[string]any{"podAnnotations": podAnnotations},
+		"toolbox": json.RawMessage(backupStorage),
 	}})
 	Expect(err).NotTo(HaveOccurred())
 	Eventually(func() error {
@@ -91,6 +95,7 @@ func old(ctx context.Context, version string) string {
 	ns := namespace(ctx)
 	core := instance(ns)
 	core.Spec.Version.Version = version
+	core.Spec.Chart.Values = build.Values(`{"gitlab":{"gitaly":{"persistence":{"enabled":false}},"toolbox":` + backupStorage + `}}`)
 	Expect(cluster.Create(ctx, core)).To(Succeed())
 	Expect(ready(ctx, ns).Status.Version).To(Equal(version))
 	return ns

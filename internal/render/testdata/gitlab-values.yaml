@@ -26,3 +26,4 @@ global:
   appConfig: {object_store: {enabled: true, connection: {secret: storage, key: connection}}}
   gatewayApi: {enabled: false, installEnvoy: false, configureCertmanager: false}
   ingress: {configureCertmanager: false}
+gitlab: {toolbox: {backups: {objectStorage: {config: {secret: storage, key: s3cfg}}}}}

@@ -46,23 +46,26 @@ global:
   certificates:
     customCAs: []
   ingress:
-    enabled: true
-    configureCertmanager: false
+    enabled: [% before "10.0.0" %]
+    configureCertmanager: [% before "10.0.0" %]
+    provider: nginx
     class: null
     annotations: {}
-  gatewayApi:
+    tls: {}
+[%- if before "10.0.0" %]
+  minio:
     enabled: true
-    installEnvoy: true
-    # Follows installEnvoy while it is null.
+[%- end %]
+  gatewayApi:
+    enabled: [% since "10.0.0" %]
+    installEnvoy: [% since "10.0.0" %]
+    # Follows installEnvoy while it is null. It has no effect before 10.4.
     configureEnvoy: null
-    configureCertmanager: true
+    configureCertmanager: [% since "10.0.0" %]
     httpToHttpsRedirect: true
     gatewayRef:
       name: null
       namespace: null
-[%- if before "10.4.0" %]
-    class: gitlab-gw
-[%- end %]
   clickhouse:
     enabled: false
     main:
@@ -138,12 +141,12 @@ gatewayApiResources:
       ssh:
         port: 22
         protocol: TCP
-[%- if since "10.4.0" %]
   class:
-    # Follows global.gatewayApi.configureEnvoy while it is null.
-    enabled: null
     name: gitlab-gw
     controllerName: gateway.envoyproxy.io/gitlab-gatewayclass-controller
+[%- if since "10.4.0" %]
+    # Follows global.gatewayApi.configureEnvoy while it is null.
+    enabled: null
   envoy:
     proxy:
       replicas: 1
@@ -196,6 +199,13 @@ certmanager-issuer:
 
 prometheus:
   install: true
+[%- if before "10.0.0" %]
+
+postgresql:
+  install: true
+redis:
+  install: true
+[%- end %]
 
 gitlab-runner:
   install: true

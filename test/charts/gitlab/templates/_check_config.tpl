@@ -4,6 +4,7 @@ What no schema can say. All findings are gathered, so that one failed render nam
 {{- define "gitlab.checkConfig" -}}
 {{- $found := list -}}
 {{- $found = append $found (include "gitlab.check.objectStorage" .) -}}
+{{- $found = append $found (include "gitlab.check.backups" .) -}}
 {{- $found = append $found (include "gitlab.check.sharedSecrets" .) -}}
 {{- $found = append $found (include "gitlab.check.knowledgeGraph" .) -}}
 {{- $found = append $found (include "gitlab.check.gatewayKeys" .) -}}
@@ -19,7 +20,7 @@ What no schema can say. All findings are gathered, so that one failed render nam
 {{- if and $store.enabled (not $store.connection) }}
 object storage: global.appConfig.object_store is enabled, so the connection property can not be empty
 {{- end -}}
-{{- if not $store.enabled -}}
+{{- if not (or $store.enabled [% if before "10.0.0" %].Values.global.minio.enabled[% else %]false[% end %]) -}}
 {{- $bare := list -}}
 {{- range $name := list "artifacts" "lfs" "uploads" "packages" -}}
 {{- $one := index $config $name -}}
@@ -31,6 +32,15 @@ object storage: global.appConfig.object_store is enabled, so the connection prop
 object storage: for {{ join ", " $bare }} the connection property can not be empty: name a Secret with the connection in global.appConfig.object_store, or one of its own for each
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{- define "gitlab.check.backups" -}}
+[%- if and (since "10.0.0") (before "10.3.0") %]
+{{- $toolbox := .Values.gitlab.toolbox -}}
+{{- if and $toolbox.enabled (not $toolbox.backups.objectStorage.config.secret) }}
+backups: name a Secret with the settings of their object storage in gitlab.toolbox.backups.objectStorage.config
+{{- end -}}
+[%- end %]
 {{- end -}}
 
 {{- define "gitlab.check.sharedSecrets" -}}
@@ -50,11 +60,9 @@ orbit: global.appConfig.knowledgeGraph was replaced by global.appConfig.orbit an
 
 {{/* Keys that moved are refused because they are there, whatever they hold. */}}
 {{- define "gitlab.check.gatewayKeys" -}}
-[%- if since "10.4.0" %]
 {{- range $old, $new := dict "class" "class.name" "envoyProxySpec" "envoy.proxy" -}}
 {{- if hasKey $.Values.global.gatewayApi $old }}
 gateway: global.gatewayApi.{{ $old }} has moved to gatewayApiResources.{{ $new }}
 {{- end -}}
 {{- end -}}
-[%- end %]
 {{- end -}}

@@ -11,16 +11,16 @@
 {{- $enabled := .Values.gatewayApiResources.class.enabled -}}
 {{- if kindIs "invalid" $enabled }}{{ include "gitlab.gateway.configureEnvoy" . }}{{ else }}{{ $enabled }}{{ end -}}
 {{- end -}}
+[%- else %]
+
+{{- define "gitlab.gateway.classEnabled" -}}
+{{- .Values.global.gatewayApi.installEnvoy -}}
+{{- end -}}
+[%- end %]
 
 {{- define "gitlab.gateway.className" -}}
 {{- .Values.gatewayApiResources.class.name -}}
 {{- end -}}
-[%- else %]
-
-{{- define "gitlab.gateway.className" -}}
-{{- .Values.global.gatewayApi.class -}}
-{{- end -}}
-[%- end %]
 
 {{/* "true" while this release brings the Gateway its routes bind to. */}}
 {{- define "gitlab.gateway.managed" -}}

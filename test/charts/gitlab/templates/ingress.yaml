@@ -1,4 +1,4 @@
-{{- if and .Values.global.ingress.enabled (not .Values.global.gatewayApi.enabled) }}
+{{- if .Values.global.ingress.enabled }}
 {{- if .Capabilities.APIVersions.Has "networking.k8s.io/v1" }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -13,6 +13,12 @@ metadata:
     {{- end }}
 spec:
   ingressClassName: {{ .Values.global.ingress.class | default (printf "%s-nginx" .Release.Name) }}
+  {{- with .Values.global.ingress.tls.secretName }}
+  tls:
+    - secretName: {{ . }}
+      hosts:
+        - {{ include "gitlab.host" (dict "root" $ "name" "gitlab") }}
+  {{- end }}
   rules:
     - host: {{ include "gitlab.host" (dict "root" . "name" "gitlab") }}
       http:

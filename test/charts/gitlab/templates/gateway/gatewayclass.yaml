@@ -1,4 +1,3 @@
-[%- if since "10.4.0" %]
 {{- if and .Values.global.gatewayApi.enabled (eq (include "gitlab.gateway.classEnabled" .) "true") }}
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
@@ -18,4 +17,3 @@ spec:
     namespace: {{ .Release.Namespace }}
   {{- end }}
 {{- end }}
-[%- end %]

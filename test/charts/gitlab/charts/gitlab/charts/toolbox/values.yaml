@@ -4,6 +4,8 @@ annotations: {}
 extraEnv: {}
 nodeSelector: {}
 backups:
+  objectStorage:
+    config: {}
   cron:
     enabled: true
     schedule: "0 1 * * *"

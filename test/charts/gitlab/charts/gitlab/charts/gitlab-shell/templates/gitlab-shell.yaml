@@ -31,6 +31,9 @@ metadata:
     {{- include "gitlab.labels" . | nindent 4 }}
   annotations:
 spec:
+  {{- if ne .Values.service.type "ClusterIP" }}
+  type: {{ .Values.service.type }}
+  {{- end }}
   selector:
     {{- include "gitlab.selector" . | nindent 4 }}
   ports:
@@ -80,7 +83,7 @@ spec:
             secretName: {{ include "gitlab.release" . }}-gitlab-shell-host-keys
             defaultMode: 0400
             optional: true
-{{- if .Values.global.gatewayApi.enabled }}
+{{- if ternary .Values.global.gatewayApi.enabled (eq (toString .Values.gatewayRoute.enabled) "true") (kindIs "invalid" .Values.gatewayRoute.enabled) }}
 ---
 apiVersion: {{ .Values.gatewayRoute.apiVersion }}
 kind: TCPRoute

@@ -43,3 +43,11 @@ spec:
             {{- toYaml .Values.resources | nindent 12 }}
       volumes:
         {{- include "gitlab.secretsVolume" . | nindent 8 }}
+        {{- with .Values.backups.objectStorage.config.secret }}
+        - name: backups
+          secret:
+            secretName: {{ . }}
+            optional: true
+            items:
+              - {key: {{ $.Values.backups.objectStorage.config.key | default "config" }}, path: .s3cfg}
+        {{- end }}
