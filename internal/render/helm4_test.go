@@ -86,6 +86,8 @@ func agreesWithHelm3(t *testing.T, req Request) {
 func TestTemplatesAgreeWithHelm(t *testing.T) {
 	valid := []string{
 		`{{ toYaml .Values }}{{ toYamlPretty .Values.m }}{{ toToml .Values.m }}{{ toJson .Chart }}{{ toJson .Release }}{{ typeOf .Template }}`,
+		`{{ range list "" " " "# none" "null" "~" "---" }}{{ set (fromYaml .) "a" 1 }}{{ toJson (fromYaml .) }}{{ toJson (fromYamlArray .) }}{{ end }}`,
+		`{{ set (fromToml "") "a" 1 }}{{ set (fromJson "") "a" 1 }}{{ toJson (fromJson "null") }}{{ toJson (fromJsonArray "null") }}`,
 		`{{ fromYamlArray "- a" }}{{ fromJsonArray "[1]" }}{{ fromToml "a = 1" }}{{ $_ := set (fromYaml "a: 1") "a" 2 }}{{ fromYaml "a: 1" }}`,
 		``, `{{ toYaml .Values }}{{ mustToYaml .Values }}{{ toYamlPretty .Values }}{{ toToml .Values.m }}{{ toJson .Chart }}{{ .Chart.nothing }}`,
 		`{{ fromYaml "a: [" }}{{ fromYaml "" }}{{ fromYaml "- a" }}{{ (fromYaml "a: 1").a }}{{ fromJson "x" }}{{ fromJson "{\"a\":1}" }}{{ kindOf (fromYaml "") }}`,

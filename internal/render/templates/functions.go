@@ -128,6 +128,9 @@ func (r *run) decoder(name string, toJSON func([]byte) ([]byte, error)) func(str
 		if err != nil || json.Unmarshal(data, &out) != nil {
 			return r.release.call(name, text)
 		}
+		if out == nil && name == "fromYaml" {
+			return map[string]any{}, nil // Helm's fromJson gives a nil map for null; its fromYaml gives one that can be set.
+		}
 		return out, nil
 	}
 }
