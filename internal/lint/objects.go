@@ -110,6 +110,9 @@ func (c *entryCheck) rendered(ctx context.Context) {
 		c.count(u, at)
 	}
 	faults := r.Check.CheckObjects(ctx, r.Tools, *r.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
+		if repo.IsOperatorGroup(u.GroupVersionKind().Group) && repo.IsOperatorGroup(c.entry.Document.GroupVersionKind().Group) {
+			return nil // The check of the resource has covered it.
+		}
 		return c.inCluster(ctx, u, r.Key.Namespace, at, r.Check.ObjectTarget())
 	})
 	c.entry.addRendered(finding.Soften(faults, "; the chart may choose another one given --api-versions", func(f finding.Fault) bool {

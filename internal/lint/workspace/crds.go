@@ -1,10 +1,14 @@
 package workspace
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/config/crd"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
@@ -19,13 +23,38 @@ func (w *Workspace) addObjectChecks(options *lint.Options) error {
 			}
 			w.crds = append(w.crds, found...)
 		}
-		var err error
-		if w.objectChecks, err = lint.NewObjectChecks(w.crds); err != nil {
+		crds, err := withGitLabSecrets(w.crds)
+		if err != nil {
+			return err
+		}
+		if w.objectChecks, err = lint.NewObjectChecks(crds); err != nil {
 			return err
 		}
 	}
 	options.Steps = append(options.Steps, w.objectChecks.Step)
 	return nil
+}
+
+// withGitLabSecrets adds our CRD of the kind that GitLab's chart renders, unless it is among those given.
+func withGitLabSecrets(given []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
+	const name = "gitlabsecrets.apps.gitlab.com"
+	if slices.ContainsFunc(given, func(u *unstructured.Unstructured) bool { return u.GetName() == name }) {
+		return given, nil
+	}
+	files, err := crd.Files()
+	if err != nil {
+		return nil, fmt.Errorf("read the CRD %s: %w", name, err)
+	}
+	for _, file := range files {
+		if bytes.Contains(file, []byte("name: "+name)) {
+			own := &unstructured.Unstructured{}
+			if err := yaml.Unmarshal(file, own); err != nil {
+				return nil, fmt.Errorf("read the CRD %s: %w", name, err)
+			}
+			return append(slices.Clone(given), own), nil
+		}
+	}
+	return given, nil
 }
 
 func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) {
