@@ -7,7 +7,8 @@ cd "$(dirname "$0")/.."
 
 usage() {
   echo "usage: $0 setup | teardown" >&2
-  echo "  NAMESPACE (gitlab-system), CHART_VERSION (the first of CHART_VERSIONS), GITLAB_HOSTNAME (gitlab.example.com)" >&2
+  echo "  NAMESPACE (gitlab-system), CHART_VERSION (the first of CHART_VERSIONS), GITLAB_HOSTNAME (gitlab.example.com)," >&2
+  echo "  INGRESS_CLASS (nginx)" >&2
   exit 2
 }
 
@@ -36,7 +37,7 @@ secret() {
 random() { head -c 24 /dev/urandom | base64 | tr -dc 'a-zA-Z0-9'; }
 
 setup() {
-  local secretkey
+  local secretkey stored
   secretkey=$(random)
   kubectl get namespace "$namespace" >/dev/null 2>&1 || kubectl create namespace "$namespace" >/dev/null
   secret gitlab-postgresql password "$(random)"
@@ -47,6 +48,15 @@ endpoint: http://object-storage.$namespace.svc:7070
 path_style: true
 aws_access_key_id: gitlab
 aws_secret_access_key: $secretkey
+"
+  # Backups have a Secret of their own, so that a setup over an older one gets it too.
+  stored=$(kubectl -n "$namespace" get secret gitlab-object-storage -o 'jsonpath={.data.secretkey}' 2>/dev/null | base64 -d) || true
+  secret gitlab-backups s3cfg "[default]
+access_key = gitlab
+secret_key = ${stored:-$secretkey}
+host_base = object-storage.$namespace.svc:7070
+host_bucket = object-storage.$namespace.svc:7070
+use_https = False
 "
   kubectl -n "$namespace" apply -f "$servers"
   for server in postgresql valkey object-storage; do
@@ -76,13 +86,22 @@ spec:
     passwordSecretRef: {name: gitlab-redis, key: password}
   objectStorage:
     connectionSecretRef: {name: gitlab-object-storage, key: connection}
+  chart:
+    values:
+      global:
+        ingress: {enabled: true, class: ${INGRESS_CLASS:-nginx}}
+      gitlab:
+        toolbox:
+          backups:
+            objectStorage:
+              config: {secret: gitlab-backups, key: s3cfg}
 YAML
 }
 
 teardown() {
   kubectl -n "$namespace" delete -f "$servers" --ignore-not-found
   kubectl -n "$namespace" delete pvc data-postgresql-0 data-valkey-0 data-object-storage-0 --ignore-not-found
-  kubectl -n "$namespace" delete secret gitlab-postgresql gitlab-redis gitlab-object-storage --ignore-not-found
+  kubectl -n "$namespace" delete secret gitlab-postgresql gitlab-redis gitlab-object-storage gitlab-backups --ignore-not-found
   rm -f "$file"
 }
 

@@ -36,4 +36,21 @@ spec:
       name: gitlab-object-storage
       key: connection
 
-  # spec.networking is left out, so the Gateway API is off.
+  # spec.networking is left out, so the Gateway API is off and the values say how GitLab is reached.
+  chart:
+    values:
+      global:
+        # From chart 10 on, nothing serves the hostname without this or spec.networking.
+        ingress:
+          enabled: true
+          class: nginx
+          tls:
+            secretName: gitlab-tls
+      gitlab:
+        toolbox:
+          backups:
+            # The settings of s3cmd. Charts 10.0 to 10.2 refuse values without them.
+            objectStorage:
+              config:
+                secret: gitlab-object-storage
+                key: s3cfg

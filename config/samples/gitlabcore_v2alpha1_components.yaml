@@ -49,3 +49,20 @@ spec:
       key: password
   orbitRef:
     name: orbit
+  chart:
+    values:
+      global:
+        # From chart 10 on, nothing serves the hostname without this or spec.networking.
+        ingress:
+          enabled: true
+          class: nginx
+          tls:
+            secretName: gitlab-tls
+      gitlab:
+        toolbox:
+          backups:
+            # The settings of s3cmd. Charts 10.0 to 10.2 refuse values without them.
+            objectStorage:
+              config:
+                secret: gitlab-object-storage
+                key: s3cfg

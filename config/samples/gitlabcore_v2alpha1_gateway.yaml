@@ -1,4 +1,4 @@
-# A GitLab instance behind a Gateway of its own, on a GatewayClass that exists, with certificates of cert-manager.
+# A GitLab instance behind a Gateway that exists. docs/gitlab.md shows that Gateway, with TLS.
 apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabCore
 metadata:
@@ -23,12 +23,16 @@ spec:
       name: gitlab-object-storage
       key: connection
   networking:
-    # At most one of envoyGatewayController, gatewayClass and gateway. This one needs chart 10.4.0 or later.
-    gatewayClass:
-      name: envoy
-      # Adds the Envoy extension objects, since an Envoy Gateway serves this class.
-      configureEnvoy: true
-      certManager:
-        issuerRef:
-          name: letsencrypt
-          kind: ClusterIssuer
+    # At most one of gateway, gatewayClass and envoyGatewayController. The other two provision the Gateway and need chart 10.4.0.
+    gateway:
+      name: gitlab
+  chart:
+    values:
+      gitlab:
+        toolbox:
+          backups:
+            # The settings of s3cmd. Charts 10.0 to 10.2 refuse values without them.
+            objectStorage:
+              config:
+                secret: gitlab-object-storage
+                key: s3cfg

@@ -146,6 +146,7 @@ func (r *Reviewer) Plan(ctx context.Context, in plan.Inputs) (Review, error) {
 	c.render(ctx, r.Tools)
 	c.judge(ctx, r.Tools)
 	r.checkRollback(ctx, &c)
+	c.checkRoutes(ctx, r.Tools)
 	return c.review().listed(), nil
 }
 

@@ -40,7 +40,7 @@ const good = "  version: {type: Static, version: 10.4.1}\n" + storage
 func codes(v finding.Verdict) []string {
 	var out []string
 	for _, f := range v.Faults {
-		if f.Code != finding.ObjectSkipped {
+		if f.Code != finding.ObjectSkipped && f.Code != finding.NoRoute {
 			out = append(out, f.Severity.String()+" "+f.Field+" "+string(f.Code))
 		}
 	}

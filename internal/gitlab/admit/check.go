@@ -26,6 +26,8 @@ type check struct {
 	plan plan.Plan
 	// renders says that its chart is to be rendered.
 	renders bool
+	// reviewer makes the check; nil until there is a plan.
+	reviewer *Reviewer
 }
 
 // check checks one object in front of what is stored, short of rendering its chart.
@@ -42,6 +44,7 @@ func (r *Reviewer) check(ctx context.Context, req Request, u, stored *unstructur
 	if err != nil || resource == nil {
 		return c, err
 	}
+	resource.Object().SetAnnotations(u.GetAnnotations())
 	c.renders = whole && !req.NoRender
 	var before plan.Object
 	if stored != nil {
@@ -88,6 +91,7 @@ func (r *Reviewer) evaluate(ctx context.Context, c *check, in plan.Inputs, store
 	if c.plan, err = plan.Compose(ctx, r.Tools, in, plan.Options{}); err != nil {
 		return fmt.Errorf("check %s: %w", in.Resource.Release(), err)
 	}
+	c.reviewer = r
 	c.ruled, c.planned = append(c.ruled, in.Rules(stored)...), c.plan.Faults
 	return nil
 }
@@ -99,6 +103,9 @@ func (c *check) render(ctx context.Context, tools chartcheck.Tools) {
 		return
 	}
 	c.shown = c.plan.Render(ctx, tools)
+	c.shown = append(c.shown, c.plan.CheckDeclaredSecrets(ctx, tools, func(u *unstructured.Unstructured) []finding.Fault {
+		return append(c.reviewer.Definitions.Check(ctx, u, nil), c.reviewer.Definitions.Unknown(u)...)
+	})...)
 	if !slices.ContainsFunc(c.defined, func(f finding.Fault) bool { return f.Severity == finding.Error && f.Value == finding.Absent }) {
 		return
 	}

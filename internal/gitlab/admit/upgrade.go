@@ -3,6 +3,7 @@ package admit
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -35,19 +36,33 @@ func (r *Reviewer) recoverVersion(ctx context.Context, c *check, next, stored pl
 }
 
 // renderPath returns what the charts on the way to the target refuse. It comes last, since it may use up the review's time.
-func (c *check) renderPath(ctx context.Context, tools chartcheck.Tools) []finding.Fault {
+func (c *check) renderPath(ctx context.Context, tools chartcheck.Tools, stored func() *plan.Plan) []finding.Fault {
 	if c.plan.Rendered == nil {
 		return nil
 	}
-	return c.plan.RenderPath(ctx, tools, slices.Concat(c.planned, c.shown))
+	before := sync.OnceValue(func() plan.Routes { return c.plan.RunningRoutes(ctx, tools, c.reviewer.Facts, stored) })
+	return c.plan.RenderPath(ctx, tools, slices.Concat(c.planned, c.shown), before)
+}
+
+// checkRoutes adds the routes that an upgrade would lose, for the reconciler. That asks each chart on the way about all else itself.
+func (c *check) checkRoutes(ctx context.Context, tools chartcheck.Tools) {
+	found := c.renderPath(ctx, tools, nil)
+	c.shown = append(c.shown, slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code != finding.RouteRemoved })...)
 }
 
 // checkPath adds the findings of renderPath. Those that the stored object has as well are warnings.
 func (c *check) checkPath(ctx context.Context, tools chartcheck.Tools, stored func() (check, error)) {
-	found := c.renderPath(ctx, tools)
+	var storedPlan func() *plan.Plan
+	if c.stored != nil {
+		storedPlan = func() *plan.Plan {
+			old, _ := stored() // After an error it has no render.
+			return &old.plan
+		}
+	}
+	found := c.renderPath(ctx, tools, storedPlan)
 	if c.stored != nil && finding.Refused(found) {
 		if old, err := stored(); err == nil {
-			found = finding.Ratchet(old.renderPath(ctx, tools), found)
+			found = finding.Ratchet(old.renderPath(ctx, tools, nil), found)
 		}
 	}
 	c.shown = append(c.shown, found...)

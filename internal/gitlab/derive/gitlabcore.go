@@ -47,6 +47,8 @@ type GitLabCoreFacts struct {
 	ChartVersion string
 	// Orbit is nil as long as the referenced Orbit reports no endpoint.
 	Orbit *OrbitEndpoint
+	// OwnClassExists says that the cluster has the GatewayClass that OwnClass names.
+	OwnClassExists bool
 }
 
 // FieldError is a field that cannot be turned into values.
@@ -94,6 +96,7 @@ func derived(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.L
 	setClickHouse(b, obj.Spec.ClickHouse)
 	setOrbit(b, obj.Spec.OrbitRef, facts)
 	setNetworking(b, obj, facts.ChartVersion)
+	defaultClass(b, obj, facts, written)
 	return b.Layer()
 }
 

@@ -16,14 +16,9 @@ const (
 // free-form values may replace: networking is theirs then.
 func setNetworking(b *values.Builder, obj *v2alpha1.GitLabCore, chartVersion string) {
 	n := obj.Spec.Networking
-	own := object.ReleaseKey{Namespace: obj.Namespace, Name: obj.Name}.ClusterName()
-	if since104(chartVersion) {
-		// The one name under which a release may apply a GatewayClass, whatever turns it on.
-		b.Set(operatorOwn, own, "gatewayApiResources", "class", "name")
-	}
 	switch {
 	case n != nil && n.EnvoyGatewayController != nil:
-		setEnvoyGatewayController(b, own, n.EnvoyGatewayController)
+		setEnvoyGatewayController(b, OwnClass(obj), n.EnvoyGatewayController)
 	case n != nil && n.GatewayClass != nil:
 		setGatewayClass(b, n.GatewayClass)
 	case n != nil && n.Gateway != nil:
@@ -31,6 +26,28 @@ func setNetworking(b *values.Builder, obj *v2alpha1.GitLabCore, chartVersion str
 	default:
 		b.Set(operatorOwn, false, "global", "gatewayApi", "enabled")
 		b.Set(operatorOwn, false, "global", "gatewayApi", "installEnvoy")
+	}
+}
+
+// OwnClass is the one name under which the release of an instance may apply a GatewayClass.
+func OwnClass(obj *v2alpha1.GitLabCore) string {
+	return object.ReleaseKey{Namespace: obj.Namespace, Name: obj.Name}.ClusterName()
+}
+
+// defaultClass names the GatewayClass where the values make the chart render one, or where it exists. Any other Gateway keeps the
+// chart's default class, which is the one that Helm created for it.
+func defaultClass(b *values.Builder, obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.Layer) {
+	if !since104(facts.ChartVersion) || textAt(values.Merge(b.Layer()), "gatewayApiResources", "class", "name") != "" {
+		return
+	}
+	e := values.Merge(append([]values.Layer{b.Layer()}, written...)...)
+	routed, _ := switchAt(e, "global", "gatewayApi", "enabled")
+	rendered, said := switchAt(e, "gatewayApiResources", "class", "enabled")
+	if !said {
+		rendered, _ = switchAt(e, "global", "gatewayApi", "configureEnvoy")
+	}
+	if routed && (rendered || facts.OwnClassExists) {
+		b.Set(operatorOwn, OwnClass(obj), "gatewayApiResources", "class", "name")
 	}
 }
 

@@ -96,6 +96,9 @@ func atHop(ctx context.Context, reviewer *admit.Reviewer, in plan.Inputs, previo
 	}
 	if previous != nil && previous.Release.Rendered != nil {
 		review.Verdict.Add(review.Plan.Hazards(ctx, reviewer.Tools, plan.Applied{Objects: previous.Release.Rendered.Objects})...)
+		review.Verdict.Add(review.Plan.LostRoutes(func() plan.Routes {
+			return plan.RoutesOf(previous.Release.Rendered.Objects, previous.Release.Effective)
+		})...)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("interrupted: %w", err)

@@ -98,6 +98,8 @@ func find[T any, P interface {
 
 // Dependencies are the resources of ours that one builds on, as far as they were looked for.
 type Dependencies struct {
+	// OwnClass says whether the GatewayClass exists that is named after a GitLabCore.
+	OwnClass   Presence
 	GitLabCore Found[v2alpha1.GitLabCore]
 	// Instance are the values of GitLabCore.
 	Instance Instance

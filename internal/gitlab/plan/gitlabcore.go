@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -45,8 +46,8 @@ func (r gitlabCore) version() v2alpha1.VersionSpec   { return r.Spec.Version }
 func (r gitlabCore) spec() any                       { return r.Spec }
 func (gitlabCore) placeholders(Inputs) []placeholder { return nil }
 
-func (gitlabCore) check(e values.Effective, _ func() map[string]any) []finding.Fault {
-	return rules.HostValues(e)
+func (gitlabCore) check(e values.Effective, defaults func() map[string]any) []finding.Fault {
+	return append(rules.HostValues(e), rules.BundledServers(e, defaults)...)
 }
 
 func (r gitlabCore) running() version.Running {
@@ -102,6 +103,9 @@ func (r gitlabCore) dependencyWarnings(in Inputs) []finding.Fault {
 func (r gitlabCore) dependencies(ctx context.Context, facts Facts) (Dependencies, error) {
 	var n Dependencies
 	var err error
+	if r.mayRouteByValues() {
+		n.OwnClass = facts.Exists(ctx, r.Namespace, NamedObject{APIVersion: "gateway.networking.k8s.io/v1", Kind: "GatewayClass", Name: derive.OwnClass(r.GitLabCore)})
+	}
 	if n.Instances, err = otherInstances(ctx, facts, r.GitLabCore); err != nil || r.Spec.OrbitRef == nil || r.Spec.OrbitRef.Name == "" {
 		return n, err
 	}
@@ -112,16 +116,25 @@ func (r gitlabCore) dependencies(ctx context.Context, facts Facts) (Dependencies
 	return n, err
 }
 
+// mayRouteByValues reports whether the values may turn the Gateway API on, which saves other instances the look for their class.
+func (r gitlabCore) mayRouteByValues() bool {
+	c := r.Spec.Chart
+	return c != nil && (len(c.ValuesFrom) > 0 || c.Values != nil && bytes.Contains(c.Values.Raw, []byte("gatewayApi")))
+}
+
 // facts leave an Orbit out whose Secret is missing: pods that mount it would not start.
 func (r gitlabCore) facts(in Inputs) derive.GitLabCoreFacts {
-	facts := derive.GitLabCoreFacts{Settings: in.Settings, ChartVersion: in.Target}
+	facts := derive.GitLabCoreFacts{Settings: in.Settings, ChartVersion: in.Target, OwnClassExists: in.Dependencies.OwnClass == Present}
 	if !in.Dependencies.orbitSecretMissing() {
 		facts.Orbit = endpoint(in.Dependencies.Orbit.Object)
 	}
 	return facts
 }
 
-func (r gitlabCore) derived(in Inputs) any { return r.facts(in) }
+// derived has the annotation too, so that a change of it makes a new plan.
+func (r gitlabCore) derived(in Inputs) any {
+	return []any{r.facts(in), r.Annotations[AnnotationExternalRoutes]}
+}
 
 func (r gitlabCore) layers(in Inputs) ([]values.Layer, error) {
 	facts := r.facts(in)

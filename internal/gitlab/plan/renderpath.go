@@ -16,20 +16,23 @@ const answerTime = 1500 * time.Millisecond
 
 // RenderPath renders the charts between the running version and the target, since real charts check their values in templates.
 // It returns the errors that known does not have yet, and a warning that names the charts it could not render before the
-// deadline of ctx.
-func (p *Plan) RenderPath(ctx context.Context, tools chartcheck.Tools, known []finding.Fault) []finding.Fault {
+// deadline of ctx. Every chart, that of the target too, has to keep the routes that before returns.
+func (p *Plan) RenderPath(ctx context.Context, tools chartcheck.Tools, known []finding.Fault, before func() Routes) []finding.Fault {
+	if len(p.Path) == 0 {
+		return nil
+	}
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-answerTime))
 		defer cancel()
 	}
-	var out []finding.Fault
+	out := p.LostRoutes(before)
 	var unchecked []string
 	for _, hop := range p.Path {
 		if hop.Version == p.Target {
 			continue
 		}
-		found, checked := p.renderHop(ctx, tools, hop)
+		found, checked := p.renderHop(ctx, tools, hop, before)
 		if !checked {
 			unchecked = append(unchecked, hop.Version)
 		}
@@ -49,11 +52,11 @@ func (p *Plan) RenderPath(ctx context.Context, tools chartcheck.Tools, known []f
 }
 
 // renderHop returns the errors of one chart, and whether it came to a result.
-func (p *Plan) renderHop(ctx context.Context, tools chartcheck.Tools, hop Hop) (errs []finding.Fault, checked bool) {
+func (p *Plan) renderHop(ctx context.Context, tools chartcheck.Tools, hop Hop, before func() Routes) (errs []finding.Fault, checked bool) {
 	if hop.Chart == nil || ctx.Err() != nil {
 		return nil, false
 	}
 	at, err := Compose(ctx, tools, p.AtHop(hop), Options{Render: true})
-	errs = finding.Verdict{Faults: at.Faults}.Errors()
+	errs = finding.Verdict{Faults: slices.Concat(at.Faults, at.LostRoutes(before))}.Errors()
 	return errs, err == nil && (at.Rendered != nil || len(errs) > 0)
 }

@@ -12,7 +12,8 @@ import (
 // gatewayChart is the first chart that provisions a Gateway the way the two modes need, and that knows an Orbit.
 const gatewayChart = "10.4.0"
 
-// NetworkingNeedsNewerChart refuses the two modes that provision a Gateway below the first chart that can.
+// NetworkingNeedsNewerChart refuses the two modes that provision a Gateway below the first chart that can, and warns of
+// the field that such a chart ignores.
 func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) []finding.Fault {
 	if n == nil || !before(target, 10, 4) {
 		return nil
@@ -28,6 +29,12 @@ func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) [
 				Message: fmt.Sprintf("needs chart %s or later, and the version is %s:", gatewayChart, target.Original()),
 			}.Advise("choose a later version, or the mode gateway"))
 		}
+	}
+	if n.Gateway != nil && n.Gateway.ConfigureEnvoy {
+		faults = append(faults, finding.Fault{
+			Severity: finding.Warning, Code: finding.FeatureNeedsVersion, Field: "spec.networking.gateway.configureEnvoy", Value: finding.Digest(target.Original()),
+			Message: fmt.Sprintf("has no effect below chart %s, and the version is %s", gatewayChart, target.Original()),
+		})
 	}
 	return faults
 }

@@ -1,6 +1,8 @@
 apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabCore
 metadata:
+  annotations:
+    operator.gitlab.com/external-routes: http
   name: gitlab
 spec:
   version:

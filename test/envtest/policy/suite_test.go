@@ -90,7 +90,7 @@ func instance(namespace, replicas string, from ...v2alpha1.ValuesReference) *v2a
 		if replicas != "" {
 			values = `{"shared-secrets":{"enabled":false},"prometheus":{"install":false},"gitlab":{"toolbox":{"enabled":false},"webservice":{"minReplicas":` + replicas + `}}}`
 		}
-		c.Namespace = namespace
+		c.Namespace, c.Annotations = namespace, map[string]string{"operator.gitlab.com/external-routes": "http"}
 		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(values), ValuesFrom: from}
 	})
 }

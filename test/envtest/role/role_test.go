@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
@@ -137,6 +138,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 
 	It("applies one that is reached by an Ingress and whose Secrets a Job makes", func(ctx context.Context) {
 		o := newPlain()
+		o.Spec.Chart = &v2alpha1.Chart{Values: build.Values(`{"global":{"ingress":{"enabled":true}}}`)}
 		Expect(live.Create(ctx, o)).To(Succeed())
 		readies(ctx, o)
 		Expect(o.Status.RenderedKinds).To(ContainElement("networking.k8s.io/v1/Ingress"))

@@ -22,3 +22,7 @@ spec:
     connectionSecretRef:
       name: gitlab-object-storage
       key: connection
+  chart:
+    values:
+      global:
+        ingress: {enabled: true, class: nginx}

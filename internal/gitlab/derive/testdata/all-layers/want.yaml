@@ -1,4 +1,3 @@
-gatewayApiResources.class.name: "gitlab.prod"  # derived: operator default
 gitlab.webservice.minReplicas: 2  # values reference: spec.chart.valuesFrom[0] (ConfigMap platform, gitlab.webservice.minReplicas)
 gitlab.webservice.tolerations: [{"key":"[masked]","operator":"Exists"}]  # free-form values: spec.chart.values.gitlab.webservice.tolerations
 gitlab-runner.install: false  # Operator override: Operator override

@@ -1,4 +1,3 @@
-gatewayApiResources.class.name: "gitlab.prod"  # derived: operator default
 gitlab-runner.install: false  # Operator override: Operator override
 global.appConfig.orbit.enabled: true  # derived: spec.orbitRef
 global.appConfig.orbit.grpcEndpoint: "tls://orbit.example.com:50054"  # derived: spec.orbitRef

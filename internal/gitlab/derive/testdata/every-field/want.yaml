@@ -1,4 +1,3 @@
-gatewayApiResources.class.name: "gitlab.prod"  # derived: operator default
 gitlab-runner.install: false  # Operator override: Operator override
 global.appConfig.object_store.connection.key: "connection"  # derived: spec.objectStorage.connectionSecretRef.key
 global.appConfig.object_store.connection.secret: "gitlab-storage"  # derived: spec.objectStorage.connectionSecretRef.name

@@ -1,4 +1,3 @@
-gatewayApiResources.class.name: "gitlab.prod"  # derived: operator default
 gitlab-runner.install: false  # Operator override: Operator override
 global.edition: "ee"  # derived: operator default
 global.gatewayApi.configureCertmanager: false  # derived: operator default

@@ -1,0 +1,74 @@
+package routes_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/values"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+// observed is what the operator makes of a chart.
+type observed struct {
+	Verdict []string
+	Routes  plan.Routes
+	// Objects are the workloads, Jobs, Gateways and classes, without hooks.
+	Objects []string
+}
+
+// oneSided reports whether an object is left out of the comparison. The operator treats these components of the published chart like any
+// other workload, so the stand-in has none of them. Its backup CronJob is on by default, so that a release has that kind.
+func oneSided(kind, name string) bool {
+	return kind == "CronJob" || slices.Contains([]string{"gitlab-kas", "gitlab-gitlab-exporter"}, name) || strings.HasPrefix(name, "gitlab-minio-create-buckets")
+}
+
+func observe(found admit.Review) observed {
+	out := observed{Verdict: verdict(found.Verdict.Faults), Routes: found.Plan.Routes()}
+	if found.Plan.Rendered == nil {
+		return out
+	}
+	for _, o := range found.Plan.Rendered.Objects {
+		kind, name, labels := o.GetKind(), o.GetName(), o.GetLabels()
+		switch {
+		case oneSided(kind, name):
+		case kind == "Job":
+			out.Objects = append(out.Objects, "Job of "+labels["app"]+" for "+strings.TrimPrefix(labels["gitlab.com/target-version"], "v"))
+		case labels["app"] == "sidekiq" && kind == "Deployment":
+			out.Objects = append(out.Objects, "Deployment of sidekiq")
+		case kind == "Gateway":
+			class, _ := values.At(o.Object, "spec", "gatewayClassName").(string)
+			out.Objects = append(out.Objects, "Gateway "+name+" of class "+class)
+		case slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "GatewayClass"}, kind):
+			out.Objects = append(out.Objects, kind+" "+name)
+		}
+	}
+	slices.Sort(out.Objects)
+	return out
+}
+
+func TestTheStandInsAgreeWithThePublishedCharts(t *testing.T) {
+	theirs, ours := reviewerOf(t, published(t)), reviewerOf(t, standIns(t))
+	for _, version := range charts.Published() {
+		for name, parts := range map[string][]string{
+			"fields alone":          nil,
+			"no networking":         {backups},
+			"an Ingress":            {backups, ingress, exposed},
+			"a Gateway":             {backups, gateway, noTCP},
+			"a Gateway by values":   {backups, byValues, ingress},
+			"no toolbox or shell":   {`chart: {values: {gitlab: {toolbox: {enabled: false}, gitlab-shell: {enabled: false}}}}`},
+			"the class's older key": {backups, `chart: {values: {global: {gatewayApi: {enabled: true, class: other}}}}`},
+		} {
+			t.Run(version+" "+name, func(t *testing.T) {
+				u := core(t, version, parts...)
+				if diff := cmp.Diff(observe(review(t, theirs, nil, u)), observe(review(t, ours, nil, u))); diff != "" {
+					t.Errorf("-published +stand-in:\n%s", diff)
+				}
+			})
+		}
+	}
+}
