@@ -60,7 +60,7 @@ type UserSpec struct {
 	// that they set themselves. Adoption does not set it. Required unless creationPolicy is Adopt.
 	// +optional
 	PasswordSecretRef SecretKeySelector `json:"passwordSecretRef,omitzero"`
-	// SysAdmin grants or revokes the Harbor administrator role. Absent leaves it unchanged.
+	// SysAdmin grants or revokes the Harbor administrator role. Removing it revokes the role; if it was never set, Harbor's value stays.
 	// +optional
 	SysAdmin *bool `json:"sysadmin,omitempty"`
 }
