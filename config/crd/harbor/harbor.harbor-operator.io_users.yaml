@@ -158,7 +158,8 @@ spec:
                 type: boolean
               sysadmin:
                 description: SysAdmin grants or revokes the Harbor administrator role.
-                  Absent leaves it unchanged.
+                  Removing it revokes the role; if it was never set, Harbor's value
+                  stays.
                 type: boolean
             required:
             - email
