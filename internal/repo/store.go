@@ -67,7 +67,7 @@ func (d *Document) referable() bool {
 	kind, version := d.GetKind(), d.GetAPIVersion()
 	if version != "v1" || kind != "ConfigMap" && kind != "Secret" {
 		return GroupOf(version) == GroupApps || GroupOf(version) == groupSource || version == "v1" && kind == "Namespace" ||
-			GroupOf(version) == groupArgo && d.File != stdin
+			GroupOf(version) == groupArgo && d.File != stdin || GroupOf(version) == groupHarbor
 	}
 	d.Data, d.DataFaults = d.ReadData()
 	if d.StringMap("labels")[object.LabelConfigSource] != "true" && d.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
