@@ -94,7 +94,7 @@ func load(ctx context.Context, ns string) *traffic {
 		go func() {
 			for ctx.Err() == nil {
 				core := instance(ns)
-				core.Name = "load"
+				core.Name, core.Spec.PostgreSQL.Host = "load", "load"
 				err := cluster.Create(ctx, core, client.DryRunAll)
 				if ctx.Err() != nil {
 					return

@@ -22,6 +22,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
@@ -63,6 +64,8 @@ type pass struct {
 	recovered bool
 	// recordRead says that the stored status is known to be at least as far as the version record and the live objects.
 	recordRead bool
+	// database is what the plan of the pass uses, nil before there is one.
+	database *version.Database
 }
 
 // Reconcile looks at one resource. It never waits for anything in the cluster: what is not ready yet is reconciled again

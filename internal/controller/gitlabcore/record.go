@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -38,8 +39,16 @@ func (r *Reconciler) recordCurrent(ctx context.Context, core *v2alpha1.GitLabCor
 
 // saveRecord copies the status into the version record, which has no owner. It never lowers the floor.
 func (r *Reconciler) saveRecord(ctx context.Context, core *v2alpha1.GitLabCore) error {
+	if r.recordCurrent(ctx, core) {
+		return nil
+	}
+	return r.writeRecord(ctx, core, nil)
+}
+
+// writeRecord keeps what the record says of the database, unless a plan is about to be applied to it.
+func (r *Reconciler) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore, planned *version.Database) error {
 	record, key := version.RecordOf(&core.Status), plan.OfGitLabCore(core).Release()
-	if record.Floor() == "" || r.recordCurrent(ctx, core) {
+	if record.Floor() == "" {
 		return nil
 	}
 	live, err := r.Engine.ReadRecord(ctx, core.Namespace, version.RecordName(core.Name))
@@ -49,20 +58,30 @@ func (r *Reconciler) saveRecord(ctx context.Context, core *v2alpha1.GitLabCore) 
 	if err := release.CheckRecord(live, key); err != nil {
 		return err
 	}
-	if stored, _ := version.ParseRecord(live.Data); stored.Ahead(record) || live.Annotations[annotationStamp] == stamp(core) {
+	if stored, _ := version.ParseRecord(live.Data); stored.Ahead(record) {
 		return nil
+	}
+	database := version.ParseDatabase(live.Data)
+	if planned != nil {
+		if database, err = r.mergeDatabase(ctx, core.Namespace, database, *planned); err != nil {
+			return err
+		}
 	}
 	next := live.DeepCopy()
 	next.Data = record.Data()
+	maps.Copy(next.Data, database.Data())
+	if live.Annotations[annotationStamp] == stamp(core) && maps.Equal(live.Data, next.Data) {
+		return nil
+	}
 	metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationStamp, stamp(core))
 	return r.Engine.WriteRecord(ctx, key, live, next)
 }
 
 // saveAttempt records the version and the step before their first object is applied.
 func (r *Reconciler) saveAttempt(ctx context.Context, p *pass) error {
-	return r.saveRecord(ctx, &v2alpha1.GitLabCore{
+	return r.writeRecord(ctx, &v2alpha1.GitLabCore{
 		ObjectMeta: p.core.ObjectMeta, Status: v2alpha1.GitLabCoreStatus{ReleaseStatus: p.NewStatus, Upgrade: p.hop},
-	})
+	}, p.database)
 }
 
 // saveAtDeletion covers a resource that only an earlier operator has reconciled. A failure does not block the deletion: in a

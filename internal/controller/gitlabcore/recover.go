@@ -48,14 +48,14 @@ func (r *Reconciler) findVersion(ctx context.Context, p *pass) (plan.Recovery, e
 		return plan.Recovery{}, err
 	}
 	found, err := plan.Recover(ctx, r.Reviewer.Facts, p.core, names...)
-	if err != nil || found.Source == "" || found.Source == version.RecordName(p.core.Name) {
+	if err != nil || found.Source == "" || strings.HasSuffix(found.Source, version.RecordName("")) {
 		return found, err
 	}
 	// The chart's ConfigMap has the new version from the first step of a hop on. An unfinished hop is repeated.
 	interrupted, err := r.interrupted(ctx, p)
 	if interrupted {
 		found.Record = version.Record{Attempted: found.Version, Upgrade: &v2alpha1.UpgradeStatus{
-			Version: found.Version, Hop: 1, Hops: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(p.Now),
+			Version: found.Version, GitLabVersion: found.GitLabVersion, Hop: 1, Hops: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(p.Now),
 		}}
 	}
 	return found, err

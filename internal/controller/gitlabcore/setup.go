@@ -2,9 +2,11 @@ package gitlabcore
 
 import (
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,7 +34,8 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 	}
 	c, err := builder.ControllerManagedBy(mgr).
 		Named("gitlabcore").
-		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(), refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest)))).
+		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(),
+			refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest), refs.AnnotationChanged(version.AnnotationUseDatabaseOf)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceConfigMap))).
 		WatchesMetadata(&corev1.Secret{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceSecret))).
 		Watches(&v2alpha1.GitLabSecrets{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v2alpha1.GitLabCore{}, handler.OnlyControllerOwner()),
@@ -81,7 +84,13 @@ func refersTo(spec *v2alpha1.GitLabCoreSpec, kind v2alpha1.ValuesReferenceKind, 
 	return false
 }
 
-// awaitsRecord reports whether an object is one whose version may keep a new resource from being applied.
+// awaitsRecord reports whether an object may keep a new resource from being applied: a record, or a Secret that it waits for.
 func awaitsRecord(core *v2alpha1.GitLabCore, o metav1.Object) bool {
-	return core.Status.RanVersion() == "" && (o.GetName() == version.RecordName(core.Name) || o.GetName() == version.ChartInfoName(core.Name))
+	if core.Status.RanVersion() != "" {
+		return false
+	}
+	owner, record := version.RecordOwner(o.GetName())
+	initialized := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionInitialized)
+	named := initialized != nil && strings.Contains(initialized.Message, " "+o.GetName()) && strings.Contains(initialized.Message, version.RecordName(""))
+	return named || record && owner == core.Name || o.GetName() == version.ChartInfoName(core.Name)
 }

@@ -26,7 +26,14 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 	p.NoteReferences(in)
 	// Without all values no chart can be judged, and the pass stops at missingInput.
 	if p.upgradeable = r.checkVersion(in); !p.upgradeable.Stops() && !in.Incomplete() {
-		p.upgradeable = r.preflight(ctx, p, in)
+		o := r.checkPath(ctx, p, in)
+		if _, failed := o.(outcome.Fail); failed {
+			p.upgradeable = nil
+			return in, o
+		}
+		if p.upgradeable = o; !o.Stops() {
+			p.upgradeable = r.preflight(ctx, p, in)
+		}
 		if _, waits := p.upgradeable.(outcome.Wait); waits && p.core.Status.Upgrade != nil {
 			return in, p.upgradeable // Between two hops the upgrade keeps its target.
 		}
@@ -117,6 +124,10 @@ func (r *Reconciler) plan(ctx context.Context, p *pass, in plan.Inputs) (plan.Pl
 	review, err := r.Reviewer.Plan(ctx, in)
 	if err != nil {
 		return plan.Plan{}, outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
+	}
+	// It comes before NotePlan, so that the status never has the digest of values that it refuses.
+	if o := r.guardDatabase(ctx, p, &review.Plan); o.Stops() {
+		return review.Plan, o
 	}
 	o := review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
 	p.NoteWarnings(review.Verdict, review.Plan.Missing, o)

@@ -38,6 +38,7 @@ func decode(u *unstructured.Unstructured, into plan.Object, spec, status any) (w
 	into.SetUID(u.GetUID())
 	into.SetGeneration(u.GetGeneration())
 	into.SetLabels(u.GetLabels())
+	into.SetAnnotations(u.GetAnnotations())
 	written, ok := u.Object["spec"].(map[string]any)
 	if !ok {
 		return false, nil

@@ -18,8 +18,13 @@ type LiveCharts interface {
 }
 
 // checkRollback warns that a Siphon or an Orbit moves to an older chart. ADR 0020 says why that is not refused.
+// A GitLabCore is checked against its database.
 func (r *Reviewer) checkRollback(ctx context.Context, c *check) {
-	if c.plan.Rendered == nil || c.plan.Release.Kind == plan.ReleaseKindGitLabCore {
+	if c.plan.Release.Kind == plan.ReleaseKindGitLabCore {
+		r.checkDatabase(ctx, c)
+		return
+	}
+	if c.plan.Rendered == nil {
 		return
 	}
 	f, to := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}, c.plan.Chart.Ref

@@ -79,6 +79,9 @@ func (in Inputs) withChart(facts Facts, target string) (Inputs, error) {
 	if in.Chart, in.ChartErr, err = open(facts, in.Resource, target); err != nil {
 		return Inputs{}, err
 	}
+	if _, missing := errors.AsType[*chart.NotFoundError](in.ChartErr); missing {
+		in.ChartErr = withChartHint(facts, in.Resource, target, in.ChartErr)
+	}
 	in.Path, in.PathErr, err = path(facts, in.Resource, target)
 	return in, err
 }
@@ -106,6 +109,9 @@ func follow(facts Facts, resource Resource, spec v2alpha1.VersionSpec) (string, 
 	target, err := version.Follow(spec, released, running)
 	if unread != nil && (target == "" || target != running.Target) {
 		return "", unread
+	}
+	if unreleased, ok := errors.AsType[*version.UnreleasedError](err); ok {
+		err = withChartHint(facts, resource, unreleased.Wanted, err)
 	}
 	return target, err
 }

@@ -22,12 +22,18 @@ type Recovery struct {
 // chartInfos, which are other names of the latter.
 func Recover(ctx context.Context, objects Objects, core *v2alpha1.GitLabCore, chartInfos ...string) (Recovery, error) {
 	out := Recovery{Record: version.RecordOf(&core.Status)}
-	record := version.RecordName(core.Name)
 	if core.Name == "" || strings.ContainsAny(core.Name, "/%") {
 		return out, nil // The CRD refuses the name, and a client could not ask for it.
 	}
+	owner, content, err := recordOf(ctx, objects, core)
+	if err != nil {
+		return Recovery{}, err
+	}
+	record := version.RecordName(owner)
 	for _, name := range append([]string{record, version.ChartInfoName(core.Name)}, chartInfos...) {
-		content, err := objects.ConfigMap(ctx, core.Namespace, name)
+		if name != record {
+			content, err = objects.ConfigMap(ctx, core.Namespace, name)
+		}
 		if err != nil {
 			return Recovery{}, fmt.Errorf("read the version that ran from ConfigMap %s: %w", name, err)
 		}

@@ -29,10 +29,10 @@ func versionFaults(in Inputs) []finding.Fault {
 	return out
 }
 
-// UpgradeFaults says why an instance cannot go from what ran to the version it asks for, and what to know before it does. The values
-// are not looked at.
+// UpgradeFaults says why an instance cannot go from what ran to the version it asks for, and what to know before it does. Of the values
+// only those that select the GitLab version are looked at.
 func (in Inputs) UpgradeFaults() []finding.Fault {
-	out := versionFaults(in)
+	out := append(versionFaults(in), in.GitLabVersionFaults("")...)
 	for _, f := range in.Rules(in.Resource.Object()) {
 		if f.Transition || f.Code == finding.VersionInvalid {
 			out = append(out, f)
@@ -70,7 +70,7 @@ func chartFaults(in Inputs) []finding.Fault {
 	if !ok {
 		return nil
 	}
-	severity, message := finding.Error, unavailable(missing)
+	severity, message := finding.Error, unavailable(missing)+hintOf(in.ChartErr)
 	if missing.MayExist {
 		severity = finding.Warning
 	}
@@ -94,9 +94,6 @@ func unavailable(missing *chart.NotFoundError) string {
 	return fmt.Sprintf("chart %s %s not found; available: %s%s", missing.Ref.Name, missing.Ref.Version, strings.Join(nearest, ", "), suffix)
 }
 
-// majorsAhead is how far the major of GitLab is ahead of its chart's: chart 10.2 deploys GitLab 19.2.
-const majorsAhead = 9
-
 // majorFault warns of an upgrade that follows releases into another major: it goes on to whatever comes out there.
 func majorFault(in Inputs) (finding.Fault, bool) {
 	ran, err := semver.StrictNewVersion(in.Resource.running().Version)
@@ -107,13 +104,13 @@ func majorFault(in Inputs) (finding.Fault, bool) {
 	return chartcheck.Fault(finding.Warning, finding.MajorUpgrade, in.versionField(), fmt.Sprintf(
 		"this upgrades from major %d to %d: chart %s ran, and type %s selects %s",
 		ran.Major(), target.Major(), ran.Original(), in.Resource.version().Type, target.Original())).
-		Advise(fmt.Sprintf("read what GitLab %d removes first", target.Major()+majorsAhead)), true
+		Advise(fmt.Sprintf("read what GitLab %d removes first", target.Major()+version.MajorsAhead)), true
 }
 
 // unresolvedFaults speaks of versions that are referenced or followed: what is wrong with a written one is a rule of its own.
 func unresolvedFaults(in Inputs) []finding.Fault {
 	if unreleased, ok := errors.AsType[*version.UnreleasedError](in.VersionErr); ok {
-		return []finding.Fault{chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unreleased.Error())}
+		return []finding.Fault{chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), unreleased.Error()+hintOf(in.VersionErr))}
 	}
 	if unread, ok := errors.AsType[*chart.IndexError](in.VersionErr); ok {
 		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.VersionUnresolved, in.versionField(), unread.Error()+", so the version is not checked")}

@@ -61,6 +61,7 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 		return nil, err
 	}
 	c.masker = sync.OnceValue(c.newMasker)
+	c.reportVersions(ctx)
 	c.dropExisting()
 	c.reportGaps()
 	c.eachUpgrade(func(u *upgrade) { c.reportBump(ctx, u) })

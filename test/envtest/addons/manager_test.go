@@ -149,6 +149,7 @@ var _ = Describe("A running manager", func() {
 		core, older := newCore(p.namespace), newCore(p.namespace)
 		core.Spec.OrbitRef = &v2alpha1.OrbitReference{Name: orbitName}
 		older.Name, older.Spec.OrbitRef, older.Spec.Version.Version = "older", core.Spec.OrbitRef, "10.3.0"
+		older.Spec.PostgreSQL.Host = "older"
 		store(ctx, core, nil)
 		store(ctx, older, nil)
 		// Neither instance waits for the Orbit.

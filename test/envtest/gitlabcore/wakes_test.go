@@ -47,6 +47,7 @@ var _ = Describe("A running manager with GitLabCores that refer to other objects
 		more := &corev1.Secret{ObjectMeta: meta("more"), StringData: map[string]string{"values.yaml": "global: {hosts: {https: true}}\n"}}
 		twin, unconcerned := referring(i.namespace), small(i.namespace)
 		twin.Name, unconcerned.Name = "twin", "unconcerned"
+		twin.Spec.PostgreSQL.Host, unconcerned.Spec.PostgreSQL.Host = "twin", "unconcerned"
 		for _, o := range []client.Object{versions, more, twin, unconcerned} {
 			Expect(w.Live.Create(ctx, o)).To(Succeed())
 		}

@@ -57,6 +57,7 @@ func newPlain() *v2alpha1.GitLabCore {
 	core := newCore()
 	core.Name, core.Spec.Version = plain, v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: "10.4.1"}
 	core.Spec.Networking, core.Spec.Chart = nil, nil
+	core.Spec.PostgreSQL.Host = "postgresql-plain"
 	return core
 }
 

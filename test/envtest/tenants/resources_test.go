@@ -18,6 +18,7 @@ import (
 func (t tenant) instance(name, values string) *v2alpha1.GitLabCore {
 	return build.GitLabCore(func(c *v2alpha1.GitLabCore) {
 		c.Namespace, c.Name, c.Spec.Version.Version = t.namespace, name, "10.5.0"
+		c.Spec.PostgreSQL.Host = "postgresql-" + name
 		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(values)}
 	})
 }

@@ -1,0 +1,196 @@
+package gitlabcore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// checkPath says whether the GitLab versions on the way to another chart may follow the one that ran.
+func (r *Reconciler) checkPath(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
+	if len(in.Path) == 0 {
+		return outcome.Continue{}
+	}
+	history, err := plan.ReadHistory(ctx, r.Reviewer.Facts, p.core)
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+	return refusal(in.GitLabVersionFaults(history.Migrated))
+}
+
+// refusal is the outcome of the errors among the faults.
+func refusal(faults []finding.Fault) outcome.Outcome {
+	verdict := finding.Verdict{Faults: faults}
+	if !verdict.Refused() {
+		return outcome.Continue{}
+	}
+	reason, message := admit.Explain(verdict)
+	if code := verdict.Errors()[0].Code; code == finding.VersionDowngrade {
+		reason = v2alpha1.ReasonDowngradeRefused
+	} else if code == finding.UpgradePathBroken {
+		reason = v2alpha1.ReasonUpgradePathBroken
+	}
+	return outcome.Refuse{Reason: reason, Message: message}
+}
+
+// guardDatabase stops a plan that would run the wrong migrations, run on the database of another instance, or generate keys for an
+// existing database. No webhook sees a change of referenced values, or reads a Secret.
+func (r *Reconciler) guardDatabase(ctx context.Context, p *pass, pl *plan.Plan) outcome.Outcome {
+	if pl.Rendered == nil {
+		return outcome.Continue{} // It is not applied.
+	}
+	history, err := plan.ReadHistory(ctx, r.Reviewer.Facts, p.core)
+	var conflicts []finding.Fault
+	if err == nil {
+		conflicts, err = pl.DatabaseFaults(ctx, r.Reviewer.Facts, history)
+	}
+	if err != nil {
+		p.Step = release.Gathering // A read that failed says nothing about the spec.
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+	if o := refusal(conflicts); o.Stops() {
+		return o
+	}
+	// What an earlier operator applied goes on being repaired.
+	applied := p.Ran() && !p.recovered && p.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
+	if o := refusal(pl.GitLabVersionFaults(history.Migrated)); o.Stops() && !applied {
+		p.upgradeable = o
+		return o
+	}
+	// A GitLab version that was raised together with a chart that cannot be applied yet waits for that chart.
+	if ran := cmp.Or(history.Migrated, p.OldStatus.GitLabVersion); p.upgradeable.Stops() && p.hop == nil && p.Ran() && !applied &&
+		pl.PinsGitLab() && pl.Migrates() != ran {
+		return p.upgradeable
+	}
+	p.database = &version.Database{ID: pl.DatabaseID(), Migrated: pl.Migrates(), Secrets: persistentSecrets(pl)}
+	if history.Of == "" || p.stored.Status.RanVersion() != "" {
+		return outcome.Continue{}
+	}
+	return r.awaitSecrets(ctx, p, history)
+}
+
+// awaitSecrets waits for the Secrets that belong to a recorded database. Those that a later chart adds are generated as usual.
+func (r *Reconciler) awaitSecrets(ctx context.Context, p *pass, history plan.History) outcome.Outcome {
+	var missing []string
+	for n, name := range p.database.Secrets {
+		// The Rails secret counts under any name, and for a record that lists none because an earlier operator wrote it.
+		rails := n == 0 && (history.Secrets == nil || len(history.Secrets) > 0)
+		former := strings.Replace(name, p.core.Name, history.Of, 1)
+		if !rails && !slices.Contains(history.Secrets, name) && !slices.Contains(history.Secrets, former) {
+			continue
+		}
+		filled, err := r.secretFilled(ctx, p.core.Namespace, name)
+		if err != nil {
+			return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+		}
+		if !filled {
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) == 0 {
+		return outcome.Continue{}
+	}
+	how := "restore them"
+	if history.Of != p.core.Name {
+		how = "copy those of GitLabCore " + history.Of + " to these names"
+	}
+	record := version.RecordName(history.Of)
+	return outcome.Wait{Reason: v2alpha1.ReasonWaitingForSecrets, After: reconciler.Interval, Message: fmt.Sprintf(
+		"ConfigMap %s shows that GitLab ran here, and Secrets that its data depends on are missing: %s; %s. "+
+			"To generate new keys, which cannot decrypt the existing database, run: kubectl delete configmap -n %s %s",
+		record, strings.Join(missing, ", "), how, p.core.Namespace, record)}
+}
+
+// secretFilled reports whether a Secret exists and has a value: an empty one would be filled with new keys.
+func (r *Reconciler) secretFilled(ctx context.Context, namespace, name string) (bool, error) {
+	var secret corev1.Secret
+	if err := r.Engine.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); client.IgnoreNotFound(err) != nil {
+		return false, fmt.Errorf("look for Secret %s: %w", name, err)
+	}
+	for _, value := range secret.Data {
+		if len(value) > 0 {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// persistentSecrets returns the Secrets that a release generates and that stored data or clients depend on, the Rails secret first.
+func persistentSecrets(pl *plan.Plan) []string {
+	for _, o := range pl.Rendered.Objects {
+		var declared v2alpha1.GitLabSecrets
+		if o.GroupVersionKind() == v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets) &&
+			runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &declared) == nil {
+			return persistentIn(&declared.Spec)
+		}
+	}
+	if enabled, found := pl.Effective.Lookup(values.Path{"shared-secrets", "enabled"}); found && enabled == false {
+		return nil
+	}
+	// The chart's Job generates them.
+	named := func(suffix string, at ...string) string {
+		if name, found := pl.Effective.Lookup(at); found && name != nil && name != "" {
+			return fmt.Sprint(name)
+		}
+		return pl.Release.Name + suffix
+	}
+	return []string{
+		named("-rails-secret", "global", "railsSecrets", "secret"),
+		named("-gitlab-shell-host-keys", "global", "shell", "hostKeys", "secret"),
+	}
+}
+
+func persistentIn(spec *v2alpha1.GitLabSecretsSpec) []string {
+	var rails, others []string
+	for _, entry := range spec.Secrets {
+		for _, g := range entry.Generators {
+			if g.Type == v2alpha1.GeneratorRailsSecrets {
+				rails = append(rails, entry.Name)
+			} else if g.Persistent || g.Type == v2alpha1.GeneratorSSHHostKeys {
+				others = append(others, entry.Name)
+			}
+		}
+	}
+	for _, set := range spec.Certificates {
+		others = append(others, set.TLSSecret, set.CASecret, set.ChainSecret)
+	}
+	slices.Sort(others)
+	return append(rails, slices.Compact(others)...)
+}
+
+// mergeDatabase returns what the record says of the database once a plan is applied. Its GitLab version never goes down.
+func (r *Reconciler) mergeDatabase(ctx context.Context, namespace string, stored, planned version.Database) (version.Database, error) {
+	out := version.Database{ID: planned.ID, Migrated: planned.Migrated, Secrets: []string{}}
+	if before, now := version.OfTag(stored.Migrated), version.OfTag(planned.Migrated); before != nil && (now == nil || now.LessThan(before)) {
+		out.Migrated = stored.Migrated
+	}
+	for _, name := range planned.Secrets {
+		seen := slices.Contains(stored.Secrets, name)
+		if !seen {
+			var err error
+			if seen, err = r.secretFilled(ctx, namespace, name); err != nil {
+				return out, err
+			}
+		}
+		if seen {
+			out.Secrets = append(out.Secrets, name)
+		}
+	}
+	return out, nil
+}
