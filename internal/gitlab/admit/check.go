@@ -44,7 +44,6 @@ func (r *Reviewer) check(ctx context.Context, req Request, u, stored *unstructur
 	if err != nil || resource == nil {
 		return c, err
 	}
-	resource.Object().SetAnnotations(u.GetAnnotations())
 	c.renders = whole && !req.NoRender
 	var before plan.Object
 	if stored != nil {
