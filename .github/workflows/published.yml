@@ -1,0 +1,36 @@
+# The template engine against Helm's, and the stand-ins against the published GitLab charts.
+name: Published charts
+on:
+  workflow_dispatch:
+  schedule:
+    - cron: "43 3 * * 2"
+permissions:
+  contents: read
+defaults:
+  run:
+    shell: bash
+env:
+  CGO_ENABLED: "0"
+jobs:
+  compare:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version-file: go.mod
+      - name: Retrieve the charts
+        run: |
+          printf '%s\n' 9.11.4 10.0.2 10.1.2 10.2.1 10.2.4 10.3.0 >"$RUNNER_TEMP/versions"
+          mkdir "$RUNNER_TEMP/charts"
+          go run ./scripts/retrieve-charts -versions "$RUNNER_TEMP/versions" -to "$RUNNER_TEMP/charts"
+      - name: Compare the rendered objects with Helm's
+        run: |
+          for archive in "$RUNNER_TEMP"/charts/*.tgz; do
+            go test -tags bridge -count=1 ./internal/render -real-chart "$archive"
+          done
+      - name: Compare the stand-ins
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes
