@@ -62,8 +62,8 @@ func TestAFaultOfTheDefinitionAgesAsInTheAPIServer(t *testing.T) {
 		return u
 	}
 	cases := map[string]struct{ status, want string }{
-		"a name the API server refuses again is an error": {"", "error metadata.name RuleViolated"},
-		"a name it lets pass is a warning":                {"status: {conditions: []}\n", "warning metadata.name RuleViolated"},
+		"the default status lets the name pass too": {"", "warning metadata.name RuleViolated"},
+		"a name it lets pass is a warning":          {"status: {conditions: []}\n", "warning metadata.name RuleViolated"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

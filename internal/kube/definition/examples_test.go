@@ -90,6 +90,7 @@ func TestEverySampleIsGood(t *testing.T) {
 		if diff := cmp.Diff(once.Object, set.Default(once).Object); diff != "" {
 			t.Errorf("defaulting %s twice changes it:\n%s", u.GetName(), diff)
 		}
+		delete(once.Object, "status") // Nobody writes it, and its default says that the resource was never reconciled.
 		if diff := cmp.Diff(u.Object, once.Object); diff != "" {
 			t.Errorf("the definition writes a default into %s, which would look like something a person wrote:\n%s", u.GetName(), diff)
 		}
