@@ -9,7 +9,7 @@ spec:
     version: 10.5.0
   hostname: gitlab.example.com
   postgresql:
-    host: postgresql.example.com
+    host: postgresql-demo.example.com
     passwordSecretRef: {name: gitlab-postgresql, key: password}
   redis:
     host: redis.example.com
