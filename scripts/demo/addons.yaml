@@ -32,7 +32,7 @@ spec:
     type: Static
     version: 1.18.0
   source:
-    host: postgresql.example.com
+    host: postgresql-demo.example.com
     passwordSecretRef: {name: siphon, key: postgresql}
   queue:
     url: nats://nats.example.com:4222
