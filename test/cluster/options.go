@@ -24,6 +24,7 @@ type options struct {
 	nodes   int
 	timeout time.Duration
 	purge   bool
+	flux    bool
 }
 
 func newFlags(progress io.Writer) (*options, *flag.FlagSet) {
@@ -34,6 +35,7 @@ func newFlags(progress io.Writer) (*options, *flag.FlagSet) {
 	flags.IntVar(&opts.nodes, "nodes", 2, "simulated nodes that up makes sure of")
 	flags.DurationVar(&opts.timeout, "timeout", 5*time.Minute, "how long up waits for a started cluster to be ready")
 	flags.BoolVar(&opts.purge, "purge", false, "with down: remove the data of the cluster as well")
+	flags.BoolVar(&opts.flux, "flux", false, "with up: run Flux's source, kustomize and helm controllers as well")
 	flags.Usage = func() {
 		fmt.Fprint(progress, usage)
 		flags.PrintDefaults()
@@ -43,6 +45,7 @@ func newFlags(progress io.Writer) (*options, *flag.FlagSet) {
 
 // workplace is everything that follows from where the sources lie.
 type workplace struct {
+	root     string
 	sources  folders.Sources
 	versions pins.Versions
 	cache    folders.Cache
@@ -76,7 +79,7 @@ func locate(opts options, progress io.Writer) (workplace, error) {
 		return workplace{}, fmt.Errorf("--nodes %d: use a number from 1 to 100: %w", opts.nodes, errUsage)
 	}
 	cache := folders.CacheFor(root, versions.Key())
-	return workplace{sources: sources, versions: versions, cache: cache, cluster: cluster.Cluster{
+	return workplace{root: root, sources: sources, versions: versions, cache: cache, cluster: cluster.Cluster{
 		Name: opts.name, Versions: versions.Key(), Bin: cache.Bin, Stages: sources.Stages, Run: run,
 		Nodes: opts.nodes, Timeout: opts.timeout, Progress: progress,
 	}}, nil

@@ -46,6 +46,11 @@ func up(ctx context.Context, opts options, out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if opts.flux {
+		if err := upFlux(ctx, place, progress); err != nil {
+			return err
+		}
+	}
 	how := fmt.Sprintf("is ready after %.1f s", time.Since(start).Seconds())
 	if reused {
 		how = "was running already"

@@ -22,6 +22,7 @@ type Sources struct {
 	Module       string // test/cluster itself
 	ControlPlane string
 	Kwok         string
+	Flux         string
 	Stages       string // how simulated nodes and pods live
 }
 
@@ -70,6 +71,7 @@ func SourcesIn(root string) Sources {
 		Module:       module,
 		ControlPlane: filepath.Join(module, "controlplane"),
 		Kwok:         filepath.Join(module, "kwok"),
+		Flux:         filepath.Join(module, "flux"),
 		Stages:       filepath.Join(module, "kwok", "stages.yaml"),
 	}
 }

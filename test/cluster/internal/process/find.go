@@ -41,10 +41,11 @@ func Find(runFolder string) ([]Found, error) {
 // path in the folder of this cluster. A reader of its logs, or another cluster, is not picked.
 func among(table []entry, runFolder string) []Found {
 	var found []Found
+	names := slices.Concat(program.Names(), program.FluxNames())
 	for _, e := range table {
 		binary, rest, _ := strings.Cut(e.command, " --")
 		name := filepath.Base(binary)
-		if !slices.Contains(program.Names(), name) || filepath.Base(filepath.Dir(binary)) != "bin" {
+		if !slices.Contains(names, name) || filepath.Base(filepath.Dir(binary)) != "bin" {
 			continue
 		}
 		if strings.Contains(rest, "="+runFolder+"/") {
@@ -52,7 +53,7 @@ func among(table []entry, runFolder string) []Found {
 		}
 	}
 	slices.SortFunc(found, func(a, b Found) int {
-		return slices.Index(program.Names(), a.Program) - slices.Index(program.Names(), b.Program)
+		return slices.Index(names, a.Program) - slices.Index(names, b.Program)
 	})
 	return found
 }

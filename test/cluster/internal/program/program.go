@@ -28,6 +28,7 @@ type Spec struct {
 	Name   string
 	Binary string
 	Args   []string
+	Env    []string // beside the few variables that every program gets
 }
 
 // Place is what the command lines depend on.
