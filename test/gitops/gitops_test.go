@@ -30,17 +30,14 @@ func TestFluxAndArgoCDReadTheConditionsAlike(t *testing.T) {
 		"one that waits":         {outcome.Wait{Reason: "Waiting", Message: "for a Secret"}, 2, kstatus.InProgressStatus, "Progressing"},
 		"one that a person ends": {outcome.Refuse{Reason: "Refused", Message: "a value"}, 2, kstatus.FailedStatus, "Degraded"},
 		"one of an older spec":   {outcome.Continue{}, 1, kstatus.InProgressStatus, "Progressing"},
-		"one that has not begun": {nil, 0, kstatus.InProgressStatus, "Progressing"},
+		"one that has not begun": {nil, -1, kstatus.InProgressStatus, "Progressing"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := resource(t, tc.ends, tc.observed)
+			o := resource(t, tc.ends, tc.observed, false)
 			for group, script := range scripts {
 				if got := run(t, script, o.Object); got != tc.argo {
 					t.Errorf("Argo CD reads %s of %s, want %s", got, group, tc.argo)
 				}
-			}
-			if tc.ends == nil {
-				return // Flux does not wait for a status that is not there yet, and asks again.
 			}
 			got, err := kstatus.Compute(o)
 			if err != nil || got.Status != tc.flux {
@@ -50,14 +47,40 @@ func TestFluxAndArgoCDReadTheConditionsAlike(t *testing.T) {
 	}
 }
 
+func TestASuspendedResourceHoldsUpNoCommit(t *testing.T) {
+	for name, tc := range map[string]struct {
+		ends     outcome.Outcome
+		observed int64
+		flux     kstatus.Status
+		argo     string
+	}{
+		"one that runs":           {outcome.Continue{}, 2, kstatus.CurrentStatus, "Healthy"},
+		"one that does not":       {outcome.Wait{Reason: condition.Suspended}, 2, kstatus.FailedStatus, "Healthy"},
+		"one that is not yet met": {nil, -1, kstatus.InProgressStatus, "Progressing"},
+	} {
+		o := resource(t, tc.ends, tc.observed, true)
+		for group, script := range health(t) {
+			if got := run(t, script, o.Object); got != tc.argo {
+				t.Errorf("%s: Argo CD reads %s of %s, want %s", name, got, group, tc.argo)
+			}
+		}
+		if got, err := kstatus.Compute(o); err != nil || got.Status != tc.flux {
+			t.Errorf("%s: Flux reads %v (%v), want %s", name, got, err, tc.flux)
+		}
+	}
+}
+
 // resource is one of generation 2 after a pass that ended so.
-func resource(t *testing.T, ends outcome.Outcome, observed int64) *unstructured.Unstructured {
+func resource(t *testing.T, ends outcome.Outcome, observed int64, suspended bool) *unstructured.Unstructured {
 	t.Helper()
 	o := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "it", "generation": int64(2)}}}
+	o.Object["spec"] = map[string]any{"suspend": suspended}
 	if ends == nil {
+		o.Object["status"] = map[string]any{"observedGeneration": observed} // The default of the CRDs.
 		return o
 	}
-	list := condition.Summarise(nil, condition.Pass{Generation: observed, Now: time.Unix(1, 0)}, condition.Summary{Outcome: ends, Done: "Reconciled"})
+	pass := condition.Pass{Generation: observed, Now: time.Unix(1, 0)}
+	list := condition.WithSuspension(condition.Summarise(nil, pass, condition.Summary{Outcome: ends, Done: "Reconciled"}), pass, suspended)
 	status, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&struct {
 		ObservedGeneration int64              `json:"observedGeneration"`
 		Conditions         []metav1.Condition `json:"conditions"`
@@ -124,6 +147,8 @@ func value(state *lua.LState, from any) lua.LValue {
 		return table
 	case int64:
 		return lua.LNumber(from)
+	case bool:
+		return lua.LBool(from)
 	case string:
 		return lua.LString(from)
 	}

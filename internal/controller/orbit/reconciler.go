@@ -61,6 +61,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
 	p, after := r.Engine.Begin(owner, orbit, r.Now()), orbit.DeepCopy()
+	r.Engine.Announce(ctx, p, r.Cached)
 	o := r.perform(ctx, p, orbit, &after.Status)
 	return r.report(ctx, p, after, o)
 }

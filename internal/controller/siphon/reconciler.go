@@ -80,6 +80,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	p := &pass{siphon: siphon, next: *siphon.Status.DeepCopy(), Pass: r.Engine.Begin(owner, siphon, r.Now())}
 	p.Workloads = pipeline(siphon)
+	r.Engine.Announce(ctx, p.Pass, r.Cached)
 	return r.report(ctx, p, r.perform(ctx, p))
 }
 

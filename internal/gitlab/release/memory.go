@@ -36,6 +36,8 @@ type Memory struct {
 	// holders finds the owner of an object, so that an event costs the same with one resource as with a thousand.
 	holders map[object.Ref]types.UID
 	hooks   map[types.UID]*hookFailure
+	// sources has the resource versions of what each resource took its version and values from at its last pass.
+	sources map[types.UID]map[sourceRef]string
 }
 
 // remembered is the last full pass of one resource.
@@ -58,7 +60,10 @@ type remembered struct {
 
 // NewMemory returns an empty memory.
 func NewMemory() *Memory {
-	return &Memory{owners: map[types.UID]*remembered{}, holders: map[object.Ref]types.UID{}, hooks: map[types.UID]*hookFailure{}}
+	return &Memory{
+		owners: map[types.UID]*remembered{}, holders: map[object.Ref]types.UID{}, hooks: map[types.UID]*hookFailure{},
+		sources: map[types.UID]map[sourceRef]string{},
+	}
 }
 
 // Applied is what a full pass did.
@@ -196,6 +201,7 @@ func (m *Memory) Forget(owner types.UID) {
 	defer m.mu.Unlock()
 	m.drop(owner)
 	delete(m.hooks, owner)
+	delete(m.sources, owner)
 }
 
 // ForceFullPass makes the next pass of a resource a full one. What was applied is still known for ours.

@@ -3,7 +3,9 @@ package release
 import (
 	"context"
 	"fmt"
+	"time"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -55,7 +57,7 @@ func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outco
 	status := p.status(o, available, r)
 	status.Conditions = e.withAdoption(ctx, p, status.Conditions)
 	*after.GetReleaseStatus() = status
-	reported, result, err = reconciler.Report(ctx, e.Client, p.Object, after, p.withoutSecrets(o), refusedInterval)
+	reported, result, err = reconciler.Report(ctx, e.Client, p.Object, after, p.withoutSecrets(o), p.pauseAfter(o))
 	if reported {
 		e.sendEvents(p, after)
 	} else {
@@ -70,6 +72,14 @@ func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outco
 		return reported, result, fmt.Errorf("reconcile %s: %w", p.Owner.Release, err)
 	}
 	return reported, result, nil
+}
+
+// pauseAfter is when a refused resource is reconciled again. No watch tells that the HelmRelease in the way was suspended.
+func (p *Pass) pauseAfter(o outcome.Outcome) time.Duration {
+	if refused, ok := o.(outcome.Refuse); ok && refused.Reason == v2alpha1.ReasonHelmReleaseExists && p.Owner.AdoptHelm {
+		return reconciler.Interval
+	}
+	return refusedInterval
 }
 
 // status computes the status every chart-backed kind has, from how the pass ended and whether the workloads are available,
@@ -104,14 +114,25 @@ func (p *Pass) status(o, available outcome.Outcome, r Report) v2alpha1.ReleaseSt
 	}
 	next.Conditions = condition.Merge(p.OldStatus.Conditions, at, append(set, r.Conditions...)...)
 	next.Conditions = p.warnings.conditions(next.Conditions, at)
-	next.Conditions = condition.Summarise(next.Conditions, at, condition.Summary{
+	summary := condition.Summary{
 		Outcome: p.withoutSecrets(ready), Done: v2alpha1.ReasonReconcileSucceeded, DoneMessage: r.Ready,
 		Of: []string{v2alpha1.ConditionInitialized, v2alpha1.ConditionAvailable},
-	})
+	}
+	if p.Suspended && p.settled(next.Conditions) {
+		summary.Outcome, summary.Done, summary.DoneMessage = outcome.Continue{}, v2alpha1.ReasonSuspended, condition.SuspendedMessage
+	}
+	next.Conditions = condition.Summarise(next.Conditions, at, summary)
 	next.Conditions = condition.WithSuspension(next.Conditions, at, p.Suspended)
 	next.ObservedGeneration = condition.ObservedGeneration(p.OldStatus.ObservedGeneration, at, ready)
 	next.Phase = p.phase(ready, initialized, available)
 	return next
+}
+
+// settled reports whether the release runs as it was last applied: no upgrade stands half done, and nothing has failed.
+func (p *Pass) settled(conditions []metav1.Condition) bool {
+	upgrading := p.OldStatus.LastAttemptedVersion != "" && p.OldStatus.LastAttemptedVersion != p.OldStatus.Version
+	return p.Ran() && !upgrading && (p.rollout.Jobs == nil || !p.rollout.Jobs.Stops()) &&
+		apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionInitialized) && apimeta.IsStatusConditionTrue(conditions, v2alpha1.ConditionAvailable)
 }
 
 // available is the condition Available; false leaves it as it was.

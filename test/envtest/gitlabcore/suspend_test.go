@@ -31,6 +31,7 @@ var _ = Describe("A running instance", func() {
 		core := i.pass(ctx)
 		says(core, v2alpha1.ConditionSuspended, metav1.ConditionTrue, v2alpha1.ReasonSuspended)
 		says(core, v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonScaledToZero)
+		says(core, v2alpha1.ConditionStalled, metav1.ConditionTrue, v2alpha1.ReasonSuspended)
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhasePreparing))
 		Expect(i.webservice(ctx).Spec).To(Equal(d.Spec))
 
