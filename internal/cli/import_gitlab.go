@@ -4,6 +4,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 
@@ -16,32 +17,45 @@ func (c *command) importGitLabCommand() *cobra.Command {
 	var release offline.HelmRelease
 	var printSecret bool
 	cmd := &cobra.Command{
-		Use: "gitlab --values FILE --chart-version VERSION --namespace NAMESPACE", Args: cobra.NoArgs,
+		Use:   "gitlab {PATH... | --values FILE --chart-version VERSION --namespace NAMESPACE}",
 		Short: "Write a GitLabCore that adopts a Helm release",
-		Long: "Converts the output of helm get values into a GitLabCore. What would change, and the remaining steps, go to standard error.\n" +
+		Long: "Converts a Flux HelmRelease, or the output of helm get values, into a GitLabCore. What would change, and the remaining steps, go to standard error.\n" +
+			"Each PATH is a file, a folder or - with the HelmRelease and the sources, ConfigMaps and Secrets that it refers to.\n" +
 			"Values that look like credentials are moved to a Secret, which --print-secret prints.\n\n" +
 			"Exit codes: 0 the resource is valid, 1 the operator would refuse it, 2 the command failed.",
-		Example: "  helm -n gitlab get values gitlab | portcullis import gitlab -f - --chart-version 9.7.1 -n gitlab > gitlab.yaml",
-		RunE:    c.run(func(ctx context.Context, _ []string) (int, error) { return c.importGitLab(ctx, release, printSecret) }),
+		Example: "  kustomize build apps/gitlab | portcullis import gitlab - > gitlab.yaml\n" +
+			"  helm -n gitlab get values gitlab | portcullis import gitlab -f - --chart-version 9.7.1 -n gitlab > gitlab.yaml",
 	}
+	cmd.RunE = c.run(func(ctx context.Context, paths []string) (int, error) {
+		if !cmd.Flags().Changed("name") {
+			release.Name = "" // The default is that of helm get values, and must not choose among HelmReleases.
+		}
+		return c.importGitLab(ctx, release, paths, printSecret)
+	})
 	flags := cmd.Flags()
-	flags.StringVarP(&release.File, "values", "f", "", "`FILE` with the output of helm get values; - reads standard input")
-	flags.StringVar(&c.chartVersion, "chart-version", "", "`VERSION` of the running chart, as in helm list")
-	flags.StringVar(&release.Name, "name", "gitlab", "`NAME` of the Helm release")
-	flags.StringVarP(&release.Namespace, "namespace", "n", "", "`NAMESPACE` of the Helm release")
+	flags.StringVarP(&release.File, "values", "f", "", "`FILE` with the output of helm get values, or with a HelmRelease; - reads standard input")
+	flags.StringVar(&c.chartVersion, "chart-version", "", "`VERSION` of the running chart, as in helm list (default: that of the HelmRelease)")
+	flags.StringVar(&release.Name, "name", "gitlab", "`NAME` of the Helm release, or of one among several HelmReleases")
+	flags.StringVarP(&release.Namespace, "namespace", "n", "", "`NAMESPACE` of the Helm release or the HelmRelease")
 	flags.StringVar(&c.Charts, "charts", "", "`DIR` with that chart (default: HELM_CHARTS, then ./charts)")
 	flags.BoolVar(&printSecret, "print-secret", false, "print the Secret with the credentials instead of the GitLabCore")
 	c.addClusterFlags(cmd)
-	for _, name := range []string{"values", "chart-version", "namespace"} {
-		_ = cmd.MarkFlagRequired(name)
-	}
 	return cmd
 }
 
-func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease, printSecret bool) (int, error) {
+func (c *command) importGitLab(ctx context.Context, release offline.HelmRelease, paths []string, printSecret bool) (int, error) {
+	if len(paths) == 0 && release.File == "" {
+		return ExitFailure, errors.New("a PATH with a HelmRelease, or --values, is required")
+	}
+	if len(paths) > 0 {
+		var err error
+		if release.Manifests, err = c.work.Read(paths); err != nil {
+			return ExitFailure, err
+		}
+	}
 	if release.ChartVersion = c.chartVersion; release.File == "-" {
 		release.File, release.Values = "stdin", c.Stdin
-	} else {
+	} else if release.File != "" {
 		file, err := c.DirFS(filepath.Dir(release.File)).Open(filepath.Base(release.File))
 		if err != nil {
 			return ExitFailure, fmt.Errorf("--values: %w", err)

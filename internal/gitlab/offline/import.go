@@ -25,12 +25,17 @@ type HelmRelease struct {
 	// Values is the output of helm get values in any of its formats, and File its name in messages.
 	Values io.Reader
 	File   string
+	// Manifests hold a Flux HelmRelease and what it refers to. Values may hold them too. Name and Namespace then only choose
+	// among several HelmReleases, and ChartVersion may be empty.
+	Manifests []*repo.Document
 }
 
 // Import is the GitLabCore that adopts a Helm release, and what adopting it changes.
 type Import struct {
 	from HelmRelease
 	text []byte
+	// flux is nil for the output of helm get values.
+	flux *fluxRelease
 	// values are those of the resource, credentials included.
 	values   map[string]any
 	computed bool
@@ -52,14 +57,14 @@ func (i *Import) Refused() bool { return finding.Refused(i.findings) }
 
 // Import converts a Helm release into a GitLabCore that renders the same objects, as far as the operator's overrides allow.
 func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Target) (*Import, error) {
-	if len(validation.IsDNS1123Subdomain(from.Name))+len(validation.IsDNS1123Label(from.Namespace)) > 0 {
-		return nil, fmt.Errorf("invalid --name %q or --namespace %q; use those that helm list shows", from.Name, from.Namespace)
-	}
 	i := &Import{from: from}
-	if err := i.decode(); err != nil {
+	if err := i.read(); err != nil {
 		return nil, err
 	}
-	helm := values.Merge(values.Tree(values.FreeForm, valuesField, values.DeepCopy(i.values)))
+	if from = i.from; len(validation.IsDNS1123Subdomain(from.Name))+len(validation.IsDNS1123Label(from.Namespace)) > 0 {
+		return nil, fmt.Errorf("invalid --name %q or --namespace %q; use those that helm list shows", from.Name, from.Namespace)
+	}
+	helm := values.Merge(values.Tree(values.FreeForm, valuesField, i.allValues()))
 	request := lint.Request{Target: target, Resources: &repo.Cluster{}, NoRender: true}
 	if err := i.check(ctx, k, request); err != nil {
 		return nil, err
@@ -102,8 +107,16 @@ func (k *Checker) renderInstalled(ctx context.Context, release lint.Release, wit
 	return &release
 }
 
+// allValues returns a copy of the values of the resource, above those that it refers to.
+func (i *Import) allValues() map[string]any {
+	if i.flux == nil {
+		return values.DeepCopy(i.values)
+	}
+	return values.Merge(values.Tree(values.FreeForm, "", i.flux.all), values.Tree(values.FreeForm, "", i.values)).Values()
+}
+
 func (i *Import) check(ctx context.Context, k *Checker, request lint.Request) error {
-	request.Object = i.resource(values.DeepCopy(i.values), false)
+	request.Object = i.resource(i.allValues(), nil)
 	outcomes, err := k.Check(ctx, request)
 	if err != nil {
 		return err
@@ -133,10 +146,10 @@ func (i *Import) keepChartDefaults(helm values.Effective) {
 func (i *Import) secretName() string { return i.from.Name + "-imported-values" }
 
 // resource is unstructured so that it has only the fields that a person would write.
-func (i *Import) resource(inline map[string]any, withSecret bool) *unstructured.Unstructured {
+func (i *Import) resource(inline map[string]any, references []v2alpha1.ValuesReference) *unstructured.Unstructured {
 	chart := map[string]any{"values": inline}
-	if withSecret {
-		chart["valuesFrom"] = []any{map[string]any{"kind": "Secret", "name": i.secretName()}}
+	if len(references) > 0 {
+		chart["valuesFrom"] = references
 	}
 	spec := map[string]any{
 		"adoptHelmRelease": true,

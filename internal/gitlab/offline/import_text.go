@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -21,7 +22,14 @@ import (
 // Resource returns the GitLabCore as YAML. It refers to a Secret for the values that hold credentials.
 func (i *Import) Resource() ([]byte, error) {
 	inline, secret := i.split()
-	text, err := yaml.Marshal(i.resource(inline, len(secret.Values()) > 0))
+	var references []v2alpha1.ValuesReference
+	if i.flux != nil {
+		references = slices.Clone(i.flux.references)
+	}
+	if len(secret.Values()) > 0 {
+		references = append(references, v2alpha1.ValuesReference{Kind: v2alpha1.ValuesReferenceSecret, Name: i.secretName()})
+	}
+	text, err := yaml.Marshal(i.resource(inline, references))
 	if err != nil {
 		return nil, fmt.Errorf("encode the GitLabCore: %w", err)
 	}
@@ -65,6 +73,9 @@ func (i *Import) Report() string {
 		return l.Path.String() + ": " + values.Masked(l.Path, l.Value)
 	}))
 	section("Changed by the operator's overrides and defaults:", linesOf(i.overrides, func(c valueChange) string {
+		if i.flux != nil {
+			c.from = i.flux.secrets.Clean(c.from)
+		}
 		return c.path.String() + ": " + c.from + " -> " + c.to
 	}))
 	if _, secret := i.split(); len(secret.Values()) > 0 {
@@ -93,6 +104,10 @@ func (i *Import) findingLines() []string {
 	lines := linesOf(shown, func(f finding.Fault) string {
 		return fmt.Sprintf("%s: %s: %s: %s [%s]", i.locate(f.Field), f.Severity, f.Field, f.Text(), f.Code)
 	})
+	if i.flux != nil {
+		lines = linesOf(lines, i.flux.secrets.Clean)
+		lines = append(lines, linesOf(i.flux.warnings, func(w string) string { return i.flux.document.FileLine() + ": warning: " + w })...)
+	}
 	if i.computed {
 		lines = append(lines, i.from.File+": warning: computed values carry this chart's defaults into every upgrade; run helm get values without --all")
 	}
@@ -126,31 +141,41 @@ func (i *Import) objectLines() []string {
 }
 
 func (i *Import) steps() []string {
-	kubectl := "kubectl -n " + i.from.Namespace
-	var lines []string
-	count := 0
-	step := func(text string, details ...string) {
-		count++
-		lines = append(lines, fmt.Sprintf("%d. %s", count, text))
-		lines = append(lines, linesOf(details, func(detail string) string { return "     " + detail })...)
-	}
+	var steps []step
 	if i.Refused() {
-		step("Fix the errors above and import again: the operator would refuse this resource.")
+		steps = append(steps, step{text: "Fix the errors above and import again: the operator would refuse this resource."})
 	}
-	step("Back up the instance and its Secrets.")
-	step("Stop whatever runs Helm. Suspend a Flux HelmRelease before you delete it, or Flux uninstalls the release.")
+	steps = append(steps, step{text: "Back up the instance and its Secrets."})
+	if i.flux != nil {
+		steps = slices.Concat(steps, i.firstCommit(), i.preparations(), i.secondCommit())
+	} else {
+		steps = append(steps, step{text: "Stop whatever runs Helm. If that is Flux, import its HelmRelease instead: deleting one can uninstall the release."})
+		steps = append(steps, i.preparations()...)
+		steps = append(steps, step{"Apply the GitLabCore, and wait:", []string{i.waitCommand()}}, i.deleteRecord(i.from.Namespace))
+	}
+	var lines []string
+	for n, s := range steps {
+		lines = append(lines, fmt.Sprintf("%d. %s", n+1, s.text))
+		lines = append(lines, linesOf(s.details, func(detail string) string { return "     " + detail })...)
+	}
+	return append(lines, "Never run helm uninstall, upgrade or rollback on it: uninstalling deletes the running objects and the chart's volume claims.")
+}
+
+// preparations create what the GitLabCore needs beside it.
+func (i *Import) preparations() []step {
+	var steps []step
+	kubectl := "kubectl -n " + i.from.Namespace
 	if account := i.jobAccount(); account != "" {
-		step("Create the ServiceAccount of the chart's Secrets Job, unless it exists:",
-			kubectl+" create serviceaccount "+account,
-			kubectl+" create role "+account+" --verb=get,list,create,patch --resource=secrets",
-			fmt.Sprintf("%[1]s create rolebinding %[2]s --role=%[2]s --serviceaccount=%[3]s:%[2]s", kubectl, account, i.from.Namespace))
+		steps = append(steps, step{"Create the ServiceAccount of the chart's Secrets Job, unless it exists:", []string{
+			kubectl + " create serviceaccount " + account,
+			kubectl + " create role " + account + " --verb=get,list,create,patch --resource=secrets",
+			fmt.Sprintf("%[1]s create rolebinding %[2]s --role=%[2]s --serviceaccount=%[3]s:%[2]s", kubectl, account, i.from.Namespace),
+		}})
 	}
 	if _, secret := i.split(); len(secret.Values()) > 0 {
-		step("Create Secret "+i.secretName()+": repeat this command with", "--print-secret | kubectl create -f -")
+		steps = append(steps, step{"Create Secret " + i.secretName() + ": repeat this command with", []string{"--print-secret | kubectl create -f -"}})
 	}
-	step("Apply the GitLabCore, and wait:", kubectl+" wait --for=condition=Ready gitlabcore/"+i.from.Name+" --timeout=10m")
-	step("Delete Helm's record of the release:", kubectl+" delete secret -l owner=helm,name="+i.from.Name)
-	return append(lines, "Never run helm uninstall, upgrade or rollback on it: uninstalling deletes the running objects and the chart's volume claims.")
+	return steps
 }
 
 // jobAccount returns the ServiceAccount of the shared-secrets Job, or "" if the chart has no such Job.

@@ -4,6 +4,7 @@ package offline
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -13,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -29,8 +31,11 @@ func isObjectName(text string) bool {
 	return len(text) <= 253 && regexp.MustCompile(`^[\w./-]+$`).MatchString(text)
 }
 
-// decode reads the values. The heading of Helm's default format becomes a comment, which keeps the line numbers.
-func (i *Import) decode() error {
+// read reads the values of a Helm release, or a HelmRelease.
+func (i *Import) read() error {
+	if i.from.Values == nil {
+		return i.readFlux(i.from.Manifests)
+	}
 	text, err := io.ReadAll(io.LimitReader(i.from.Values, admit.MaxSize+1))
 	if err != nil {
 		return fmt.Errorf("--values: %w", err)
@@ -42,6 +47,22 @@ func (i *Import) decode() error {
 	if len(bytes.TrimSpace(text)) == 0 {
 		return fmt.Errorf("%s is empty; did helm get values fail?", i.from.File)
 	}
+	documents, err := repo.Read([]string{"-"}, repo.Options{Stdin: bytes.NewReader(text)})
+	if err == nil && slices.ContainsFunc(documents, isHelmRelease) {
+		for _, d := range documents {
+			d.File = i.from.File
+		}
+		return i.readFlux(append(documents, i.from.Manifests...))
+	}
+	if i.from.ChartVersion == "" || i.from.Namespace == "" || len(i.from.Manifests) > 0 {
+		return fmt.Errorf("%s holds no HelmRelease; with the output of helm get values, --chart-version and --namespace are required, and no path is read", i.from.File)
+	}
+	i.from.Name = cmp.Or(i.from.Name, "gitlab")
+	return i.decode(text)
+}
+
+// decode reads the values. The heading of Helm's default format becomes a comment, which keeps the line numbers.
+func (i *Import) decode(text []byte) (err error) {
 	i.computed = bytes.HasPrefix(regexp.MustCompile(helmHeading).Find(text), []byte("COMPUTED"))
 	i.text = regexp.MustCompile(helmHeading).ReplaceAll(text, []byte("#"))
 	if i.values, err = values.Decode(i.text); err != nil {
@@ -54,7 +75,8 @@ func (i *Import) decode() error {
 func (i *Import) split() (inline map[string]any, secret values.Effective) {
 	open, closed := values.NewBuilder(values.FreeForm), values.NewBuilder(values.FreeForm)
 	for _, leaf := range values.Merge(values.Tree(values.FreeForm, "", i.values)).Leaves() {
-		if len(leaf.Path) > 0 && holdsCredential(leaf.Path[len(leaf.Path)-1], leaf.Value) {
+		fromSecret := i.flux != nil && slices.ContainsFunc(i.flux.fromSecrets, leaf.Path.Within)
+		if fromSecret || len(leaf.Path) > 0 && holdsCredential(leaf.Path[len(leaf.Path)-1], leaf.Value) {
 			closed.Set("", leaf.Value, leaf.Path...)
 		} else {
 			open.Set("", leaf.Value, leaf.Path...)
@@ -92,6 +114,10 @@ func namesObject(key string, value any) bool {
 
 // locate returns a finding's place in the values file: the line of its field, or of the nearest key above it.
 func (i *Import) locate(field string) string {
+	if i.flux != nil {
+		at := i.flux.document.Position(strings.Replace(field, valuesField, "spec.values", 1))
+		return fmt.Sprintf("%s:%d:%d", i.flux.document.File, at.Line, at.Column)
+	}
 	var document yaml.Node
 	decoder, err := values.YAMLNodes(i.text)
 	if err != nil || decoder.Decode(&document) != nil || len(document.Content) == 0 {

@@ -1,0 +1,68 @@
+package admit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// LiveHelmReleases is implemented by the Facts that can read a cluster.
+type LiveHelmReleases interface {
+	// HelmReleases returns the Flux HelmReleases that may install into a namespace. The error wraps fs.ErrPermission where
+	// none may be read.
+	HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error)
+}
+
+// checkHandOver refuses to adopt a release that Flux still manages. Refusing it at admission also stops a commit that
+// replaces the HelmRelease, before Flux prunes that and so uninstalls the release. A stored resource that waits is not
+// refused again: its dry run would hold back the commit that suspends the HelmRelease.
+func (r *Reviewer) checkHandOver(ctx context.Context, c *check) error {
+	cluster, live := r.Facts.(LiveHelmReleases)
+	if !live || c.plan.Resource == nil || !adopts(c.object) || adopts(c.stored) || c.plan.Resource.Object().GetReleaseStatus().Version != "" {
+		return nil
+	}
+	const field = "spec.adoptHelmRelease"
+	key := c.plan.Resource.Release()
+	found, err := cluster.HelmReleases(ctx, key.Namespace)
+	if errors.Is(err, fs.ErrPermission) {
+		c.shown = append(c.shown, finding.Fault{
+			Severity: finding.Warning, Code: finding.NotCompared, Field: field,
+			Message: "the operator may not list HelmReleases, so it is not known whether Flux still manages the release",
+		})
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("look for a HelmRelease of %s: %w", key, err)
+	}
+	for _, u := range found {
+		installs := gitops.KeyOfHelmRelease(&u)
+		if installs.Name != key.Name || installs.Namespace != key.Namespace ||
+			values.At(u.Object, "spec", "suspend") == true || values.At(u.Object, "spec", "kubeConfig") != nil {
+			continue
+		}
+		who := "a Flux HelmRelease"
+		if u.GetNamespace() == key.Namespace && c.plan.Audience != plan.AnyCaller {
+			who = "the Flux HelmRelease " + u.GetName()
+		}
+		c.shown = append(c.shown, finding.Fault{
+			Severity: finding.Error, Code: finding.OwnerConflict, Field: field,
+			Message: fmt.Sprintf("%s still manages the release %s/%s and is not suspended: Flux would undo the operator's changes, "+
+				"and removing the HelmRelease would uninstall the release", who, key.Namespace, key.Name),
+			Remedy: "set spec.suspend: true on the HelmRelease in a commit of its own, and replace it once Flux has applied that",
+		})
+		break
+	}
+	return nil
+}
+
+func adopts(u *unstructured.Unstructured) bool {
+	return u != nil && values.At(u.Object, "spec", "adoptHelmRelease") == true
+}
