@@ -93,6 +93,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if p.Requested() {
 		r.Preflights.forget(core.UID)
 	}
+	r.Engine.Announce(ctx, p.Pass, r.Cached)
 	return r.report(ctx, p, r.perform(ctx, p))
 }
 

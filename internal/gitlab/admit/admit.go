@@ -119,6 +119,9 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 	}
 	r.checkHazards(ctx, &next, rendered)
 	r.checkRollback(ctx, &next)
+	if err := r.checkHandOver(ctx, &next); err != nil {
+		return Review{}, err
+	}
 	next.checkPath(ctx, r.Tools, rendered)
 	if req.Old != nil {
 		known, _, _ := unstructured.NestedString(req.Old.Object, "status", "skippedObjectsDigest")
@@ -146,6 +149,9 @@ func (r *Reviewer) Plan(ctx context.Context, in plan.Inputs) (Review, error) {
 	c.render(ctx, r.Tools)
 	c.judge(ctx, r.Tools)
 	r.checkRollback(ctx, &c)
+	if err := r.checkHandOver(ctx, &c); err != nil {
+		return Review{}, err
+	}
 	c.checkRoutes(ctx, r.Tools)
 	return c.review().listed(), nil
 }

@@ -50,6 +50,7 @@ func reason(codes []finding.Code) outcome.Reason {
 		finding.OptionRefused:      v2alpha1.ReasonValueRefused,
 		finding.NoIndexerPool:      v2alpha1.ReasonNoIndexerPool,
 		finding.DuplicateObject:    v2alpha1.ReasonDuplicateObject,
+		finding.OwnerConflict:      v2alpha1.ReasonHelmReleaseExists,
 		finding.SchemaViolation:    v2alpha1.ReasonRenderFailed,
 		finding.ValuesTypeMismatch: v2alpha1.ReasonRenderFailed,
 		finding.RenderFailed:       v2alpha1.ReasonRenderFailed,
