@@ -54,6 +54,12 @@ rules:
     - patch
     - watch
   - apiGroups:
+    - helm.toolkit.fluxcd.io
+    resources:
+    - helmreleases
+    verbs:
+    - list
+  - apiGroups:
     - policy
     resources:
     - poddisruptionbudgets

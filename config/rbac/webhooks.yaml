@@ -140,6 +140,12 @@ rules:
     verbs:
     - get
   - apiGroups:
+    - helm.toolkit.fluxcd.io
+    resources:
+    - helmreleases
+    verbs:
+    - list
+  - apiGroups:
     - portcullis.dev
     resources:
     - releasepolicies

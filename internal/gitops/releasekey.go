@@ -21,4 +21,6 @@ type unknownReferences struct{}
 func (unknownReferences) Resource(_, _, _, _ string) map[string]any { return nil }
 
 // Repository finds none.
-func (unknownReferences) Repository(_, _ string) (remote.Tree, error) { return remote.Tree{}, fs.ErrNotExist }
+func (unknownReferences) Repository(_, _ string) (remote.Tree, error) {
+	return remote.Tree{}, fs.ErrNotExist
+}

@@ -126,6 +126,9 @@ func TestThePodsThatAnyoneReachesReadNoSecret(t *testing.T) {
 		"apps/daemonsets": "list", "apps/deployments": "list", "apps/statefulsets": "list", "batch/jobs": "list",
 		"persistentvolumeclaims": "list", "services": "list",
 
+		// A release that Flux still manages is not adopted.
+		"helm.toolkit.fluxcd.io/helmreleases": "list",
+
 		"portcullis-system:secrets":                       "create",
 		"portcullis-system:secrets=portcullis-webhook-ca": "get list update watch",
 	}
@@ -140,6 +143,7 @@ func TestTheRoleOfTheGitLabKinds(t *testing.T) {
 	want := map[string]string{
 		"apps.gitlab.com/gitlabsecrets":        rendered,
 		"apps.gitlab.com/gitlabsecrets/status": "patch",
+		"helm.toolkit.fluxcd.io/helmreleases":  "list",
 		"policy/poddisruptionbudgets":          rendered,
 		"portcullis.dev/releasepolicies":       "get list watch",
 		"namespaces":                           "get",
