@@ -26,7 +26,11 @@ type LiveHelmReleases interface {
 // refused again: its dry run would hold back the commit that suspends the HelmRelease.
 func (r *Reviewer) checkHandOver(ctx context.Context, c *check) error {
 	cluster, live := r.Facts.(LiveHelmReleases)
-	if !live || c.plan.Resource == nil || !adopts(c.object) || adopts(c.stored) || c.plan.Resource.Object().GetReleaseStatus().Version != "" {
+	if !live || c.plan.Resource == nil || !adopts(c.object) || adopts(c.stored) {
+		return nil
+	}
+	// A version in the status may be Helm's, recovered from the namespace. Only the kinds tell that the operator has applied something.
+	if len(c.plan.Resource.Object().GetReleaseStatus().RenderedKinds) > 0 {
 		return nil
 	}
 	const field = "spec.adoptHelmRelease"

@@ -77,7 +77,7 @@ func reason(codes []finding.Code) outcome.Reason {
 // that stop it nevertheless, as an upgrade that loses a route does.
 func (r Review) Outcome(ran bool, never ...finding.Code) outcome.Outcome {
 	forbidden := slices.ContainsFunc(r.Verdict.Errors(), func(f finding.Fault) bool {
-		return f.Code == finding.RouteRemoved || slices.Contains(never, f.Code)
+		return f.Code == finding.RouteRemoved || f.Code == finding.OwnerConflict || slices.Contains(never, f.Code)
 	})
 	if r.Plan.Rendered != nil && !forbidden && (ran || !r.Verdict.Refused()) {
 		return outcome.Continue{}

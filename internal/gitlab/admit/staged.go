@@ -46,6 +46,14 @@ func (f stagedFacts) ConfigMap(ctx context.Context, namespace, name string) (pla
 	return f.Facts.ConfigMap(ctx, namespace, name)
 }
 
+// HelmReleases are known all the same: the commit that adopts a release must come after the one that suspends its HelmRelease.
+func (f stagedFacts) HelmReleases(ctx context.Context, namespace string) ([]unstructured.Unstructured, error) {
+	if cluster, live := f.Facts.(LiveHelmReleases); live {
+		return cluster.HelmReleases(ctx, namespace)
+	}
+	return nil, nil
+}
+
 func (stagedFacts) Resource(context.Context, string, string, plan.Object) (plan.Presence, error) {
 	return plan.Unknown, nil
 }
