@@ -6,7 +6,7 @@ cluster_name=e2e
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
 
-trap 'cluster down --purge >&2' EXIT
+trap 'kill "${flux_build:-}" 2>/dev/null || true; cluster down --purge >&2' EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 cluster up
@@ -20,4 +20,13 @@ for config in default separate-webhooks; do
   CONFIG=$config IMG=registry.example.com:5000/portcullis:1.0 bash scripts/deploy.sh --dry-run=server -o name
 done
 go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
-HELM=$root/bin/helm HELM_CHARTS=${charts:?} CHART_VERSION=10.4.1 MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis go test -tags bridge,e2e -count=1 -p 1 -timeout 30m ./internal/controller/... ./test/e2e/...
+export HELM=$root/bin/helm HELM_CHARTS=${charts:?} CHART_VERSION=10.4.1 MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
+# The specs wait for much of their time, in which Flux is compiled. Those that need it come last.
+CGO_ENABLED=0 nice go build -C test/cluster/flux tool &
+flux_build=$!
+go test -tags bridge,e2e -count=1 -p 1 -timeout 30m ./internal/controller/... ./test/e2e/... -skip '^TestManager$'
+go test -tags bridge,e2e -count=1 -timeout 30m ./test/e2e -ginkgo.label-filter='!flux'
+wait "$flux_build"
+flux_build=
+cluster up --flux >/dev/null
+go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=flux

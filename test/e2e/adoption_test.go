@@ -37,6 +37,7 @@ type journey struct {
 
 func chosenJourney() journey {
 	if folder := os.Getenv("PUBLISHED_CHARTS"); folder != "" {
+		needsArchive(folder, "9.7.1")
 		// The chart's own PostgreSQL, Redis, MinIO and registry stay on, as in an installation by GitLab's quick start.
 		return journey{folder: folder, lower: "9.6.2", versions: []string{"9.7.1", "9.8.2", "9.9.3", "9.10.0"}, values: `
 installCertmanager: false
@@ -62,6 +63,13 @@ global:
   appConfig: {object_store: {enabled: true, connection: {secret: storage, key: connection}}}
   extraEnv: {FROM_HELM: "yes"}
 `}
+}
+
+// needsArchive skips a spec whose chart is not among the published ones of a folder.
+func needsArchive(folder, version string) {
+	if _, err := os.Stat(filepath.Join(folder, "gitlab-"+version+".tgz")); err != nil {
+		Skip("PUBLISHED_CHARTS has no chart " + version)
+	}
 }
 
 // output runs the program that an environment variable names.
