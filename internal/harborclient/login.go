@@ -108,7 +108,7 @@ func (c *Client) CheckLogin(ctx context.Context) error {
 // Accepts reports whether Harbor accepts other credentials. A refusal is confirmed once, since Harbor also answers 401 when its database
 // fails during the login.
 func (c *Client) Accepts(ctx context.Context, username, password string) (bool, error) {
-	other := *c
+	other := &Client{options: c.options, base: c.base, http: c.http}
 	other.options.Username, other.options.Password, other.options.Login = username, password, nil
 	for range 2 {
 		err := other.CheckLogin(ctx)
