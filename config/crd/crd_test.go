@@ -59,7 +59,11 @@ func TestTheAPIServerAcceptsEveryDefinition(t *testing.T) {
 func TestNoFieldHasADefault(t *testing.T) {
 	for _, d := range definitions(t) {
 		for _, v := range d.Spec.Versions {
-			noDefault(t, d.Name, v.Schema.OpenAPIV3Schema)
+			spec, status := v.Schema.OpenAPIV3Schema.Properties["spec"], v.Schema.OpenAPIV3Schema.Properties["status"]
+			noDefault(t, d.Name+".spec", &spec)
+			if status.Default == nil || string(status.Default.Raw) != `{"observedGeneration":-1}` {
+				t.Errorf("%s has no default status, so Flux takes a new resource for healthy", d.Name)
+			}
 		}
 	}
 }
