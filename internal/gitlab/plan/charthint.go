@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -47,7 +48,7 @@ func withChartHint(facts Facts, resource Resource, written string, err error) er
 	name := fmt.Sprintf("%d.%d", major, v.Minor())
 	switch strings.Count(written, ".") {
 	case 0:
-		name = fmt.Sprint(major)
+		name = strconv.FormatUint(major, 10)
 	case 1:
 	default:
 		name = chartOf(facts, chart.Ref{Name: resource.chart(), Version: name}, v, released)

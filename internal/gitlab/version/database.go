@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// AnnotationUseDatabaseOf, on a new GitLabCore, names the GitLabCore of its namespace whose recorded database it is meant to use.
+// AnnotationUseDatabaseOf on a new GitLabCore names the GitLabCore of its namespace whose recorded database it is meant to use.
 const AnnotationUseDatabaseOf = "operator.gitlab.com/use-database-of"
 
 // Database is what the version record says of the database beyond the status. Records of earlier operators have none of it.

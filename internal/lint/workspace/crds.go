@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/config/crd"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // addObjectChecks adds the step that checks objects against their cluster.
@@ -48,7 +48,11 @@ func withGitLabSecrets(given []*unstructured.Unstructured) ([]*unstructured.Unst
 	for _, file := range files {
 		if bytes.Contains(file, []byte("name: "+name)) {
 			own := &unstructured.Unstructured{}
-			if err := yaml.Unmarshal(file, own); err != nil {
+			text, err := values.YAMLToJSON(file)
+			if err == nil {
+				err = own.UnmarshalJSON(text)
+			}
+			if err != nil {
 				return nil, fmt.Errorf("read the CRD %s: %w", name, err)
 			}
 			return append(slices.Clone(given), own), nil

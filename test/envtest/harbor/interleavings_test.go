@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -118,7 +119,7 @@ func (run *interleaving) killed(ctx context.Context, it *sample) {
 // rename renames the object of a resource that is Ready, if Harbor allows that for its kind.
 func (run *interleaving) rename(ctx context.Context, it *sample) {
 	run.check(func() { run.step(ctx, it.object) })
-	if conditionOf(it.object, "Ready").Reason != v1alpha1.ReasonReconciled || !strings.Contains("labels webhooks replications", it.sort) {
+	if conditionOf(it.object, "Ready").Reason != v1alpha1.ReasonReconciled || !slices.Contains([]string{"labels", "webhooks", "replications"}, it.sort) {
 		return
 	}
 	run.harbor.Change(it.sort, func(o fakeharbor.Object) {

@@ -48,7 +48,7 @@ func TestSecureMetricsAreServedToAuthorizedAccountsOnly(t *testing.T) {
 		g.Expect(<-ended).To(Succeed())
 	})
 
-	unverified := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // the certificate is self-signed
+	unverified := &tls.Config{InsecureSkipVerify: true} // The certificate is self-signed.
 	scraper := &http.Client{Transport: &http.Transport{TLSClientConfig: unverified, DisableKeepAlives: true}}
 	scrape := func(token string) (int, error) {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "https://"+address+"/metrics", http.NoBody)
