@@ -36,6 +36,8 @@ var _ = Describe("A good GitLabCore", func() {
 		stored := &v2alpha1.GitLabCore{}
 		Expect(w.Live.Get(ctx, client.ObjectKeyFromObject(core), stored)).To(Succeed())
 		Expect(stored.Spec).To(Equal(good(core.Namespace).Spec), "nothing is defaulted into it")
+		stored.Status.ObservedGeneration = 1 // The first write of any kind stores the default status.
+		Expect(w.Live.Status().Update(ctx, stored)).To(Succeed())
 		again := stored.DeepCopy()
 		Expect(w.Live.Update(ctx, again)).To(Succeed())
 		Expect(again.ResourceVersion).To(Equal(stored.ResourceVersion))
