@@ -29,6 +29,7 @@ func configurations(ctx context.Context) {
 	GinkgoHelper()
 	mutating, validating := webhooks.Configurations(webhooks.Target{URL: "https://localhost:1"}, kinds.Checked()...)
 	mutating.Name, validating.Name = rotated, rotated
+	mutating.Webhooks[0].Rules = mutating.Webhooks[0].Rules[:1]
 	mutating.Webhooks[0].Rules[0].APIGroups = []string{"nowhere.example.com"}
 	validating.Webhooks[0].Rules[0].APIGroups = []string{"nowhere.example.com"}
 	Expect(w.Live.Create(ctx, mutating)).To(Succeed())
