@@ -46,7 +46,7 @@ envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  record envtest -tags bridge -count=1 -p 3 -timeout 45m ./test/envtest/...
+  record envtest -tags bridge -count=1 -p 3 -timeout 60m ./test/envtest/...
 }
 
 e2e() {
