@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
-	"net/http/cgi" //nolint:gosec // the flaw that is meant was fixed in Go 1.6.3
+	"net/http/cgi"
 	"net/http/httptest"
 	"os"
 	"os/exec"

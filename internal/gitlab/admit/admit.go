@@ -142,7 +142,7 @@ func (r *Reviewer) Plan(ctx context.Context, in plan.Inputs) (Review, error) {
 	if err != nil {
 		return Review{}, err
 	}
-	c := check{defined: defined, renders: true, object: u}
+	c := check{defined: defined, renders: true, reconciling: true, object: u}
 	if err := r.evaluate(ctx, &c, in, nil); err != nil {
 		return Review{}, err
 	}

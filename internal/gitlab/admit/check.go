@@ -26,6 +26,8 @@ type check struct {
 	plan plan.Plan
 	// renders says that its chart is to be rendered.
 	renders bool
+	// reconciling says that the GitLabSecrets is applied next, so that the API server's own answer reaches the status.
+	reconciling bool
 	// reviewer makes the check; nil until there is a plan.
 	reviewer *Reviewer
 }
@@ -102,9 +104,11 @@ func (c *check) render(ctx context.Context, tools chartcheck.Tools) {
 		return
 	}
 	c.shown = c.plan.Render(ctx, tools)
-	c.shown = append(c.shown, c.plan.CheckDeclaredSecrets(ctx, tools, func(u *unstructured.Unstructured) []finding.Fault {
-		return append(c.reviewer.Definitions.Check(ctx, u, nil), c.reviewer.Definitions.Unknown(u)...)
-	})...)
+	if !c.reconciling {
+		c.shown = append(c.shown, c.plan.CheckDeclaredSecrets(ctx, tools, func(u *unstructured.Unstructured) []finding.Fault {
+			return append(c.reviewer.Definitions.Check(ctx, u, nil), c.reviewer.Definitions.Unknown(u)...)
+		})...)
+	}
 	if !slices.ContainsFunc(c.defined, func(f finding.Fault) bool { return f.Severity == finding.Error && f.Value == finding.Absent }) {
 		return
 	}

@@ -20,7 +20,8 @@ type step struct {
 // firstCommit suspends the HelmRelease. Flux uninstalls one that is removed before it has seen the suspension.
 func (i *Import) firstCommit() []step {
 	f := i.flux
-	edits := []string{fmt.Sprintf("%s: set spec.suspend: true on HelmRelease %s", f.document.FileLine(), f.document.GetName())}
+	edits := make([]string, 0, 1+len(f.references))
+	edits = append(edits, fmt.Sprintf("%s: set spec.suspend: true on HelmRelease %s", f.document.FileLine(), f.document.GetName()))
 	if f.spec.Suspend {
 		edits[0] += " (the file has it already)"
 	}
