@@ -61,6 +61,9 @@ func TestNoFieldHasADefault(t *testing.T) {
 		for _, v := range d.Spec.Versions {
 			spec, status := v.Schema.OpenAPIV3Schema.Properties["spec"], v.Schema.OpenAPIV3Schema.Properties["status"]
 			noDefault(t, d.Name+".spec", &spec)
+			if status.Type == "" {
+				continue // Nothing reconciles a policy.
+			}
 			if status.Default == nil || string(status.Default.Raw) != `{"observedGeneration":-1}` {
 				t.Errorf("%s has no default status, so Flux takes a new resource for healthy", d.Name)
 			}
