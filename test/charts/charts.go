@@ -36,7 +36,7 @@ var source embed.FS
 type Chart struct {
 	name     string
 	versions []string
-	// published are the versions that are compared with the published chart. They can be made, also where versions lacks them.
+	// published are the versions that are compared with the published chart. They can be made, also if they are not in versions.
 	published []string
 	// application is the version of what a chart version deploys, as AppVersion returns it.
 	application func(*semver.Version) string
@@ -126,7 +126,7 @@ func (c Chart) Files(version string) (map[string][]byte, error) {
 // Versions lists the versions of the GitLab chart, oldest first.
 func Versions() []string { return GitLab().Versions() }
 
-// Published lists the versions of the GitLab chart that stand in for a published one, oldest first. Those that Versions lacks are
+// Published lists the versions of the GitLab chart that stand in for a published one, oldest first. Those missing from Versions are
 // made only where they are asked for by name.
 func Published() []string { return GitLab().published }
 

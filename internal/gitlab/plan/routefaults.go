@@ -27,7 +27,7 @@ func (p *Plan) needsRoute(protocol string) bool {
 	return p.Release.Kind == ReleaseKindGitLabCore && p.Rendered != nil && !slices.Contains(external, protocol)
 }
 
-// unroutedFaults warns of an instance that nobody can reach. Values that were not read may hold the route.
+// unroutedFaults warns of an unreachable instance. Values that were not read may hold the route.
 func (p *Plan) unroutedFaults() []finding.Fault {
 	if !p.needsRoute("http") || p.Incomplete() {
 		return nil
@@ -39,7 +39,7 @@ func (p *Plan) unroutedFaults() []finding.Fault {
 		"no Ingress or HTTPRoute serves the hostname").Advise(remedyHTTP)}
 }
 
-// LostRoutes refuses a rendered plan that lacks a route which the instance has before the upgrade. Before may render a chart, so it
+// LostRoutes refuses a rendered plan without a route that the instance has before the upgrade. Before may render a chart, so it
 // is called only where a route is missing. The messages quote no value.
 func (p *Plan) LostRoutes(before func() Routes) []finding.Fault {
 	after := p.Routes()

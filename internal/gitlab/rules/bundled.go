@@ -8,7 +8,7 @@ import (
 )
 
 // BundledServers warns of each external server that the values name while the chart installs its own as well, as charts before 10
-// do. Defaults returns the chart's values, nil where they are not at hand.
+// do. Defaults returns the chart's values, nil where they are not available.
 func BundledServers(e values.Effective, defaults func() map[string]any) []finding.Fault {
 	var faults []finding.Fault
 	for _, server := range []struct{ external, install, problem string }{

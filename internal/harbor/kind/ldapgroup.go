@@ -85,7 +85,7 @@ func (g groups) Create(ctx context.Context, want groupBody) (string, error) {
 	return g.collection.Create(ctx, want)
 }
 
-// reportMismatch warns of a recorded group that logins do not use. Replacing it unasked would grant access that nobody has today.
+// reportMismatch warns of a recorded group that logins do not use. Replacing it unasked would grant new access.
 func reportMismatch(ctx context.Context, s *lifecycle.Scope[*v1alpha1.UserGroupClaim, groupBody], id string, _ groupBody) (lifecycle.Again, outcome.Outcome) {
 	message := ""
 	if stored := s.Live.DN; s.Live.hasDN() && stored != normalDN(stored) {

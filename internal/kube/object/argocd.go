@@ -25,7 +25,7 @@ func RecreatedOnSync(annotations map[string]string) bool {
 	return slices.Contains(set, "Force=true") && slices.Contains(set, "Replace=true")
 }
 
-// PruneProtection returns the annotations that an object lacks for Argo CD to leave it alone. With label tracking, Argo CD prunes
+// PruneProtection returns the missing annotations that an object needs for Argo CD to leave it alone. With label tracking, Argo CD prunes
 // every object without an owner whose instance label names an Application. An object without such a label needs none.
 func PruneProtection(labels, annotations map[string]string) map[string]string {
 	isInstance := func(key string) bool { return strings.HasSuffix("/"+key, "/instance") }
