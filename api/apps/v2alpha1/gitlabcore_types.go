@@ -112,6 +112,10 @@ type GitLabCoreSpec struct {
 	// Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
 	// +optional
 	AdoptHelmRelease bool `json:"adoptHelmRelease,omitempty"`
+	// OnSecretChange says what happens when a Secret that running pods use has changed: Report sets the condition
+	// RestartRequired, and Restart also restarts their workloads. Absent means Report.
+	// +optional
+	OnSecretChange SecretChangePolicy `json:"onSecretChange,omitempty"`
 }
 
 // License names the key of a GitLab license.
@@ -215,6 +219,15 @@ type Upgrade struct {
 	// version before. GitLab requires them complete, so leave it off except on development or test instances.
 	// +optional
 	SkipBatchedMigrationCheck bool `json:"skipBatchedMigrationCheck,omitempty"`
+	// SkipPreflight begins each hop without the read-only Job that checks the new image, PostgreSQL and Redis.
+	// +optional
+	SkipPreflight bool `json:"skipPreflight,omitempty"`
+	// Window limits when a hop may begin. Absent means at any time.
+	// +optional
+	Window *MaintenanceWindow `json:"window,omitempty"`
+	// Backup backs GitLab up before the upgrade.
+	// +optional
+	Backup *BackupBeforeUpgrade `json:"backup,omitempty"`
 }
 
 // Chart holds free-form chart values.
@@ -236,9 +249,13 @@ type Chart struct {
 type GitLabCoreStatus struct {
 	ReleaseStatus `json:",inline"`
 
-	// Upgrade is the upgrade under way, absent at other times. The reconciler reads it back.
+	// Upgrade is the upgrade that is under way or waits to begin, absent at other times. The reconciler reads it back.
 	// +optional
 	Upgrade *UpgradeStatus `json:"upgrade,omitempty"`
+	// UpgradeHops are the hops of that upgrade, or of the last one, with the times of their steps.
+	// +listType=atomic
+	// +optional
+	UpgradeHops []UpgradeHop `json:"upgradeHops,omitempty"`
 	// RejectedVersion is a version that a following type selects and the cluster refused in a dry run.
 	// +optional
 	RejectedVersion string `json:"rejectedVersion,omitempty"`

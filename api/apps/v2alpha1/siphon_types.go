@@ -95,6 +95,10 @@ type SiphonSpec struct {
 	// Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
 	// +optional
 	AdoptHelmRelease bool `json:"adoptHelmRelease,omitempty"`
+	// OnSecretChange says what happens when a Secret that running pods use has changed: Report sets the condition
+	// RestartRequired, and Restart also restarts their workloads. Absent means Report.
+	// +optional
+	OnSecretChange SecretChangePolicy `json:"onSecretChange,omitempty"`
 }
 
 // SSLMode is how a connection to PostgreSQL is encrypted.

@@ -409,6 +409,14 @@ spec:
                 required:
                 - connectionSecretRef
                 type: object
+              onSecretChange:
+                description: |-
+                  OnSecretChange says what happens when a Secret that running pods use has changed: Report sets the condition
+                  RestartRequired, and Restart also restarts their workloads. Absent means Report.
+                enum:
+                - Report
+                - Restart
+                type: string
               openbao:
                 description: OpenBao backs the GitLab Secret Manager with an OpenBao
                   instance.
@@ -600,11 +608,59 @@ spec:
                 description: Upgrade tunes how the Operator steps from one version
                   to the next.
                 properties:
+                  backup:
+                    description: Backup backs GitLab up before the upgrade.
+                    properties:
+                      enabled:
+                        description: Enabled makes the upgrade wait until the backup
+                          has succeeded.
+                        type: boolean
+                      extraArgs:
+                        description: ExtraArgs are passed to backup-utility, such
+                          as ["--skip", "registry"].
+                        items:
+                          maxLength: 1024
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    required:
+                    - enabled
+                    type: object
                   skipBatchedMigrationCheck:
                     description: |-
                       SkipBatchedMigrationCheck lets a step advance without waiting for the batched background migrations of the
                       version before. GitLab requires them complete, so leave it off except on development or test instances.
                     type: boolean
+                  skipPreflight:
+                    description: SkipPreflight begins each hop without the read-only
+                      Job that checks the new image, PostgreSQL and Redis.
+                    type: boolean
+                  window:
+                    description: Window limits when a hop may begin. Absent means
+                      at any time.
+                    properties:
+                      duration:
+                        description: 'Duration is how long it stays open, such as
+                          4h or 90m: at least one minute.'
+                        maxLength: 32
+                        minLength: 1
+                        type: string
+                      schedule:
+                        description: 'Schedule says when the window opens, as a cron
+                          expression of five fields: "0 2 * * SAT".'
+                        maxLength: 256
+                        minLength: 1
+                        type: string
+                      timeZone:
+                        description: TimeZone is the IANA time zone of the schedule,
+                          such as Europe/Berlin. Absent means UTC.
+                        maxLength: 64
+                        type: string
+                    required:
+                    - duration
+                    - schedule
+                    type: object
                 type: object
               version:
                 description: Version chooses the chart version.
@@ -885,8 +941,8 @@ spec:
                   to.
                 type: string
               upgrade:
-                description: Upgrade is the upgrade under way, absent at other times.
-                  The reconciler reads it back.
+                description: Upgrade is the upgrade that is under way or waits to
+                  begin, absent at other times. The reconciler reads it back.
                 properties:
                   gitlabVersion:
                     description: GitLabVersion is the version of GitLab it deploys.
@@ -900,6 +956,12 @@ spec:
                     description: Hops is how many there are.
                     format: int32
                     type: integer
+                  nextWindow:
+                    description: NextWindow is when the maintenance window opens next.
+                      It is absent while the window is open, and once the hop has
+                      begun.
+                    format: date-time
+                    type: string
                   step:
                     description: Step is the one under way.
                     enum:
@@ -908,13 +970,21 @@ spec:
                     - Migrations
                     - Restart
                     - BatchedMigrations
+                    - Window
+                    - Preflight
+                    - Backup
                     type: string
                   stepStartedAt:
                     description: StepStartedAt is when it began.
                     format: date-time
                     type: string
+                  valuesHeld:
+                    description: ValuesHeld says that the values changed together
+                      with the version, so that they wait with it.
+                    type: boolean
                   version:
-                    description: Version is the chart version that is being applied.
+                    description: Version is the chart version that is being applied,
+                      or that waits in the steps Window, Preflight and Backup.
                     type: string
                 required:
                 - hop
@@ -923,6 +993,59 @@ spec:
                 - stepStartedAt
                 - version
                 type: object
+              upgradeHops:
+                description: UpgradeHops are the hops of that upgrade, or of the last
+                  one, with the times of their steps.
+                items:
+                  description: UpgradeHop is one chart version of an upgrade.
+                  properties:
+                    from:
+                      description: From is the chart version that the hop starts from.
+                      type: string
+                    steps:
+                      description: Steps are those that were started, in their order.
+                        A hop that is still to come has none.
+                      items:
+                        description: UpgradeStepRecord says when a step ran.
+                        properties:
+                          finishedAt:
+                            description: FinishedAt is when it succeeded.
+                            format: date-time
+                            type: string
+                          startedAt:
+                            description: StartedAt is when it began.
+                            format: date-time
+                            type: string
+                          step:
+                            description: Step is its name.
+                            enum:
+                            - PreMigrations
+                            - Rollout
+                            - Migrations
+                            - Restart
+                            - BatchedMigrations
+                            - Window
+                            - Preflight
+                            - Backup
+                            type: string
+                          warning:
+                            description: Warning names what the preflight could not
+                              check.
+                            type: string
+                        required:
+                        - startedAt
+                        - step
+                        type: object
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    version:
+                      description: Version is the chart version that it applies.
+                      type: string
+                  required:
+                  - version
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               version:
                 description: Version is the chart version that is applied.
                 type: string

@@ -92,6 +92,14 @@ spec:
                   message: 'must be the name of a GitLabCore: lower-case letters,
                     digits, dashes and dots'
                   rule: self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+              onSecretChange:
+                description: |-
+                  OnSecretChange says what happens when a Secret that running pods use has changed: Report sets the condition
+                  RestartRequired, and Restart also restarts their workloads. Absent means Report.
+                enum:
+                - Report
+                - Restart
+                type: string
               queue:
                 description: Queue is the NATS server changes pass through. It needs
                   JetStream.
