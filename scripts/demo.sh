@@ -2,7 +2,8 @@
 # The main job, end to end: a cluster from nothing, the operator, refused applies, an accepted one becoming Ready with its
 # Secrets made first, drift put right, a component pruned, a lost Secret reported, a Siphon and an Orbit beside it, and the
 # end. Every command is shown with what it really prints. The demo fails where a command does not end as it must.
-# "demo.sh offline" runs only the stages that need no cluster, and "demo.sh down" stops the cluster.
+# "demo.sh offline" runs only the stages that need no cluster, "demo.sh up" only starts the cluster and the operator, and
+# "demo.sh down" stops them.
 set -euo pipefail
 # shellcheck disable=SC2034 # read by lib.sh
 cluster_name=portcullis
@@ -85,6 +86,31 @@ ended() {
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
+start_operator() {
+  title "A cluster from nothing (the first time downloads Kubernetes or builds it; read the README meanwhile)"
+  cluster up
+  use_cluster
+  stop_manager "$state/manager.pid"
+  build_manager
+  webhook_port=$(free_port 19443)
+  health_port=$(free_port 19843)
+
+  title "The operator: CRDs, webhooks, manager"
+  install_definitions
+  install_webhooks "$webhook_port"
+  charts_port=$(free_port 18285)
+  start_manager "$webhook_port" "$health_port" "$state/manager.log" "$state/manager.pid" --release-webhook --release-chart-hosts "127.0.0.1:$charts_port"
+}
+
+if [[ ${1:-} == up ]]; then
+  if ! is_manager "$(cat "$state/manager.pid" 2>/dev/null || echo 0)"; then
+    build_command
+    start_operator
+  fi
+  echo "The cluster and the operator run. To stop them: bash scripts/demo.sh down"
+  exit
+fi
+
 title "Check a file without a cluster: each finding at its line"
 build_command
 PATH="$PWD/bin:$PATH"
@@ -117,19 +143,7 @@ cp -r scripts/demo/shop "$state/shop"
 
 [[ ${1:-} != offline ]] || exit 0
 
-title "A cluster from nothing (the first time downloads Kubernetes or builds it; read the README meanwhile)"
-cluster up
-use_cluster
-stop_manager "$state/manager.pid"
-build_manager
-webhook_port=$(free_port 19443)
-health_port=$(free_port 19843)
-
-title "The operator: CRDs, webhooks, manager"
-install_definitions
-install_webhooks "$webhook_port"
-charts_port=$(free_port 18285)
-start_manager "$webhook_port" "$health_port" "$state/manager.log" "$state/manager.pid" --release-webhook --release-chart-hosts "127.0.0.1:$charts_port"
+start_operator
 prepare_namespace gitlab
 kubectl -n gitlab delete orbits,siphons,gitlabcores --all --timeout=120s >/dev/null
 # Version records outlive their instances, and would refuse the older charts of a second run.
@@ -185,7 +199,7 @@ show kubectl delete -f scripts/demo/policy.yaml
 title "Back to an older version: refused, since GitLab cannot go back"
 refused '[VersionDowngrade]' kubectl -n gitlab patch gitlabcore demo --type merge -p '{"spec":{"version":{"version":"10.3.0"}}}'
 
-title "Three minors later: what each chart on the way refuses and changes, and then the upgrade itself"
+title "Two minors later: what each chart on the way refuses and changes, and then the upgrade itself"
 show kubectl apply -f scripts/demo/upgrade.yaml
 show kubectl -n gitlab wait --for=condition=Ready gitlabcore/older --timeout=180s
 kubectl -n gitlab get gitlabcore older -o yaml >"$state/older.yaml"
@@ -225,11 +239,6 @@ show kubectl -n gitlab delete gitlabsecrets demo
 wait_until 60 "the Secret to be made" kubectl -n gitlab get secret demo-rails-secret
 wait_until 60 "the GitLabSecrets to be ready" ready_is True
 show kubectl -n gitlab wait --for=condition=Ready gitlabcore/demo --timeout=60s
-
-title "The GitLabCore of the README, in its plainest form"
-show kubectl -n gitlab apply -f config/samples/gitlabcore_v2alpha1.yaml
-show kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=10m
-show kubectl -n gitlab get gitlabcore
 
 title "An Orbit with options that are refused: one answer"
 refused '[OptionRefused]' kubectl apply -f scripts/demo/refused-orbit.yaml

@@ -6,7 +6,7 @@ metadata:
 spec:
   version:
     type: Static
-    version: 10.2.1
+    version: 10.3.0
   hostname: older.example.com
   postgresql:
     host: postgresql-older.example.com
