@@ -168,6 +168,9 @@ func (b *bridge) register(mgr manager.Manager) (map[string]webhooks.Reviewer, er
 	if err := b.registerGitLabSecrets(mgr); err != nil {
 		return nil, err
 	}
+	if err := exportGitLabState(mgr); err != nil {
+		return nil, err
+	}
 	pulling := *cluster
 	pulling.Charts = b.shelf.ForReconciles()
 	return reviewers, b.registerReleases(mgr, b.reviewer(facts.WithSecrets{

@@ -189,7 +189,7 @@ func (h *harbor) addReconcilers(ctx context.Context, mgr manager.Manager) error 
 			return fmt.Errorf("add the reconciler of a %s: %w", k.KindName(), err)
 		}
 	}
-	return nil
+	return exportHarborState(mgr)
 }
 
 // followSecrets watches the Secrets of the watched namespaces, and of the operator's own, where that of a shared connection usually is.

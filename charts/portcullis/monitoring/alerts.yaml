@@ -7,26 +7,105 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The API server cannot call {{ $labels.name }}, so resources of apps.gitlab.com cannot be changed'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksunavailable
       - alert: PortcullisNoLeader
         expr: absent(leader_election_master_status{name="portcullis.portcullis.dev"} == 1)
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: No replica of portcullis-manager reconciles
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisnoleader
       - alert: PortcullisReconcileFails
         expr: sum by (controller) (increase(controller_runtime_reconcile_errors_total{controller=~"gitlabcore|gitlabsecrets|siphon|orbit"}[15m])) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
           summary: 'Reconciles of {{ $labels.controller }} fail; the conditions of the resources and the log say why'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisreconcilefails
       - alert: GitLabCertificateExpiresSoon
         expr: portcullis_certificate_expiration_timestamp_seconds - time() < 30 * 24 * 3600
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.key }} of Secret {{ $labels.namespace }}/{{ $labels.secret }} expires in {{ $value | humanizeDuration }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabcertificateexpiressoon
       - alert: PortcullisObjectsRemain
-        expr: increase(portcullis_undeleted_objects_total[1h]) > 0
+        # A series begins at 1, which increase() alone does not see.
+        expr: increase(portcullis_undeleted_objects_total[1h]) > 0 or (portcullis_undeleted_objects_total unless portcullis_undeleted_objects_total offset 1h)
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.kind }} {{ $labels.name }} remains after its resource was deleted'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisobjectsremain
+      - alert: HarborObjectsRemain
+        expr: sum by (kind) (increase(harbor_operator_objects_left_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'An object remains in Harbor after its {{ $labels.kind }} was deleted'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborobjectsremain
+  # "max by" drops the labels of the pod, so that an alert keeps its identity under another leader.
+  - name: portcullis-resources
+    rules:
+      - alert: PortcullisResourceStalled
+        expr: max by (kind, namespace, name, reason) (portcullis_resource_condition{type="Stalled", status="True", reason!="Suspended"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} does not continue without you: {{ $labels.reason }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcestalled
+      - alert: GitLabUnavailable
+        expr: |-
+          max by (kind, namespace, name) (portcullis_resource_condition{type="Available", status="False"})
+          and on (kind, namespace, name) portcullis_release_info{version!="", phase!="Running"}
+          unless on (kind, namespace, name) portcullis_resource_suspended == 1
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has a component that does not serve'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabunavailable
+      - alert: HarborUnavailable
+        expr: max by (kind, namespace, name) (portcullis_resource_condition{kind=~"(Cluster)?HarborConnection", type="Ready", status!="True", reason!="DeletionBlocked"})
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Harbor cannot be used through {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborunavailable
+      - alert: PortcullisResourceNotReady
+        expr: |-
+          max by (kind, namespace, name) (portcullis_resource_condition{kind!~"(Cluster)?HarborConnection", type="Ready", status!="True", reason!="HarborUnavailable"})
+          unless on (kind, namespace, name) portcullis_resource_condition{type=~"Stalled|Suspended", status="True"}
+          unless on (kind, namespace, name) portcullis_upgrade_step_start_timestamp_seconds
+          unless on (kind, namespace, name) portcullis_upgrade_next_window_timestamp_seconds
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has not been Ready for an hour'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcenotready
+      - alert: GitLabUpgradeStepStuck
+        expr: |-
+          max by (kind, namespace, name, version, step) (
+            time() - portcullis_upgrade_step_start_timestamp_seconds{step!~"Backup|BatchedMigrations"} > 2 * 3600
+            or time() - portcullis_upgrade_step_start_timestamp_seconds{step="Backup"} > 12 * 3600
+            or time() - portcullis_upgrade_step_start_timestamp_seconds{step="BatchedMigrations"} > 72 * 3600
+          )
+          unless on (kind, namespace, name) portcullis_resource_condition{type=~"Stalled|Suspended", status="True"}
+          unless on (kind, namespace, name) portcullis_resource_condition{type="Upgradeable", reason=~"PreflightFailed|BackupFailed"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The upgrade of {{ $labels.namespace }}/{{ $labels.name }} to chart {{ $labels.version }} has been in step {{ $labels.step }} for {{ $value | humanizeDuration }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradestepstuck
+      - alert: GitLabUpgradeBlocked
+        expr: |-
+          max by (kind, namespace, name, reason) (portcullis_resource_condition{type="Upgradeable", status="False", reason!="WaitingForWindow"})
+          unless on (kind, namespace, name) portcullis_resource_condition{type=~"Stalled|Suspended", status="True"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'GitLabCore {{ $labels.namespace }}/{{ $labels.name }} cannot be upgraded: {{ $labels.reason }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeblocked
+      - alert: PortcullisResourceSuspended
+        expr: max by (kind, namespace, name) (time() - portcullis_resource_suspension_start_timestamp_seconds) > 24 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has been suspended for {{ $value | humanizeDuration }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcesuspended

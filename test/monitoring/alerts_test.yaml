@@ -1,0 +1,211 @@
+# Run with: promtool test rules alerts_test.yaml
+rule_files: [../../charts/portcullis/monitoring/alerts.yaml]
+evaluation_interval: 5m
+tests:
+  - name: a failed migration is stalled, also under another leader, until it is retried
+    interval: 1m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="failed", type="Stalled", status="True", reason="MigrationsFailed", pod="one"}', values: 1x7 stale}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="failed", type="Stalled", status="True", reason="MigrationsFailed", pod="two"}', values: _x8 1x9 stale}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="paused", type="Stalled", status="True", reason="Suspended"}', values: 1x30}
+      - {series: 'portcullis_resource_condition{kind="Project", namespace="a", name="apps", type="Stalled", status="True", reason="Conflict"}', values: 1x17 stale}
+    alert_rule_test:
+      - {alertname: PortcullisResourceStalled, eval_time: 0m}
+      - alertname: PortcullisResourceStalled
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: failed, reason: MigrationsFailed}
+            exp_annotations:
+              summary: 'GitLabCore a/failed does not continue without you: MigrationsFailed'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcestalled
+          - exp_labels: {severity: warning, kind: Project, namespace: a, name: apps, reason: Conflict}
+            exp_annotations:
+              summary: 'Project a/apps does not continue without you: Conflict'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcestalled
+      - {alertname: PortcullisResourceStalled, eval_time: 20m}
+  - name: an instance is unavailable unless it only rolls out, was never applied or is suspended
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="down", type="Available", status="False", reason="WorkloadsNotReady"}', values: 1x6}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="rolling", type="Available", status="False", reason="WorkloadsNotReady"}', values: 1x6}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="new", type="Available", status="False", reason="WorkloadsNotReady"}', values: 1x6}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="paused", type="Available", status="False", reason="WorkloadsNotReady"}', values: 1x6}
+      - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="down", phase="Preparing", version="10.0.2"}', values: 1x6}
+      - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="rolling", phase="Running", version="10.0.2"}', values: 1x6}
+      - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="new", phase="Preparing"}', values: 1x6}
+      - {series: 'portcullis_release_info{kind="GitLabCore", namespace="a", name="paused", phase="Preparing", version="10.0.2"}', values: 1x6}
+      - {series: 'portcullis_resource_suspended{kind="GitLabCore", namespace="a", name="down"}', values: 0x6}
+      - {series: 'portcullis_resource_suspended{kind="GitLabCore", namespace="a", name="paused"}', values: 1x6}
+    alert_rule_test:
+      - {alertname: GitLabUnavailable, eval_time: 10m}
+      - alertname: GitLabUnavailable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: GitLabCore, namespace: a, name: down}
+            exp_annotations:
+              summary: 'GitLabCore a/down has a component that does not serve'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabunavailable
+  - name: an outage of Harbor is one alert, not one for each resource
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="HarborConnection", namespace="a", name="harbor", type="Ready", status="False", reason="HarborUnavailable"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="HarborConnection", namespace="a", name="fine", type="Ready", status="True", reason="Authenticated"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="Project", namespace="a", name="apps", type="Ready", status="False", reason="HarborUnavailable"}', values: 1x15}
+    alert_rule_test:
+      - {alertname: HarborUnavailable, eval_time: 10m}
+      - alertname: HarborUnavailable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: HarborConnection, namespace: a, name: harbor}
+            exp_annotations:
+              summary: 'Harbor cannot be used through HarborConnection a/harbor'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborunavailable
+      - {alertname: PortcullisResourceNotReady, eval_time: 70m}
+  - name: not Ready for an hour, whatever the reason, unless it is stalled, upgrading or waits for its window
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="slow", type="Ready", status="False", reason="HooksFailed"}', values: 1x5 stale}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="slow", type="Ready", status="Unknown", reason="HooksRunning"}', values: _x6 1x9}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="fine", type="Ready", status="True", reason="ReconcileSucceeded"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="failed", type="Ready", status="False", reason="JobFailed"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="failed", type="Stalled", status="True", reason="JobFailed"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="upgrading", type="Ready", status="Unknown", reason="Upgrading"}', values: 1x15}
+      - {series: 'portcullis_upgrade_step_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="upgrading", version="10.0.2", step="Rollout"}', values: 0x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="waiting", type="Ready", status="Unknown", reason="WaitingForWindow"}', values: 1x15}
+      - {series: 'portcullis_upgrade_next_window_timestamp_seconds{kind="GitLabCore", namespace="a", name="waiting"}', values: 90000x15}
+    alert_rule_test:
+      - {alertname: PortcullisResourceNotReady, eval_time: 55m}
+      - alertname: PortcullisResourceNotReady
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: slow}
+            exp_annotations:
+              summary: 'GitLabCore a/slow has not been Ready for an hour'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcenotready
+  - name: each step has its own limit, and a failed step is left to the alert for stalled resources
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_upgrade_step_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="rollout", version="10.0.2", step="Rollout"}', values: 0x36 stale}
+      - {series: 'portcullis_upgrade_step_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="backup", version="10.0.2", step="Backup"}', values: 0x156 stale}
+      - {series: 'portcullis_upgrade_step_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="batched", version="10.0.2", step="BatchedMigrations"}', values: 0x880}
+      - {series: 'portcullis_upgrade_step_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="old-database", version="10.0.2", step="Preflight"}', values: 0x40}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="old-database", type="Upgradeable", status="False", reason="PreflightFailed"}', values: 1x40}
+      - {series: 'portcullis_upgrade_step_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="failed", version="10.0.2", step="Migrations"}', values: 0x40}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="failed", type="Stalled", status="True", reason="MigrationsFailed"}', values: 1x40}
+    alert_rule_test:
+      - {alertname: GitLabUpgradeStepStuck, eval_time: 2h}
+      - alertname: GitLabUpgradeStepStuck
+        eval_time: 3h
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: rollout, version: 10.0.2, step: Rollout}
+            exp_annotations:
+              summary: 'The upgrade of a/rollout to chart 10.0.2 has been in step Rollout for 3h 0m 0s'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradestepstuck
+      - {alertname: GitLabUpgradeStepStuck, eval_time: 12h}
+      - alertname: GitLabUpgradeStepStuck
+        eval_time: 13h
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: backup, version: 10.0.2, step: Backup}
+            exp_annotations:
+              summary: 'The upgrade of a/backup to chart 10.0.2 has been in step Backup for 13h 0m 0s'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradestepstuck
+      - {alertname: GitLabUpgradeStepStuck, eval_time: 72h}
+      - alertname: GitLabUpgradeStepStuck
+        eval_time: 73h
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: batched, version: 10.0.2, step: BatchedMigrations}
+            exp_annotations:
+              summary: 'The upgrade of a/batched to chart 10.0.2 has been in step BatchedMigrations for 3d 1h 0m 0s'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradestepstuck
+  - name: an upgrade that cannot begin, unless it only waits for its window
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="blocked", type="Upgradeable", status="False", reason="PreflightRejected"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="waiting", type="Upgradeable", status="False", reason="WaitingForWindow"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="fine", type="Upgradeable", status="True", reason="UpgradePathValid"}', values: 1x15}
+    alert_rule_test:
+      - {alertname: GitLabUpgradeBlocked, eval_time: 10m}
+      - alertname: GitLabUpgradeBlocked
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: blocked, reason: PreflightRejected}
+            exp_annotations:
+              summary: 'GitLabCore a/blocked cannot be upgraded: PreflightRejected'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeblocked
+  - name: a suspension counts from its start, also across a gap in the metrics
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_suspension_start_timestamp_seconds{kind="GitLabCore", namespace="a", name="paused"}', values: 0x280 stale _x3 0x20}
+    alert_rule_test:
+      - {alertname: PortcullisResourceSuspended, eval_time: 24h}
+      - alertname: PortcullisResourceSuspended
+        eval_time: 25h
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: paused}
+            exp_annotations:
+              summary: 'GitLabCore a/paused has been suspended for 1d 1h 0m 0s'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcesuspended
+  - name: the operator itself
+    interval: 1m
+    input_series:
+      - {series: 'apiserver_admission_webhook_rejection_count{name="check.apps.gitlab.com", error_type="calling_webhook_error"}', values: 0+1x70}
+      - {series: 'apiserver_admission_webhook_rejection_count{name="other.apps.gitlab.com", error_type="no_error"}', values: 0+1x70}
+      - {series: 'leader_election_master_status{name="portcullis.portcullis.dev"}', values: 1x20 0x50}
+      - {series: 'controller_runtime_reconcile_errors_total{controller="siphon"}', values: 0+1x70}
+      - {series: 'controller_runtime_reconcile_errors_total{controller="orbit"}', values: 3x70}
+    alert_rule_test:
+      - alertname: PortcullisWebhooksUnavailable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, name: check.apps.gitlab.com}
+            exp_annotations:
+              summary: 'The API server cannot call check.apps.gitlab.com, so resources of apps.gitlab.com cannot be changed'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksunavailable
+      - {alertname: PortcullisNoLeader, eval_time: 20m}
+      - alertname: PortcullisNoLeader
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: 'No replica of portcullis-manager reconciles'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisnoleader
+      - {alertname: PortcullisReconcileFails, eval_time: 25m}
+      - alertname: PortcullisReconcileFails
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, controller: siphon}
+            exp_annotations:
+              summary: 'Reconciles of siphon fail; the conditions of the resources and the log say why'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisreconcilefails
+  - name: certificates, and what deletions leave
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_certificate_expiration_timestamp_seconds{namespace="a", name="gitlab", secret="tls", key="tls.crt"}', values: 90000x15}
+      - {series: 'portcullis_certificate_expiration_timestamp_seconds{namespace="a", name="gitlab", secret="ca", key="ca.crt"}', values: 9000000x15}
+      - {series: 'portcullis_undeleted_objects_total{kind="GatewayClass", name="a.gitlab"}', values: _x2 1x30}
+      - {series: 'harbor_operator_objects_left_total{kind="Project"}', values: 0 0 1x30}
+      - {series: 'harbor_operator_objects_left_total{kind="User"}', values: 0x30}
+    alert_rule_test:
+      - alertname: GitLabCertificateExpiresSoon
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: a, name: gitlab, secret: tls, key: tls.crt}
+            exp_annotations:
+              summary: 'tls.crt of Secret a/tls expires in 1d 0h 0m 0s'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabcertificateexpiressoon
+      - alertname: PortcullisObjectsRemain
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GatewayClass, name: a.gitlab}
+            exp_annotations:
+              summary: 'GatewayClass a.gitlab remains after its resource was deleted'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisobjectsremain
+      - {alertname: PortcullisObjectsRemain, eval_time: 90m}
+      - alertname: HarborObjectsRemain
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: Project}
+            exp_annotations:
+              summary: 'An object remains in Harbor after its Project was deleted'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborobjectsremain
+      - {alertname: HarborObjectsRemain, eval_time: 90m}
