@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"io/fs"
+	"time"
 
 	harborv1alpha1 "github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
@@ -44,6 +45,10 @@ type Env struct {
 	CreateFile func(name string, content []byte) error
 	// Lookup reads an environment variable, as os.LookupEnv does.
 	Lookup func(name string) (string, bool)
+	// Connect opens the cluster that status reads; nil in a program that reaches none.
+	Connect func(ClusterFlags) (Cluster, error)
+	// Now is the clock of status. It is needed where Connect is set.
+	Now func() time.Time
 	// Build is what version prints.
 	Build Build
 }

@@ -1,5 +1,5 @@
 // Package cli is the offline command: it validates resources in files as the webhook and the controllers do, without a
-// cluster, and prints the chart values and objects they lead to.
+// cluster, and prints the chart values and objects they lead to. Only status reads a cluster.
 //
 // It decides no finding: it parses flags, calls lint/workspace and lint/report, and returns the exit code. The build tag bridge
 // adds the GitLab kinds; without it, each of their resources is an error.
@@ -67,7 +67,7 @@ func (c *command) root() *cobra.Command {
 		Use:         "portcullis",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: c.Name},
 		Short:       "Check Helm releases without a cluster",
-		Long: "Check the Helm releases in a Flux, Argo CD or Kustomize repository, without a cluster.\nAlso checks GitLab and Harbor resources.\n\n" +
+		Long: "Check the Helm releases in a Flux, Argo CD or Kustomize repository, without a cluster.\nAlso checks GitLab and Harbor resources, and shows the status of running GitLab instances.\n\n" +
 			"Exit codes: 0 no errors, 1 at least one error, 2 the command failed or something was not checked.",
 		RunE:          c.listCommands,
 		SilenceErrors: true,
@@ -81,7 +81,7 @@ func (c *command) root() *cobra.Command {
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
 		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),
 		c.group("import", "Write resources for an existing installation", c.importHarborCommand(), c.importGitLabCommand()),
-		c.initCommand(), c.explainCommand(), c.schemaCommand(), c.versionCommand())
+		c.statusCommand(), c.initCommand(), c.explainCommand(), c.schemaCommand(), c.versionCommand())
 	return root
 }
 

@@ -51,6 +51,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/repo/remote", floor: 0, nature: pure},
 		{path: "internal/runtime/certs", floor: 0, nature: effect},
 		{path: "internal/runtime/egress", floor: 0, nature: effect},
+		{path: "internal/runtime/kubeconfig", floor: 0, nature: effect},
 		{path: "internal/runtime/outcome", floor: 0, nature: pure},
 		{path: "internal/runtime/turns", floor: 0, nature: pure},
 		{path: "internal/values", floor: 0, nature: pure},
@@ -77,6 +78,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/chart/schema", floor: 2, nature: pure},
 		{path: "internal/gitlab/rules", floor: 2, nature: pure},
 		{path: "internal/gitlab/secretgen", floor: 2, nature: pure},
+		{path: "internal/gitlab/status", floor: 2, nature: pure},
 		{path: "internal/gitlab/tables", floor: 2, nature: mixed},
 		{path: "internal/gitlab/upgrade", floor: 2, nature: pure},
 		{path: "internal/harbor/connection", floor: 2, nature: mixed},
@@ -87,6 +89,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/render", floor: 2, nature: pure, also: []string{"k8s.io/client-go/kubernetes/scheme"}},
 		{path: "internal/repo/argosource", floor: 2, nature: pure},
 		{path: "internal/runtime/apply", floor: 2, nature: effect},
+		{path: "internal/runtime/statemetrics", floor: 2, nature: effect},
 		{path: "webhooks", floor: 2, nature: door, also: []string{
 			"sigs.k8s.io/controller-runtime/pkg/webhook", "sigs.k8s.io/controller-runtime/pkg/log",
 		}},
@@ -152,7 +155,7 @@ type cone struct {
 
 // sealedCones are the packages from which no effect may be reached, however many imports lie between: the webhook cannot pull a chart,
 // and the offline command cannot touch a cluster even by mistake. Its program alone may pull charts, when a flag says so,
-// run git and keep a cache; import harbor reads a Harbor.
+// run git, keep a cache and list a cluster for status; import harbor reads a Harbor.
 func sealedCones() []cone {
 	return []cone{
 		{root: "webhooks"},
@@ -161,7 +164,7 @@ func sealedCones() []cone {
 		{root: "internal/gitops"},
 		{root: "internal/lint"},
 		{root: "internal/cli", reaches: []string{"internal/harborclient"}},
-		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs"}},
+		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs", "internal/runtime/kubeconfig"}},
 	}
 }
 

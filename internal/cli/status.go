@@ -1,0 +1,192 @@
+//go:build bridge
+
+package cli
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+)
+
+const (
+	// statusRefresh is how often --watch reads although no GitLabCore changed: a pod or an add-on may have.
+	statusRefresh = 5 * time.Second
+	// statusPause is the least time between two reads.
+	statusPause = 250 * time.Millisecond
+)
+
+type statusFlags struct {
+	ClusterFlags
+
+	watch, allNamespaces bool
+}
+
+func (c *command) statusCommand() *cobra.Command {
+	var f statusFlags
+	cmd := &cobra.Command{
+		Use: "status [NAME]", Short: "Show the GitLab instances of a cluster, their upgrades and what is wrong", Args: cobra.MaximumNArgs(1),
+		Long: "Shows a GitLabCore, or all in the namespace: version, address, Secrets, upgrade, components, Siphon and Orbit.\n" +
+			"Each problem has its cause and the next command to run. It finds the cluster as kubectl does, and reads no Secret.\n\n" +
+			"Exit codes: 0 the status was read, whatever it says, 2 all or part of it could not be read.",
+		Example: "  portcullis status gitlab -n gitlab --watch\n  kubectl portcullis status --all-namespaces -o json",
+		RunE:    c.run(func(ctx context.Context, args []string) (int, error) { return c.status(ctx, f, args) }),
+	}
+	c.addOutputFlag(cmd, outputText, outputJSON)
+	flags := cmd.Flags()
+	flags.BoolVarP(&f.watch, "watch", "w", false, "print the status again whenever it changes")
+	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "show the instances of all namespaces")
+	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the instances (default: that of the context)")
+	flags.StringVar(&f.Kubeconfig, "kubeconfig", "", "kubeconfig `FILE` (default: $KUBECONFIG, then ~/.kube/config)")
+	flags.StringVar(&f.Context, "context", "", "`NAME` of the kubeconfig context")
+	flags.StringVar(&f.Cluster, "cluster", "", "`NAME` of the kubeconfig cluster")
+	flags.StringVar(&f.User, "user", "", "`NAME` of the kubeconfig user")
+	flags.StringVarP(&f.Server, "server", "s", "", "`URL` of the API server")
+	flags.StringVar(&f.TLSServerName, "tls-server-name", "", "`NAME` to verify the server's certificate for")
+	flags.StringVar(&f.CertificateAuthority, "certificate-authority", "", "`FILE` with the CA of the server's certificate")
+	flags.BoolVar(&f.InsecureSkipTLSVerify, "insecure-skip-tls-verify", false, "do not verify the server's certificate")
+	flags.StringVar(&f.Token, "token", "", "bearer `TOKEN` for the API server")
+	flags.StringVar(&f.ClientCertificate, "client-certificate", "", "`FILE` with a client certificate")
+	flags.StringVar(&f.ClientKey, "client-key", "", "`FILE` with its key")
+	flags.StringVar(&f.As, "as", "", "`USER` to impersonate")
+	flags.StringVar(&f.AsUID, "as-uid", "", "`UID` to impersonate")
+	flags.StringArrayVar(&f.AsGroups, "as-group", nil, "`GROUP` to impersonate; can be repeated")
+	flags.StringVar(&f.RequestTimeout, "request-timeout", "30s", "`DURATION` to wait for each answer; 0 waits without limit")
+	return cmd
+}
+
+func (c *command) status(ctx context.Context, f statusFlags, args []string) (int, error) {
+	if c.Connect == nil {
+		return ExitFailure, errors.New("this program cannot reach a cluster")
+	}
+	cluster, err := c.Connect(f.ClusterFlags)
+	if err != nil {
+		return ExitFailure, err
+	}
+	query, where := status.Query{KubectlFlags: f.forKubectl()}, "in any namespace"
+	if !f.allNamespaces {
+		query.Namespace, where = cluster.Namespace(), fmt.Sprintf("in namespace %q; use --namespace or --all-namespaces", cluster.Namespace())
+	}
+	if len(args) > 0 {
+		query.Name = strings.TrimPrefix(args[0], "gitlabcore/")
+	}
+	read, err := status.Read(ctx, cluster, query)
+	switch {
+	case err != nil:
+		return ExitFailure, err
+	case len(read.Instances) == 0 && query.Name != "":
+		return ExitFailure, fmt.Errorf("GitLabCore %q not found %s", query.Name, where)
+	case len(read.Instances) == 0:
+		c.logf("no GitLabCore found %s", where)
+	}
+	if err := c.printStatus(read, f.watch); err != nil {
+		return ExitFailure, err
+	}
+	if f.watch {
+		return ExitOK, c.watchStatus(ctx, cluster, query, read)
+	}
+	if len(read.Unread) > 0 {
+		return ExitFailure, nil
+	}
+	return ExitOK, nil
+}
+
+// watchStatus runs until ctx ends. An upgrade can outlast a connection, so a failed read is reported and tried again.
+func (c *command) watchStatus(ctx context.Context, cluster Cluster, query status.Query, last status.Report) error {
+	failing, redraws := false, c.StdoutTerminal && c.output == outputText
+	for {
+		resource, options := query.GitLabCores()
+		options.ResourceVersion = last.ResourceVersion
+		waiting, stop := context.WithTimeout(ctx, statusRefresh)
+		cluster.WaitForChange(waiting, resource, query.Namespace, options)
+		stop()
+		select {
+		case <-ctx.Done():
+		case <-time.After(statusPause):
+		}
+		read, err := status.Read(ctx, cluster, query)
+		select {
+		case <-ctx.Done():
+			return nil
+		default:
+		}
+		if err != nil {
+			if !failing {
+				c.logf("%v; trying again", err)
+			}
+			failing = true
+			continue
+		}
+		last.ResourceVersion = read.ResourceVersion
+		if failing || redraws || !reflect.DeepEqual(last, read) {
+			if err := c.printStatus(read, true); err != nil {
+				return err
+			}
+		}
+		failing, last = false, read
+	}
+}
+
+// clearScreen moves the cursor of a terminal home and erases what follows.
+const clearScreen = "\x1b[H\x1b[J"
+
+func (c *command) printStatus(read status.Report, watching bool) error {
+	var out bytes.Buffer
+	if c.output == outputJSON {
+		encoder := json.NewEncoder(&out)
+		encoder.SetIndent("", "  ")
+		encoder.SetEscapeHTML(false)
+		if err := encoder.Encode(read); err != nil {
+			return fmt.Errorf("write the status: %w", err)
+		}
+	} else {
+		now := c.Now()
+		if watching && c.StdoutTerminal {
+			out.WriteString(clearScreen)
+		}
+		if watching {
+			fmt.Fprintf(&out, "--- %s\n", now.Format(time.DateTime))
+		}
+		if watching && len(read.Instances) == 0 {
+			out.WriteString("No GitLabCore found.\n")
+		}
+		out.WriteString(report.Plain(read.Text(now)))
+	}
+	_, err := out.WriteTo(c.Stdout)
+	if buffered, ok := c.Stdout.(interface{ Flush() error }); ok && err == nil {
+		err = buffered.Flush()
+	}
+	if err != nil {
+		return fmt.Errorf("write the status: %w", err)
+	}
+	return nil
+}
+
+var shellWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+
+// forKubectl returns the flags that choose the cluster, for the commands that status suggests. Credentials are left out.
+func (f ClusterFlags) forKubectl() []string {
+	var out []string
+	for _, flag := range [][2]string{{"kubeconfig", f.Kubeconfig}, {"context", f.Context}, {"cluster", f.Cluster}, {"user", f.User}, {"server", f.Server}} {
+		name, value := flag[0], finding.WithoutCredentials(flag[1])
+		if value == "" {
+			continue
+		}
+		if !shellWord.MatchString(value) {
+			value = "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+		}
+		out = append(out, "--"+name, value)
+	}
+	return out
+}
