@@ -165,7 +165,12 @@ func (b *bridge) register(mgr manager.Manager) (map[string]webhooks.Reviewer, er
 	if b.options.WebhooksOnly {
 		return reviewers, nil
 	}
-	if err := b.registerGitLabSecrets(mgr); err != nil {
+	// The manager's own cache cannot tell when any Secret came, changed or went: it sees only those labelled as sources of values.
+	names, err := b.addCache(mgr, "Secret names", cache.Options{DefaultTransform: identityOnly})
+	if err != nil {
+		return nil, err
+	}
+	if err := b.registerGitLabSecrets(mgr, names); err != nil {
 		return nil, err
 	}
 	if err := exportGitLabState(mgr); err != nil {
@@ -174,8 +179,8 @@ func (b *bridge) register(mgr manager.Manager) (map[string]webhooks.Reviewer, er
 	pulling := *cluster
 	pulling.Charts = b.shelf.ForReconciles()
 	return reviewers, b.registerReleases(mgr, b.reviewer(facts.WithSecrets{
-		Cluster: &pulling, Secrets: mgr.GetAPIReader(), Seen: &facts.Seen{Now: b.options.Now},
-	}))
+		Cluster: &pulling, Secrets: mgr.GetAPIReader(), Seen: &facts.Seen{Now: b.options.Now, SecretVersions: names},
+	}), names)
 }
 
 // cluster is what the webhooks know of the cluster: no Secret of it.

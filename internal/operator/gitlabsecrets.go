@@ -17,15 +17,10 @@ import (
 )
 
 // registerGitLabSecrets adds the GitLabSecrets reconciler. It reads Secrets from the API server and never from a cache.
-func (b *bridge) registerGitLabSecrets(mgr manager.Manager) error {
+func (b *bridge) registerGitLabSecrets(mgr manager.Manager, names cache.Cache) error {
 	live, err := client.New(mgr.GetConfig(), client.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
 	if err != nil {
 		return fmt.Errorf("build a client without a cache: %w", err)
-	}
-	// The manager's own cache cannot tell when any Secret came, changed or went: it sees only those labelled as sources of values.
-	names, err := b.addCache(mgr, "Secret names", cache.Options{DefaultTransform: identityOnly})
-	if err != nil {
-		return err
 	}
 	keys := gitlabsecrets.NewKeyGenerator(runtime.GOMAXPROCS(0), rand.Reader, b.options.Now)
 	keys.Command = b.options.KeyCommand

@@ -24,7 +24,7 @@ import (
 
 // registerReleases adds the reconcilers of the chart-backed kinds: one line each. They share the client that reads and
 // writes without a cache and the cache their drift watches read from.
-func (b *bridge) registerReleases(mgr manager.Manager, reviewer *admit.Reviewer) error {
+func (b *bridge) registerReleases(mgr manager.Manager, reviewer *admit.Reviewer, secretVersions client.Reader) error {
 	// A reconcile needs the whole release, and has the time that a request to the webhook has not.
 	renderer, unhurried := b.pool.ForReconciles(), *reviewer
 	unhurried.Tools.Renderer = renderer
@@ -34,6 +34,7 @@ func (b *bridge) registerReleases(mgr manager.Manager, reviewer *admit.Reviewer)
 	}
 	engine := func(fieldManager, name string) *release.Engine {
 		e := shared
+		e.SecretVersions = secretVersions
 		e.Manager, e.Renderer, e.Memory, e.Events = fieldManager, renderer, release.NewMemory(), mgr.GetEventRecorder(name)
 		return &e
 	}

@@ -5,6 +5,7 @@
 package siphon
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -79,7 +80,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
 	p := &pass{siphon: siphon, next: *siphon.Status.DeepCopy(), Pass: r.Engine.Begin(owner, siphon, r.Now())}
-	p.Workloads = pipeline(siphon)
+	p.Workloads, p.OnSecretChange = pipeline(siphon), cmp.Or(siphon.Spec.OnSecretChange, v2alpha1.SecretChangeReport)
 	r.Engine.Announce(ctx, p.Pass, r.Cached)
 	return r.report(ctx, p, r.perform(ctx, p))
 }

@@ -27,7 +27,7 @@ func (c *Cluster) Exists(ctx context.Context, namespace string, o plan.NamedObje
 
 // Exists looks for an object, and for the key of a Secret, by their metadata.
 func (c WithSecrets) Exists(ctx context.Context, namespace string, o plan.NamedObject) plan.Presence {
-	if c.Seen.recently(o) {
+	if c.Seen.recently(ctx, o) {
 		return plan.Present
 	}
 	presence, metadata := c.exists(ctx, namespace, o, func(ctx context.Context, key client.ObjectKey, into *metav1.PartialObjectMetadata) error {
@@ -37,7 +37,7 @@ func (c WithSecrets) Exists(ctx context.Context, namespace string, o plan.NamedO
 		return plan.WithoutKey
 	}
 	if presence == plan.Present {
-		c.Seen.add(o)
+		c.Seen.add(o, metadata.ResourceVersion)
 	}
 	return presence
 }
@@ -99,34 +99,54 @@ const (
 	seenFor = 5 * time.Minute
 	// maxSeen bounds the memory.
 	maxSeen = 10000
+	// cacheTimeout bounds a look into a cache that is still being filled.
+	cacheTimeout = 2 * time.Second
 )
 
 // Seen remembers for a while which named objects exist. What is missing is asked for each time.
 type Seen struct {
 	// Now is the clock.
 	Now func() time.Time
+	// SecretVersions reads the resource versions of all Secrets from a cache. A Secret counts only while it is unchanged there.
+	SecretVersions client.Reader
 
 	mu    sync.Mutex
-	until map[plan.NamedObject]time.Time
+	known map[plan.NamedObject]sighting
 }
 
-func (s *Seen) recently(o plan.NamedObject) bool {
+type sighting struct {
+	until           time.Time
+	resourceVersion string
+}
+
+func (s *Seen) recently(ctx context.Context, o plan.NamedObject) bool {
 	if s == nil {
 		return false
 	}
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.Now().Before(s.until[o])
+	last := s.known[o]
+	s.mu.Unlock()
+	if recent := s.Now().Before(last.until); !recent || o.Kind != plan.KindSecret {
+		return recent
+	}
+	if s.SecretVersions == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, cacheTimeout)
+	defer cancel()
+	cached := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: o.APIVersion, Kind: o.Kind}}
+	err := s.SecretVersions.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, cached)
+	return err == nil && cached.ResourceVersion == last.resourceVersion
 }
 
-func (s *Seen) add(o plan.NamedObject) {
+func (s *Seen) add(o plan.NamedObject, resourceVersion string) {
 	if s == nil {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.until == nil || len(s.until) >= maxSeen {
-		s.until = map[plan.NamedObject]time.Time{}
+	if s.known == nil || len(s.known) >= maxSeen {
+		s.known = map[plan.NamedObject]sighting{}
 	}
-	s.until[o] = s.Now().Add(seenFor)
+	s.known[o] = sighting{until: s.Now().Add(seenFor), resourceVersion: resourceVersion}
 }

@@ -230,7 +230,7 @@ func (e *Engine) prune(ctx context.Context, p *Pass, rendered render.Result, cha
 	if p.Partial {
 		return false
 	}
-	keep := append(changes.Refs(), p.Keep...)
+	keep := slices.Concat(changes.Refs(), p.Keep, p.Retain)
 	for _, h := range rendered.Hooks {
 		ref := object.RefOf(h.Object)
 		if ref.Namespace == "" {
@@ -304,6 +304,9 @@ func (e *Engine) checkWorkloads(ctx context.Context, p *Pass, applied []object.R
 	}
 	if p.Workloads != nil {
 		applied = p.Workloads
+	}
+	if err := e.protectClaims(ctx, p); err != nil {
+		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next pass")
 	}
 	p.rollout = e.CheckWorkloads(ctx, p.Object.GetUID(), applied)
 	return p.rollout.Available

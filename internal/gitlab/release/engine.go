@@ -41,6 +41,8 @@ type Engine struct {
 	Memory *Memory
 	// Metadata reads the metadata of applied objects from the drift cache; nil makes every pass a full one.
 	Metadata client.Reader
+	// SecretVersions reads the resource versions of all Secrets from a cache; nil asks Client.
+	SecretVersions client.Reader
 	// Drift watches what was applied; nil watches nothing.
 	Drift *Drift
 	// Events tells people what happened.

@@ -3,8 +3,15 @@ package release
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
+
+// Pods returns the pods of a live workload, none where they cannot be read.
+func (e *Engine) Pods(ctx context.Context, workload *unstructured.Unstructured) []corev1.Pod {
+	pods, _ := podsOf(ctx, e.Client, workload)
+	return pods
+}
 
 // JobActivity is what the pods of an unfinished Job show.
 type JobActivity struct {

@@ -56,6 +56,10 @@ type remembered struct {
 	contested map[object.Ref]time.Time
 	// ready holds the resource versions of the workloads when they were last seen rolled out.
 	ready map[object.Ref]string
+	// secrets holds the resource versions of the Secrets that the pods were last seen up to date with.
+	secrets map[string]string
+	// claims are the name prefixes of the claims that need protection from Argo CD.
+	claims []string
 }
 
 // NewMemory returns an empty memory.
@@ -89,7 +93,7 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	same := before != nil && before.digest == a.Digest
 	next := &remembered{
 		digest: a.Digest, at: a.At, settled: !a.Outcome.Stops() && !a.More, prints: map[object.Ref]string{}, workloads: Workloads(a.Changes), excluded: excluded(a.Changes),
-		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{},
+		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes),
 	}
 	if a.Outcome.Stops() {
 		next.failed, next.failures = a.Outcome, 1

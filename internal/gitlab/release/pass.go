@@ -63,10 +63,14 @@ type Pass struct {
 	Pick func([]*unstructured.Unstructured) []*unstructured.Unstructured
 	// Keep are objects of the release that are not pruned although Pick does not return them.
 	Keep []object.Ref
+	// Retain are not pruned either, and unlike Keep leave nothing for the next pass to do.
+	Retain []object.Ref
 	// BeforeApply runs after the hooks and before the first object is applied; it may be nil.
 	BeforeApply func(context.Context) error
 	// Suspended says that the pass only reports.
 	Suspended bool
+	// OnSecretChange is empty for a kind that reads no Secret.
+	OnSecretChange v2alpha1.SecretChangePolicy
 	// Part tells passes apart whose choices differ.
 	Part string
 	// GitLabVersion is what status.gitlabVersion says; without it, what the chart deploys.

@@ -56,10 +56,12 @@ func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outco
 	}
 	status := p.status(o, available, r)
 	status.Conditions = e.withAdoption(ctx, p, status.Conditions)
+	status.Conditions = e.withRotation(ctx, p, o, status.Conditions)
 	*after.GetReleaseStatus() = status
 	reported, result, err = reconciler.Report(ctx, e.Client, p.Object, after, p.withoutSecrets(o), p.pauseAfter(o))
 	if reported {
 		e.sendEvents(p, after)
+		e.sendRotationEvent(p, after, status.Conditions)
 	} else {
 		// What this pass applied is on no record: a next pass with nothing to do would leave it so.
 		e.Memory.ForceFullPass(p.Object.GetUID())

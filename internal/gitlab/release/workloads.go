@@ -144,7 +144,12 @@ func (e *Engine) checkJob(ctx context.Context, live *unstructured.Unstructured) 
 // JobFailure says why a Job failed for good, and how it runs again.
 func (e *Engine) JobFailure(ctx context.Context, live *unstructured.Unstructured) string {
 	_, message := readiness.CheckJob(live)
-	return fmt.Sprintf("%s. To run it again: kubectl delete job -n %s %s", readiness.Explain(message, Cause(ctx, e.Client, live)), live.GetNamespace(), live.GetName())
+	if last := readiness.LastFailure(e.Pods(ctx, live)); last != "" {
+		message += last
+	} else {
+		message = readiness.Explain(message, Cause(ctx, e.Client, live))
+	}
+	return fmt.Sprintf("%s. To run it again: kubectl delete job -n %s %s", message, live.GetNamespace(), live.GetName())
 }
 
 // JobProgress says how far a running Job is, and whether it failed before and is being tried again.

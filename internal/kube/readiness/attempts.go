@@ -2,6 +2,7 @@ package readiness
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -15,12 +16,10 @@ const defaultBackoffLimit = 6
 func Attempts(job *unstructured.Unstructured, pods []corev1.Pod) string {
 	limit := number(job, defaultBackoffLimit, "spec", "backoffLimit")
 	failed, restarts := number(job, 0, "status", "failed"), int64(0)
-	last := lastFailure{}
 	for i := range pods {
 		for _, list := range [][]corev1.ContainerStatus{pods[i].Status.InitContainerStatuses, pods[i].Status.ContainerStatuses} {
 			for _, s := range list {
 				restarts += int64(s.RestartCount)
-				last.consider(&pods[i], s)
 			}
 		}
 	}
@@ -31,7 +30,19 @@ func Attempts(job *unstructured.Unstructured, pods []corev1.Pod) string {
 	if failed*limit > restarts*(limit+1) || restarts == 0 {
 		what, count, of = "failed pods", failed, limit+1
 	}
-	return fmt.Sprintf("%d of %d %s, %d left%s", count, of, what, max(of-count, 0), last)
+	return fmt.Sprintf("%d of %d %s, %d left%s", count, of, what, max(of-count, 0), LastFailure(pods))
+}
+
+// LastFailure continues a sentence with the exit code of the container that failed last and the command that prints its log. It is
+// empty where none failed.
+func LastFailure(pods []corev1.Pod) string {
+	last := lastFailure{}
+	for i := range pods {
+		for _, s := range slices.Concat(pods[i].Status.InitContainerStatuses, pods[i].Status.ContainerStatuses) {
+			last.consider(&pods[i], s)
+		}
+	}
+	return last.String()
 }
 
 // lastFailure is the newest end of a container with an error.
