@@ -128,7 +128,7 @@ func reports(ctx context.Context, ns, conditionType, reason string) *v2alpha1.Gi
 	return core
 }
 
-// secretDigests identifies the value of every key of every Secret but Helm's own.
+// secretDigests identifies the value of every key of every Secret but the records of Helm and of the operator.
 func secretDigests(ctx context.Context, ns string) map[string]string {
 	GinkgoHelper()
 	var list corev1.SecretList
@@ -136,7 +136,7 @@ func secretDigests(ctx context.Context, ns string) map[string]string {
 	out := map[string]string{}
 	for _, s := range list.Items {
 		for key, value := range s.Data {
-			if s.Labels["owner"] != "helm" {
+			if s.Labels["owner"] != "helm" && s.Labels["operator.gitlab.com/record-of"] == "" {
 				out[s.Name+"/"+key] = fmt.Sprintf("%x", sha256.Sum256(value))
 			}
 		}
@@ -199,6 +199,7 @@ var _ = Describe("An instance that Helm installed", func() {
 		Expect(cluster.Create(ctx, &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "instance-gitlab-initial-root-password"}, StringData: map[string]string{"password": "from-the-job"},
 		})).To(Succeed())
+		serverSecrets(ctx, ns)
 		secrets, templates := secretDigests(ctx, ns), podTemplates(ctx, ns)
 
 		By("importing and adopting it")
@@ -218,6 +219,10 @@ var _ = Describe("An instance that Helm installed", func() {
 		seen := watchJobs(ctx, ns)
 		Expect(patchSpec(ctx, ns, `{"version":{"version":"`+last+`"},"chart":{"values":{"global":{"extraEnv":null},
 			"gitlab":{"migrations":{"podAnnotations":{"portcullis.dev/simulate":"image"}}}}}}`)).Should(Succeed())
+		reports(ctx, ns, v2alpha1.ConditionUpgradeable, v2alpha1.ReasonPreflightFailed)
+		Expect(podTemplates(ctx, ns)).To(BeComparableTo(templates))
+		Expect(patchSpec(ctx, ns, `{"version":{"version":"`+first+`"}}`, client.DryRunAll)).To(Succeed())
+		Expect(patchSpec(ctx, ns, `{"upgrade":{"skipPreflight":true}}`)).To(Succeed())
 		core := reports(ctx, ns, v2alpha1.ConditionProgressing, string(v2alpha1.UpgradePreMigrations))
 		Expect(fmt.Sprint(podTemplates(ctx, ns))).NotTo(ContainSubstring("FROM_HELM"))
 		refusesUpdate(first)

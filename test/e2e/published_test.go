@@ -41,6 +41,7 @@ var _ = Describe("The published charts of GitLab", func() {
 		running := manager("HELM_CHARTS=" + folder)
 		DeferCleanup(func() { kill(running) })
 		ns := namespace(ctx)
+		serverSecrets(ctx, ns)
 		core := instance(ns)
 		core.Spec.Version.Version, core.Spec.Chart.Values = first, build.Values(publishedValues)
 		Expect(cluster.Create(ctx, core)).To(Succeed())

@@ -16,6 +16,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -66,7 +67,7 @@ const backupStorage = `{"backups":{"objectStorage":{"config":{"secret":"storage"
 func change(ctx context.Context, namespace, version string, podAnnotations map[string]string) {
 	GinkgoHelper()
 	values, err := json.Marshal(map[string]any{"gitlab": map[string]any{
-		"gitaly": map[string]any{"persistence": map[string]any{"enabled": false}}, "migrations": map[string]any{"podAnnotations": podAnnotations},
+		"gitaly": map[string]any{"persistence": map[string]any{"enabled": false}}, "migrations": map[string]any{"podAnnotations": podAnnotations, "backoffLimit": 1},
 		"toolbox": json.RawMessage(backupStorage),
 	}})
 	Expect(err).NotTo(HaveOccurred())
@@ -76,6 +77,7 @@ func change(ctx context.Context, namespace, version string, podAnnotations map[s
 			return err
 		}
 		core.Spec.Version.Version, core.Spec.Chart.Values = version, build.Values(string(values))
+		core.Spec.Upgrade = &v2alpha1.Upgrade{SkipPreflight: podAnnotations[simulated] == "fail"} // Its pod would fail as well.
 		return cluster.Update(ctx, core)
 	}).WithTimeout(10 * time.Second).Should(Succeed())
 }
@@ -89,10 +91,21 @@ func at(ctx context.Context, namespace string) (place, runs string) {
 	return core.Status.Upgrade.Version + " " + string(core.Status.Upgrade.Step), core.Status.Version
 }
 
+// serverSecrets creates the Secrets that an instance names, which an upgrade waits for.
+func serverSecrets(ctx context.Context, namespace string) {
+	GinkgoHelper()
+	for _, name := range []string{"postgresql", "redis", "storage"} {
+		Expect(cluster.Create(ctx, &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}, StringData: map[string]string{"password": "for-a-test", "connection": "provider: AWS"},
+		})).To(Succeed())
+	}
+}
+
 // old is an instance of an earlier version that runs.
 func old(ctx context.Context, version string) string {
 	GinkgoHelper()
 	ns := namespace(ctx)
+	serverSecrets(ctx, ns)
 	core := instance(ns)
 	core.Spec.Version.Version = version
 	core.Spec.Chart.Values = build.Values(`{"gitlab":{"gitaly":{"persistence":{"enabled":false}},"toolbox":` + backupStorage + `}}`)
@@ -157,16 +170,11 @@ var _ = Describe("Migrations that fail", func() {
 		ns := old(ctx, "10.4.1")
 		change(ctx, ns, "10.5.0", map[string]string{"portcullis.dev/simulate": "fail"})
 		progressing(ctx, ns, "RetryingPreMigrations")
-		By("letting the pod go on after its first failures")
+		Expect(progressing(ctx, ns, v2alpha1.ReasonMigrationsFailed)).To(And(ContainSubstring("BackoffLimitExceeded"), ContainSubstring("kubectl delete job"),
+			ContainSubstring("exit code 1"), ContainSubstring("kubectl logs")))
 		var pods corev1.PodList
 		Expect(cluster.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{"app": "migrations"})).To(Succeed())
-		for _, pod := range pods.Items {
-			if pod.Status.Phase != corev1.PodSucceeded {
-				Expect(cluster.Patch(ctx, &pod, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"portcullis.dev/simulate":null}}}`)))).To(Succeed())
-			}
-		}
-		By("letting the Job of the next step fail for good")
-		Expect(progressing(ctx, ns, v2alpha1.ReasonMigrationsFailed)).To(And(ContainSubstring("BackoffLimitExceeded"), ContainSubstring("kubectl delete job")))
+		Expect(pods.Items).To(ContainElement(HaveField("Status.Phase", corev1.PodFailed)), "its log can be read")
 		change(ctx, ns, "10.5.0", nil)
 		Expect(ready(ctx, ns).Status.Version).To(Equal("10.5.0"))
 	}, NodeTimeout(10*time.Minute))

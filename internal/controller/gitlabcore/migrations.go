@@ -40,9 +40,14 @@ func (r *Reconciler) list(ctx context.Context, p *pass, kind schema.GroupVersion
 func (r *Reconciler) migrationJobs(ctx context.Context, p *pass) ([]*unstructured.Unstructured, error) {
 	jobs, err := r.list(ctx, p, batchv1.SchemeGroupVersion.WithKind("JobList"), nil)
 	return slices.DeleteFunc(jobs, func(job *unstructured.Unstructured) bool {
-		of, _ := object.ReleaseOf(job)
-		return !upgrade.Migrates(job) || of != p.Owner.Release && !apply.HelmOwns(p.Owner.Release, job)
+		return !upgrade.Migrates(job) || !p.ofInstance(job)
 	}), err
+}
+
+// ofInstance reports whether a live object belongs to the release, under this operator or under Helm.
+func (p *pass) ofInstance(live *unstructured.Unstructured) bool {
+	of, _ := object.ReleaseOf(live)
+	return of == p.Owner.Release || apply.HelmOwns(p.Owner.Release, live)
 }
 
 // clearJobs deletes the unfinished migrations Jobs that are obsolete, and returns the other unfinished ones. Helm's are never
@@ -124,15 +129,37 @@ func (r *Reconciler) holdMigrations(ctx context.Context, p *pass, rendering rele
 	if wanted == nil || p.core.Status.RanVersion() == "" {
 		return outcome.Continue{}
 	}
+	if done, o := r.replacingJob(ctx, p, wanted); o.Stops() {
+		return o
+	} else if done != nil {
+		p.Retain, p.Pick = append(p.Retain, object.RefOf(done)), atRestWithout(wanted)
+		return o
+	}
 	working, o := r.workingJobs(ctx, p)
 	working = slices.DeleteFunc(working, func(job *unstructured.Unstructured) bool {
 		return job.GetName() == wanted.GetName() || upgrade.WaitsForBatched(job)
 	})
 	if len(working) > 0 {
 		p.Keep = append(release.RefsOf(working), object.RefOf(wanted))
-		p.Pick = func(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
-			return slices.DeleteFunc(upgrade.AtRest(objects), func(u *unstructured.Unstructured) bool { return object.RefOf(u) == object.RefOf(wanted) })
-		}
+		p.Pick = atRestWithout(wanted)
 	}
 	return o
+}
+
+// replacingJob returns the Job of the last upgrade if it has done the work of the chart's migrations Job.
+func (r *Reconciler) replacingJob(ctx context.Context, p *pass, wanted *unstructured.Unstructured) (*unstructured.Unstructured, outcome.Outcome) {
+	jobs, err := r.migrationJobs(ctx, p)
+	if err != nil {
+		return nil, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+	if at := slices.IndexFunc(jobs, func(job *unstructured.Unstructured) bool { return upgrade.Replaces(job, wanted) }); at >= 0 {
+		return jobs[at], outcome.Continue{}
+	}
+	return nil, outcome.Continue{}
+}
+
+func atRestWithout(job *unstructured.Unstructured) func([]*unstructured.Unstructured) []*unstructured.Unstructured {
+	return func(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
+		return slices.DeleteFunc(upgrade.AtRest(objects), func(u *unstructured.Unstructured) bool { return object.RefOf(u) == object.RefOf(job) })
+	}
 }

@@ -74,7 +74,7 @@ func (r *Reconciler) preflight(ctx context.Context, p *pass, in plan.Inputs) out
 			_, o = r.tryPlan(ctx, p, in.AtHop(hop))
 		}
 	}
-	if !o.Stops() && p.follows() && status.Upgrade == nil {
+	if !o.Stops() && p.follows() && !status.Upgrading() {
 		o = r.dryRun(ctx, p, in.AtHop(in.Path[0]))
 	}
 	if _, passing := o.(outcome.Wait); !passing {
@@ -92,7 +92,7 @@ func (r *Reconciler) tryPlan(ctx context.Context, p *pass, in plan.Inputs) (plan
 	if err == nil {
 		p.Secrets = review.Plan.Effective.Secrets()
 		var stops []finding.Code
-		if p.core.Status.Upgrade == nil { // No policy stops an upgrade under way.
+		if !p.core.Status.Upgrading() { // No policy stops an upgrade under way.
 			stops = p.CheckPolicies(review.Plan)
 		}
 		switch o := review.Outcome(true, stops...).(type) {

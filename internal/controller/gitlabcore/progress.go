@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 )
@@ -14,7 +15,11 @@ import (
 // hopBegan reports whether a first step of the hop was applied, in this pass or in an earlier one. Before come its hooks and its Secrets.
 func (p *pass) hopBegan() bool {
 	before := p.core.Status.Upgrade
-	return p.hop != nil && (p.Step >= release.Upgrading || before != nil && before.Version == p.hop.Version)
+	if p.hop == nil || p.Step >= release.Upgrading {
+		return p.hop != nil
+	}
+	// The floor is written ahead of the step, so it decides where the status still has one that prepares.
+	return before != nil && before.Version == p.hop.Version && (!before.Step.Prepares() || p.NewStatus.LastAttemptedVersion == p.hop.Version)
 }
 
 // recordedHop is what the status says of the upgrade.
@@ -22,10 +27,40 @@ func (p *pass) recordedHop() *v2alpha1.UpgradeStatus {
 	switch {
 	case p.NewStatus.Version == p.NewStatus.TargetVersion:
 		return nil
+	case p.waiting != nil:
+		return p.waiting
 	case p.hopBegan():
 		return p.hop
 	}
-	return p.core.Status.Upgrade
+	recorded := p.core.Status.Upgrade.DeepCopy()
+	if recorded != nil && recorded.NextWindow != nil && !recorded.NextWindow.After(p.Now) {
+		recorded.NextWindow = nil
+	}
+	return recorded
+}
+
+// planHistory notes the hops to come. Those of the last upgrade stay until another one starts.
+func (p *pass) planHistory(path []plan.Hop) {
+	p.path = nil
+	for _, hop := range path {
+		p.path = append(p.path, hop.Version)
+	}
+	if p.core.Status.Upgrade == nil && len(path) > 0 {
+		p.history = nil
+	}
+	p.history = p.history.Planned(p.core.Status.Version, p.path)
+}
+
+// recordedHistory is status.upgradeHops, given status.upgrade.
+func (p *pass) recordedHistory(now *v2alpha1.UpgradeStatus) []v2alpha1.UpgradeHop {
+	if now == nil && p.stored.Status.Upgrade == nil && len(p.path) > 0 && p.NewStatus.Version == p.OldStatus.Version {
+		return p.stored.Status.UpgradeHops // The upgrade has not started.
+	}
+	if now != nil && now.Version != p.NewStatus.Version && (p.waiting != nil || !now.Step.Prepares()) {
+		p.history.Enter(now.Version, now.Step, now.StepStartedAt.Time)
+	}
+	p.history.Finish(p.NewStatus.Version, p.Now)
+	return p.history
 }
 
 // progress says whether the instance is on its way from the version that runs to another one: which hop of how many, which step
@@ -38,6 +73,8 @@ func (p *pass) progress() metav1.Condition {
 	}
 	switch {
 	case applied == target:
+	case p.waiting != nil:
+		c = p.waitingProgress()
 	case !p.hopBegan() || p.hop.Version == applied:
 		c.Status, c.Reason = metav1.ConditionTrue, v2alpha1.ReasonProgressing
 		c.Message = fmt.Sprintf("chart %s is applied, upgrading to %s", applied, target)

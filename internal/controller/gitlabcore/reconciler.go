@@ -7,9 +7,12 @@
 //	   │no                                                                         ▼
 //	   └► plan ► prepare (record kinds) ► Secrets ► apply (hooks, objects, prune) ► check workloads ► report
 //	                                         └► on the way to another version: one step of the upgrade ► report
+//
+// Before a hop of an upgrade begins, its window, preflight and backup come between gather and the rest.
 package gitlabcore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -22,6 +25,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -58,6 +62,14 @@ type pass struct {
 	rejected string
 	// hop is the part of an upgrade that the pass is about, nil where the target is applied.
 	hop *v2alpha1.UpgradeStatus
+	// path are the chart versions from the applied one to the target, and history has the times of their steps.
+	path    []string
+	history upgrade.History
+	// waiting is the hop that may not begin yet, and held what it waits for; both are nil otherwise.
+	waiting *v2alpha1.UpgradeStatus
+	held    outcome.Outcome
+	// notices are sent as events once the status is written.
+	notices []notice
 	// retrying says that the Job of its step failed and is tried again.
 	retrying bool
 	// recovered says that core has a version that was found in the namespace and is not in the stored status yet.
@@ -88,7 +100,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if again, err := reconciler.EnsureFinalizer(ctx, r.Engine.Client, core, v2alpha1.FinalizerGitLabCore); again || err != nil {
 		return ctrl.Result{RequeueAfter: reconciler.FirstRetry}, err
 	}
-	p := &pass{core: core, stored: core, hop: core.Status.Upgrade, Pass: r.Engine.Begin(owner, core, r.Now())}
+	p := &pass{core: core, stored: core, hop: core.Status.BegunHop(), history: core.Status.DeepCopy().UpgradeHops, Pass: r.Engine.Begin(owner, core, r.Now())}
+	p.OnSecretChange = cmp.Or(core.Spec.OnSecretChange, v2alpha1.SecretChangeReport)
 	p.BeforeApply = func(ctx context.Context) error { return r.saveAttempt(ctx, p) }
 	if p.Requested() {
 		r.Preflights.forget(core.UID)
@@ -108,6 +121,11 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	in, o := r.gather(ctx, p)
 	if o.Stops() {
 		return o
+	}
+	if p.mayWait() {
+		if in, o = r.prepareHop(ctx, p, in); o.Stops() {
+			return o
+		}
 	}
 	if rest, unchanged := r.Engine.Unchanged(ctx, p.Pass, in); unchanged && !p.recovered {
 		if o = r.secretsReady(ctx, p); o.Stops() {

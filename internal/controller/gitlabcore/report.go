@@ -19,13 +19,18 @@ import (
 func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ctrl.Result, error) {
 	if p.recovered {
 		// Nothing was applied, so the resource takes on no version: deleting the record is still enough to start afresh.
-		p.core, p.hop = p.stored, p.stored.Status.Upgrade
+		p.core, p.hop = p.stored, p.stored.Status.BegunHop()
 	}
 	after := p.core.DeepCopy()
 	after.Status.Upgrade, after.Status.RejectedVersion = p.recordedHop(), p.rejected
+	after.Status.UpgradeHops = p.recordedHistory(after.Status.Upgrade)
 	reported, result, err := r.Engine.Report(ctx, p.Pass, after, o, p.says(o))
 	if reported {
 		r.sendEvents(p, after)
+		r.sendPreparationEvents(p, after)
+	}
+	if p.waiting != nil {
+		result.RequeueAfter = min(result.RequeueAfter, reconciler.Interval) // A failed preflight is tried again.
 	}
 	if reported && (p.recordRead || p.Suspended) {
 		if unsaved := r.saveRecord(ctx, after); unsaved != nil && err == nil {
@@ -72,12 +77,12 @@ func (p *pass) rejects() bool {
 	return ok && refused.Reason == v2alpha1.ReasonPreflightRejected
 }
 
-// keepsUp reports whether a running instance is as it should be although it cannot go on: the newer version it follows is rejected, or the
-// repository does not answer. Neither is a fault of what runs.
+// keepsUp reports whether a running instance is as it should be although it cannot go on: the newer version it follows is rejected or
+// waits, or the repository does not answer. None is a fault of what runs.
 func (p *pass) keepsUp() bool {
 	wait, waits := p.upgradeable.(outcome.Wait)
 	unreachable := waits && wait.Reason == v2alpha1.ReasonRepositoryUnreachable
-	return p.follows() && (p.rejects() || unreachable && p.core.Status.RanVersion() != "")
+	return p.follows() && (p.rejects() || p.waiting != nil || unreachable && p.core.Status.RanVersion() != "")
 }
 
 // sendEvents sends the events of a pass: each once, when what it tells of begins.
@@ -86,7 +91,7 @@ func (r *Reconciler) sendEvents(p *pass, after *v2alpha1.GitLabCore) {
 		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventTargetVersionChanged, "Resolve",
 			"the target version changed from %s to %s", from, to)
 	}
-	if before, now := p.core.Status.Upgrade, after.Status.Upgrade; now != nil && (before == nil || before.Version != now.Version) {
+	if before, now := p.core.Status.BegunHop(), after.Status.BegunHop(); now != nil && (before == nil || before.Version != now.Version) {
 		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeStarted, "Upgrade",
 			"upgrading %s, hop %d of %d", fromTo(p.OldStatus.Version, now.Version), now.Hop, now.Hops)
 	}

@@ -65,7 +65,7 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 // kept is the version an instance goes on with that cannot go to the one it asks for: what ran, or, where it is not known what it
 // asks for, what it was on its way to.
 func (p *pass) kept(in plan.Inputs) string {
-	if in.VersionErr != nil && p.core.Status.Upgrade != nil {
+	if in.VersionErr != nil && p.core.Status.Upgrading() {
 		return p.core.Status.TargetVersion
 	}
 	return p.core.Status.RanVersion()

@@ -27,6 +27,7 @@ import (
 // that another process goes on from there.
 func (p *pass) beginHop(path []plan.Hop) {
 	p.Pick, p.hop = upgrade.AtRest, nil
+	p.planHistory(path)
 	if len(path) == 0 {
 		return
 	}
@@ -34,6 +35,8 @@ func (p *pass) beginHop(path []plan.Hop) {
 	p.hop = &v2alpha1.UpgradeStatus{Version: to, Hop: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(p.Now)}
 	switch {
 	case before == nil:
+	case before.Step.Prepares():
+		p.hop.Hop = before.Hop
 	case before.Version == to:
 		p.hop = before.DeepCopy()
 	case before.Version == p.core.Status.Version:

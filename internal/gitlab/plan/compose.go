@@ -58,6 +58,15 @@ func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 	return p, nil
 }
 
+// MergedDigest is the ValuesDigest of the plan that the inputs would give, empty where their values cannot be derived.
+func (in Inputs) MergedDigest() string {
+	layers, err := in.Resource.layers(in)
+	if err != nil {
+		return ""
+	}
+	return Plan{Inputs: in, Effective: values.Merge(layers...)}.ValuesDigest()
+}
+
 // Render renders the chart of a plan that was composed without, whatever its faults, and returns what the render shows:
 // an object that is stored with faults of old is judged by its templates all the same. Where there is no chart, or no
 // values for it, it shows nothing.

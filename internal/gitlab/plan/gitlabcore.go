@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
@@ -46,14 +47,15 @@ func (r gitlabCore) version() v2alpha1.VersionSpec   { return r.Spec.Version }
 func (r gitlabCore) spec() any                       { return r.Spec }
 func (gitlabCore) placeholders(Inputs) []placeholder { return nil }
 
-func (gitlabCore) check(e values.Effective, defaults func() map[string]any) []finding.Fault {
-	return append(rules.HostValues(e), rules.BundledServers(e, defaults)...)
+func (r gitlabCore) check(e values.Effective, defaults func() map[string]any) []finding.Fault {
+	return slices.Concat(rules.HostValues(e), rules.BundledServers(e, defaults), rules.BackupNeedsToolbox(r.Spec.Upgrade, e))
 }
 
 func (r gitlabCore) running() version.Running {
 	running := version.Running{Version: r.Status.RanVersion()}
 	initialized := apimeta.FindStatusCondition(r.Status.Conditions, v2alpha1.ConditionInitialized)
-	if r.Status.Upgrade != nil || initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets {
+	backsUp := r.Status.Upgrade != nil && r.Status.Upgrade.Step == v2alpha1.UpgradeBackup
+	if r.Status.Upgrading() || backsUp || initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets {
 		running.Target = r.Status.TargetVersion
 	}
 	return running
@@ -66,7 +68,7 @@ func (r gitlabCore) steps(target string, released []string) ([]string, error) {
 	if from == "" {
 		return nil, nil
 	}
-	hop := r.Status.Upgrade
+	hop := r.Status.BegunHop()
 	if hop != nil && (begun == "" || begun == from) {
 		begun = hop.Version
 	}

@@ -96,8 +96,8 @@ func (in Inputs) GitLabVersionFaults(migrated string) []finding.Fault {
 // ranGitLab returns the last GitLab version whose migrations may have started, nil where none is known.
 func ranGitLab(s *v2alpha1.GitLabCoreStatus, migrated string, pinned bool) *semver.Version {
 	begun := ""
-	if s.Upgrade != nil {
-		begun = s.Upgrade.GitLabVersion
+	if hop := s.BegunHop(); hop != nil {
+		begun = hop.GitLabVersion
 	}
 	if known := cmp.Or(migrated, begun, s.GitLabVersion); known != "" || !pinned {
 		return version.OfTag(known)
@@ -110,7 +110,7 @@ func ranGitLab(s *v2alpha1.GitLabCoreStatus, migrated string, pinned bool) *semv
 
 // resumesHop reports whether a hop is one that has begun and not ended.
 func resumesHop(s *v2alpha1.GitLabCoreStatus, hop Hop) bool {
-	return s.Upgrade != nil && s.Upgrade.GitLabVersion != "" && s.Upgrade.Version != s.Version && s.Upgrade.Version == hop.Version
+	return s.BegunHop() != nil && s.Upgrade.GitLabVersion != "" && s.Upgrade.Version != s.Version && s.Upgrade.Version == hop.Version
 }
 
 func (i image) fault(severity finding.Severity, code finding.Code, hop Hop, message, remedy string) finding.Fault {

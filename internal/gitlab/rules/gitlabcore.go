@@ -21,7 +21,7 @@ func CheckGitLabCore(fresh, old *v2alpha1.GitLabCore, target string) []finding.F
 	if target == "" && spec.Type == v2alpha1.VersionStatic {
 		target = spec.Version
 	}
-	faults := VersionIsNotSemantic(spec, target)
+	faults := append(VersionIsNotSemantic(spec, target), WindowIsInvalid(fresh.Spec.Upgrade)...)
 	resolved, err := semver.StrictNewVersion(target)
 	if err == nil {
 		faults = append(faults, NetworkingNeedsNewerChart(fresh.Spec.Networking, resolved)...)

@@ -35,8 +35,8 @@ type Attempt struct {
 // maxName is the longest name of a Job: its pods carry it in a label.
 const maxName = 63
 
-// Job returns the Job of a step that runs one, made of what the chart renders. The one of the migrations is the chart's own, so that
-// it is there already when the upgrade is over. It is nil where the chart renders none to make it of.
+// Job returns the Job of a step that runs one, made of what the chart renders. A copy of its migrations Job has a name of its own,
+// since the pod template of a Job is immutable. It is nil where the chart renders none to make it of.
 func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 	if p.Migrations == nil {
 		return nil
@@ -46,6 +46,8 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 	case v2alpha1.UpgradePreMigrations:
 		setEnv(job, "containers", containerMigrations, envSkipPost)
 		rename(job, a, "pre")
+	case v2alpha1.UpgradeMigrations:
+		rename(job, a, "all")
 	case v2alpha1.UpgradeBatchedMigrations:
 		if p.Batched != nil {
 			job = p.Batched.DeepCopy()
@@ -58,9 +60,13 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 		// The chart's deadline is meant for migrations; this wait may take days.
 		unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
 		rename(job, a, "bbm")
-	case v2alpha1.UpgradeMigrations, v2alpha1.UpgradeRollout, v2alpha1.UpgradeRestart:
+	case v2alpha1.UpgradeRollout, v2alpha1.UpgradeRestart, v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
 	}
+	keepFailedPods(job)
 	mark(job, a)
+	if a.Step == v2alpha1.UpgradeMigrations {
+		_ = unstructured.SetNestedField(job.Object, p.Migrations.GetName(), "metadata", "annotations", annotationReplaces)
+	}
 	return job
 }
 
@@ -186,7 +192,7 @@ func Migrates(job *unstructured.Unstructured) bool {
 // Interrupted reports whether a live Deployment or Job has a mark that only an unfinished upgrade leaves.
 func Interrupted(live *unstructured.Unstructured) bool {
 	if !slices.Contains(Components(), live.GetLabels()[labelComponent]) {
-		return live.GetLabels()[LabelStep] != ""
+		return live.GetLabels()[LabelStep] != "" && live.GetAnnotations()[annotationReplaces] == "" // That one outlives the upgrade.
 	}
 	marked, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
 	changeContainer(live.DeepCopy(), "initContainers", containerDependencies, func(c map[string]any) {

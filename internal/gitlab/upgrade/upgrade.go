@@ -14,7 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
-// Steps are the steps to one chart version, in their order.
+// Steps are the steps that take a release to one chart version, in their order. Those that prepare a hop come before.
 func Steps() []v2alpha1.UpgradeStep {
 	return []v2alpha1.UpgradeStep{
 		v2alpha1.UpgradePreMigrations, v2alpha1.UpgradeRollout, v2alpha1.UpgradeMigrations,
@@ -35,6 +35,12 @@ func Next(step v2alpha1.UpgradeStep, skipBatched bool) v2alpha1.UpgradeStep {
 // Describe says what is done in a step, for messages.
 func Describe(step v2alpha1.UpgradeStep) string {
 	switch step {
+	case v2alpha1.UpgradeWindow:
+		return "waiting for the maintenance window"
+	case v2alpha1.UpgradePreflight:
+		return "checking the new image, PostgreSQL and Redis"
+	case v2alpha1.UpgradeBackup:
+		return "backing up"
 	case v2alpha1.UpgradePreMigrations:
 		return "running the migrations that the new pods need"
 	case v2alpha1.UpgradeRollout:
@@ -117,7 +123,7 @@ func (p Parts) Objects(step v2alpha1.UpgradeStep) []*unstructured.Unstructured {
 			_ = unstructured.SetNestedField(w.Object, true, "spec", "paused")
 		case v2alpha1.UpgradeRollout, v2alpha1.UpgradeMigrations:
 			setEnv(w, "initContainers", containerDependencies, envBypass)
-		case v2alpha1.UpgradeRestart, v2alpha1.UpgradeBatchedMigrations:
+		case v2alpha1.UpgradeRestart, v2alpha1.UpgradeBatchedMigrations, v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
 		}
 		out = append(out, w)
 	}

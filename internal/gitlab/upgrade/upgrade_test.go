@@ -107,8 +107,8 @@ func TestTheJobsOfAnUpgrade(t *testing.T) {
 	if got := value(pre.Spec.Template.Spec.Containers[0].Env, "SKIP_POST_DEPLOYMENT_MIGRATIONS"); got != "true" {
 		t.Errorf("the first Job runs all migrations")
 	}
-	if full.Name != parts.Migrations.GetName() || value(full.Spec.Template.Spec.Containers[0].Env, "SKIP_POST_DEPLOYMENT_MIGRATIONS") != "" {
-		t.Errorf("the second Job is not the chart's own: %s", full.Name)
+	if full.Name == parts.Migrations.GetName() || value(full.Spec.Template.Spec.Containers[0].Env, "SKIP_POST_DEPLOYMENT_MIGRATIONS") != "" {
+		t.Errorf("the second Job has the name of the chart's, or leaves migrations out: %s", full.Name)
 	}
 	if args := strings.Join(wait.Spec.Template.Spec.Containers[0].Args, " "); !strings.Contains(args, "BatchedMigration") || wait.Spec.ActiveDeadlineSeconds != nil {
 		t.Errorf("the third Job does not wait for batched migrations, as long as they take: %s", args)

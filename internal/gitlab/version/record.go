@@ -31,8 +31,8 @@ type Record struct {
 
 // RecordOf returns the record of a status.
 func RecordOf(s *v2alpha1.GitLabCoreStatus) Record {
-	r := Record{Version: s.Version, GitLabVersion: s.GitLabVersion, Attempted: s.LastAttemptedVersion, Upgrade: s.Upgrade}
-	if s.Upgrade != nil {
+	r := Record{Version: s.Version, GitLabVersion: s.GitLabVersion, Attempted: s.LastAttemptedVersion, Upgrade: s.BegunHop()}
+	if r.Upgrade != nil {
 		r.Target = s.TargetVersion
 	}
 	return r
@@ -111,6 +111,7 @@ func validUpgrade(u *v2alpha1.UpgradeStatus) bool {
 	case v2alpha1.UpgradePreMigrations, v2alpha1.UpgradeRollout, v2alpha1.UpgradeMigrations, v2alpha1.UpgradeRestart, v2alpha1.UpgradeBatchedMigrations:
 		_, err := parse(u.Version)
 		return err == nil && !u.StepStartedAt.IsZero()
+	case v2alpha1.UpgradeWindow, v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup:
 	}
 	return false
 }

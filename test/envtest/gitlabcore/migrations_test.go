@@ -26,7 +26,7 @@ func (i *instance) podOf(ctx context.Context, job batchv1.Job, state corev1.Cont
 	GinkgoHelper()
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, GenerateName: "migrations-", Labels: job.Spec.Template.Labels}, Spec: job.Spec.Template.Spec}
 	Expect(w.Live.Create(ctx, pod)).To(Succeed())
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "migrations", State: state}}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: state}}
 	Expect(w.Live.Status().Update(ctx, pod)).To(Succeed())
 }
 
@@ -38,6 +38,7 @@ var (
 var _ = Describe("Migrations", func() {
 	DescribeTable("wait for the ordinary Job", func(ctx context.Context, chartVersion string) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		first := i.allJobs(ctx)[0]
 		i.podOf(ctx, first, atWork)
@@ -53,6 +54,7 @@ var _ = Describe("Migrations", func() {
 
 	It("get no Job beside an ordinary one that is about to start", func(ctx context.Context) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		first := i.allJobs(ctx)[0]
 		i.podOf(ctx, first, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}})
@@ -63,6 +65,7 @@ var _ = Describe("Migrations", func() {
 
 	It("do not wait for an ordinary Job that cannot start", func(ctx context.Context) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		i.podOf(ctx, i.allJobs(ctx)[0], noImage)
 		i.asks(ctx, "10.4.1")
@@ -102,7 +105,7 @@ var _ = Describe("Migrations", func() {
 		}
 		Expect(i.pass(ctx).Status.Version).To(Equal("10.3.0"))
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
-			core.Spec.Upgrade = &v2alpha1.Upgrade{SkipBatchedMigrationCheck: true}
+			core.Spec.Upgrade.SkipBatchedMigrationCheck = true
 		})
 		Expect(i.pass(ctx).Status.Version).To(Equal("10.4.1"))
 		Expect(i.pass(ctx).Status.LastAttemptedVersion).To(Equal("10.5.0"))

@@ -29,6 +29,7 @@ func old(ctx context.Context) *instance {
 		core.Spec.Version.Version = "10.3.0"
 		return core
 	})
+	i.serverSecrets(ctx)
 	i.pass(ctx)
 	i.ended(ctx, nil)
 	i.rolledOut(ctx)

@@ -19,6 +19,7 @@ import (
 var _ = Describe("A GitLabCore of which one object of a new version did not apply", func() {
 	It("does not go back, since its database may have been migrated", func(ctx context.Context) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		i.client = world.Through(i.client, func(_ context.Context, call world.Call, send func() error) error {
 			if call.Name == "instance-webservice" && call.Verb == "apply" {

@@ -33,11 +33,13 @@ func reconciler(c client.Client, now func() time.Time) *gitlabcore.Reconciler {
 	}
 }
 
-// small is a GitLabCore whose release is as small as the chart allows: no hooks, a handful of components.
+// small is a GitLabCore whose release is as small as the chart allows: no hooks, a handful of components. Its upgrades begin
+// without a preflight, which has specs of its own.
 func small(namespace string) *v2alpha1.GitLabCore {
 	return build.GitLabCore(func(c *v2alpha1.GitLabCore) {
 		c.Namespace, c.Name, c.Spec.Version.Version = namespace, "instance", "10.4.0"
 		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
+		c.Spec.Upgrade = &v2alpha1.Upgrade{SkipPreflight: true}
 	})
 }
 

@@ -1,0 +1,162 @@
+# Checks, without writing anything, that GitLab can be upgraded. It runs in GitLab's toolbox image, after the entry point has
+# rendered the configuration, and needs only Ruby's standard library and psql.
+#
+# Arguments: REPORT_FILE MINIMUM_POSTGRESQL check-batched|skip-batched
+# Each line of the report is CODE SUBJECT NUMBER, so that it can hold no secret. Details go to the log.
+require 'open3'
+require 'socket'
+require 'timeout'
+require 'uri'
+require 'yaml'
+
+class Preflight
+  EXIT_FAILED = 10
+  SECONDS = 20
+  LIBPQ = {
+    'host' => 'PGHOST', 'port' => 'PGPORT', 'database' => 'PGDATABASE', 'username' => 'PGUSER', 'password' => 'PGPASSWORD',
+    'sslmode' => 'PGSSLMODE', 'sslrootcert' => 'PGSSLROOTCERT', 'sslcert' => 'PGSSLCERT', 'sslkey' => 'PGSSLKEY'
+  }.freeze
+  # GitLab's states: 3 is finished, 4 failed and 6 finalized.
+  BATCHED = 'SELECT count(*) FILTER (WHERE status NOT IN (3, 4, 6)), count(*) FILTER (WHERE status = 4) FROM batched_background_migrations'.freeze
+
+  def initialize(directory, minimum, batched)
+    @directory = directory
+    @minimum = minimum
+    @batched = batched
+    @failures = []
+    @warnings = []
+  end
+
+  def run(report)
+    attempt('postgresql', 'main') { check_databases }
+    ['resque.yml', *Dir.glob('redis.*.yml', base: @directory).sort].each do |file|
+      name = file == 'resque.yml' ? 'main' : file.split('.')[1]
+      attempt('redis', name) { check_redis(name, settings(file)) }
+    end
+    unchecked('redis', 'override', 'redis.yml is not read') if File.exist?(File.join(@directory, 'redis.yml'))
+    File.write(report, (@failures + @warnings).join("\n"))
+    @failures.empty? ? 0 : EXIT_FAILED
+  end
+
+  private
+
+  # An error of the check itself blocks nothing. Its text may quote the configuration, so only its class is logged.
+  def attempt(check, name)
+    yield
+  rescue StandardError, ScriptError => e
+    unchecked(check, name, e.class)
+  end
+
+  def unchecked(check, name, why)
+    puts "WARNING #{check} #{name} is not checked: #{why}"
+    @warnings << "#{check}-unchecked #{name} 0"
+  end
+
+  def failed(code, name, detail, number = 0)
+    puts "FAILED #{code} #{name}: #{detail}"
+    @failures << "#{code} #{name} #{number}"
+  end
+
+  def settings(file)
+    YAML.safe_load(File.read(File.join(@directory, file)), aliases: true).fetch('production')
+  end
+
+  def check_databases
+    settings('database.yml').each do |name, config|
+      # Such an entry is another connection to the main database.
+      next if name != 'main' && config['database_tasks'] == false
+
+      attempt('postgresql', name) { check_postgresql(name, config) }
+    end
+  end
+
+  def check_postgresql(name, config)
+    return unchecked('postgresql', name, 'it has no host') if config['host'].to_s.empty? || config['url']
+
+    ok, answer = query(config, 'SHOW server_version_num')
+    return failed(connection_failure(answer), name, answer) unless ok
+
+    major = Integer(answer) / 10_000
+    puts "PostgreSQL #{name} answers with version #{major}"
+    failed('postgresql-version', name, "version #{@minimum} is required", major) if major < @minimum
+    attempt('batched', name) { check_batched(name, config) } if @batched && %w[main ci sec].include?(name)
+  end
+
+  def connection_failure(answer)
+    case answer
+    when /authentication failed|no password supplied|pg_hba\.conf|role ".*" (does not exist|is not permitted)|permission denied/ then 'postgresql-login'
+    when /database ".*" does not exist|no such database/ then 'postgresql-database'
+    else 'postgresql-unreachable'
+    end
+  end
+
+  def check_batched(name, config)
+    ok, answer = query(config, "BEGIN READ ONLY; SET LOCAL statement_timeout = '#{SECONDS}s'", BATCHED)
+    return unchecked('batched', name, answer) unless ok
+
+    pending, broken = answer.split('|').map { |count| Integer(count) }
+    puts "batched background migrations of #{name}: #{pending} pending, #{broken} failed"
+    failed('batched-pending', name, 'they have to finish first', pending) if pending.positive?
+    failed('batched-failed', name, 'they have to be run again', broken) if broken.positive?
+  end
+
+  # The session sets no start-up option, because PgBouncer refuses those.
+  def query(config, *statements)
+    env = LIBPQ.to_h { |key, variable| [variable, config[key]&.to_s] }.compact.merge('PGCONNECT_TIMEOUT' => SECONDS.to_s, 'LC_ALL' => 'C')
+    commands = statements.flat_map { |sql| ['--command', sql] }
+    out, err, status = Open3.capture3(env, 'psql', '--no-psqlrc', '--no-password', '--quiet', '--tuples-only', '--no-align', *commands)
+    # 2 is a failed connection and 1 a failed statement. Anything else says that psql itself does not work.
+    raise IOError unless [0, 1, 2].include?(status.exitstatus)
+
+    [status.success?, (status.success? ? out : err).scrub.strip]
+  end
+
+  def check_redis(name, config)
+    return unchecked('redis', name, 'it uses Sentinel, a cluster or its own certificates') if %w[sentinels cluster ssl_params].any? { |key| config[key] }
+
+    url = URI.parse(config.fetch('url'))
+    return unchecked('redis', name, 'it is not reached by TCP') unless %w[redis rediss tcp].include?(url.scheme) && url.hostname
+
+    answer = ping(url)
+    return puts("Redis #{name} answers") if answer == '+PONG'
+
+    # A server may repeat the arguments of a command that it does not know, so only the first word is logged.
+    code = answer[/\A-[A-Z]+/].to_s
+    login = %w[-NOAUTH -WRONGPASS].include?(code) || answer.match?(/\A-ERR (AUTH|invalid password|Client sent AUTH)/)
+    return unchecked('redis', name, 'the user may not send PING') if code == '-NOPERM'
+
+    failed(login ? 'redis-login' : 'redis-unreachable', name, "it answered #{code.empty? ? 'in another protocol or not at all' : code}")
+  end
+
+  def ping(url)
+    socket = nil
+    Timeout.timeout(SECONDS) do
+      socket = Socket.tcp(url.hostname, url.port || 6379, connect_timeout: SECONDS)
+      socket = secure(socket, url.hostname) if url.scheme == 'rediss'
+      credentials = [url.user, url.password].map { |part| part.to_s.b.gsub(/%\h\h/) { |hex| hex[1, 2].hex.chr } }.reject(&:empty?)
+      answer = credentials.empty? ? '+OK' : command(socket, 'AUTH', *credentials)
+      answer == '+OK' ? command(socket, 'PING') : answer
+    end
+  rescue SystemCallError, SocketError, Timeout::Error, IOError => e
+    puts "cannot reach #{url.hostname}:#{url.port}: #{e.class}"
+    ''
+  ensure
+    socket&.close
+  end
+
+  def secure(socket, host)
+    require 'openssl'
+    tls = OpenSSL::SSL::SSLSocket.new(socket, OpenSSL::SSL::SSLContext.new.tap(&:set_params))
+    tls.hostname = host
+    tls.sync_close = true
+    tls.tap(&:connect)
+  end
+
+  def command(socket, *words)
+    socket.write("*#{words.size}\r\n", *words.flat_map { |word| ["\x24#{word.bytesize}\r\n", word, "\r\n"] })
+    socket.gets("\n", 512).to_s.scrub.strip
+  end
+end
+
+STDOUT.sync = true
+exit Preflight.new(ENV.fetch('CONFIG_DIRECTORY', '/srv/gitlab/config'), Integer(ARGV[1]), ARGV[2] == 'check-batched').run(ARGV[0])

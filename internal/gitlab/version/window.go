@@ -1,0 +1,77 @@
+package version
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	_ "time/tzdata" // The operator's image has no time zone database.
+
+	"github.com/robfig/cron/v3"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+)
+
+// Window is a maintenance window. The zero value is always open.
+type Window struct {
+	schedule cron.Schedule
+	duration time.Duration
+	zone     *time.Location
+}
+
+// WindowProblem is what is wrong with one field of a maintenance window.
+type WindowProblem struct {
+	// Field is schedule, duration or timeZone.
+	Field   string
+	Message string
+}
+
+// ParseWindow reads a maintenance window, which may be nil. The Window is usable only without problems.
+func ParseWindow(spec *v2alpha1.MaintenanceWindow) (Window, []WindowProblem) {
+	if spec == nil {
+		return Window{}, nil
+	}
+	var w Window
+	var problems []WindowProblem
+	var problem string
+	if w.schedule, problem = parseSchedule(spec.Schedule); problem != "" {
+		problems = append(problems, WindowProblem{"schedule", problem})
+	}
+	var err error
+	if w.duration, err = time.ParseDuration(spec.Duration); err != nil || w.duration < time.Minute {
+		problems = append(problems, WindowProblem{"duration", fmt.Sprintf(
+			"must be at least one minute, written in hours and minutes such as 4h or 1h30m; found %q", spec.Duration)})
+	}
+	// Local would be the zone of whichever machine reads it.
+	if w.zone, err = time.LoadLocation(spec.TimeZone); err != nil || spec.TimeZone == "Local" {
+		problems = append(problems, WindowProblem{"timeZone", fmt.Sprintf("unknown time zone %q; use an IANA name such as Europe/Berlin", spec.TimeZone)})
+	}
+	return w, problems
+}
+
+func parseSchedule(text string) (schedule cron.Schedule, problem string) {
+	if strings.Contains(text, "TZ=") {
+		return nil, "must not name a time zone; set timeZone instead"
+	}
+	schedule, err := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(text)
+	if err != nil {
+		return nil, fmt.Sprintf(`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`, err.Error())
+	}
+	// The library searches five years, so every date that exists is found.
+	if schedule.Next(time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)).IsZero() {
+		return nil, fmt.Sprintf("%q names a date that does not exist, so the window would never open", text)
+	}
+	return schedule, ""
+}
+
+// At reports whether the window is open, and otherwise when it opens next.
+func (w Window) At(now time.Time) (open bool, next time.Time) {
+	if w.schedule == nil {
+		return true, time.Time{}
+	}
+	// The first opening that has not closed yet. The library reads a schedule in the zone of the time it is given.
+	next = w.schedule.Next(now.Add(-w.duration).In(w.zone))
+	if !next.IsZero() && !next.After(now) {
+		return true, time.Time{}
+	}
+	return false, next
+}
