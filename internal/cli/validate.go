@@ -42,7 +42,7 @@ func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin || len(c.reports) > 0 {
 		return run(c.Stdout)
 	}
-	return c.work.Replay(ctx, fmt.Appendf(nil, "%q %q %q %t", c.Name, c.WorkingDir, c.args, c.colour()), c.Stdout, run)
+	return c.work.Replay(ctx, fmt.Appendf(nil, "%q %q %q %t %t", c.Name, c.WorkingDir, c.args, c.StdoutTerminal, c.colour()), c.Stdout, run)
 }
 
 func (c *command) printFindings(ctx context.Context, paths []string, out io.Writer) (int, error) {
@@ -55,7 +55,9 @@ func (c *command) printFindings(ctx context.Context, paths []string, out io.Writ
 	if err != nil {
 		return 0, err
 	}
-	summary, err := report.Write(out, c.output, result, report.Options{FailOnWarning: c.failOnWarning, Colour: c.colour(), Version: c.Build.Version})
+	summary, err := report.Write(out, c.output, result, report.Options{
+		FailOnWarning: c.failOnWarning, Terminal: c.StdoutTerminal, Colour: c.colour(), Version: c.Build.Version,
+	})
 	if err == nil {
 		err = c.writeReports(result, change)
 	}

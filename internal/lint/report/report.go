@@ -13,8 +13,8 @@ import (
 type Options struct {
 	// FailOnWarning counts an entry with a warning as failed.
 	FailOnWarning bool
-	// Colour says that the text is for a terminal.
-	Colour bool
+	// Terminal says that a person reads the text, which then shows source lines. Colour says that it may have colours.
+	Terminal, Colour bool
 	// Version is that of the program.
 	Version string
 }

@@ -8,9 +8,13 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// writeText prints a line for each result, what was not checked, and the counts.
+// writeText prints the results, what was not checked, and the counts.
 func writeText(r *report, w io.Writer) error {
-	WriteLines(w, r.results, r.Colour)
+	if r.Terminal {
+		writeTerminal(r, w)
+	} else {
+		WriteLines(w, r.results, r.Colour)
+	}
 	s := r.summary
 	for _, gap := range s.NotChecked {
 		printf(w, "not checked: %s\n", oneLine(strings.TrimSuffix(fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), few(gap.Names), gap.Remedy), "; ")))
@@ -35,23 +39,7 @@ func writeText(r *report, w io.Writer) error {
 
 // WriteLines prints a line for each result, and one for each chart that was not read. Further lines of a chart's message are indented.
 func WriteLines(w io.Writer, results []Line, colour bool) {
-	pending := map[string]int{}
-	for _, f := range results {
-		if f.Code == finding.ChartPending {
-			pending[f.Message]++
-		}
-	}
-	for _, f := range results {
-		if f.Code == finding.ChartPending {
-			more := pending[f.Message] - 1
-			if more < 0 {
-				continue
-			}
-			pending[f.Message] = 0
-			if more > 0 {
-				f.Message += fmt.Sprintf(" (and for %d more)", more)
-			}
-		}
+	for _, f := range withoutRepeatedCharts(results) {
 		severity := f.Severity
 		if colour {
 			severity = coloured(severity)
@@ -64,6 +52,31 @@ func WriteLines(w io.Writer, results []Line, colour bool) {
 			}
 		}
 	}
+}
+
+// withoutRepeatedCharts keeps one result for each chart that was not read, which counts the others.
+func withoutRepeatedCharts(results []Line) []Line {
+	pending := map[string]int{}
+	for _, f := range results {
+		if f.Code == finding.ChartPending {
+			pending[f.Message]++
+		}
+	}
+	out := make([]Line, 0, len(results))
+	for _, f := range results {
+		if f.Code == finding.ChartPending {
+			more := pending[f.Message] - 1
+			if more < 0 {
+				continue
+			}
+			pending[f.Message] = 0
+			if more > 0 {
+				f.Message += fmt.Sprintf(" (and for %d more)", more)
+			}
+		}
+		out = append(out, f)
+	}
+	return out
 }
 
 // text returns the message after the resource and the field it is about.

@@ -1,0 +1,86 @@
+package report
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestALineEndsAtItsFirstSecret(t *testing.T) {
+	const hidden = "(not shown)"
+	for name, c := range map[string]struct {
+		text string
+		line int
+		want string
+	}{
+		"a plain value":             {"image:\n  tag: v1 # pinned\n", 2, "  tag: v1 # pinned"},
+		"a key above":               {"passwords:\n  admin: hunter2 # old\n", 2, "  admin: [masked]"},
+		"a switch":                  {"token:\n  enabled: true\n", 2, "  enabled: true"},
+		"flow style":                {"db: {größe: 1, password: hunter2, pwd: hunter2}\n", 1, "db: {größe: 1, password: [masked]"},
+		"JSON":                      {"{\n  \"token\": \"hunter2\"\n}\n", 2, `  "token": [masked]`},
+		"a variable":                {"env:\n- value: hunter2\n  name: DB_PASS\n", 2, "- value: [masked]"},
+		"an argument":               {"args:\n- --db-password\n- hunter2\n", 3, "- [masked]"},
+		"a URL":                     {"url: postgres://app:hunter2@db\n", 1, "url: [masked]"},
+		"an anchor":                 {"a: &p hunter2\npassword: *p\n", 1, "a: [masked]"},
+		"a repeated key":            {"{token: hunter2, token: ''}", 1, "{token: [masked]"},
+		"a Secret":                  {"a: b\n---\nstringdata: {a: hunter2}\nkind: Secret\n", 3, "stringdata: {a: [masked]"},
+		"a Secret read as a tag":    {"kind: Secret\nstringData:\n  a: !hunter2\n", 3, "  a: [masked]"},
+		"values in a Secret":        {"kind: Secret\nstringData:\n  v: |\n    a: hunter2\n", 4, "    a: [masked]"},
+		"text in a Secret":          {"kind: Secret\nstringData:\n  v: |\n    hunter2\n", 4, hidden},
+		"values in a block":         {"values: |\n  a: 1\n\n  tokens:\n    b: hunter2\n", 5, "    b: [masked]"},
+		"a plain value in a block":  {"values: |\n  a: 1\n  token: hunter2\n", 2, "  a: 1"},
+		"a JSON patch":              {"patch: |\n  - path: /spec/values/password\n    value: hunter2\n", 3, "    value: [masked]"},
+		"a patch of a Secret":       {"- path: /stringData/a\n  value: hunter2\n", 2, "  value: [masked]"},
+		"the rest of a value":       {"{token: \"a\n  hunter2\", b: 1}\n", 2, hidden},
+		"a folded value":            {"token: >\n  hunter2\n", 2, hidden},
+		"an env file":               {"A=hunter2\n", 1, hidden},
+		"invalid YAML":              {"a:\n  b: hunter2: c\n", 2, "  b: …"},
+		"beside invalid YAML":       {"a: b: c\n---\nd: e\n", 3, "d: e"},
+		"Windows line ends":         {"\ufeffa: 1\r\ntoken: hunter2\r\n", 2, "token: [masked]"},
+		"line ends of another kind": {"a: \"\u2028\"\ntoken:\n  b: hunter2\nc: 1\n", 3, hidden},
+	} {
+		t.Run(name, func(t *testing.T) {
+			lines := excerpts(c.text, false)
+			got, shown := lines[c.line]
+			if !shown {
+				got = hidden
+			}
+			if got != c.want {
+				t.Errorf("line %d is %q, want %q", c.line, got, c.want)
+			}
+			for number, line := range lines {
+				if strings.Contains(line, "hunter2") {
+					t.Errorf("line %d shows the secret: %q", number, line)
+				}
+			}
+		})
+	}
+}
+
+func TestTheMarkStaysUnderItsWord(t *testing.T) {
+	long := strings.Repeat("x", 3*textWidth)
+	for written, column := range map[string]int{"  tag: v1": 3, "{a: \"\x1b\u202e\",\ttag: v1}": 11, "{a: " + long + ", tag: " + long + "}": len(long) + 7} {
+		got := locate(written, written, column)
+		runes := []rune(got.text)
+		if got.word != "tag" || !strings.HasPrefix(string(runes[got.column:]), "tag") || len(runes) > textWidth+1 || Plain(got.text) != got.text {
+			t.Errorf("%q gives %+v", written, got)
+		}
+	}
+	if got := locate("{a: hunter2, tag: v1}", "{a: [masked], tag: v1}", 14); got != (sourceLine{text: "{a: [masked], tag: v1}"}) {
+		t.Errorf("a line that is masked before the column gives %+v", got)
+	}
+}
+
+func TestTheFixIsTheRemedyOrThatOfTheManual(t *testing.T) {
+	for _, c := range []struct {
+		line       Line
+		cause, fix string
+	}{
+		{Line{Field: "a", Message: "unknown key; did you mean b? (chart web)", Remedy: "did you mean b?"}, "a: unknown key (chart web)", "did you mean b?"},
+		{Line{Message: "no such field", Code: "FieldUnknown"}, "no such field", "correct its spelling or indentation, or remove it."},
+		{Line{Message: "lost", Code: "Undocumented"}, "lost", "see: portcullis explain Undocumented"},
+	} {
+		if cause, fix := c.line.causeAndFix(); cause != c.cause || fix != c.fix {
+			t.Errorf("%q gives %q and %q", c.line.Message, cause, fix)
+		}
+	}
+}

@@ -1,0 +1,218 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/portcullis-operator/portcullis/docs"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// textWidth is the number of characters at which a cause or fix is wrapped, and to which a source line is shortened.
+const textWidth = 100
+
+var (
+	// markedWord matches what is underlined: the key or value that starts at the column of a finding.
+	markedWord = regexp.MustCompile(`^("[^"]*"|[^\s:,\]}]+)`)
+	// wrappedWord matches what stays on one line: a word, with the spaces of any quotation in it.
+	wrappedWord = regexp.MustCompile(`("[^"]*"|\S)+`)
+	// shellCommand matches text that is meant to be copied, which a line break would spoil.
+	shellCommand = regexp.MustCompile(`\b(kubectl|portcullis|helm|git) [a-z-]`)
+)
+
+// writeTerminal prints each result as a compiler does: its position, the source line, the cause and the fix.
+func writeTerminal(r *report, w io.Writer) {
+	sources := newSources(r.entries)
+	for _, f := range withoutRepeatedCharts(r.results) {
+		severity, subject := f.Severity, ""
+		if r.Colour {
+			severity = coloured(severity)
+		}
+		if f.Resource != nil {
+			subject = oneLine(f.Resource.String()) + " "
+		}
+		printf(w, "%s: %s: %s[%s]\n", r.styled(bold, fmt.Sprintf("%s:%d:%d", oneLine(f.File), f.Line, f.Column)), severity, subject, f.Code)
+		if line, ok := sources.line(f); ok {
+			r.writeSource(w, f, line)
+		}
+		cause, fix := f.causeAndFix()
+		r.writeParagraph(w, "cause:", cause)
+		r.writeParagraph(w, "  fix:", fix)
+		printf(w, "\n")
+	}
+}
+
+// The ANSI styles of the text beside the severity.
+const (
+	bold = "1"
+	cyan = "36"
+)
+
+func (r *report) styled(style, text string) string {
+	if !r.Colour {
+		return text
+	}
+	return "\x1b[" + style + "m" + text + "\x1b[0m"
+}
+
+func (r *report) writeSource(w io.Writer, f Line, line sourceLine) {
+	number := fmt.Sprintf("%6d |", f.Line)
+	printf(w, "%s %s\n", r.styled(cyan, number), line.text)
+	if line.word != "" {
+		marker := strings.Repeat("^", utf8.RuneCountInString(line.word))
+		printf(w, "%s %*s%s\n", r.styled(cyan, fmt.Sprintf("%*s", len(number), "|")), line.column, "", r.styled(bold, marker))
+	}
+}
+
+func (r *report) writeParagraph(w io.Writer, label, text string) {
+	margin := "  " + r.styled(cyan, label)
+	for line := range strings.Lines(Plain(text)) {
+		for _, part := range wrap(strings.TrimSpace(line)) {
+			printf(w, "%s %s\n", margin, Plain(part)) // Wrapping may have moved a CI command to the start of a line.
+			margin = strings.Repeat(" ", 2+len(label))
+		}
+	}
+}
+
+func wrap(line string) []string {
+	if shellCommand.MatchString(line) {
+		return []string{line}
+	}
+	var out []string
+	for _, word := range wrappedWord.FindAllString(line, -1) {
+		if last := len(out) - 1; last >= 0 && utf8.RuneCountInString(out[last]+word) < textWidth {
+			out[last] += " " + word
+		} else {
+			out = append(out, word)
+		}
+	}
+	return out
+}
+
+// causeAndFix takes the remedy out of the message. A finding without one gets the fix that the manual has for its code.
+func (f Line) causeAndFix() (cause, fix string) {
+	cause = strings.TrimSpace(f.Message)
+	if f.Remedy != "" {
+		cause = strings.Replace(strings.TrimSuffix(cause, ": "+f.Remedy), "; "+f.Remedy, "", 1)
+	}
+	if f.Field != "" {
+		cause = oneLine(f.Field) + ": " + cause
+	}
+	_, documented, _ := strings.Cut(docs.Plain(string(f.Code)), "\nFix: ")
+	documented, _, _ = strings.Cut(documented, "\n")
+	return cause, cmp.Or(f.Remedy, documented, "see: portcullis explain "+string(f.Code))
+}
+
+// sources finds the source lines of findings. It parses each file once.
+type sources struct {
+	sites   map[repo.Position]site
+	files   map[sourceFile]map[int]string
+	secrets map[*lint.Entry]values.Redactor
+}
+
+// site is the first finding at a position.
+type site struct {
+	entry *lint.Entry
+	fault finding.Fault
+	// secret says that some release reads the position through a Secret, as with a file of a secretGenerator.
+	secret bool
+}
+
+type sourceFile struct {
+	name   string
+	secret bool
+}
+
+// sourceLine is ready to print. The word of the finding follows column characters; it is empty if it is masked.
+type sourceLine struct {
+	text, word string
+	column     int
+}
+
+func newSources(entries []*lint.Entry) *sources {
+	s := &sources{map[repo.Position]site{}, map[sourceFile]map[int]string{}, map[*lint.Entry]values.Redactor{}}
+	for _, e := range entries {
+		for _, f := range e.Findings {
+			at := s.sites[f.Position]
+			if at.entry == nil {
+				at.entry, at.fault = e, f.Fault
+			}
+			at.secret = at.secret || f.Source.Kind == "Secret"
+			s.sites[f.Position] = at
+		}
+	}
+	return s
+}
+
+func (s *sources) line(f Line) (sourceLine, bool) {
+	at, ok := s.sites[repo.Position{File: f.File, Line: f.Line, Column: f.Column}]
+	if !ok {
+		return sourceLine{}, false
+	}
+	written, ok := s.excerpts(f.File, at)[f.Line]
+	if !ok {
+		return sourceLine{}, false
+	}
+	line := locate(written, s.mask(written, at.entry), f.Column)
+	// A finding about a change may point into the other revision, where this number is another line.
+	if at.fault.Transition && (line.word == "" || !strings.Contains(f.Field+" "+at.fault.Source.Path, strings.Trim(line.word, `"`))) {
+		return sourceLine{}, false
+	}
+	return line, true
+}
+
+func (s *sources) excerpts(name string, at site) map[int]string {
+	if at.fault.Transition { // Its entry may be one of the base revision.
+		return excerpts(string(at.entry.Text(name)), at.secret)
+	}
+	file := sourceFile{name, at.secret}
+	lines, known := s.files[file]
+	if !known {
+		lines = excerpts(string(at.entry.Text(name)), at.secret)
+		s.files[file] = lines
+	}
+	return lines
+}
+
+// mask removes what is secret whatever its key: credentials by their form, also in comments, and the secrets of the releases.
+func (s *sources) mask(line string, e *lint.Entry) string {
+	line = e.Secrets().Clean(line)
+	for ; e != nil; e = e.Parent {
+		secrets, known := s.secrets[e]
+		if !known && e.Release != nil {
+			secrets = e.Release.Effective.Secrets(e.Release.Key.Name)
+			s.secrets[e] = secrets
+		}
+		line = secrets.Clean(line)
+	}
+	return finding.WithoutCredentials(values.MaskSettings(line))
+}
+
+// locate escapes a masked line, finds in it the column of the line as it was written, and shortens it around that.
+func locate(written, line string, column int) sourceLine {
+	escape := func(text string) string { return Plain(strings.ReplaceAll(text, "\t", " ")) }
+	runes := []rune(written)
+	before := escape(string(runes[:min(max(column-1, 0), len(runes))]))
+	rest, found := strings.CutPrefix(escape(line), before)
+	if !found {
+		before = ""
+	}
+	if runes = []rune(before); len(runes) > textWidth/2 {
+		before = omitted + string(runes[len(runes)-textWidth/2:])
+	}
+	out := sourceLine{column: utf8.RuneCountInString(before)}
+	if runes = []rune(rest); out.column+len(runes) > textWidth {
+		rest = string(runes[:textWidth-out.column]) + omitted
+	}
+	if out.text = before + rest; found && !strings.HasPrefix(rest, masked) {
+		out.word = markedWord.FindString(rest)
+	}
+	return out
+}
