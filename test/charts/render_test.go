@@ -96,8 +96,9 @@ func TestAFullReleaseRecordsSeventeenKinds(t *testing.T) {
 }
 
 func TestAReleaseWithoutRoutesRecordsTwelveKinds(t *testing.T) {
+	const backups = "gitlab: {toolbox: {backups: {cron: {enabled: true}, objectStorage: {config: {secret: storage, key: s3cfg}}}}}\n"
 	for _, version := range charts.Versions() {
-		if got := mustHelm(t, version, minimal, options{}).kinds(); len(got) != 12 || !slices.Contains(got, "networking.k8s.io/v1/Ingress") {
+		if got := mustHelm(t, version, minimal+backups, options{}).kinds(); len(got) != 12 || !slices.Contains(got, "networking.k8s.io/v1/Ingress") {
 			t.Errorf("chart %s renders %d kinds without the Gateway API: %v", version, len(got), got)
 		}
 	}

@@ -1,6 +1,8 @@
 package routes_test
 
 import (
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,15 +19,12 @@ import (
 type observed struct {
 	Verdict []string
 	Routes  plan.Routes
-	// Objects are the workloads, Jobs, Gateways and classes, without hooks.
+	// Objects are the workloads, Jobs, Gateways and classes, and the hooks that are Jobs.
 	Objects []string
 }
 
-// oneSided reports whether an object is left out of the comparison. The operator treats these components of the published chart like any
-// other workload, so the stand-in has none of them. Its backup CronJob is on by default, so that a release has that kind.
-func oneSided(kind, name string) bool {
-	return kind == "CronJob" || slices.Contains([]string{"gitlab-kas", "gitlab-gitlab-exporter"}, name) || strings.HasPrefix(name, "gitlab-minio-create-buckets")
-}
+// jobSuffix is the hash of the values in the name of a Job.
+var jobSuffix = regexp.MustCompile(`-[0-9a-f]{7,}(-|$)`)
 
 func observe(found admit.Review) observed {
 	out := observed{Verdict: verdict(found.Verdict.Faults), Routes: found.Plan.Routes()}
@@ -35,7 +34,6 @@ func observe(found admit.Review) observed {
 	for _, o := range found.Plan.Rendered.Objects {
 		kind, name, labels := o.GetKind(), o.GetName(), o.GetLabels()
 		switch {
-		case oneSided(kind, name):
 		case kind == "Job":
 			out.Objects = append(out.Objects, "Job of "+labels["app"]+" for "+strings.TrimPrefix(labels["gitlab.com/target-version"], "v"))
 		case labels["app"] == "sidekiq" && kind == "Deployment":
@@ -43,8 +41,13 @@ func observe(found admit.Review) observed {
 		case kind == "Gateway":
 			class, _ := values.At(o.Object, "spec", "gatewayClassName").(string)
 			out.Objects = append(out.Objects, "Gateway "+name+" of class "+class)
-		case slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "GatewayClass"}, kind):
+		case slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet", "CronJob", "GatewayClass"}, kind):
 			out.Objects = append(out.Objects, kind+" "+name)
+		}
+	}
+	for _, h := range found.Plan.Rendered.Hooks {
+		if h.Object.GetKind() == "Job" {
+			out.Objects = append(out.Objects, fmt.Sprintf("hook %s at %v", jobSuffix.ReplaceAllString(h.Object.GetName(), "$1"), h.Events))
 		}
 	}
 	slices.Sort(out.Objects)

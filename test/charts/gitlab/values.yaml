@@ -186,7 +186,7 @@ shared-secrets:
       memory: 16Mi
 
 welcome:
-  enabled: true
+  enabled: [% since "10.4.0" %]
 
 registry:
   enabled: true

@@ -9,6 +9,7 @@ metadata:
     "helm.sh/hook-weight": "five"
 data:
   rules: none
+[%- if since "10.4.0" %]
 ---
 apiVersion: batch/v1
 kind: Job
@@ -26,6 +27,7 @@ spec:
         - name: cleanup
           image: quay.example.com/prometheus/prometheus:v3.6.0
           args: ["--version"]
+[%- end %]
 ---
 apiVersion: v1
 kind: ConfigMap

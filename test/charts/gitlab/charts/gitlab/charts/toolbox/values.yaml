@@ -7,7 +7,7 @@ backups:
   objectStorage:
     config: {}
   cron:
-    enabled: true
+    enabled: [% since "10.4.0" %]
     schedule: "0 1 * * *"
     extraArgs: ""
 persistence:
