@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -53,6 +54,18 @@ func (r release) makeImage(ctx context.Context, i image) error {
 		return nil
 	}
 	return r.writeLayout(i, index)
+}
+
+// makeImageOf writes the image with the GitLab kinds around a manager for this machine, so that tests can run it without compiling
+// everything again with the flags of a release.
+func (r release) makeImageOf(ctx context.Context, manager string) error {
+	if err := os.MkdirAll(r.to, 0o750); err != nil {
+		return fmt.Errorf("make the folder of the release: %w", err)
+	}
+	r.platforms = []platform{{runtime.GOOS, runtime.GOARCH}}
+	r.compile = func(context.Context, program) (string, error) { return manager, nil }
+	all := images()
+	return r.makeImage(ctx, all[slices.IndexFunc(all, func(i image) bool { return i.tag == "bridge" })])
 }
 
 // writeLayout writes an image so that tools for registries can read it.

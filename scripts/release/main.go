@@ -47,6 +47,7 @@ func run(ctx context.Context, args []string) error {
 	to := flags.String("to", "dist", "the folder of the release")
 	charts := flags.String("charts", "charts", "the folder with the chart archives of the images")
 	push := flags.String("push", "", "put the images of the folder into this registry, such as ghcr.io/portcullis-operator, and build nothing")
+	manager := flags.String("manager", "", "make only the image with the GitLab kinds, for this machine, from this manager that is built already")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -65,6 +66,9 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	r := release{version: *version, at: at.UTC(), to: *to, charts: *charts, installers: []string{"charts/portcullis", "charts/harbor-operator"}, platforms: chosen, out: os.Stdout}
+	if *manager != "" {
+		return r.makeImageOf(ctx, *manager)
+	}
 	r.compile = compiler{version: *version, to: ".cache/release"}.compile
 	return r.make(ctx)
 }

@@ -130,7 +130,7 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		Expect(err).NotTo(HaveOccurred())
 		err = cluster.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: home}})
 		Expect(client.IgnoreAlreadyExists(err)).To(Succeed())
-		n = &node{config: config, service: listen(), folder: GinkgoT().TempDir(), processes: map[types.UID]*process{}}
+		n = &node{config: config, service: listen(), folder: GinkgoT().TempDir(), image: unpackImage(), processes: map[types.UID]*process{}}
 		following, end := context.WithCancel(context.WithoutCancel(ctx))
 		DeferCleanup(func() { end(); n.stop() })
 		go n.follow(following)

@@ -43,6 +43,8 @@ type node struct {
 	config  *rest.Config
 	service *service
 	folder  string
+	// image is nil where the containers cannot run from its file system.
+	image *image
 
 	mu        sync.Mutex
 	processes map[types.UID]*process
@@ -105,8 +107,12 @@ func (n *node) start(ctx context.Context, pod corev1.Pod) *process {
 	if n.webhooks(p) {
 		args = append(args, "--webhook-host=127.0.0.1", "--webhook-port="+port(n.service.reserve(pod.UID)))
 	}
-	p.cmd = exec.Command(os.Getenv("MANAGER"), args...)
-	p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HELM_CHARTS=" + os.Getenv("HELM_CHARTS"), "KUBECONFIG=" + n.kubeconfig(ctx, pod)}
+	if kubeconfig := n.kubeconfig(ctx, pod); n.image != nil {
+		p.cmd = n.image.command(pod, kubeconfig, args)
+	} else {
+		p.cmd = exec.Command(os.Getenv("MANAGER"), args...)
+		p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HELM_CHARTS=" + os.Getenv("HELM_CHARTS"), "KUBECONFIG=" + kubeconfig}
+	}
 	for _, v := range container.Env {
 		value := v.Value
 		if v.ValueFrom != nil && v.ValueFrom.FieldRef != nil {
@@ -130,6 +136,7 @@ func (n *node) kubeconfig(ctx context.Context, pod corev1.Pod) string {
 	config.AuthInfos["u"] = &clientcmdapi.AuthInfo{Token: token.Status.Token}
 	config.Contexts["x"] = &clientcmdapi.Context{Cluster: "c", AuthInfo: "u"}
 	config.CurrentContext = "x"
+	Expect(clientcmdapi.FlattenConfig(config)).To(Succeed())
 	file := filepath.Join(n.folder, string(pod.UID))
 	Expect(clientcmd.WriteToFile(*config, file)).To(Succeed())
 	return file
