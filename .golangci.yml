@@ -2,7 +2,6 @@
 # The limits on complexity and file length are below. The order of imports is a test, internal/testing/floors.
 version: "2"
 run:
-  timeout: 30m
   relative-path-mode: cfg
   build-tags: [bridge, e2e]
 linters:

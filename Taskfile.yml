@@ -33,7 +33,7 @@ tasks:
     cmd: bash scripts/verify.sh
 
   lint:
-    desc: Run go vet and golangci-lint on new files. GOLANGCI_LINT names an installed linter; building it takes minutes.
+    desc: Run golangci-lint, with go vet, on new files. GOLANGCI_LINT names an installed linter; building it takes minutes.
     cmd: bash scripts/lint.sh
 
   test:

@@ -1,32 +1,44 @@
 #!/usr/bin/env bash
 # Brings up a cluster of its own, installs the definitions, runs the specs that carry the e2e tag, and ends the cluster.
+# The argument "operator" leaves out the specs that need Flux, and "flux" all others; those two can run side by side.
 set -euo pipefail
-# shellcheck disable=SC2034 # read by lib.sh
-cluster_name=e2e
+specs=${1:-all}
+if [[ ! $specs =~ ^(all|operator|flux)$ ]]; then
+  echo "usage: bash scripts/e2e.sh [operator|flux]" >&2
+  exit 2
+fi
+cluster_name=e2e-$specs
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
+own=$root/.cache/$cluster_name
 
-trap 'kill "${flux_build:-}" 2>/dev/null || true; cluster down --purge >&2' EXIT
+operator_specs() {
+  # What a person deploys is read by a real API server, which keeps none of it.
+  kubectl create namespace portcullis-system >/dev/null
+  for config in default separate-webhooks; do
+    CONFIG=$config IMG=registry.example.com:5000/portcullis:1.0 bash scripts/deploy.sh --dry-run=server -o name
+  done
+  go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
+  rm -rf "$own/release"
+  go run ./scripts/release -manager bin/manager -charts "$charts" -to "$own/release"
+  export HELM=$root/bin/helm IMAGE=$own/release/images/portcullis-gitlab
+  go test -tags bridge,e2e -count=1 -p 1 -timeout 30m ./internal/controller/... ./test/e2e/... -skip '^TestManager$'
+  go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter='!flux'
+}
+
+flux_specs() {
+  cluster up --flux >/dev/null
+  go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=flux
+}
+
+trap 'cluster down --purge >&2' EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 cluster up
 use_cluster
-build_command
-build_manager
+build_command "$own"
+build_manager "$own"
 install_definitions
-# What a person deploys is read by a real API server, which keeps none of it.
-kubectl create namespace portcullis-system >/dev/null
-for config in default separate-webhooks; do
-  CONFIG=$config IMG=registry.example.com:5000/portcullis:1.0 bash scripts/deploy.sh --dry-run=server -o name
-done
-go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
-export HELM=$root/bin/helm HELM_CHARTS=${charts:?} CHART_VERSION=10.4.1 MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
-# The specs wait for much of their time, in which Flux is compiled. Those that need it come last.
-CGO_ENABLED=0 nice go build -C test/cluster/flux tool &
-flux_build=$!
-go test -tags bridge,e2e -count=1 -p 1 -timeout 30m ./internal/controller/... ./test/e2e/... -skip '^TestManager$'
-go test -tags bridge,e2e -count=1 -timeout 30m ./test/e2e -ginkgo.label-filter='!flux'
-wait "$flux_build"
-flux_build=
-cluster up --flux >/dev/null
-go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=flux
+export HELM_CHARTS=${charts:?} CHART_VERSION=10.4.1 MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
+[[ $specs == flux ]] || operator_specs
+[[ $specs == operator ]] || flux_specs

@@ -5,6 +5,8 @@
 # The folder by its own name, without symbolic links: it is compared with what the system says of processes and files.
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd "$root" || exit
+# One setting for all builds, so that each package is compiled once.
+export CGO_ENABLED=0
 
 # cluster VERB ... calls the cluster program for the cluster of this script.
 cluster() { go run -C test/cluster . "$@" --name "${cluster_name:?}"; }
@@ -61,12 +63,12 @@ wait_until() {
   done
 }
 
-# build_command builds the offline command and writes the charts the tests use.
+# build_command [FOLDER] builds the offline command and writes the charts the tests use, into .cache unless a folder is named.
 build_command() {
   echo "building the offline command (a few minutes the first time) ..." >&2
   mkdir -p bin
-  CGO_ENABLED=0 go build -tags bridge -o bin/ ./cmd/portcullis ./test/charts/generate
-  charts=$root/.cache/charts
+  go build -tags bridge -o bin/ ./cmd/portcullis ./test/charts/generate
+  charts=${1:-$root/.cache}/charts
   rm -rf "$charts"
   local chart
   for chart in gitlab siphon orbit; do
@@ -74,11 +76,11 @@ build_command() {
   done
 }
 
-# build_manager builds the manager and writes the images the tests use.
+# build_manager [FOLDER] builds the manager and writes the images the tests use.
 build_manager() {
   echo "building the manager ..." >&2
-  CGO_ENABLED=0 go build -tags bridge -o bin/manager ./cmd/manager
-  layouts=$root/.cache/layouts
+  go build -tags bridge -o bin/manager ./cmd/manager
+  layouts=${1:-$root/.cache}/layouts
   rm -rf "$layouts"
   bin/generate -tables -o "$layouts" >&2
 }
@@ -178,7 +180,7 @@ serve_charts() {
 
 # start_harbor PORT LOG starts a simulated Harbor in the background and returns when it answers. Its process id is in harbor_pid.
 start_harbor() {
-  CGO_ENABLED=0 go build -o bin/harbor ./test/harbor
+  go build -o bin/harbor ./test/harbor
   harbor_port=$1
   bin/harbor -listen "127.0.0.1:$1" >"$2" 2>&1 &
   harbor_pid=$!

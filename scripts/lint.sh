@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Runs go vet and golangci-lint on the Go files, tests included, that were added after the baseline commit.
+# Runs golangci-lint, which includes go vet, on the Go files, tests included, that were added after the baseline commit.
 # Older files are left out, also where they were moved.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # A cache shared with another checkout replays findings under its paths, and they would not count as findings in new files.
 export CGO_ENABLED=0 GOLANGCI_LINT_CACHE=$PWD/.cache/lint
+# Less garbage collection is faster. The limit is there because the linter loads every dependency.
+export GOGC=400 GOMEMLIMIT=8GiB
 baseline=67f62d7
-tags=bridge,e2e
 
 if ! git cat-file -e "$baseline^{commit}" 2>/dev/null; then
   echo "commit $baseline is not in this clone, so new files cannot be told from old ones; run: git fetch --unshallow" >&2
@@ -41,30 +42,21 @@ report() {
 }
 
 check_module() (
-  local status=0 packages
+  local packages
   awk -v module="$1" '$1 == module { print $2 }' "$work/new" >"$work/files"
   packages=$(xargs -n1 dirname <"$work/files" | sort -u | sed 's|^|./|')
-  echo "== go vet and golangci-lint on $(wc -l <"$work/files") new files of module $1"
+  echo "== golangci-lint on $(wc -l <"$work/files") new files of module $1"
   cd "$1"
-  # Code that does not compile fails the run in any file: its package was not analysed.
-  # shellcheck disable=SC2086 # a list of packages
-  if ! go vet -tags "$tags" $packages 2>"$work/vet"; then
-    if grep -q '^vet: ' "$work/vet" || ! grep -q '\.go:[0-9]' "$work/vet"; then
-      cat "$work/vet" >&2
-      return 1
-    fi
-    report "$work/vet" || status=1
-  fi
   # shellcheck disable=SC2086 # a list of packages
   "$linter" run --config "$config" --issues-exit-code=0 --max-issues-per-linter=0 --max-same-issues=0 --uniq-by-line=false \
     --show-stats=false --output.text.print-issued-lines=false --output.text.colors=false $packages >"$work/lint" || return 1
+  # Code that does not compile fails the run in any file: its package was not analysed.
   if grep -q '(typecheck)$' "$work/lint"; then
     cat "$work/lint" >&2
     return 1
   fi
   # The linter prints paths from the root of the repository.
-  sed "s|^$1/||" "$work/lint" | report - || status=1
-  return "$status"
+  sed "s|^$1/||" "$work/lint" | report -
 )
 
 failed=0

@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
 export CGO_ENABLED=0
-# scripts/lint.sh runs go vet; a second run here would analyse every dependency again.
+# The linter includes go vet; a second run here would analyse every dependency again.
 GOFLAGS="$(go env GOFLAGS) -vet=off"
 # The compiler and the API servers spend much of their time collecting garbage at the default.
 export GOFLAGS GOGC=400
@@ -23,14 +23,21 @@ summary() {
   echo "== tests that were skipped or failed, and why"
   "$gotestsum" --format none --raw-command -- cat "$results"/*.json
   [[ -n ${PUBLISHED_CHARTS:-} ]] || echo "The end-to-end specs ran on stand-ins only: PUBLISHED_CHARTS is not set."
+  ((EUID == 0)) && unshare --mount true 2>/dev/null || echo "The operator's pods did not run from the release image: that needs root and a mount namespace."
   [[ -n ${HARBOR_URL:-} ]] || echo "The Harbor specs ran on the simulator only: HARBOR_URL is not set."
 }
 
-# timed STAGE runs a stage and prints how long it took.
+# timed STAGE runs a stage and prints how long it took. The servers of a whole cluster are not in its processor time.
 timed() {
-  local start=$SECONDS
-  "$1"
-  echo "== $1 took $((SECONDS - start)) s"
+  local TIMEFORMAT="== $1 took %0R s, and %0U + %0S s of processor time"
+  time "$1"
+}
+
+# programs are linked once, for every stage. PORTCULLIS keeps the tests of the command from linking their own.
+programs() {
+  echo "== building the programs"
+  go build -tags bridge -o bin/ ./cmd/... ./test/charts/generate
+  export PORTCULLIS=$PWD/bin/portcullis
 }
 
 unit() {
@@ -46,12 +53,23 @@ envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  record envtest -tags bridge -count=1 -p 3 -timeout 60m ./test/envtest/...
+  # The longest suites start first, so that none of them is left to run alone.
+  record envtest -tags bridge -count=1 -p 3 -timeout 60m ./test/envtest/{gitlabcore,gitlabsecrets,addons,harbor,tenants,...}
 }
 
 e2e() {
   echo "== end-to-end suites"
   bash scripts/e2e.sh
+}
+
+operator() {
+  echo "== end-to-end suites without Flux"
+  bash scripts/e2e.sh operator
+}
+
+flux() {
+  echo "== end-to-end specs with Flux"
+  bash scripts/e2e.sh flux
 }
 
 demo() {
@@ -75,24 +93,33 @@ race() {
   with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|ImportHarbor' ./internal/cli
 }
 
-# The stages with a cluster wait for much of their time, so the unit tests run beside them. Every stage runs even if another fails.
+# lane STAGE ... runs stages one after another, each also if the one before failed, and prints a stage's output when it ends.
+lane() {
+  local stage
+  for stage in "$@"; do
+    timed "$stage" >"$results/$stage.log" 2>&1 &
+    if wait $!; then touch "$results/$stage.passed"; fi
+    cat "$results/$stage.log"
+  done
+}
+
+# The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests.
 all() {
-  local failed=0 beside
+  local stage failed=0
   rm -rf "$results" && mkdir -p "$results"
   # Jobs in the background ignore Ctrl-C, so it is passed on to them.
   trap 'trap "" TERM; kill 0; wait; exit 130' INT
-  timed unit >"$results/unit.log" 2>&1 &
-  beside=$!
-  (
-    timed e2e
-    timed demo
-  ) &
-  wait $! || failed=1
-  wait "$beside" || failed=1
-  cat "$results/unit.log"
-  timed envtest &
-  wait $! || failed=1
+  timed programs
+  echo "== running the stages side by side; until one ends, its output is in $results"
+  lane unit &
+  lane envtest &
+  lane operator demo &
+  lane flux &
+  wait
   summary
+  for stage in unit envtest operator demo flux; do
+    [[ -e $results/$stage.passed ]] || { echo "FAILED: the stage $stage" >&2 && failed=1; }
+  done
   return "$failed"
 }
 

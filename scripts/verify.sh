@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Fails if a generated file is stale, go.mod is untidy, or a workflow or new code has a lint finding.
+# The argument "sources" leaves out the Go linter.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# Less garbage collection makes the compiler and the linters faster. The limit is for golangci-lint, which loads every dependency.
-export CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=8GiB
+# Less garbage collection makes the compiler faster.
+export CGO_ENABLED=0 GOGC=400
 
 # snapshot prints the id of the work tree's content, using an index of its own.
 snapshot() (
@@ -24,4 +25,4 @@ fi
 go mod tidy -diff
 echo "== workflows"
 go tool -modfile=tools/actionlint/go.mod actionlint .github/workflows/*.yml
-bash scripts/lint.sh
+[[ ${1:-} == sources ]] || bash scripts/lint.sh

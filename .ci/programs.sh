@@ -1,0 +1,51 @@
+# shellcheck shell=bash
+# Sourced by .ci/run: installs the programs that tests compare with or run against, and tells the tests where they are.
+# Without one of them its tests skip, and the test command says so.
+
+programs=$PWD/.cache/programs
+mkdir -p "$programs"
+# Tests that run as root start servers as nobody, who may not be able to enter the checkout. .ci/run removes this folder.
+servers=$(mktemp -d /tmp/portcullis-servers.XXXXXX)
+chmod 755 "$servers"
+
+# from_debian installs the packages whose commands are missing.
+from_debian() {
+  local pair missing=() as_root=(env)
+  for pair in openssl:openssl ssh-keygen:openssh-client gcc:build-essential chromium:chromium ruby:ruby; do
+    command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
+  done
+  ((EUID == 0)) || as_root=(sudo env)
+  if ((${#missing[@]})) || ! command -v promtool >/dev/null; then
+    "${as_root[@]}" apt-get update -qq
+  fi
+  if ((${#missing[@]})); then
+    "${as_root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
+  fi
+  # The package is only unpacked, because installing it starts a server.
+  if ! command -v promtool >/dev/null; then
+    (cd "$programs" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb debian && rm prometheus_*.deb)
+  fi
+}
+
+# from_conda_forge FOLDER PACKAGE ... installs packages into a folder. It fails without micromamba.
+from_conda_forge() {
+  command -v micromamba >/dev/null && micromamba create -y -q -p "$1" -c conda-forge "${@:2}"
+}
+
+export PATH=$PATH:$programs/debian/usr/bin
+if command -v apt-get >/dev/null; then
+  from_debian
+fi
+# conda-forge's build of the pinned linter saves minutes. Without it, scripts/lint.sh builds the same version.
+linter=$(awk '$1 == "github.com/golangci/golangci-lint/v2" { print substr($2, 2) }' tools/lint/go.mod)
+if from_conda_forge "$programs/tools" "golangci-lint=$linter" kubernetes-helm=4.2; then
+  export GOLANGCI_LINT=$programs/tools/bin/golangci-lint PATH=$programs/tools/bin:$PATH
+fi
+if from_conda_forge "$servers/redis" redis-server; then
+  export PATH=$PATH:$servers/redis/bin
+fi
+for major in 16 17; do
+  if from_conda_forge "$servers/postgresql-$major" "postgresql=$major"; then
+    export "POSTGRESQL_$major=$servers/postgresql-$major/bin"
+  fi
+done
