@@ -83,6 +83,11 @@ func (h *Handler) handle(ctx context.Context, req admission.Request) admission.R
 	if err != nil {
 		return unanswered(http.StatusBadRequest, metav1.StatusReasonBadRequest, err)
 	}
+	if status := metadataRefusal(next); status != nil && stored != nil {
+		response := admission.Denied("")
+		response.Result = status
+		return response
+	}
 	if untouched(next, stored) && !becomesRecreated(next, stored) {
 		return admission.Allowed("")
 	}

@@ -82,14 +82,14 @@ func conditions() []admissionregistrationv1.MatchCondition {
 	}
 }
 
-// ownConditions are the conditions for our own kinds. A change of the metadata alone is sent too if it adds the options with which
-// Argo CD deletes the object, and the operator does not wait for its own webhook to update the GitLabSecrets that it renders.
+// ownConditions are the conditions for our own kinds. A change of the metadata alone is sent too if it is invalid or adds the options
+// with which Argo CD deletes the object. The operator does not wait for its own webhook to update the GitLabSecrets that it renders.
 func ownConditions() []admissionregistrationv1.MatchCondition {
 	recreated := func(object string) string {
 		return "['Force=true', 'Replace=true'].all(option, " + object + ".metadata.?annotations[?'" + kubeobject.AnnotationSyncOptions + "'].orValue('').contains(option))"
 	}
 	out := conditions()
-	out[1].Expression += " || " + recreated("object") + " && !" + recreated("oldObject")
+	out[1].Expression += " || " + recreated("object") + " && !" + recreated("oldObject") + " || " + badMetadata
 	return append(out, admissionregistrationv1.MatchCondition{
 		Name: "not-rendered", Expression: "request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)",
 	})

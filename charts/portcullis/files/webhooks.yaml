@@ -23,6 +23,10 @@ webhooks:
       || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
       object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      || object.metadata.?labels.orValue({}).exists(key, !key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+      || key.indexOf('/') > 253 || !object.metadata.labels[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+      || object.metadata.?annotations.orValue({}).exists(key, !key.lowerAscii().matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+      || key.indexOf('/') > 253)
     name: spec-changed
   - expression: request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)
     name: not-rendered
@@ -71,6 +75,10 @@ webhooks:
       || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
       object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      || object.metadata.?labels.orValue({}).exists(key, !key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+      || key.indexOf('/') > 253 || !object.metadata.labels[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+      || object.metadata.?annotations.orValue({}).exists(key, !key.lowerAscii().matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+      || key.indexOf('/') > 253)
     name: spec-changed
   - expression: request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)
     name: not-rendered
@@ -126,6 +134,10 @@ webhooks:
       || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
       object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      || object.metadata.?labels.orValue({}).exists(key, !key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+      || key.indexOf('/') > 253 || !object.metadata.labels[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+      || object.metadata.?annotations.orValue({}).exists(key, !key.lowerAscii().matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+      || key.indexOf('/') > 253)
     name: spec-changed
   - expression: request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)
     name: not-rendered

@@ -1,6 +1,9 @@
 package webhook_test
 
 import (
+	"fmt"
+	"strings"
+
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
@@ -54,6 +57,30 @@ var _ = Describe("A commit that a GitOps controller applies", func() {
 		}
 		Expect(length("64")).To(Succeed())
 		Expect(length("-1")).To(And(Satisfy(apierrors.IsForbidden), MatchError(ContainSubstring("generators[0].length"))))
+	})
+
+	It("is refused as Forbidden where the API server refuses the new labels or annotations", func(ctx SpecContext) {
+		in := w.namespace(ctx, "metadata")
+		Expect(w.Live.Create(ctx, good(in))).To(Succeed())
+		long := strings.Repeat("a", 63)
+		domain := strings.Join([]string{long, long, long, long[:61]}, ".")
+		for _, pair := range [][2]string{
+			{"version", "10.3.0+build"}, {"a", long}, {"a", long + "a"}, {"a", ""}, {"a", "-a"}, {"a", "a\n"}, {"a b", "c"}, {"", "c"}, {long + "a", "c"},
+			{"Example.com/a", "c"}, {"example.com/A_b", "c"}, {"a/b/c", "d"}, {"/a", "c"}, {"a..b/c", "d"}, {domain + "/a", "c"}, {domain + "a/a", "c"},
+		} {
+			for _, part := range []string{"labels", "annotations"} {
+				body := fmt.Appendf(nil, `{"metadata":{%q:{%q:%q}}}`, part, pair[0], pair[1])
+				patch := func(o client.Object) error {
+					return w.Live.Patch(ctx, o, client.RawPatch(types.MergePatchType, body), client.DryRunAll)
+				}
+				// No webhook is asked about a namespace, so that is the API server's own verdict.
+				if patch(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: in}}) == nil {
+					Expect(patch(good(in))).To(Succeed(), "%s", body)
+				} else {
+					Expect(patch(good(in))).To(And(Satisfy(apierrors.IsForbidden), MatchError(ContainSubstring("metadata."+part))), "%s", body)
+				}
+			}
+		}
 	})
 
 	It("is warned when only the options are added with which Argo CD deletes first", func(ctx SpecContext) {
