@@ -21,8 +21,9 @@ jobs:
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
-      - name: Install Helm 4, which tests compare with
+      - name: Install micromamba, with which .ci/run gets the programs that tests need
         run: |
-          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/helm" --override-channels -c conda-forge kubernetes-helm=4.2
-          echo "$RUNNER_TEMP/helm/bin" >>"$GITHUB_PATH"
+          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/micromamba" --override-channels -c conda-forge micromamba
+          mkdir "$RUNNER_TEMP/bin" && ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" "$RUNNER_TEMP/bin/"
+          echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - run: bash .ci/run
