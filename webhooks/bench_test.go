@@ -14,13 +14,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
 const (
@@ -34,8 +37,15 @@ const (
 // loopback, against an empty webhook handler in the same server and the same rounds. Every request is about another
 // object, so nothing is answered from memory.
 func BenchmarkAdmission(b *testing.B) {
+	logf.SetLogger(logr.Discard())
+	reviewer := reviewerOf(b, nothing)
+	served, err := reviewer.Facts.Capabilities(b.Context())
+	if err != nil {
+		b.Fatal(err)
+	}
+	reviewer.Facts = discovered{reviewer.Facts, served}
 	mux := http.NewServeMux()
-	for path, handler := range Handlers(v2alpha1.GroupName, reviewerOf(b, nothing), &Verdicts{TTL: time.Second, Limit: 64, Now: time.Now}) {
+	for path, handler := range Handlers(v2alpha1.GroupName, reviewer, &Verdicts{TTL: time.Second, Limit: 64, Now: time.Now}) {
 		mux.Handle(path, handler)
 	}
 	mux.Handle("/empty", &webhook.Admission{Handler: admission.HandlerFunc(func(context.Context, admission.Request) admission.Response {
@@ -47,26 +57,42 @@ func BenchmarkAdmission(b *testing.B) {
 	client.Transport.(*http.Transport).MaxIdleConnsPerHost = callers
 
 	n := 0
+	var spent time.Duration // The CPU time of the last round, the callers' included.
 	measure := func(path string) []time.Duration {
 		bodies := make([][]byte, callers*callsEach)
 		for i := range bodies {
 			n++
 			bodies[i] = review(b, n)
 		}
+		start := processorTime(b)
+		defer func() { spent = processorTime(b) - start }()
 		return round(b, client, server.URL+path, bodies)
 	}
 	measure("/empty")
 	measure(MutatePath(v2alpha1.GroupName))
 	var empty, full []time.Duration
+	var emptyCPU, fullCPU time.Duration
 	for b.Loop() {
 		empty = append(empty, measure("/empty")...)
+		emptyCPU += spent
 		full = append(full, measure(MutatePath(v2alpha1.GroupName))...)
+		fullCPU += spent
 	}
+	b.ReportMetric(fullCPU.Seconds()*1000/float64(len(full)), "cpu-ms-full")
+	b.ReportMetric(float64(fullCPU)/float64(emptyCPU), "x-empty-cpu")
 	b.ReportMetric(percentile(full, 99).Seconds()*1000, "ms-full-p99")
 	b.ReportMetric(percentile(empty, 99).Seconds()*1000, "ms-empty-p99")
 	b.ReportMetric(percentile(full, 50).Seconds()*1000, "ms-full-p50")
 	b.ReportMetric(float64(percentile(full, 99))/float64(percentile(empty, 99)), "x-empty-p99")
 }
+
+// discovered keeps what the cluster serves between requests, as the manager does.
+type discovered struct {
+	plan.Facts
+	served plan.Capabilities
+}
+
+func (d discovered) Capabilities(context.Context) (plan.Capabilities, error) { return d.served, nil }
 
 // round sends the bodies, callers at a time, and returns how long each answer took.
 func round(b *testing.B, client *http.Client, url string, bodies [][]byte) []time.Duration {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"testing"
 	"testing/fstest"
@@ -13,6 +14,7 @@ import (
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
@@ -64,16 +66,7 @@ func againstHelm(b *testing.B, archive []byte) {
 	reviewer := build.Reviewer(b, build.Facts{Charts: catalogue}, pool.ForReviews().Render)
 	n := 0
 	check := func() admit.Review {
-		core := changed(b, map[string]any{
-			"hostname":      fmt.Sprintf("gitlab-%d.example.com", n),
-			"version":       map[string]any{"type": "Static", "version": loaded.Metadata.Version},
-			"postgresql":    map[string]any{"host": "postgresql", "passwordSecretRef": map[string]any{"name": "s", "key": "k"}},
-			"redis":         map[string]any{"host": "redis", "passwordSecretRef": map[string]any{"name": "s", "key": "k"}},
-			"objectStorage": map[string]any{"connectionSecretRef": map[string]any{"name": "s", "key": "k"}},
-			"chart": map[string]any{"values": map[string]any{
-				"installCertmanager": false, "certmanager-issuer": map[string]any{"email": "a@example.com"},
-			}},
-		})
+		core := complete(b, loaded.Metadata.Version, fmt.Sprintf("gitlab-%d.example.com", n), nil)
 		review, err := reviewer.Review(b.Context(), admit.Request{New: core})
 		if err != nil || review.Plan.Rendered == nil {
 			b.Fatalf("not rendered: %v, %v", err, review.Verdict.Errors())
@@ -109,6 +102,26 @@ func againstHelm(b *testing.B, archive []byte) {
 	b.ReportMetric(float64(took)/float64(helm), "of-helm")
 	b.ReportMetric(float64(again)/float64(helm), "of-helm-repeated")
 	b.ReportMetric(0, "ns/op")
+}
+
+// complete returns a GitLabCore that the published charts render, with further values below "gitlab".
+func complete(b *testing.B, version, hostname string, gitlab map[string]any) *unstructured.Unstructured {
+	b.Helper()
+	secret := map[string]any{"name": "s", "key": "k"}
+	components := map[string]any{"toolbox": map[string]any{"backups": map[string]any{"objectStorage": map[string]any{
+		"config": map[string]any{"secret": "s", "key": "k"},
+	}}}}
+	maps.Copy(components, gitlab)
+	return changed(b, map[string]any{
+		"hostname":      hostname,
+		"version":       map[string]any{"type": "Static", "version": version},
+		"postgresql":    map[string]any{"host": "postgresql", "passwordSecretRef": secret},
+		"redis":         map[string]any{"host": "redis", "passwordSecretRef": secret},
+		"objectStorage": map[string]any{"connectionSecretRef": secret},
+		"chart": map[string]any{"values": map[string]any{
+			"installCertmanager": false, "certmanager-issuer": map[string]any{"email": "a@example.com"}, "gitlab": components,
+		}},
+	})
 }
 
 // helmTemplate is what Helm does between the archive and the manifests: check the values against the schemas, which it

@@ -2,8 +2,11 @@ package chart
 
 import (
 	"crypto/sha256"
-	"fmt"
+	"maps"
+	"slices"
+	"strconv"
 	"strings"
+	"sync"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"k8s.io/utils/lru"
@@ -46,24 +49,48 @@ func (k switchKeys) project(value any) any {
 	return "other"
 }
 
+// appendSwitches writes a projection so that equal ones have the same bytes.
+func appendSwitches(out []byte, value any) []byte {
+	switch v := value.(type) {
+	case nil:
+		return append(out, "null"...)
+	case bool:
+		return strconv.AppendBool(out, v)
+	case map[string]any:
+		out = append(out, '{')
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			out = appendSwitches(strconv.AppendQuote(out, key), v[key])
+		}
+		return append(out, '}')
+	}
+	return append(out, "other"...)
+}
+
 // Selections keeps what is derived from each set of enabled subcharts. Helm's dependency processing takes a third of a GitLab
 // render, and few edits change its result. It is safe for concurrent use.
 type Selections[T any] struct {
 	keys  switchKeys
 	known *lru.Cache
+	// processing holds a lock for each first byte of a key, so that requests that arrive together process a new selection once.
+	processing *[256]sync.Mutex
 }
 
 // NewSelections keeps at most limit results for a chart.
 func NewSelections[T any](c *helmchart.Chart, limit int) Selections[T] {
 	keys := switchKeys{"global": true, "tags": true}
 	keys.add(c)
-	return Selections[T]{keys, lru.New(limit)}
+	return Selections[T]{keys, lru.New(limit), new([256]sync.Mutex)}
 }
 
 // Get returns the shared result for some values, or else that of process, which gets a copy of those that can switch a subchart.
 func (s Selections[T]) Get(values map[string]any, process func(switches map[string]any) (T, error)) (T, error) {
 	switches := s.keys.project(values).(map[string]any)
-	key := sha256.Sum256(fmt.Appendf(nil, "%#v", switches))
+	key := sha256.Sum256(appendSwitches(nil, switches))
+	if result, ok := s.known.Get(key); ok {
+		return result.(T), nil
+	}
+	s.processing[key[0]].Lock()
+	defer s.processing[key[0]].Unlock()
 	if result, ok := s.known.Get(key); ok {
 		return result.(T), nil
 	}

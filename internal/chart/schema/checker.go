@@ -81,13 +81,14 @@ func (k *Checker) Check(ctx context.Context, c *chart.Chart, e values.Effective)
 	return p.check(ctx, e)
 }
 
-// Defaults returns the default values of the chart with those of all its subcharts below, enabled or not.
+// Defaults returns the default values of the chart with those of all its subcharts below, enabled or not. They are shared and
+// must not be changed.
 func (k *Checker) Defaults(c *chart.Chart) (map[string]any, error) {
 	p, err := k.plan(c)
 	if err != nil {
 		return nil, err
 	}
-	return values.DeepCopy(p.root.defaults()), nil
+	return p.defaults(), nil
 }
 
 // Known returns what a chart has defaults for, with the globals of all its subcharts. It is shared and must not be changed.
@@ -164,6 +165,7 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	if len(p.root.deps) == 0 {
 		p.single = p.process(nil)
 	}
+	p.defaults = sync.OnceValue(func() map[string]any { return values.DeepCopy(p.root.defaults()) })
 	p.known = sync.OnceValue(func() *known { return newKnown(p) })
 	p.reads = sync.OnceValue(func() *reads.Tree { return readsOf(c) })
 	return p, nil

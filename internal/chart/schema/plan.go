@@ -25,6 +25,8 @@ type plan struct {
 	known       func() *known        // built when an unknown key is first looked for
 	reads       func() *reads.Tree   // likewise, where the defaults do not have the key
 
+	defaults func() map[string]any // built when they are first asked for
+
 	single   *variant // of a chart without subcharts, which has only one
 	variants chart.Selections[*variant]
 }

@@ -67,6 +67,9 @@ type Request struct {
 type Review struct {
 	Verdict finding.Verdict
 	Plan    plan.Plan
+
+	// invalid says that the definition refuses the object, and unrenderable that its values or its templates do.
+	invalid, unrenderable bool
 }
 
 // Review checks one object against everything that can be known. The error says that the check could not be made.
@@ -110,6 +113,7 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 			next.shown = finding.Ratchet(old.shown, next.shown)
 		}
 	}
+	unrenderable := finding.Refused(slices.Concat(next.planned, next.shown))
 	next.judge(ctx, r.Tools)
 	if req.Old != nil && finding.Refused(next.judged) {
 		if old, err := rendered(); err == nil {
@@ -127,7 +131,9 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 		known, _, _ := unstructured.NestedString(req.Old.Object, "status", "skippedObjectsDigest")
 		next.shown = plan.WithoutKnownSkipped(next.shown, known)
 	}
-	return next.review(), nil
+	review := next.review()
+	review.invalid, review.unrenderable = finding.Refused(next.defined), unrenderable
+	return review, nil
 }
 
 // Plan checks a stored object on facts that were gathered already, for the reconciler.

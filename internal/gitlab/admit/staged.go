@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
@@ -13,13 +14,17 @@ import (
 // StagedVerdict checks an object whose ConfigMaps and dependencies may be about to change with it. Flux and Argo CD dry-run
 // a whole commit against the old cluster, so an error that rests on those is only a warning. The write that follows is checked in full.
 func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured.Unstructured) (finding.Verdict, error) {
-	verdict, err := r.Verdict(ctx, next, stored)
-	if err != nil || !verdict.Refused() {
+	review, err := r.Review(ctx, Request{New: next, Old: stored})
+	verdict := review.Verdict
+	if err != nil || !verdict.Refused() || review.invalid {
 		return verdict, err
 	}
 	resource, _, err := read(next)
 	if err != nil || resource == nil {
 		return verdict, err
+	}
+	if review.unrenderable && standsAlone(resource) {
+		return verdict, nil // A second check would render the same values again.
 	}
 	alone := *r
 	alone.Facts = stagedFacts{Facts: r.Facts, configMaps: plan.ConfigMapsOf(resource)}
@@ -31,6 +36,12 @@ func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured
 		"; the same commit may change what this depends on, so it is checked again when it is applied",
 		func(finding.Fault) bool { return true })
 	return finding.Verdict{Faults: faults}, nil
+}
+
+// standsAlone reports whether the chart and the values of a resource depend on no object that a commit can change with it.
+func standsAlone(resource plan.Resource) bool {
+	core, ok := resource.Object().(*v2alpha1.GitLabCore)
+	return ok && core.Spec.OrbitRef == nil && len(plan.ConfigMapsOf(resource)) == 0
 }
 
 // stagedFacts know nothing of the objects that a commit can change together with a resource. The version record is not one of them.

@@ -17,7 +17,7 @@ func BundledServers(e values.Effective, defaults func() map[string]any) []findin
 		{"global.appConfig.object_store.connection.secret", "global.minio.enabled", "the chart still installs its bundled MinIO, and backups go there"},
 	} {
 		external, install := strings.Split(server.external, "."), strings.Split(server.install, ".")
-		if named, _ := e.Lookup(external); named == nil || named == "" {
+		if named, set := e.Lookup(external); !set || named == nil || named == "" {
 			continue
 		}
 		// A switch that is written is a choice, as while data is moved from one server to the other.

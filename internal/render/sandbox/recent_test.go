@@ -31,6 +31,34 @@ func TestOnlyAdmissionRepeatsARender(t *testing.T) {
 	}
 }
 
+func TestOnlyAdmissionRepeatsARefusal(t *testing.T) {
+	pool := poolOf(t, roleWorker, Config{Workers: 1})
+	refusal := func(with func(context.Context, render.Request) (render.Result, error)) string {
+		_, err := with(t.Context(), oneTemplate(t, "{{ fail (randAlpha 20) }}", nil))
+		if err == nil {
+			t.Fatal("the chart rendered")
+		}
+		return err.Error()
+	}
+	first := refusal(pool.ForReviews().Render)
+	if again := refusal(pool.ForReviews().Render); again != first {
+		t.Errorf("the same request gives %q after %q", again, first)
+	}
+	if refusal(pool.ForReconciles().Render) == first {
+		t.Error("a reconcile got the kept refusal")
+	}
+}
+
+func TestAFailureOfTheProcessIsNotKept(t *testing.T) {
+	var r recent
+	for _, err := range []error{ErrBusy, ErrTimeout, &render.Error{Kind: render.Internal}, &render.Error{Kind: render.Canceled}, &render.Error{Kind: render.Limit}} {
+		r.putFailure("digest", err)
+		if _, kept := r.get("digest"); kept {
+			t.Fatalf("kept %#v", err)
+		}
+	}
+}
+
 func TestTheRenderUsedLeastRecentlyIsDropped(t *testing.T) {
 	var r recent
 	for i := range 10 {

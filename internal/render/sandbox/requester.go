@@ -66,13 +66,15 @@ func (p *Pool) render(ctx context.Context, req render.Request, by requester) (re
 	}
 	if by.reuses {
 		if kept, ok := p.recent.get(digest); ok {
-			return kept, nil
+			return kept.outcome()
 		}
 	}
 	f, err := p.join(ctx, flightKey{digest, by}, func(ctx context.Context) (render.Result, error) {
 		rendered, err := p.run(ctx, q, req, by)
 		if err == nil && by.reuses {
 			p.recent.put(digest, rendered)
+		} else if by.reuses {
+			p.recent.putFailure(digest, err)
 		}
 		return rendered, err
 	})
