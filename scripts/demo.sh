@@ -200,13 +200,19 @@ title "Back to an older version: refused, since GitLab cannot go back"
 refused '[VersionDowngrade]' kubectl -n gitlab patch gitlabcore demo --type merge -p '{"spec":{"version":{"version":"10.3.0"}}}'
 
 title "Two minors later: what each chart on the way refuses and changes, and then the upgrade itself"
+# An upgrade begins only when the Secrets that the spec names exist.
+for secret in gitlab-postgresql gitlab-redis gitlab-object-storage; do
+  kubectl -n gitlab create secret generic "$secret" --from-literal={password,connection,s3cfg}=demo >/dev/null
+done
 show kubectl apply -f scripts/demo/upgrade.yaml
 show kubectl -n gitlab wait --for=condition=Ready gitlabcore/older --timeout=180s
 kubectl -n gitlab get gitlabcore older -o yaml >"$state/older.yaml"
 show bin/portcullis upgrade plan --charts "${charts:?}" -f "$state/older.yaml" --to 10.5.0
 show kubectl -n gitlab patch gitlabcore older --type merge -p '{"spec":{"version":{"version":"10.5.0"}}}'
+past_first_hop() { [[ $(kubectl -n gitlab get gitlabcore older -o 'jsonpath={.status.upgrade.hop} {.status.version}') =~ ^2|10\.5\.0$ ]]; }
+wait_until 240 "the second hop" past_first_hop
+show portcullis status older -n gitlab
 watch_upgrade older 10.5.0 || fail "the upgrade did not reach chart 10.5.0"
-show kubectl -n gitlab get events --field-selector involvedObject.name=older,reason=UpgradeComplete -o 'custom-columns=REASON:.reason,MESSAGE:.message'
 show kubectl -n gitlab delete gitlabcore older --timeout=90s
 
 title "An object deleted by hand comes back"
@@ -224,7 +230,7 @@ ready_is() { [[ $(kubectl -n gitlab get gitlabsecrets demo -o 'jsonpath={.status
 show kubectl -n gitlab delete secret demo-rails-secret
 wait_until 60 "the report" ready_is False
 show kubectl -n gitlab get gitlabsecrets demo
-show kubectl -n gitlab get gitlabcore demo -o 'jsonpath={.status.phase}: {.status.conditions[?(@.type=="Initialized")].message}{"\n"}'
+show portcullis status demo -n gitlab
 
 title "Plan offline which Secrets are generated and which need you"
 kubectl -n gitlab get gitlabsecrets demo -o yaml >"$state/gitlabsecrets.yaml"
