@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -104,16 +103,10 @@ func (a *commentAPI) state() (own []string, writes int) {
 }
 
 func TestPipelinesKeepOneCommentUpToDate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command")
-	}
-	root, err := filepath.Abs("..")
-	if err != nil {
-		t.Fatal(err)
-	}
+	programs := buildPrograms(t)
 	for _, platform := range []string{"GitHub", "GitLab"} {
 		t.Run(platform, func(t *testing.T) {
-			r, api := repository{dir: t.TempDir(), root: root}, &commentAPI{}
+			r, api := newRepository(t, programs), &commentAPI{}
 			if err := os.CopyFS(r.dir, os.DirFS("../scripts/demo/shop")); err != nil {
 				t.Fatal(err)
 			}

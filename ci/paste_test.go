@@ -35,14 +35,7 @@ const wantLine = "manifests/gitlab.yaml:10:3: error: GitLabCore default/gitlab: 
 
 // TestFilesToPasteFindTheBrokenLine runs the commands as they are written, in a repository with a broken manifest.
 func TestFilesToPasteFindTheBrokenLine(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command")
-	}
-	root, err := filepath.Abs("..")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := repository{dir: t.TempDir(), root: root}
+	r := newRepository(t, buildPrograms(t))
 	r.write(t, "manifests/gitlab.yaml", broken)
 	if err := os.MkdirAll(filepath.Join(r.dir, "charts"), 0o700); err != nil {
 		t.Fatal(err)
@@ -57,7 +50,7 @@ func TestFilesToPasteFindTheBrokenLine(t *testing.T) {
 }
 
 // repository is one that the files were copied into.
-type repository struct{ dir, root string }
+type repository struct{ dir, root, tools, programs string }
 
 func (r repository) write(t *testing.T, name, text string) {
 	t.Helper()
@@ -70,14 +63,14 @@ func (r repository) write(t *testing.T, name, text string) {
 	}
 }
 
-// sh runs a command line, with portcullis in the PATH where it was built before, and returns its output.
+// sh runs a command line and returns its output.
 func (r repository) sh(t *testing.T, line string, env ...string) (output string, failed bool) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "bash", "-c", line)
 	cmd.Dir = r.dir
 	// The variables of the pipeline that runs this test must not reach the scripts.
 	cmd.Env = slices.DeleteFunc(os.Environ(), regexp.MustCompile(`^(CI|GITHUB|PORTCULLIS)_`).MatchString)
-	cmd.Env = append(cmd.Env, "PATH="+filepath.Join(r.root, "bin")+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+os.DevNull)
+	cmd.Env = append(cmd.Env, "PATH="+r.tools+":"+os.Getenv("PATH"), "GIT_CONFIG_GLOBAL="+os.DevNull)
 	cmd.Env = append(cmd.Env, env...)
 	out, err := cmd.CombinedOutput()
 	return string(out), err != nil
@@ -98,7 +91,7 @@ func (r repository) preCommit(t *testing.T) {
 		t.Fatalf("the language is %s", hooks[0].Language)
 	}
 	// pre-commit finds a script in its copy of this repository, and adds the changed files.
-	r.finds(t, filepath.Join(r.root, hooks[0].Entry)+" manifests/gitlab.yaml", wantLine)
+	r.finds(t, filepath.Join(r.mirror(t).dir, hooks[0].Entry)+" manifests/gitlab.yaml", wantLine)
 }
 
 func (r repository) githubAction(t *testing.T) {
@@ -125,6 +118,7 @@ func (r repository) gitlabComponent(t *testing.T) {
 }
 
 func (r repository) editorTasks(t *testing.T) {
+	r.tools = r.programs // The editor finds the installed command.
 	var file struct {
 		Tasks []struct {
 			Command        string

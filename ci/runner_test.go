@@ -6,11 +6,11 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
@@ -56,17 +56,58 @@ func (r repository) action(t *testing.T, temp string, expressions map[string]str
 	return output, failed
 }
 
-// mirror returns a repository for the component to fetch. Its "go" builds this checkout instead, which is already compiled.
-func (r repository) mirror(t *testing.T) repository {
+// goStandIn checks that the packages of "go build -C DIR -tags bridge -o OUT PACKAGE..." are programs of this module, and links to the
+// ones that are already built.
+const goStandIn = `#!/bin/sh
+set -eu
+echo building
+[ "$1 $2 $4 $5 $6" = "build -C -tags bridge -o" ] || { echo "unexpected: go $*"; exit 2; }
+cd "$3"
+out=$7
+shift 7
+for package; do
+  [ -f "%[1]s/$package/main.go" ] && [ -x "%[2]s/${package##*/}" ] || { echo "no such program: $package"; exit 2; }
+  case $out in */) target=$out${package##*/} ;; *) target=$out ;; esac
+  mkdir -p "$(dirname "$target")"
+  ln -s "%[2]s/${package##*/}" "$target"
+done
+`
+
+// newRepository returns an empty repository, whose scripts find a stand-in for go. Programs is a folder with the built ones.
+func newRepository(t *testing.T, programs string) repository {
 	t.Helper()
-	tool, err := exec.LookPath("go")
+	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	mirror := repository{dir: t.TempDir(), root: r.root}
-	mirror.write(t, "ci/review.sh", testfile.Text(t, "review.sh"))
-	mirror.write(t, "go", fmt.Sprintf("#!/bin/sh\necho building\nshift 3\nexec %q build -C %q \"$@\"\n", tool, r.root))
-	mirror.must(t, "chmod +x go && git init -q && "+commit)
+	r := repository{dir: t.TempDir(), root: root, tools: t.TempDir(), programs: programs}
+	if err := os.WriteFile(filepath.Join(r.tools, "go"), fmt.Appendf(nil, goStandIn, root, programs), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// buildPrograms returns a folder with the programs that the pipelines build.
+func buildPrograms(t *testing.T) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("builds the command")
+	}
+	dir := filepath.Dir(program.Build(t, "cmd/portcullis-comment", "bridge"))
+	if err := os.Symlink(program.Command(t), filepath.Join(dir, "portcullis")); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// mirror returns a repository with the scripts of this one, for the component to fetch and for pre-commit to keep.
+func (r repository) mirror(t *testing.T) repository {
+	t.Helper()
+	mirror := newRepository(t, r.programs)
+	if err := os.CopyFS(filepath.Join(mirror.dir, "ci"), os.DirFS(".")); err != nil {
+		t.Fatal(err)
+	}
+	mirror.must(t, "git init -q && "+commit)
 	return mirror
 }
 
@@ -89,6 +130,6 @@ func (r repository) component(t *testing.T, mirror repository, inputs map[string
 	}
 	var jobs map[string]struct{ Script []string }
 	decode(t, body, &jobs)
-	env = append(env, "PATH="+mirror.dir+":"+os.Getenv("PATH"), "TMPDIR="+t.TempDir())
+	env = append(env, "TMPDIR="+t.TempDir())
 	return r.sh(t, "set -eo pipefail\n"+strings.Join(jobs["portcullis-validate"].Script, "\n"), env...)
 }

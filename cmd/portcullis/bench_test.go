@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/config/crd"
+	programs "github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
 
@@ -42,7 +43,7 @@ type cost struct{ elapsed, processor time.Duration }
 // BenchmarkValidate measures the command on all cores against itself on one, and against programs that check less: kubectl-validate
 // the definition, kubeconform a JSON schema.
 func BenchmarkValidate(b *testing.B) {
-	program, dir := buildProgram(b, "cmd/portcullis", "bridge"), b.TempDir()
+	program, dir := programs.Command(b), b.TempDir()
 	shelf := filepath.Join(dir, "charts")
 	if err := os.Mkdir(shelf, 0o700); err != nil {
 		b.Fatal(err)

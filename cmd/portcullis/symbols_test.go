@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 // mark is the import path of the GitLab kinds, as the symbols and the type names of a program spell it.
@@ -20,15 +21,19 @@ func TestUntaggedProgramsCarryNoGitLabKind(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		program string
-		tags    string
 		carries bool
 	}{
 		"the offline command": {program: "cmd/portcullis"},
 		"the manager":         {program: "cmd/manager"},
-		"the offline command with the GitLab kinds": {program: "cmd/portcullis", tags: "bridge", carries: true},
+		"the offline command with the GitLab kinds": {program: "cmd/portcullis", carries: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			binary := buildProgram(t, c.program, c.tags)
+			var binary string
+			if c.carries {
+				binary = program.Command(t)
+			} else {
+				binary = program.Build(t, c.program, "")
+			}
 			symbols, err := exec.CommandContext(t.Context(), "go", "tool", "nm", binary).Output()
 			if err != nil {
 				t.Fatalf("list the symbols: %v", err)
@@ -52,16 +57,4 @@ func TestUntaggedProgramsCarryNoGitLabKind(t *testing.T) {
 			}
 		})
 	}
-}
-
-func buildProgram(tb testing.TB, program, tags string) string {
-	tb.Helper()
-	binary := filepath.Join(tb.TempDir(), filepath.Base(program))
-	cmd := exec.CommandContext(tb.Context(), "go", "build", "-tags="+tags, "-o", binary, "./"+program)
-	cmd.Dir = filepath.Join("..", "..")
-	cmd.Env = append(os.Environ(), "GOFLAGS=")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		tb.Fatalf("build %s: %v\n%s", program, err, out)
-	}
-	return binary
 }

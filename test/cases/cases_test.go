@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 type testCase struct {
@@ -28,8 +30,7 @@ func TestCases(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no cases: %v", err)
 	}
-	binary := filepath.Join(t.TempDir(), "portcullis")
-	run(t, ".", "go", "build", "-tags", "bridge", "-ldflags=-s", "-o", binary, "../../cmd/portcullis")
+	binary := program.Command(t)
 	for _, file := range files {
 		t.Run(filepath.Dir(file), func(t *testing.T) {
 			t.Parallel()
@@ -86,9 +87,9 @@ func (c testCase) check(t *testing.T, binary, work string) {
 	}
 }
 
-func run(t *testing.T, dir, program string, args ...string) {
+func run(t *testing.T, dir, name string, args ...string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
 	if output, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", cmd, err, output)

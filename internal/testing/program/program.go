@@ -1,0 +1,32 @@
+// Package program gives tests the built programs. Linking the command takes longer than most tests that run it.
+package program
+
+import (
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"testing"
+)
+
+const module = "github.com/portcullis-operator/portcullis/"
+
+// Command returns the path of the command with the GitLab kinds: the absolute one in the variable PORTCULLIS, or else a new build.
+func Command(tb testing.TB) string {
+	tb.Helper()
+	if built := os.Getenv("PORTCULLIS"); built != "" {
+		return built
+	}
+	return Build(tb, "cmd/portcullis", "bridge")
+}
+
+// Build links a program of this module into a folder of the test, with its symbols and without debugging information.
+func Build(tb testing.TB, name, tags string) string {
+	tb.Helper()
+	binary := filepath.Join(tb.TempDir(), path.Base(name))
+	cmd := exec.CommandContext(tb.Context(), "go", "build", "-tags="+tags, "-buildvcs=false", "-ldflags=-w", "-o", binary, module+name)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		tb.Fatalf("build %s: %v\n%s", name, err, out)
+	}
+	return binary
+}
