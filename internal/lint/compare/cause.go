@@ -144,7 +144,8 @@ func (u *upgrade) causes(ctx context.Context, n *node, f *diff.Field) []edit {
 	field := *cmp.Or(f, &diff.Field{After: n.id.name, Path: values.Path{"kind"}})
 	var out []edit
 	for _, p := range u.responsible(ctx, n, f) {
-		for _, in := range prefer(p.inputs, func(in input) bool { return shows(field, in.before, in.after) }) {
+		inputs := prefer(p.inputs, func(in input) bool { return in.file != "" && n.renderedFrom(in.file) })
+		for _, in := range prefer(inputs, func(in input) bool { return shows(field, in.before, in.after) }) {
 			out = append(out, u.edits(in, field)...)
 		}
 	}
@@ -161,6 +162,16 @@ func (u *upgrade) causes(ctx context.Context, n *node, f *diff.Field) []edit {
 		out[0].cause.What = "settings of the release or its cluster"
 	}
 	return out
+}
+
+// renderedFrom reports whether an object stands in a file of its chart.
+func (n *node) renderedFrom(file string) bool {
+	for ref, template := range n.release.Rendered.Templates {
+		if ref.Name == n.GetName() && ref.GVK.Kind == n.GetKind() && strings.HasSuffix(template, "/"+file) {
+			return true
+		}
+	}
+	return false
 }
 
 // responsible returns the probes that undo a difference. If none does and no setting explains it, any of them may be the cause.

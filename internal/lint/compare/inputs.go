@@ -192,7 +192,7 @@ func (u *upgrade) chartEdit(file string, f diff.Field) edit {
 		}
 	}
 	if out.cause.What = "chart " + r.Chart.Ref.Name; len(u.bumps()) > 0 {
-		out.cause.What = "chart " + u.bumpText()
+		out.cause.What = "chart " + u.bumps()[0].String() // The release's heading lists those of its dependencies.
 	}
 	return out
 }
