@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint/diskcache"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // resultCache returns the store in the user's cache directory, nil if there is none or the build cannot be identified.
-func resultCache() gitops.Store {
+func resultCache() memo.Store {
 	dir, noDir := os.UserCacheDir()
 	id, err := buildID()
 	if noDir != nil || err != nil {

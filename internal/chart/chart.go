@@ -87,6 +87,25 @@ func FromArchive(packed []byte, limits Limits) (*Chart, error) {
 	return c, nil
 }
 
+// Description is what opening an archive finds out about it.
+type Description struct {
+	Ref                Ref
+	AppVersion, Digest string
+	Limits             Limits
+}
+
+// Description returns what lets Described open the same archive again.
+func (c *Chart) Description() Description {
+	return Description{c.Ref, c.AppVersion, c.Digest, c.limits}
+}
+
+// Described returns the chart of an archive that FromArchive has accepted before. It unpacks nothing until a file is needed.
+func Described(packed []byte, d Description) *Chart {
+	c := &Chart{Ref: d.Ref, AppVersion: d.AppVersion, Digest: d.Digest, limits: d.Limits, packed: packed}
+	c.unpacked.Store(&weak.Pointer[[]File]{})
+	return c
+}
+
 // describe reads name and version from Chart.yaml alone: the rest is parsed when it is needed.
 func describe(files []File, limits Limits) (*Chart, error) {
 	i := slices.IndexFunc(files, func(f File) bool { return f.Name == "Chart.yaml" })

@@ -3,27 +3,34 @@ package cli_test
 import (
 	"bytes"
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
 	"math/rand/v2"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint/diskcache"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
 // countingStore is a cache in memory.
 type countingStore struct {
 	entries    sync.Map
 	gets, puts atomic.Int64
+	// releases counts the puts that hold the objects of one.
+	releases atomic.Int64
 }
 
 func (s *countingStore) Get(key []byte) ([]byte, bool) {
@@ -35,6 +42,9 @@ func (s *countingStore) Get(key []byte) ([]byte, bool) {
 
 func (s *countingStore) Put(key, value []byte) {
 	s.puts.Add(1)
+	if bytes.Contains(value, []byte(`"Rendered":`)) {
+		s.releases.Add(1)
+	}
 	s.entries.Store(string(key), value)
 }
 
@@ -50,9 +60,10 @@ func (s *countingStore) run(t *testing.T, files tree, args string) string {
 	t.Helper()
 	s.gets.Store(0)
 	s.puts.Store(0)
+	s.releases.Store(0)
 	var out bytes.Buffer
 	env := files.env(&out)
-	env.Cache, env.Puller = func() gitops.Store { return s }, func(cli.PullOptions) replay.Puller { return files }
+	env.Cache, env.Puller = func() memo.Store { return s }, func(cli.PullOptions) replay.Puller { return files }
 	code := cli.Run(t.Context(), env, strings.Fields(args))
 	return fmt.Sprint(&out, "exit ", code)
 }
@@ -162,30 +173,56 @@ func TestTheCacheChecksOnlyWhatChanged(t *testing.T) {
 	for _, cluster := range []string{"east", "west"} {
 		files[cluster+"/kustomization.yaml"], files[cluster+"/b.yaml"] = "resources: [b.yaml]", files["b.yaml"]
 	}
-	// The output of the run is one entry, and each distinct release without a Secret another.
-	expect := func(what string, gets, puts int64) {
+	// Each distinct release is checked once.
+	expect := func(what string, releases int64) {
 		t.Helper()
-		if out := store.run(t, files, "validate ."); store.gets.Load() != gets || store.puts.Load() != puts || !strings.HasSuffix(out, "exit 0") {
-			t.Errorf("%s: %d reads and %d writes, want %d and %d\n%s", what, store.gets.Load(), store.puts.Load(), gets, puts, out)
+		if out := store.run(t, files, "validate ."); store.releases.Load() != releases || !strings.HasSuffix(out, "exit 0") {
+			t.Errorf("%s: %d releases are stored, want %d\n%s", what, store.releases.Load(), releases, out)
 		}
 	}
-	expect("the first run", 6, 3)
-	expect("nothing changed", 1, 0)
+	expect("the first run", 3)
+	if expect("nothing changed", 0); store.gets.Load() != 1 || store.puts.Load() != 0 {
+		t.Errorf("nothing changed: %d reads and %d writes, want only the last output read", store.gets.Load(), store.puts.Load())
+	}
 	files["shared.txt"] = "replicas: 3"
-	expect("one value changed", 6, 2)
+	expect("one value changed", 1)
 }
 
+// TestTheCacheStoresNoSecretValue reads the folder of the cache, and then every entry that a reader without the Secret can open.
 func TestTheCacheStoresNoSecretValue(t *testing.T) {
-	store, files := &countingStore{}, editable()
-	files["secret.yaml"] = strings.Replace(files["secret.yaml"], "5432", "5432\n\n  owner: hunter2", 1)
+	const secret = "hunter2"
+	disk, files := &diskcache.Store{Dir: t.TempDir(), MaxBytes: 1 << 24, Now: time.Now()}, editable()
+	files["secret.yaml"] = strings.Replace(files["secret.yaml"], "5432", "5432\n\n  owner: "+secret, 1)
 	files["../remote/templates/owner.yaml"] = "{apiVersion: v1, kind: ConfigMap, metadata: {name: owner}, data: {k: {{ .Values.owner }}}}"
-	files["web/templates/secret.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: {{ .Release.Name }}}, stringData: {k: hunter2}}"
-	if out := store.run(t, files, "validate ."); !strings.HasSuffix(out, "exit 0") || store.puts.Load() == 0 {
-		t.Fatalf("%d writes:\n%s", store.puts.Load(), out)
+	files["web/templates/secret.yaml"] = "{apiVersion: v1, kind: Secret, metadata: {name: {{ .Release.Name }}}, stringData: {k: " + secret + "}}"
+	files["overlay/kustomization.yaml"] = "secretGenerator: [{name: made, literals: [k=" + secret + "]}]"
+	own, guessing := &countingStore{}, &countingStore{}
+	if out := own.run(t, files, "validate ."); !strings.HasSuffix(out, "exit 0") || own.releases.Load() == 0 {
+		t.Fatalf("%d releases are stored:\n%s", own.releases.Load(), out)
 	}
-	for _, value := range store.entries.Range {
-		if bytes.Contains(value.([]byte), []byte("hunter2")) {
-			t.Errorf("the cache holds %s", value)
+	for key, value := range own.entries.Range {
+		disk.Put([]byte(key.(string)), value.([]byte))
+	}
+	for name, text := range files {
+		files[name] = strings.ReplaceAll(text, secret, "guessed")
+	}
+	guessing.run(t, files, "validate .")
+	var readable [][]byte
+	for key := range guessing.entries.Range {
+		if value, found := disk.Get([]byte(key.(string))); found {
+			readable = append(readable, value)
+		}
+	}
+	stored, _ := filepath.Glob(filepath.Join(disk.Dir, "*"))
+	if len(readable) == 0 || len(stored) == 0 {
+		t.Fatalf("%d of %d entries can be opened", len(readable), len(stored))
+	}
+	for _, file := range stored {
+		readable = append(readable, []byte(testfile.Text(t, file)))
+	}
+	for _, value := range readable {
+		if bytes.Contains(value, []byte(secret)) || bytes.Contains(value, []byte(base64.StdEncoding.EncodeToString([]byte(secret)))) {
+			t.Errorf("the cache holds %q", value)
 		}
 	}
 }

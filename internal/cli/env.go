@@ -8,11 +8,11 @@ import (
 
 	harborv1alpha1 "github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/config/crd"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -40,7 +40,7 @@ type Env struct {
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
 	// Cache opens the store of results. It may be nil, or return nil.
-	Cache func() gitops.Store
+	Cache func() memo.Store
 	// CreateFile writes a file that does not exist yet.
 	CreateFile func(name string, content []byte) error
 	// Lookup reads an environment variable, as os.LookupEnv does.
@@ -70,9 +70,7 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 		s.Git = c.Clones(ctx, c.Pull, c.plainHTTP)
 	}
 	if useCache && c.Cache != nil {
-		if store := c.Cache(); store != nil {
-			s.Cache = &gitops.Cache{Store: store}
-		}
+		s.Store = c.Cache()
 	}
 	return s
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -26,8 +25,6 @@ type Request struct {
 	KubeVersionAssumed bool
 	// NoRender leaves the templates out.
 	NoRender bool
-	// Secrets knows the secrets that may stand in any value. A release with one is not stored in the Cache.
-	Secrets values.Redactor
 }
 
 // defaultReleaseName stands in for a name that is not known, as in "helm template".
@@ -148,10 +145,7 @@ func variables(effective values.Effective, marked bool) []values.Path {
 }
 
 func undecided(value any, marked bool) bool {
-	return values.Any(value, nil, func(_ values.Path, below any) bool {
-		v, _ := below.(string)
-		return values.HasSecretReference(v) || values.HasVariable(v) || marked && applicationset.HasMark(v)
-	})
+	return values.Placeholders{Variables: true, Marks: marked}.In(value)
 }
 
 func fieldsOf(effective values.Effective, paths []values.Path) []string {

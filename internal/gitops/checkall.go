@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // Outcome is the result for one release of a resource.
@@ -17,6 +18,8 @@ type Outcome struct {
 	Release Release
 	// Chart is nil where it could not be opened; a finding says why.
 	Chart *chart.Chart
+	// Inputs identifies all that the check depends on. It is zero without a Cache.
+	Inputs memo.Digest
 	// Skipped says that the caller left the release out. It has its chart and values, and no findings.
 	Skipped bool
 }
@@ -50,12 +53,16 @@ func (r Release) outcome(ctx context.Context, cache *Cache, charts Charts, req R
 	}
 	out.Chart, req.Chart = opened, opened
 	if skip != nil || cache != nil {
-		if out.Values = r.Values(opened); skip != nil && skip(out) {
-			out.Skipped, out.Faults = true, nil
-			return out, nil
-		}
+		out.Values = r.Values(opened)
 	}
-	if out.Checked, err = cache.check(ctx, r, req, out.Values); err == nil && r.Chart.Unresolved != "" {
+	if cache != nil {
+		out.Inputs = r.inputs(req, out.Values)
+	}
+	if skip != nil && skip(out) {
+		out.Skipped, out.Faults = true, nil
+		return out, nil
+	}
+	if out.Checked, err = cache.check(ctx, r, req, out.Values, out.Inputs); err == nil && r.Chart.Unresolved != "" {
 		out.Faults = append(out.Faults, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Fields.Chart, r.Chart.Unresolved))
 	}
 	return out, err

@@ -2,7 +2,8 @@ package gitops
 
 import (
 	"encoding/base64"
-	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // state says what is known of a value.
@@ -45,12 +46,8 @@ func textOf(data fields, key string) (string, state) {
 	switch {
 	case !there:
 		return "", absent
-	case strings.HasPrefix(text, "ENC[") || strings.HasPrefix(text, "<path:") || onlyVariable(text):
+	case values.IsPlaceholder(text):
 		return "", concealed
 	}
 	return text, known
-}
-
-func onlyVariable(text string) bool {
-	return strings.HasPrefix(text, "${") && strings.IndexByte(text, '}') == len(strings.TrimSpace(text))-1
 }

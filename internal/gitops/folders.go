@@ -3,13 +3,15 @@ package gitops
 import (
 	"io/fs"
 	"reflect"
-	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // Folders keeps the chart folders of a run with their dependencies: hundreds of releases may install the same one. The zero value is ready.
-type Folders struct{ opened sync.Map }
+type Folders struct {
+	opened memo.Results[folderKey, *chart.Chart]
+}
 
 // folderKey is everything of a Source that decides what its folder becomes.
 type folderKey struct {
@@ -22,7 +24,5 @@ func (f *Folders) once(from Source, open func() (*chart.Chart, error)) (*chart.C
 	if f == nil || from.Files == nil || !reflect.ValueOf(from.Files).Comparable() {
 		return open()
 	}
-	stored, _ := f.opened.LoadOrStore(folderKey{from.Files, from.Path, from.Flux, from.standalone, len(from.ValuesFiles) > 0}, sync.OnceValues(open))
-	result, _ := stored.(func() (*chart.Chart, error))
-	return result()
+	return f.opened.Get(folderKey{from.Files, from.Path, from.Flux, from.standalone, len(from.ValuesFiles) > 0}, open)
 }

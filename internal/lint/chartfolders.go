@@ -19,8 +19,10 @@ func asResource(chartFile *repo.Document) *repo.Document {
 }
 
 // chartFolders checks the documents from first on, which are charts. One that a release installs is checked with that release only.
-func (r *run) chartFolders(ctx context.Context, first int) error {
+func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	covered, charts, entries := installed{}, r.documents[first:], r.entries[first:]
+	clear(entries) // They may be those of a survey.
+	r.unread = nil
 	covered.add(slices.Concat(r.entries[:first]...))
 	err := onAllCores(ctx, len(charts), func(ctx context.Context, i int) (err error) {
 		if !covered[charts[i].ChartFolder] {
@@ -64,12 +66,12 @@ func (i installed) add(entries []*Entry) {
 
 // checkedByItself reports whether a chart that nothing installs only passes on another chart of the run without values,
 // or a root chart, whose real values are known.
-func (r *run) checkedByItself(e *Entry) bool {
+func (r *Fleet) checkedByItself(e *Entry) bool {
 	if e.Parent == nil || !e.Guessed() || e.Release == nil {
 		return false
 	}
 	folder := e.Release.GitOps.Chart.Path
-	return e.Release.GitOps.AsItIs && r.charts[folder] || slices.ContainsFunc(r.Roots, func(root RootChart) bool { return root.Folder == folder })
+	return e.Release.GitOps.AsItIs && r.charts[folder] || slices.ContainsFunc(r.options.Roots, func(root RootChart) bool { return root.Folder == folder })
 }
 
 func valuesFiles(entries []*Entry) map[string]bool {

@@ -22,8 +22,9 @@ const (
 var errTimedOut = errors.New("check timed out")
 
 // document returns the entries of a document. An error ends the run.
-func (r *run) document(ctx context.Context, d *repo.Document) ([]*Entry, error) {
-	e := NewEntry(r.snapshot, d, r.Checkers)
+func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*Entry, error) {
+	e := NewEntry(r.snapshot, d, r.options.Checkers)
+	e.surveyed = r.clusters[d.Cluster].stage == surveyed
 	switch {
 	case d.Problem != nil:
 		e.AddAt(*d.Problem)
@@ -34,14 +35,12 @@ func (r *run) document(ctx context.Context, d *repo.Document) ([]*Entry, error) 
 		if e.Skipped = len(e.Findings) == 0; e.Skipped {
 			e.Add(d.DataFaults...)
 		}
-	case r.Checkers.For(d.GroupVersionKind()) == nil:
+	case r.options.Checkers.For(d.GroupVersionKind()) == nil:
 		e.AddAt(d.Duplicates()...)
 		e.Add(unsupportedFault(d.GroupVersionKind(), r.kinds))
-	case !r.whole[d.Cluster] && slices.ContainsFunc(r.selections, func(s Selection) bool { return !s.Opens(d) }):
-		e.Object, e.Unchanged = r.Checkers.InNamespace(e.Object), true
 	default:
 		e.AddAt(d.Duplicates()...)
-		e.Object = r.Checkers.InNamespace(d.DeepCopy())
+		e.Object = r.options.Checkers.InNamespace(d.DeepCopy())
 		return r.resource(ctx, e, [][]*Entry{{e}})
 	}
 	return []*Entry{e}, nil
@@ -49,7 +48,7 @@ func (r *run) document(ctx context.Context, d *repo.Document) ([]*Entry, error) 
 
 // resource returns a copy of an entry for each release of its resource, each followed by the entries of what it renders.
 // Levels are the resources at this depth and above.
-func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*Entry, error) {
+func (r *Fleet) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*Entry, error) {
 	outcomes, err := r.check(ctx, base)
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("interrupted: %w", ctx.Err())
@@ -72,7 +71,7 @@ func (r *run) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*
 			e.Release, o.Skipped = nil, false // What remains is about the resource itself.
 		}
 		e.Unchanged = o.Skipped
-		if !o.Skipped && !r.NoRender && e.Release != nil && e.Release.GitOps != nil {
+		if !o.Skipped && !r.options.NoRender && e.Release != nil && e.Release.GitOps != nil {
 			e.Rendered, e.Unrendered = e.Release.Rendered != nil, e.Release.Rendered == nil
 		}
 		e.Add(e.belowUnknownValues(o.Faults)...)
@@ -103,27 +102,25 @@ func (e *Entry) with(release *Release) *Entry {
 	return &out
 }
 
-func (r *run) check(ctx context.Context, e *Entry) ([]Outcome, error) {
+func (r *Fleet) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	r.slots <- struct{}{}
 	defer func() { <-r.slots }()
 	c := r.clusters[e.Cluster]
-	req := Request{Target: c.Target, Object: e.Object, Resources: c.Resources, NoRender: r.NoRender, entry: e}
-	if r.Policies != nil {
-		req.Policies = r.Policies(e.Cluster, e.Object.GetNamespace())
+	req := Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, entry: e}
+	if c.Policies != nil && !e.surveyed {
+		req.Policies = c.Policies(e.Object.GetNamespace())
 	}
 	timer := time.NewTimer(checkLimit)
 	defer timer.Stop()
 	req.Skip = func(release *Release) bool {
 		timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
-		one := e.with(release)
-		leftOut := !r.whole[e.Cluster] && !r.selected(one) && !release.RendersReleases()
-		return leftOut || r.checkedByItself(one) || r.Skip != nil && r.Skip(one)
+		return r.checkedByItself(e.with(release)) || e.surveyed && !release.mayDeclareReleases(r.options.Cache)
 	}
-	return until(ctx, timer.C, r.Checkers.For(e.Object.GroupVersionKind()), req)
+	return until(ctx, timer.C, r.options.Checkers.For(e.Object.GroupVersionKind()), req)
 }
 
 // rendered checks the rendered resources of a release that install charts themselves. An app of apps often renders itself too.
-func (r *run) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) ([]*Entry, error) {
+func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) ([]*Entry, error) {
 	if parent.Release == nil || parent.Release.GitOps == nil || parent.Release.Rendered == nil {
 		return nil, nil
 	}
@@ -134,9 +131,12 @@ func (r *run) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) ([
 			u = u.DeepCopy()
 			u.SetNamespace(parent.Release.Key.Namespace)
 		}
-		name := r.Checkers.resource(u)
+		name := r.options.Checkers.resource(u)
 		if !slices.ContainsFunc(slices.Concat(levels...), func(above *Entry) bool { return *above.Resource == *name }) {
-			children = append(children, &Entry{Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u, snapshot: r.snapshot, siblings: beside})
+			children = append(children, &Entry{
+				Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u,
+				snapshot: r.snapshot, siblings: beside, surveyed: parent.surveyed,
+			})
 		}
 	}
 	if len(children) > 0 && len(levels) > maxDepth {

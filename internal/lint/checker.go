@@ -36,7 +36,7 @@ type Request struct {
 	NoRender  bool
 	// Policies are those of its namespace.
 	Policies policy.Set
-	// Skip, if not nil, is asked for each release once its chart is open and its values are merged.
+	// Skip, if not nil, is asked for each release once its chart is open and its values are merged. A survey stops there.
 	Skip func(*Release) bool
 
 	entry *Entry

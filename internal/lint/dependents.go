@@ -16,7 +16,7 @@ import (
 )
 
 // standsAlone reports whether no build reads the paths, and they hold a user of each of their ConfigMaps, Secrets and sources that has any.
-func (f *focus) standsAlone() bool {
+func (f *Focus) standsAlone() bool {
 	files, unused := map[string]bool{}, f.referable()
 	environment := f.repeatsOtherFiles()
 	for d, selected := range f.documents {
@@ -37,7 +37,7 @@ func (f *focus) standsAlone() bool {
 
 // repeatsOtherFiles reports whether another file has a ConfigMap or Secret of the same name as a selected one. The files then belong to
 // different environments, although nothing declares their clusters.
-func (f *focus) repeatsOtherFiles() bool {
+func (f *Focus) repeatsOtherFiles() bool {
 	own := map[object.Ref]bool{}
 	for d, selected := range f.documents {
 		if selected && d.Data != nil {
@@ -50,7 +50,7 @@ func (f *focus) repeatsOtherFiles() bool {
 }
 
 // referable returns the names of the selected ConfigMaps, Secrets and sources.
-func (f *focus) referable() map[string]bool {
+func (f *Focus) referable() map[string]bool {
 	names := map[string]bool{}
 	for d, selected := range f.documents {
 		if selected && (d.Data != nil || strings.HasPrefix(d.GetAPIVersion(), "source.toolkit.")) {
@@ -86,7 +86,7 @@ func generatesFrom(d *repo.Document, names []string) bool {
 }
 
 // addDependents adds what refers to a selected document or reads a path, and what a selected resource applies.
-func (f *focus) addDependents() {
+func (f *Focus) addDependents() {
 	names, appliers := f.referable(), map[object.Ref][]*repo.Document{}
 	for _, d := range f.snapshot.Documents {
 		if f.documents[d] = f.documents[d] || refersTo(d, names) || generatesFrom(d, f.data); f.documents[d] {

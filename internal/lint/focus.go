@@ -2,14 +2,15 @@ package lint
 
 import (
 	"bytes"
+	"context"
 	"io/fs"
 	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -59,8 +60,8 @@ func above(files fs.FS, name string, markers ...string) string {
 	return ""
 }
 
-// focus selects the entries that some paths of the repository have a part in.
-type focus struct {
+// Focus selects the entries that some paths of the repository have a part in.
+type Focus struct {
 	snapshot *repo.Snapshot
 	paths    []string
 	// documents are written in the paths, or depend on one that is.
@@ -70,13 +71,13 @@ type focus struct {
 	// manifestsOnly says that no path can be a chart or a values file.
 	manifestsOnly bool
 	// charts remembers the answers of inChart by folder.
-	charts sync.Map
+	charts memo.Map[string, bool]
 }
 
-// Focus returns the Selection of what uses the paths, which are names in the repository. It is nil if they are complete by
+// NewFocus returns the Focus on what uses the paths, which are names in the repository. It is nil if they are complete by
 // themselves: other files, such as those of another environment, would then only disturb their check.
-func Focus(snapshot *repo.Snapshot, paths []string) Selection {
-	f := &focus{snapshot: snapshot, paths: paths, documents: map[*repo.Document]bool{}, manifestsOnly: true}
+func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
+	f := &Focus{snapshot: snapshot, paths: paths, documents: map[*repo.Document]bool{}, manifestsOnly: true}
 	for _, p := range paths {
 		text, _ := fs.ReadFile(snapshot.Files, p) // A folder has none.
 		f.manifestsOnly = f.manifestsOnly && isManifest(text) && !OfChart(snapshot.Files, p)
@@ -99,10 +100,11 @@ func Focus(snapshot *repo.Snapshot, paths []string) Selection {
 
 // addWritten adds the documents that have a field from a path. If it leaves no trace in a build that reads it, as a patch that only
 // removes, or if it is the kustomization, the whole build is added.
-func (f *focus) addWritten(p string, text []byte) {
-	builds, traced := map[*string][]*repo.Document{}, map[*string]bool{}
+func (f *Focus) addWritten(p string, text []byte) {
+	type buildName struct{ cluster, by, firstInput string }
+	builds, traced := map[buildName][]*repo.Document{}, map[buildName]bool{}
 	inPath := func(name string) bool { return Below(name, p) }
-	reads := map[*string]bool{} // The resources of a build share their inputs.
+	reads := map[buildName]bool{} // The resources of a build share their inputs.
 	for _, d := range f.snapshot.Documents {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			name := f.name(d.Position("").File)
@@ -110,7 +112,7 @@ func (f *focus) addWritten(p string, text []byte) {
 			f.documents[d] = f.documents[d] || failedBuild || Below(name, p)
 			continue
 		}
-		id := &d.Built.Inputs[0]
+		id := buildName{d.Cluster, d.Built.BuiltBy, d.Built.Inputs[0]}
 		if _, known := reads[id]; !known {
 			reads[id] = slices.ContainsFunc(d.Built.Inputs, inPath)
 		}
@@ -134,22 +136,36 @@ func isKustomization(name string) bool {
 	return strings.HasPrefix(strings.ToLower(path.Base(name)), "kustomization")
 }
 
-func (f *focus) name(file string) string {
+func (f *Focus) name(file string) string {
 	name, _ := f.snapshot.Inside(file)
 	return name
 }
 
-func (f *focus) Opens(d *repo.Document) bool { return f.documents[d] || !f.manifestsOnly }
+// clusters returns those that the paths reach. Which releases use a chart or a values file takes a survey.
+func (f *Focus) clusters(ctx context.Context, fleet *Fleet) (map[string]bool, error) {
+	reached := map[string]bool{}
+	for d, has := range f.documents {
+		reached[d.Cluster] = reached[d.Cluster] || has
+	}
+	if f.manifestsOnly {
+		return reached, nil
+	}
+	clusters, err := fleet.Survey(ctx)
+	for name, c := range clusters {
+		reached[name] = reached[name] || slices.ContainsFunc(c.Entries, f.has)
+	}
+	return reached, err
+}
 
-func (f *focus) Has(e *Entry) bool {
+func (f *Focus) has(e *Entry) bool {
 	if f.documents[e.Document] || f.uses(e) || f.uses(e.Parent) {
 		return true
 	}
-	return slices.ContainsFunc(e.Findings, func(found Finding) bool { return f.named(f.name(found.File)) })
+	return slices.ContainsFunc(e.Findings, func(found Finding) bool { return found.File != "" && f.named(f.name(found.File)) })
 }
 
 // uses reports whether the chart or the values of a release, or of one that renders it, come from the paths.
-func (f *focus) uses(e *Entry) bool {
+func (f *Focus) uses(e *Entry) bool {
 	if e == nil || e.Release == nil || e.Release.GitOps == nil {
 		return false
 	}
@@ -160,19 +176,14 @@ func (f *focus) uses(e *Entry) bool {
 	return from.Files != nil && from.Label == nil && (f.hasChart(from.Path) || slices.ContainsFunc(from.ValuesFiles, f.named)) || f.uses(e.Parent)
 }
 
-func (f *focus) named(name string) bool { return Below(path.Clean(name), f.paths...) }
+func (f *Focus) named(name string) bool { return Below(path.Clean(name), f.paths...) }
 
-func (f *focus) hasChart(folder string) bool {
-	has, known := f.charts.Load(folder)
-	if !known {
-		has = f.inChart(folder, 0)
-		f.charts.Store(folder, has)
-	}
-	return has.(bool)
+func (f *Focus) hasChart(folder string) bool {
+	return f.charts.Get(folder, func() bool { return f.inChart(folder, 0) })
 }
 
 // inChart reports whether a path is a part of a chart folder or of a dependency beside it. The values file of an environment is not.
-func (f *focus) inChart(folder string, depth int) bool {
+func (f *Focus) inChart(folder string, depth int) bool {
 	for _, p := range f.paths {
 		if Below(folder, p) || Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p) {
 			return true

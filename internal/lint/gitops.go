@@ -38,7 +38,6 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	}
 	found, own, err := k.Cache.CheckAll(ctx, req.Object, renderedFacts{req.Resources, req.entry}, charts, gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
-		Secrets: req.entry.Secrets(),
 	}, func(o gitops.Outcome) bool { return req.Skip != nil && req.Skip(releaseOf(o)) })
 	if len(found) == 0 {
 		return []Outcome{{Faults: own}}, err
@@ -53,7 +52,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 func releaseOf(o gitops.Outcome) *Release {
 	return &Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
-		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools,
+		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
 	}
 }
 

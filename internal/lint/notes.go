@@ -10,14 +10,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// notes returns those of all clusters, each once.
-func (r *run) notes() []string {
-	var notes, withoutCRD []string
+// chartNotes names the charts and values files that nothing leads to.
+func (r *Fleet) chartNotes() []string {
+	return slices.Concat(listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()))
+}
+
+// notes returns some notes with those of all clusters, each once.
+func (r *Fleet) notes(notes []string) []string {
+	var withoutCRD []string
 	for _, c := range r.clusters {
 		notes, withoutCRD = append(notes, c.Notes...), append(withoutCRD, c.WithoutCRD...)
-	}
-	if len(r.selections) == 0 && r.Only == nil {
-		notes = slices.Concat(notes, listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()))
 	}
 	slices.Sort(notes)
 	return append(slices.Compact(notes), withoutCRDNote(withoutCRD)...)
@@ -55,7 +57,7 @@ func listNote(what string, names []string) []string {
 }
 
 // uninstalled returns the chart folders that are rendered neither by themselves, nor for a release, nor as a dependency.
-func (r *run) uninstalled() []string {
+func (r *Fleet) uninstalled() []string {
 	used := map[string]bool{}
 	for _, e := range slices.Concat(r.entries...) {
 		switch {
@@ -84,10 +86,10 @@ func (r *run) uninstalled() []string {
 }
 
 // disabled returns the unread values files that have no finding, because the root charts are known and install none of their charts.
-func (r *run) disabled() []string {
+func (r *Fleet) disabled() []string {
 	var out []string
 	for _, unread := range r.unread {
-		if len(r.Roots) > 0 && !unread.AppOfApps {
+		if len(r.options.Roots) > 0 && !unread.AppOfApps {
 			out = append(out, slices.Sorted(maps.Values(unread.Files))...)
 		}
 	}

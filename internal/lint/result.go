@@ -2,7 +2,6 @@ package lint
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -11,12 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -51,7 +46,7 @@ type Entry struct {
 	Findings []Finding
 	// Skipped says that nothing checks resources of this kind.
 	Skipped bool
-	// Unchanged says that Options.Skip left the release out.
+	// Unchanged says that the release has the same inputs in the base revision, or that a survey left it out.
 	Unchanged bool
 	// Rendered says that a Flux, Argo CD or Kustomize release was rendered, and Unrendered that it should have been and was not.
 	Rendered, Unrendered bool
@@ -60,35 +55,8 @@ type Entry struct {
 
 	snapshot *repo.Snapshot
 	siblings siblings
-}
-
-// Release is a chart with its values. Chart, Rendered and Check are dropped after the Steps, unless Options.Keep is set.
-type Release struct {
-	Key     object.ReleaseKey
-	Applier chartcheck.Applier
-	// GitOps is nil for the operator's kinds.
-	GitOps *gitops.Release
-	// Chart is nil if it is not available.
-	Chart *chart.Chart
-	// Effective are the values above the chart's defaults, and Missing names the sources of further ones that are not known.
-	Effective values.Effective
-	Missing   []string
-	// Rendered is nil if nothing was rendered.
-	Rendered *render.Result
-	// Check and Tools are what it was rendered with.
-	Check chartcheck.Release
-	Tools chartcheck.Tools
-}
-
-// Rerender renders the release with another chart or other values.
-func (r *Release) Rerender(ctx context.Context, c *chart.Chart, effective values.Effective) (*render.Result, error) {
-	check := r.Check
-	check.Chart, check.Effective = c, effective
-	rendered, err := r.Tools.Renderer.Render(ctx, check.Request())
-	if err != nil {
-		return nil, err
-	}
-	return &rendered, nil
+	// surveyed says that its cluster is not checked, so that its findings are only counted.
+	surveyed bool
 }
 
 // Finding is a fault with its position.
@@ -103,6 +71,9 @@ type Finding struct {
 	// reported is the fault before it was traced through parent releases.
 	reported finding.Fault
 }
+
+// Reported returns the fault as its check gave it, before it was traced through parent releases.
+func (f Finding) Reported() finding.Fault { return f.reported }
 
 // Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a field of a rendered object.
 func (f Finding) Keys() []string {
@@ -145,6 +116,9 @@ func (e *Entry) Locate(f finding.Fault) repo.Position { return e.locate(f).Posit
 func (e *Entry) locate(f finding.Fault) repo.Located {
 	for at := e; at.Parent != nil; at = at.Parent {
 		f = at.inParent(f)
+	}
+	if inFile := f.Source.Name != "" && f.Source.Kind == ""; e.surveyed && e.Document.Built != nil && !inFile {
+		return repo.Located{Fault: f} // A position in an overlay takes another build.
 	}
 	return repo.Located{Position: e.snapshot.Locate(e.Document, f), Fault: f}
 }
@@ -217,4 +191,22 @@ func (r *Result) Repeatable() bool {
 			return f.Code == finding.CheckFailed || f.Unchecked == finding.NotRendered
 		})
 	})
+}
+
+// AddRendered adds findings about the rendered objects of an entry, without secrets and without guesses about unknown values.
+func (e *Entry) AddRendered(faults ...finding.Fault) {
+	if len(faults) == 0 {
+		return
+	}
+	r := e.Release
+	var unresolved []string
+	for _, leaf := range r.Effective.Leaves() {
+		if text, ok := leaf.Value.(string); ok && r.Check.Target.Unresolved(text) {
+			unresolved = append(unresolved, leaf.Origin.Field)
+		}
+	}
+	finding.Soften(faults, "; this may change once all values are known", func(f finding.Fault) bool {
+		return (len(r.Missing) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
+	})
+	e.Add(chartcheck.Masked(faults, r.Effective, r.Key.Name, r.Key.Namespace, r.Chart.Ref.Name)...)
 }

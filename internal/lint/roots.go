@@ -37,7 +37,7 @@ const (
 )
 
 // rootDocument returns the resource of a root chart, nil where the snapshot does not have the chart.
-func (r *run) rootDocument(root RootChart) *repo.Document {
+func (r *Fleet) rootDocument(root RootChart) *repo.Document {
 	file := path.Join(root.Folder, "Chart.yaml")
 	if _, err := fs.Stat(r.snapshot.Files, file); err != nil {
 		return nil
@@ -52,8 +52,8 @@ func (r *run) rootDocument(root RootChart) *repo.Document {
 // Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
 func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
 
-// RendersReleases reports whether the templates of the chart hold Applications or HelmReleases.
-func (r *Release) RendersReleases() bool {
+// rendersReleases reports whether the templates of the chart hold Applications or HelmReleases.
+func (r *Release) rendersReleases() bool {
 	return r.Chart != nil && slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool {
 		return strings.Contains(f.Name, "templates/") && declaresRelease(f.Data)
 	})
@@ -108,15 +108,15 @@ func templatesReadingFiles(files fs.FS, folder string) (all []byte) {
 }
 
 // nameUnread adds to the entry of a chart a finding for each values file that no release has read, and reports whether it did.
-func (r *run) nameUnread(e *Entry, read map[string]bool) bool {
+func (r *Fleet) nameUnread(e *Entry, read map[string]bool) bool {
 	d := e.Document
 	unread := UnreadValues{Folder: d.ChartFolder, Files: environments(r.snapshot.Files, d.ChartFolder)}
 	if maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] }); len(unread.Files) == 0 {
 		return false
 	}
-	unread.AppOfApps = e.Release != nil && e.Release.RendersReleases()
+	unread.AppOfApps = e.Release != nil && e.Release.rendersReleases()
 	r.unread = append(r.unread, unread)
-	if len(r.Roots) > 0 && !unread.AppOfApps {
+	if len(r.options.Roots) > 0 && !unread.AppOfApps {
 		return false // The root charts are known, and none of them turns this one on.
 	}
 	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
@@ -129,7 +129,7 @@ func (r *run) nameUnread(e *Entry, read map[string]bool) bool {
 }
 
 // softenGuesses turns into warnings the errors that other values of a root chart could resolve.
-func (r *run) softenGuesses(e *Entry) {
+func (r *Fleet) softenGuesses(e *Entry) {
 	for i := range e.Findings {
 		f := &e.Findings[i]
 		// The check of the chart itself allows for missing values already, except in rendered objects.
@@ -142,7 +142,7 @@ func (r *run) softenGuesses(e *Entry) {
 }
 
 // writtenOut reports whether a finding stands at a literal that no environment is expected to replace.
-func (r *run) writtenOut(e *Entry, f Finding) bool {
+func (r *Fleet) writtenOut(e *Entry, f Finding) bool {
 	name, _ := r.snapshot.Inside(f.File)
 	folder := e.Document.ChartFolder
 	if f.NeedsMoreValues() || f.Code == finding.RenderFailed || name == path.Join(folder, "Chart.yaml") {

@@ -2,62 +2,51 @@ package lint
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
-
-	"github.com/portcullis-operator/portcullis/internal/repo"
 )
-
-// Selection limits the result to some entries. Their clusters are checked whole.
-type Selection interface {
-	// Opens reports whether the charts of a document must be opened to decide on its entries.
-	Opens(d *repo.Document) bool
-	Has(e *Entry) bool
-}
 
 // Shard is part Index, from 1, of Count parts that together hold every entry once. The zero value is the whole.
 type Shard struct{ Index, Count int }
 
-// shard is the Selection of a Shard.
-type shard struct {
-	documents map[*repo.Document]bool
-	// opensAll is needed to know which chart folders a release installs.
-	opensAll bool
+// CheckPart checks the clusters of a shard that a focus reaches, and reports on the entries of that focus. A nil focus has all entries.
+func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*Result, error) {
+	chosen, wanted := r.clustersOf(shard), func(*Entry) bool { return true }
+	if focus != nil {
+		reached, err := focus.clusters(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		maps.DeleteFunc(chosen, func(name string, _ bool) bool { return !reached[name] })
+		wanted = focus.has
+	}
+	if err := r.Check(ctx, func(name string) bool { return chosen[name] }); err != nil {
+		return nil, err
+	}
+	if focus == nil && shard.Count <= 1 {
+		return r.Result(), nil
+	}
+	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *Entry) bool { return !chosen[e.Cluster] || !wanted(e) })
+	return &Result{Entries: entries, Notes: r.notes(nil)}, nil
 }
 
-func (s shard) Opens(d *repo.Document) bool { return s.opensAll || s.documents[d] }
-func (s shard) Has(e *Entry) bool           { return s.documents[e.Document] }
-
-// split deals out whole clusters, the largest first, since some checks compare the releases of a cluster.
-func (r *run) split() shard {
+// clustersOf deals out whole clusters, the largest first.
+func (r *Fleet) clustersOf(s Shard) map[string]bool {
 	weights := map[string]int{}
-	weight := func(d *repo.Document) int {
-		if slices.Contains(r.kinds, d.GroupVersionKind()) {
-			return 50 // A render costs far more than a plain manifest.
-		}
-		return 1
-	}
 	for _, d := range r.documents {
-		weights[d.Cluster] += weight(d)
-	}
-	out, loads := shard{documents: map[*repo.Document]bool{}}, make([]int, r.Shard.Count)
-	lightest := func() int { return slices.Index(loads, slices.Min(loads)) }
-	for _, name := range slices.SortedFunc(maps.Keys(weights), func(a, b string) int { return cmp.Or(weights[b]-weights[a], cmp.Compare(a, b)) }) {
-		c, to := r.clusters[name], lightest()
-		for _, i := range c.documents {
-			d := r.documents[i]
-			loads[to] += weight(d)
-			out.documents[d] = to == r.Shard.Index-1
-			out.opensAll = out.opensAll || out.documents[d] && d.Cluster == "" && d.ChartFolder != ""
+		if weights[d.Cluster]++; slices.Contains(r.kinds, d.GroupVersionKind()) {
+			weights[d.Cluster] += 49 // A render costs far more than a plain manifest.
 		}
 	}
-	return out
-}
-
-// selected reports whether all selections have an entry.
-func (r *run) selected(e *Entry) bool {
-	return !slices.ContainsFunc(r.selections, func(s Selection) bool { return !s.Has(e) })
+	own, loads := map[string]bool{}, make([]int, max(s.Count, 1))
+	for _, name := range slices.SortedFunc(maps.Keys(weights), func(a, b string) int { return cmp.Or(weights[b]-weights[a], cmp.Compare(a, b)) }) {
+		lightest := slices.Index(loads, slices.Min(loads))
+		loads[lightest] += weights[name]
+		own[name] = lightest == max(s.Index-1, 0)
+	}
+	return own
 }
 
 // Parse reads a Shard in the form I/N.

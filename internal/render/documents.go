@@ -98,6 +98,9 @@ func splitDocuments(text string) []string {
 // a key that is set twice the last value; duplicates names such keys. Nothing but comments is no document. An error says what
 // is wrong without quoting a value.
 func decodeDocument(text string) (content map[string]any, duplicates []string, err error) {
+	if content, ok := values.PlainObject([]byte(text)); ok {
+		return content, nil, nil
+	}
 	data, err := values.YAMLToJSONStrict([]byte(text))
 	if duplicates = duplicateKeys(err); len(duplicates) > 0 {
 		data, err = values.YAMLToJSON([]byte(text))

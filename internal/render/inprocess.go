@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -13,24 +14,36 @@ import (
 // renderLimit is how long one render may take.
 const renderLimit = 30 * time.Second
 
-// InProcess renders in this process. It parses each chart once.
+// keptCharts is how many parsed charts stay in memory, where each takes several times the size of its files.
+const keptCharts = 12
+
+// InProcess renders in this process. It keeps the charts that it parsed for the latest renders.
 type InProcess struct {
-	mu     sync.Mutex
-	charts map[string]func() (*Prepared, error)
+	mu sync.Mutex
+	// charts end with the most recently used one.
+	charts []parsedChart
+}
+
+type parsedChart struct {
+	digest  string
+	prepare func() (*Prepared, error)
 }
 
 // NewInProcess returns a renderer for a program that ends soon.
-func NewInProcess() *InProcess { return &InProcess{charts: map[string]func() (*Prepared, error){}} }
+func NewInProcess() *InProcess { return &InProcess{} }
 
 func (r *InProcess) prepare(c *chart.Chart) (*Prepared, error) {
+	used := parsedChart{c.Digest, sync.OnceValues(func() (*Prepared, error) { return Prepare(c) })}
 	r.mu.Lock()
-	prepare, ok := r.charts[c.Digest]
-	if !ok {
-		prepare = sync.OnceValues(func() (*Prepared, error) { return Prepare(c) })
-		r.charts[c.Digest] = prepare
+	if i := slices.IndexFunc(r.charts, func(p parsedChart) bool { return p.digest == c.Digest }); i >= 0 {
+		used = r.charts[i]
+		r.charts = slices.Delete(r.charts, i, i+1)
+	} else if len(r.charts) == keptCharts {
+		r.charts = slices.Delete(r.charts, 0, 1)
 	}
+	r.charts = append(r.charts, used)
 	r.mu.Unlock()
-	return prepare()
+	return used.prepare()
 }
 
 // Render renders a chart.

@@ -68,6 +68,9 @@ func documents(s source) []*Document {
 	}
 	var out []*Document
 	for _, c := range chunks {
+		if s.wanted != nil && !s.wanted(c.text) {
+			continue
+		}
 		d := &Document{File: s.name, text: s.text, offset: c.offset}
 		if c.syntaxError != "" {
 			d.setUnreadable(c.offset+1, c.syntaxError, "move it to a new line")
@@ -125,16 +128,8 @@ func jsonChunks(text []byte) ([]chunk, bool) {
 
 // decode reads the text of the document and reports whether it holds anything.
 func (d *Document) decode(text []byte) bool {
-	raw := text
-	if trimmed := bytes.TrimSpace(text); len(trimmed) == 0 || !json.Valid(trimmed) {
-		var err error
-		if raw, err = values.YAMLToJSON(text); err != nil {
-			d.setSyntaxError(text, err)
-			return true
-		}
-	}
-	var value any
-	if err := jsonnumbers.Unmarshal(raw, &value); err != nil {
+	value, err := decodeValue(text)
+	if err != nil {
 		d.setSyntaxError(text, err)
 		return true
 	}
@@ -144,6 +139,19 @@ func (d *Document) decode(text []byte) bool {
 	}
 	d.Object, _ = value.(map[string]any)
 	return value != nil
+}
+
+func decodeValue(text []byte) (value any, err error) {
+	if trimmed := bytes.TrimSpace(text); len(trimmed) == 0 || !json.Valid(trimmed) {
+		if object, ok := values.PlainObject(text); ok {
+			return object, nil
+		}
+		if text, err = values.YAMLToJSON(text); err != nil {
+			return nil, err
+		}
+	}
+	err = jsonnumbers.Unmarshal(text, &value)
+	return value, err //nolint:wrapcheck // setSyntaxError reads the parser's own words
 }
 
 // setSyntaxError describes an error of the parser, whose own text may quote a Secret.

@@ -6,7 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 const (
@@ -16,11 +17,30 @@ const (
 )
 
 // withoutGit hides what Git keeps for itself, such as the credentials of a pipeline: a chart could print what it is given as a value.
-// It lists each folder once, and answers from those lists whether a file exists.
+// It lists each folder once, reads each manifest once, and answers from those lists whether a file exists.
 type withoutGit struct {
 	fs.FS
-	// listed maps a folder to its entries.
-	listed *sync.Map
+	*readOnce
+}
+
+type readOnce struct {
+	listed memo.Results[string, []fs.DirEntry]
+	texts  memo.Results[string, []byte]
+}
+
+func hideGit(files fs.FS) withoutGit { return withoutGit{files, &readOnce{}} }
+
+// ReadFile returns the content of a file, which the caller must not change.
+func (f withoutGit) ReadFile(name string) ([]byte, error) {
+	if _, visible := f.find(name); !visible {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	}
+	read := func() ([]byte, error) { return fs.ReadFile(f.FS, name) }
+	if ext := path.Ext(name); ext != ".yaml" && ext != ".yml" {
+		return read()
+	}
+	text, err := f.texts.Get(name, read)
+	return slices.Clip(text), err
 }
 
 // Stat describes a file without opening it.
@@ -53,16 +73,12 @@ func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
 }
 
 func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
-	if known, ok := f.listed.Load(dir); ok {
-		return known.([]fs.DirEntry), nil
-	}
-	entries, err := fs.ReadDir(f.FS, dir)
-	entries = slices.DeleteFunc(slices.Clone(entries), func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), gitFolder) })
-	slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
-	if err == nil {
-		f.listed.Store(dir, entries)
-	}
-	return entries, err //nolint:wrapcheck // as in Stat
+	return f.listed.Get(dir, func() ([]fs.DirEntry, error) {
+		entries, err := fs.ReadDir(f.FS, dir)
+		entries = slices.DeleteFunc(slices.Clone(entries), func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), gitFolder) })
+		slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
+		return entries, err //nolint:wrapcheck // as in Stat
+	})
 }
 
 // find reports whether a path may be read. It also returns the entry of one that goes through no link.

@@ -72,6 +72,9 @@ func (l Location) Display(file string) string {
 
 // findGroup reads the resources of an API group from all files.
 func (r *Snapshot) findGroup(group string) []*Document {
+	wanted := func(text []byte) bool { // Flux's own CRDs name the group too, and are large.
+		return bytes.Contains(text, []byte(group)) && !bytes.Contains(text, []byte("\nkind: CustomResourceDefinition\n"))
+	}
 	var out []*Document
 	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -86,7 +89,7 @@ func (r *Snapshot) findGroup(group string) []*Document {
 		if err != nil || !bytes.Contains(build.UTF8(text), []byte(group)) {
 			return nil //nolint:nilerr // as above
 		}
-		for _, d := range documents(source{name: r.Display(name), text: text}) {
+		for _, d := range documents(source{name: r.Display(name), text: text, wanted: wanted}) {
 			if GroupOf(d.GetAPIVersion()) == group {
 				out = append(out, d)
 			}

@@ -35,6 +35,8 @@ type Options struct {
 	// Outside opens a directory of the machine, for named files and for folders outside the repository. If it is nil, only the
 	// repository is read.
 	Outside func(dir string) fs.FS
+	// Cache may be nil.
+	Cache *build.Cache
 	// Logf reports skipped files; nil discards that.
 	Logf func(format string, args ...any)
 }
@@ -64,7 +66,7 @@ type Snapshot struct {
 
 // Load reads and builds the paths, which are written as on a command line. The error for a missing path wraps fs.ErrNotExist.
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
-	r := &Snapshot{Location: options.Location, Files: withoutGit{files, &sync.Map{}}, options: options}
+	r := &Snapshot{Location: options.Location, Files: hideGit(files), options: options}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(groupSource) })
 	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(groupFluxKustomize) })
 	r.options.Repositories = r.resolver()
@@ -145,7 +147,7 @@ func (r *Snapshot) resolver() *remote.Resolver {
 	out := &remote.Resolver{Own: given.Own, Others: slices.Clone(given.Others), Git: given.Git}
 	out.Own.Files = r.Files
 	for i, other := range out.Others {
-		out.Others[i].Files = withoutGit{other.Files, &sync.Map{}}
+		out.Others[i].Files = hideGit(other.Files)
 	}
 	return out
 }

@@ -28,6 +28,8 @@ type source struct {
 	found bool
 	// chart says that the file is the Chart.yaml of a folder whose other files are not read.
 	chart bool
+	// wanted, if not nil, chooses by their text the documents that are parsed.
+	wanted func(text []byte) bool
 }
 
 // read reads the files in the given paths, in their order and each once. In the folders of a repository, no link leads out of it. It skips

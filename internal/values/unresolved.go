@@ -5,13 +5,42 @@ import (
 	"strings"
 )
 
-var variable = regexp.MustCompile(`\$\{[A-Za-z_]\w*([:=/#%,^-][^}]*)?\}`)
+// MarkStart and MarkEnd enclose a parameter that only the controller of an ApplicationSet knows. They have no meaning in YAML.
+const MarkStart, MarkEnd = "⟦", "⟧"
+
+const sopsStart, vaultStart = "ENC[", "<path:"
+
+// Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted and a reference of
+// argocd-vault-plugin always do, because they are replaced whatever applies them.
+type Placeholders struct {
+	// Variables says that something replaces ${name}, and Marks that the value may come from an ApplicationSet.
+	Variables, Marks bool
+}
+
+// In reports whether a key or a string of a value has a placeholder.
+func (p Placeholders) In(value any) bool {
+	return AnyString(value, func(text string) bool {
+		switch {
+		case strings.Contains(text, sopsStart), strings.Contains(text, vaultStart):
+			return true
+		case p.Variables && HasVariable(text):
+			return true
+		}
+		return p.Marks && strings.Contains(text, MarkStart)
+	})
+}
+
+// Unknown reports whether a value has a placeholder of any kind.
+func Unknown(value any) bool { return Placeholders{Variables: true, Marks: true}.In(value) }
+
+// variable is the start of an expression that Flux or Argo CD replaces. A field may have only a part of it, or a shortened one.
+var variable = regexp.MustCompile(`\$\{#?[A-Za-z_]\w*([:=/#%,^}-]|$)`)
 
 // HasVariable reports whether a text has a variable of Flux or Argo CD: ${name}, with or without a default.
 func HasVariable(text string) bool { return strings.Contains(text, "${") && variable.MatchString(text) }
 
-// HasSecretReference reports whether a text holds what only the cluster can read: a value that SOPS encrypted, or a reference of
-// argocd-vault-plugin. Unlike a variable, it is replaced whatever applies it.
-func HasSecretReference(text string) bool {
-	return strings.Contains(text, "ENC[") || strings.Contains(text, "<path:")
+// IsPlaceholder reports whether a whole text is unknown, not only some values of the document that it holds.
+func IsPlaceholder(text string) bool {
+	onlyVariable := strings.HasPrefix(text, "${") && strings.IndexByte(text, '}') == len(strings.TrimSpace(text))-1
+	return onlyVariable || strings.HasPrefix(text, sopsStart) || strings.HasPrefix(text, vaultStart)
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/testing/credentials"
 )
 
 // runAtRoot runs a command line as it is in a directory from Write.
@@ -36,20 +37,11 @@ metadata: {name: '{{ .Release.Name }}'}
 data:
   given: {{ toJson .Values.given | quote }}
   loud: {{ toJson .Values.given | upper | quote }}`
-	for name, given := range map[string]string{
-		"connection string":    `"app:zq81zq81@tcp(db)/x"`,
-		"token as a user":      `"https://zq81zq81zq81zq81zq81@host/x"`,
-		"signed URL":           `"https://host/x?sig=zq81zq81"`,
-		"ssh key":              `{sshKey: zq81zq81}`,
-		"authorization":        `{authorization: zq81zq81}`,
-		"PEM":                  `"-----BEGIN RSA PRIVATE KEY-----\nzq81zq81\n-----END RSA PRIVATE KEY-----"`,
-		"flag in a line":       `"serve --db-password zq81zq81"`,
-		"flag in a list":       `[--db-password, zq81zq81]`,
-		"Redis configuration":  `"requirepass zq81zq81"`,
-		"blanks around =":      `"host=db password = zq81zq81"`,
-		"variable of a Secret": `"${hook}"`,
-	} {
+	table := credentials.Table()
+	table["variable of a Secret"] = `"${hook}"`
+	for name, given := range table {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			dir := Flux(template, "values: {given: <<none|"+given+">>}").With(Files{
 				"apps/failing.yaml": HelmRelease("failing", "values: {<<|fail: true, >>given: <<none|"+given+">>}"),
 				"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}") +
@@ -57,7 +49,7 @@ data:
 				".git/HEAD": "ref: refs/heads/main\n",
 			}).Write(t)
 			var outputs []string
-			for _, line := range []string{"values -f new", "values --origins -f new", "render -f new"} {
+			for _, line := range []string{"values -f new", "values --origins -f new", "render -f new", "validate new", "diff --base old new"} {
 				out, _ := runAtRoot(t, dir, strings.Fields(line)...)
 				outputs = append(outputs, line+"\n"+out)
 			}
@@ -77,7 +69,7 @@ data:
 				outputs = append(outputs, format+"\n"+string(text))
 			}
 			for _, out := range outputs {
-				if strings.Contains(strings.ToLower(out), "zq81") || !strings.Contains(out, "masked") {
+				if strings.Contains(strings.ToLower(out), credentials.Sign) || !strings.Contains(out, "masked") {
 					t.Errorf("%.1500s", out)
 				}
 			}

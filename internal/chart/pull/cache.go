@@ -1,6 +1,7 @@
 package pull
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -14,6 +15,9 @@ import (
 
 // unfinished starts the name of a file that is being written.
 const unfinished = ".pull-"
+
+// descriptionSuffix names the file with the chart.Description of an archive. It changes with the meaning of that.
+const descriptionSuffix = ".v1.json"
 
 // ErrFull says that a Cache with KeepOld has no room for another chart.
 var ErrFull = errors.New("the chart cache is full")
@@ -123,13 +127,33 @@ func (c *Cache) open(key string, packed []byte) (opened *chart.Chart, err error)
 			return nil, err
 		}
 	}
-	if opened, err = chart.FromArchive(packed, c.Limits); err != nil {
+	if opened, err = c.unpack(key, packed); err != nil {
 		return nil, fmt.Errorf("the archive cannot be used: %w", err)
 	}
 	if c.Chart != "" && opened.Ref != (chart.Ref{Name: c.Chart, Version: key}) || c.Chart == "" && Digest(packed) != key {
 		return nil, fmt.Errorf("%w: the archive holds %s", ErrOtherChart, opened.Ref)
 	}
 	return opened, c.Add(key, opened, int64(len(packed)))
+}
+
+// unpack opens an archive. If its key is its digest, a file beside it saves later processes from unpacking it to learn what it holds.
+func (c *Cache) unpack(key string, packed []byte) (*chart.Chart, error) {
+	if c.Folder == "" || c.Chart != "" || Digest(packed) != key {
+		return chart.FromArchive(packed, c.Limits)
+	}
+	var known chart.Description
+	text, _ := os.ReadFile(c.file(key) + descriptionSuffix) // Without it, the archive is unpacked.
+	if json.Unmarshal(text, &known) == nil && known.Limits == c.Limits && known.Digest != "" {
+		return chart.Described(packed, known), nil
+	}
+	opened, err := chart.FromArchive(packed, c.Limits)
+	if err != nil {
+		return nil, err
+	}
+	if text, err = json.Marshal(opened.Description()); err == nil {
+		_ = WriteFile(c.file(key)+descriptionSuffix, text) // It only saves time.
+	}
+	return opened, nil
 }
 
 // Add keeps a chart in memory, in place of the one that has its key. The error is ErrFull.
@@ -179,6 +203,7 @@ func (c *Cache) drop(key string) {
 	if delete(c.held, key); c.Folder != "" {
 		_ = os.Remove(c.file(key))
 		_ = os.Remove(c.file(key) + provenanceSuffix)
+		_ = os.Remove(c.file(key) + descriptionSuffix)
 	}
 }
 

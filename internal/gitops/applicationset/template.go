@@ -14,10 +14,12 @@ import (
 
 	"github.com/Masterminds/sprig/v3"
 	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// A mark stands for a parameter that only Argo CD knows. Its brackets have no meaning in YAML.
-const markStart, markEnd = "⟦", "⟧"
+// A mark stands for a parameter that only Argo CD knows.
+const markStart, markEnd = values.MarkStart, values.MarkEnd
 
 func mark(name string) string { return markStart + strings.TrimSpace(name) + markEnd }
 

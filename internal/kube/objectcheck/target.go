@@ -81,7 +81,5 @@ func (t Target) minor() int {
 // Unresolved reports whether a value holds something that is replaced before it is applied: a variable, an encrypted value,
 // a reference of argocd-vault-plugin, or a parameter that only an ApplicationSet's controller knows.
 func (t Target) Unresolved(value any) bool {
-	return values.AnyString(value, func(v string) bool {
-		return !t.Literal && strings.Contains(v, "${") || values.HasSecretReference(v) || containsAny(v, "⟦")
-	})
+	return values.Placeholders{Variables: !t.Literal, Marks: true}.In(value)
 }

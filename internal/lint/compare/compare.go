@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -24,8 +25,15 @@ type Revision struct {
 	// CRDs are known to every cluster, in addition to those that it applies.
 	CRDs []*unstructured.Unstructured
 
-	// digests holds those of clusters by name, and of releases by document.
-	digests *sync.Map
+	fleet      *lint.Fleet
+	signatures *memo.Map[*lint.Entry, string]
+	targets    *memo.Map[string, memo.Digest]
+}
+
+func (r Revision) opened() Revision {
+	r.Options.Keep = true
+	r.fleet, r.signatures, r.targets = lint.NewFleet(r.Snapshot, r.Options), &memo.Map[*lint.Entry, string]{}, &memo.Map[string, memo.Digest]{}
+	return r
 }
 
 // Comparison is the outcome of Run.
@@ -51,36 +59,47 @@ type change struct {
 
 // Run checks what differs between two revisions. A cluster that a changed input reaches is checked whole on both sides.
 func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
-	base.digests, head.digests = &sync.Map{}, &sync.Map{}
-	selected, err := selectClusters(ctx, base, head)
+	base, head = base.opened(), head.opened()
+	reached, err := reachedClusters(ctx, base, head)
 	if err != nil {
 		return nil, err
 	}
-	c, err := check(ctx, base, head, selected)
+	c, err := check(ctx, base, head, reached)
 	if err != nil {
 		return nil, err
 	}
 	c.masker = sync.OnceValue(c.newMasker)
-	c.reportVersions(ctx)
-	c.dropExisting()
-	c.reportGaps()
-	c.eachUpgrade(func(u *upgrade) { c.reportBump(ctx, u) })
-	c.reportUpdates(ctx)
-	c.reportDeletions(ctx)
-	c.reportEmptyVolumes(ctx)
+	for _, check := range changeChecks() {
+		check(c, ctx)
+	}
 	return c, interrupted(ctx)
 }
 
-func check(ctx context.Context, base, head Revision, selected *selection) (*Comparison, error) {
-	after, err := selected.run(ctx, head)
-	if err != nil {
-		return nil, err
+// changeChecks are the checks of two revisions, in their order. The findings of those after dropExisting are new by their nature.
+func changeChecks() []func(*Comparison, context.Context) {
+	return []func(*Comparison, context.Context){
+		(*Comparison).reportVersions,
+		(*Comparison).dropExisting,
+		(*Comparison).reportGaps,
+		(*Comparison).reportBumps,
+		(*Comparison).reportUpdates,
+		(*Comparison).reportDeletions,
+		(*Comparison).reportEmptyVolumes,
 	}
-	before, err := selected.run(ctx, base)
-	if err != nil {
-		return nil, err
+}
+
+func (c *Comparison) reportBumps(ctx context.Context) {
+	c.eachUpgrade(func(u *upgrade) { c.reportBump(ctx, u) })
+}
+
+func check(ctx context.Context, base, head Revision, reached map[string]bool) (*Comparison, error) {
+	for _, revision := range []Revision{head, base} {
+		if err := revision.fleet.Check(ctx, func(cluster string) bool { return reached[cluster] }); err != nil {
+			return nil, err
+		}
 	}
-	c := &Comparison{Result: after, base: newSide(base, before), head: newSide(head, after), upgrades: map[*release]*upgrade{}}
+	after := head.fleet.Result()
+	c := &Comparison{Result: after, base: newSide(base, base.fleet.Result()), head: newSide(head, after), upgrades: map[*release]*upgrade{}}
 	c.base.isBase, c.base.other, c.head.other = true, c.head, c.base
 	alignClusters(c.base, c.head)
 	markSame(c.base, c.head)

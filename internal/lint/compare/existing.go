@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -28,7 +29,7 @@ func (s *side) findings() map[subject][]finding.Fault {
 }
 
 // dropExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
-func (c *Comparison) dropExisting() {
+func (c *Comparison) dropExisting(context.Context) {
 	old, existed := c.base.findings(), map[subject][]bool{}
 	for of, found := range c.head.findings() {
 		existed[of] = finding.Existing(old[of], found)
@@ -69,7 +70,7 @@ func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 }
 
 // reportGaps names the changed releases that cannot be compared, unless a new finding already says why.
-func (c *Comparison) reportGaps() {
+func (c *Comparison) reportGaps(context.Context) {
 	for _, r := range c.base.releases {
 		if r.same || c.upgrades[r.twin] != nil {
 			continue

@@ -3,10 +3,8 @@ package compare
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -89,5 +87,5 @@ func (c *Comparison) doubt(n *node, fields []diff.Field) string {
 func (n *node) placeholder(value any) bool {
 	text, d := fmt.Sprint(value), n.entry.Document
 	substituted := d.AppliedBy() == nil || d.Built != nil && d.Built.Substituted
-	return substituted && strings.Contains(text, "${") || values.HasSecretReference(text) || applicationset.HasMark(text)
+	return values.Placeholders{Variables: substituted, Marks: true}.In(text)
 }

@@ -19,11 +19,11 @@ import (
 
 // Discover proposes a configuration: the Flux clusters of a repository, and a cluster for each environment of a root chart.
 func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*Config, error) {
-	options.Skip = func(e *lint.Entry) bool { return !e.Release.RendersReleases() }
-	result, err := lint.Run(ctx, snapshot, options)
-	if err != nil {
+	fleet := lint.NewFleet(snapshot, options)
+	if _, err := fleet.Survey(ctx); err != nil {
 		return nil, err
 	}
+	result := fleet.Result()
 	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
 	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
 	for _, d := range snapshot.Documents {

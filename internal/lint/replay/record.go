@@ -15,11 +15,13 @@ type Recorder struct {
 	Inputs Inputs
 	// answers maps a Read to the digest of its first answer.
 	answers sync.Map
+	// exact has the reads whose digest is that of the very bytes which the run got.
+	exact sync.Map
 }
 
 // Answers returns what was read, and false if the run cannot be repeated or a file changed while it ran.
 func (r *Recorder) Answers(ctx context.Context) ([]Answer, bool) {
-	var out []Answer
+	var out, repeated []Answer
 	for read, sum := range r.answers.Range {
 		a := Answer{read.(Read), sum.(string)}
 		address := a.In + " " + a.Query.Repository
@@ -27,8 +29,11 @@ func (r *Recorder) Answers(ctx context.Context) ([]Answer, bool) {
 			return nil, false // Addresses are stored, so none may hold a password or a token.
 		}
 		out = append(out, a)
+		if _, exact := r.exact.Load(read); !exact {
+			repeated = append(repeated, a)
+		}
 	}
-	return out, r.Inputs.sameFiles(ctx, out)
+	return out, r.Inputs.sameFiles(ctx, repeated)
 }
 
 func (r *Recorder) note(read Read, sum string) {
@@ -95,6 +100,21 @@ func (d *recordedDir) noting(op operation, name string) fs.FS {
 
 func (d *recordedDir) Open(name string) (fs.File, error) {
 	return d.noting(opOpen, name).Open(name) //nolint:wrapcheck // a file system passes on the error of the one below it
+}
+
+// ReadFile reads a regular file once, for the run and for its digest.
+func (d *recordedDir) ReadFile(name string) ([]byte, error) {
+	if info, err := fs.Stat(d.files, name); err != nil || !info.Mode().IsRegular() || info.Size() > maxSize {
+		return fs.ReadFile(d.noting(opOpen, name), name) //nolint:wrapcheck // a file system passes on the error of the one below it
+	}
+	read := d.read
+	read.Op, read.Name = opOpen, name
+	text, err := fs.ReadFile(d.files, name)
+	if _, known := d.recorder.answers.Load(read); !known {
+		d.recorder.exact.Store(read, true)
+	}
+	d.recorder.note(read, digest(text, err))
+	return text, err //nolint:wrapcheck // as above
 }
 
 func (d *recordedDir) ReadDir(name string) ([]fs.DirEntry, error) {

@@ -135,8 +135,10 @@ func gitDigest(err error) string {
 	return digest(nil, err)
 }
 
+// maxSize is that of the largest file that gets a digest.
+const maxSize = 64 << 20
+
 func fileDigest(files fs.FS, r Read) string {
-	const maxSize = 64 << 20
 	target := ""
 	if r.Op == opStat {
 		target, _ = fs.ReadLink(files, r.Name)

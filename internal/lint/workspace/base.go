@@ -12,7 +12,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -48,6 +47,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if w.NoRender || slices.Contains(paths, "-") {
 		return errors.New("--base cannot be combined with --no-render or standard input")
 	}
+	defer w.cache.Save()
 	files, err := w.openBase(ctx, paths)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
@@ -57,9 +57,6 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	}
 	if paths, err = w.withUsers(paths); err != nil { // Only what changed is checked, so no focus is needed.
 		return err
-	}
-	if w.Cache == nil { // Both sides share the releases that did not change.
-		w.Cache = &gitops.Cache{}
 	}
 	var head compare.Revision
 	if head.Snapshot, err = w.load(ctx, paths); err != nil {

@@ -77,8 +77,8 @@ func (w *Workspace) withUsers(paths []string) ([]string, error) {
 	return paths, nil
 }
 
-// loadWithUsers loads the paths and, if they need it, the repository around them with the selection of their users.
-func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, lint.Selection, error) {
+// loadWithUsers loads the paths and, if they need it, the repository around them with the focus on their users.
+func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, *lint.Focus, error) {
 	wider, err := w.withUsers(paths)
 	if err != nil {
 		return nil, nil, err
@@ -87,11 +87,11 @@ func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Sn
 	if err != nil || w.focus == nil {
 		return snapshot, nil, err
 	}
-	selection := lint.Focus(snapshot, w.focus)
-	if selection == nil {
+	focus := lint.NewFocus(snapshot, w.focus)
+	if focus == nil {
 		snapshot, err = w.load(ctx, paths)
 	}
-	return snapshot, selection, err
+	return snapshot, focus, err
 }
 
 // applyConfig applies severities and ignores. Only a complete run can tell that an ignore is unused.
@@ -121,7 +121,7 @@ func (w *Workspace) Discover(ctx context.Context, dir string, again bool) (at re
 	w.config = &config.Config{}
 	snapshot, err := w.load(ctx, []string{at.Display(".")})
 	if err == nil {
-		found, err = config.Discover(ctx, snapshot, lint.Options{Checkers: lint.Checkers{w.gitopsChecker(ctx)}, Cluster: w.Target})
+		found, err = config.Discover(ctx, snapshot, lint.Options{Checkers: lint.Checkers{w.gitopsChecker(ctx)}, Cluster: w.Target, Cache: w.cache})
 	}
 	return at, found, err
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// addObjectChecks adds the step that checks objects against their cluster.
-func (w *Workspace) addObjectChecks(options *lint.Options) error {
-	if w.objectChecks == nil {
+// addCRDs gives a run the CRDs that every cluster has.
+func (w *Workspace) addCRDs(options *lint.Options) error {
+	if w.known == nil {
 		for _, path := range w.CRDs {
 			found, err := w.readCRDs(path)
 			if err != nil {
@@ -27,11 +27,11 @@ func (w *Workspace) addObjectChecks(options *lint.Options) error {
 		if err != nil {
 			return err
 		}
-		if w.objectChecks, err = lint.NewObjectChecks(crds); err != nil {
+		if w.known, err = lint.NewKnownCRDs(crds); err != nil {
 			return err
 		}
 	}
-	options.Steps = append(options.Steps, w.objectChecks.Step)
+	options.CRDs = w.known
 	return nil
 }
 

@@ -36,9 +36,10 @@ func (w *Workspace) addPolicies(snapshot *repo.Snapshot, options *lint.Options) 
 	}
 	for _, d := range found {
 		if !slices.ContainsFunc(snapshot.Documents, func(other *repo.Document) bool { return other.File == d.File }) {
-			options.Extra = append(options.Extra, d)
+			options.Documents = append(options.Documents, d)
 		}
 	}
+	options.Documents = append(options.Documents, snapshot.Documents...)
 	compiled, err := compilePolicies(found)
 	options.Policies = func(cluster, namespace string) policy.Set {
 		set := policy.Set{Policies: compiled}
@@ -47,7 +48,7 @@ func (w *Workspace) addPolicies(snapshot *repo.Snapshot, options *lint.Options) 
 		}
 		return set
 	}
-	options.Checkers, options.Steps = options.Checkers.WithPolicies(), append(options.Steps, lint.PolicyCoverage(options.Policies))
+	options.Checkers = options.Checkers.WithPolicies()
 	return err
 }
 

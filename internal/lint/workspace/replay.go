@@ -24,12 +24,12 @@ type storedRun struct {
 // Replay repeats the output, log and exit code of the last run with this key if nothing that it read has changed. Otherwise it calls
 // run, which calls Validate and prints. Standard input is not recorded.
 func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run func(io.Writer) (int, error)) (code int, err error) {
-	if w.Base != "" || w.Cache == nil {
+	if w.Base != "" || w.Store == nil {
 		return run(out)
 	}
 	recorder, logf := &replay.Recorder{Inputs: w.inputs()}, w.Logf
 	var last, next storedRun
-	if data, ok := w.Cache.Store.Get(key); ok && json.Unmarshal(data, &last) == nil && recorder.Inputs.Unchanged(ctx, last.Answers) {
+	if data, ok := w.Store.Get(key); ok && json.Unmarshal(data, &last) == nil && recorder.Inputs.Unchanged(ctx, last.Answers) {
 		for _, line := range last.Log {
 			logf("%s", line)
 		}
@@ -45,13 +45,13 @@ func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run f
 		next.Log = append(next.Log, finding.WithoutCredentials(fmt.Sprintf(format, args...)))
 	}
 	w.readThrough(recorder)
-	if code, err = run(io.MultiWriter(out, &stdout)); err != nil || ctx.Err() != nil || !w.repeatable || w.Cache.TimedOut.Load() {
+	if code, err = run(io.MultiWriter(out, &stdout)); err != nil || ctx.Err() != nil || !w.repeatable || w.releases.TimedOut.Load() {
 		return code, err
 	}
 	if answers, ok := recorder.Answers(ctx); ok {
 		next.Answers, next.Stdout, next.Code = answers, stdout.Bytes(), code
 		if data, err := json.Marshal(next); err == nil {
-			w.Cache.Store.Put(key, data)
+			w.Store.Put(key, data)
 		}
 	}
 	return code, nil

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/checks"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -16,7 +17,8 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if w.Base != "" {
 		return w.lintChange(ctx, paths)
 	}
-	snapshot, selection, err := w.loadWithUsers(ctx, paths)
+	defer w.cache.Save()
+	snapshot, focus, err := w.loadWithUsers(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
@@ -27,8 +29,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if w.Progress != nil {
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
-	options.Shard, options.Select = w.Shard, selection
-	result, err := lint.Run(ctx, snapshot, options)
+	result, err := lint.NewFleet(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	if err == nil {
 		w.repeatable = result.Repeatable()
 		w.applyConfig(result, snapshot, true)
@@ -55,9 +56,14 @@ func (w *Workspace) Kind(ctx context.Context, paths []string, kind string, check
 	if err != nil {
 		return nil, nil, err
 	}
-	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Only: func(d *repo.Document) bool {
-		return d.Problem != nil || d.GetKind() == kind && (d.GetAPIVersion() == "" || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps)
-	}})
+	documents := []*repo.Document{}
+	for _, d := range snapshot.Documents {
+		ofGitLab := d.GetAPIVersion() == "" || repo.GroupOf(d.GetAPIVersion()) == repo.GroupApps
+		if d.Problem != nil || (d.GetKind() == kind && ofGitLab) {
+			documents = append(documents, d)
+		}
+	}
+	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Documents: documents})
 	if err == nil && len(result.Entries) == 0 {
 		err = fmt.Errorf("no %s found in %s", kind, strings.Join(paths, ", "))
 	}
@@ -68,7 +74,7 @@ func (w *Workspace) Kind(ctx context.Context, paths []string, kind string, check
 func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
 	if w.wired == nil {
 		releases := w.gitopsChecker(ctx)
-		releases.Cache = w.Cache
+		releases.Cache = w.releases
 		w.wired = append(w.operators(w), policyChecker(), releases)
 	}
 	return w.wired
@@ -77,8 +83,8 @@ func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
 // lintOptions returns what validate checks a snapshot with.
 func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
 	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.Target, NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
-	options.Steps = append(options.Steps, lint.Written)
-	if err := w.addObjectChecks(&options); err != nil {
+	options.Checks, options.Cache = checks.All(), w.cache
+	if err := w.addCRDs(&options); err != nil {
 		return options, err
 	}
 	err := w.addPolicies(snapshot, &options)

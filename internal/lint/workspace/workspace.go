@@ -15,6 +15,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -30,8 +32,9 @@ type System struct {
 	Git    remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
-	Cache     *gitops.Cache
-	Logf      func(format string, args ...any)
+	// Store keeps results for later runs. It may be nil.
+	Store memo.Store
+	Logf  func(format string, args ...any)
 	// Progress is called concurrently, with the number of all documents, for each one that Validate has checked.
 	Progress func(total int)
 }
@@ -62,9 +65,13 @@ type Workspace struct {
 	checkouts map[string]string
 	// loaded are the names in the repository that are read, and focus those whose users are checked; nil for all.
 	loaded, focus []string
-	// crds and objectChecks are made once, since standard input can be read only once.
-	crds         []*unstructured.Unstructured
-	objectChecks *lint.ObjectChecks
+	// crds and known are made once, since standard input can be read only once.
+	crds  []*unstructured.Unstructured
+	known *lint.KnownCRDs
+	// cache is below builds and releases. Both revisions of a comparison share all three.
+	cache    *memo.Cache
+	builds   *build.Cache
+	releases *gitops.Cache
 	// repeatable says that another run with the same inputs gives the same result.
 	repeatable bool
 }
@@ -72,6 +79,11 @@ type Workspace struct {
 // New returns a workspace that has read nothing yet. Operators returns the checkers of further kinds, for it or for its base revision.
 func New(system System, options Options, operators func(*Workspace) lint.Checkers) *Workspace {
 	w := &Workspace{System: system, Options: options, operators: operators}
+	w.cache = memo.New(system.Store, system.WorkingDir)
+	w.builds = &build.Cache{Memo: w.cache}
+	if system.Store != nil || options.Base != "" {
+		w.releases = &gitops.Cache{Memo: w.cache}
+	}
 	w.Catalogue = sync.OnceValues(w.openCharts)
 	return w
 }

@@ -96,7 +96,7 @@ var ErrUndecided = errors.New("depends on a parameter that only the cluster know
 
 // Undecided reports whether a string has a placeholder or a variable.
 func Undecided(text string) bool {
-	return applicationset.HasMark(text) || strings.Contains(text, "${") || strings.Contains(text, "{{")
+	return values.Unknown(text) || strings.Contains(text, "{{")
 }
 
 // IsOCI reports whether repoURL is the address of one OCI artifact.

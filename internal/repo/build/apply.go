@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -81,12 +81,11 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 	declared := variables{known: r.objects.declared[common.Cluster], open: true}
 	for _, resource := range b.resources {
 		out := common
-		out.Object, out.Inputs, out.origins = runtime.DeepCopyJSON(resource.object), b.inputs, resource.origins
+		out.Object, out.Inputs, out.origins = r.decrypted(resource.shared).object, b.inputs, resource.origins
 		// A Flux Kustomization of another repository may build the folder and set its variables.
 		if len(declared.known) > 0 && common.AppliedBy == nil {
 			out.Object = declared.replace(out.Object).object
 		}
-		delete(out.Object, "sops")
 		r.add(out)
 	}
 }
@@ -145,15 +144,29 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	}
 	r.consume(b)
 	r.refuseIgnored(b, from, k)
-	for _, resource := range b.resources {
-		object := runtime.DeepCopyJSON(resource.object)
-		delete(object, "sops") // Flux drops it when it decrypts.
-		k.addMetadata(object)
-		replaced, out := r.substitutions.replace(variables, object), common
-		out.Object, out.origins = replaced.object, resource.origins
-		r.report(out, object, replaced)
+	written := make([]shared, len(b.resources))
+	for i, resource := range b.resources {
+		written[i] = r.decrypted(resource.shared)
+		if object, changed := k.withMetadata(written[i].object); changed {
+			written[i] = r.repository.cache.share(object)
+		}
+	}
+	for i, replaced := range r.repository.cache.substitute(variables, written) {
+		out := common
+		out.Object, out.origins = replaced.object, b.resources[i].origins
+		r.report(out, written[i].object, replaced)
 		r.add(out)
 	}
+}
+
+// decrypted returns a resource without the field that SOPS drops when it decrypts.
+func (r *run) decrypted(resource shared) shared {
+	if _, encrypted := resource.object["sops"]; !encrypted {
+		return resource
+	}
+	object := maps.Clone(resource.object)
+	delete(object, "sops")
+	return r.repository.cache.share(object)
 }
 
 // report notes what keeps Flux from replacing the variables of a resource.

@@ -201,7 +201,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"):
-		case loose || slices.Contains(r.options.Files, name):
+		case loose, slices.Contains(r.options.Files, name) && !r.wasAsked(name):
 			r.result.AppliedBy[name] = common.AppliedBy
 		default:
 			r.addFile(name, common)

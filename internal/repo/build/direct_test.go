@@ -26,7 +26,7 @@ func TestDirectConversionAgreesWithKubectlAndKustomize(t *testing.T) {
 		}
 		f := &file{text: fmt.Appendf(nil, "apiVersion: &a v1\nkind: K\nmetadata:\n  name: %s\n  annotations:\n    a: %s\n"+
 			"spec:\n  %s: %s\n  %s:\n  - %s\n  - {%s: %s, l: [%s]}\n", words...)}
-		roots, err := f.documents()
+		roots, err := parse(f.text)
 		if err != nil {
 			continue
 		}
@@ -38,7 +38,7 @@ func TestDirectConversionAgreesWithKubectlAndKustomize(t *testing.T) {
 		}
 		if got := directResource(roots[0]); got != nil {
 			converted++
-			if want, ok := f.readByKustomize(); !ok || !reflect.DeepEqual(got, want[0].object) {
+			if want, ok := f.readByKustomize(roots); !ok || !reflect.DeepEqual(got, want[0]) {
 				t.Fatalf("%s\ngot %#v, Kustomize reads %#v", f.text, got, want)
 			}
 		}

@@ -54,6 +54,9 @@ func (e *evaluation) run(guess func(name string) string) (map[string]any, error)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errSubstitute, err)
 	}
+	if object, ok := values.PlainObject([]byte(result)); ok {
+		return object, nil
+	}
 	data, err := values.YAMLToJSON([]byte(result))
 	if err != nil {
 		return nil, fmt.Errorf("%w: the result is not valid YAML", errSubstitute)

@@ -10,11 +10,11 @@ import (
 // writtenPatch is a patch of the copy with the place where it was written.
 type writtenPatch struct {
 	path string
-	at   Position
+	at   func() Position
 }
 
 // failedPatch returns the patch that stops a build. Kustomize does not name it, so the build is repeated with fewer patches.
-func failedPatch(b kustomized) (Position, bool) {
+func (c *Cache) failedPatch(b kustomized) (Position, bool) {
 	var patches []writtenPatch
 	for _, f := range slices.Backward(b.folders) {
 		patches = append(patches, f.writtenPatches...)
@@ -28,7 +28,7 @@ func failedPatch(b kustomized) (Position, bool) {
 			})
 			folders[i] = &fewer
 		}
-		_, err := copiedBuild(folders[0], folders, func(c copied) []byte { return c.text })
+		_, err := c.build(folders[0], folders, asWritten)
 		return err != nil && err.Error() == b.err.Error()
 	}
 	if len(patches) == 0 || failsWithFirst(0) {
@@ -38,5 +38,6 @@ func failedPatch(b kustomized) (Position, bool) {
 	if i == len(patches) {
 		return Position{}, false
 	}
-	return patches[i].at, patches[i].at.File != ""
+	at := patches[i].at()
+	return at, at.File != ""
 }

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -26,8 +27,12 @@ const (
 func (r *run) fail(b kustomized, common Resource, at Position) {
 	r.consume(b)
 	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs}
-	stop.certain = (common.AppliedBy != nil && !common.AppliedBy.assumed || common.AppliedBy == nil && common.BuiltBy == b.folders[0].dir) &&
-		!errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
+	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
+	if common.AppliedBy != nil {
+		stop.certain = stop.certain && !common.AppliedBy.assumed
+	} else {
+		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir && !slices.ContainsFunc(b.folders, r.isTemplate)
+	}
 	absent := ""
 	for _, f := range b.folders {
 		absent = cmp.Or(absent, f.absent())
@@ -40,7 +45,7 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 		root := b.folders[0]
 		at, common.BuiltBy, stop.cause = Position{File: cmp.Or(root.file, at.File), Line: 1}, root.dir, causeIncomplete
 	} else if errors.Is(b.err, errBuild) {
-		if patch, found := failedPatch(b); found {
+		if patch, found := r.repository.cache.failedPatch(b); found {
 			at = patch
 		}
 	}
@@ -56,6 +61,12 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	}
 }
 
+// isTemplate reports whether a kustomization file that cannot be read is one for Jinja or Go templates to fill in.
+func (r *run) isTemplate(f *folder) bool {
+	source := r.repository.known[f.file]
+	return f.err != nil && source != nil && (bytes.Contains(source.text, []byte("{%")) || bytes.Contains(source.text, []byte("{{")))
+}
+
 // malformed looks for the causes that Kustomize reports without a file or a line.
 func (r *run) malformed(b kustomized) (Position, string) {
 	for _, f := range b.folders {
@@ -69,7 +80,7 @@ func (r *run) malformed(b kustomized) (Position, string) {
 			if source == nil {
 				continue
 			}
-			for _, root := range source.roots {
+			for _, root := range source.roots() {
 				if found := firstMap(root, func(n *nodes.Node) bool { key, _ := badKey(n); return key != nil }); found != nil {
 					key, reason := badKey(found)
 					return Position{source.label, key.Line, key.Column}, reason
@@ -86,7 +97,7 @@ func (r *run) lineOfError(f *folder) int {
 		return max(syntax.Line, 1)
 	}
 	_, field, _ := strings.Cut(strings.TrimSuffix(f.err.Error(), `"`), `unknown field "`)
-	for _, root := range r.repository.known[f.file].roots {
+	for _, root := range r.repository.known[f.file].roots() {
 		if key, _, ok := child(firstMap(root, func(n *nodes.Node) bool { _, _, ok := child(n, field); return ok }), field); ok {
 			return key.Line
 		}

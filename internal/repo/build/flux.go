@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -143,25 +144,26 @@ func mergeImage(images []types.Image, next types.Image) []types.Image {
 	return append(images, next)
 }
 
-// addMetadata sets the labels and annotations that a Kustomization gives all its resources.
-func (k *fluxKustomization) addMetadata(object map[string]any) {
+// withMetadata returns a copy of an object with the labels and annotations that a Kustomization gives all its resources, if it has any.
+func (k *fluxKustomization) withMetadata(object map[string]any) (map[string]any, bool) {
+	common := k.Spec.CommonMetadata
 	metadata, ok := object["metadata"].(map[string]any)
-	if !ok {
-		return
+	if !ok || len(common.Labels)+len(common.Annotations) == 0 {
+		return nil, false
 	}
-	for field, pairs := range map[string]map[string]string{
-		"labels": k.Spec.CommonMetadata.Labels, "annotations": k.Spec.CommonMetadata.Annotations,
-	} {
+	object, metadata = maps.Clone(object), maps.Clone(metadata)
+	object["metadata"] = metadata
+	for field, pairs := range map[string]map[string]string{"labels": common.Labels, "annotations": common.Annotations} {
 		if len(pairs) == 0 {
 			continue
 		}
-		into, ok := metadata[field].(map[string]any)
-		if !ok {
-			into = map[string]any{}
-			metadata[field] = into
-		}
+		merged := map[string]any{}
+		written, _ := metadata[field].(map[string]any)
+		maps.Copy(merged, written)
 		for key, value := range pairs {
-			into[key] = value
+			merged[key] = value
 		}
+		metadata[field] = merged
 	}
+	return object, true
 }

@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -28,9 +29,15 @@ const (
 type copied struct {
 	text   []byte
 	marked func() []byte
+	// ofFile is the digest of a text that is a whole file. With its path, it decides the marked text too.
+	ofFile memo.Digest
+	// marks are those in the marked text; nil if it has none of its own.
+	marks *marks
 }
 
-func fixed(text, marked []byte) copied { return copied{text, func() []byte { return marked }} }
+func fixed(text, marked []byte) copied {
+	return copied{text: text, marked: func() []byte { return marked }}
+}
 
 // folder is an overlay, with all that its kustomization file names rewritten to the copy.
 type folder struct {
@@ -65,8 +72,9 @@ type folder struct {
 // planner prepares folders for Kustomize, each one once.
 type planner struct {
 	repository *repository
-	marks      *marks
-	folders    map[string]*folder
+	// texts counts those that have got marks.
+	texts   int
+	folders map[string]*folder
 	// generated are the folders without a kustomization file, by directory and spec.ignore; ignores are by mount and spec.ignore.
 	generated map[[2]string]*folder
 	ignores   map[[2]string]*remote.Ignore
@@ -98,7 +106,7 @@ func (p *planner) read(f *folder) error {
 	if len(roots) == 0 {
 		return fmt.Errorf("%w: %s is empty", errInvalid, f.file)
 	}
-	data, err := values.YAMLToJSON(source.text)
+	data, err := source.cache.kustomizations.Get(source.digest, func() ([]byte, error) { return values.YAMLToJSON(source.text) })
 	if err != nil {
 		return fmt.Errorf("%w: %s cannot be read", errInvalid, f.file)
 	}

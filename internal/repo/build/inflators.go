@@ -23,7 +23,7 @@ func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool
 	}
 	for _, root := range roots {
 		if object, err := plainObject(root); err == nil {
-			found = append(found, built{object, writtenIn(at, root)})
+			found = append(found, built{shared{object: object}, writtenIn(at, root)})
 		}
 	}
 	if len(found) == 0 || !every(found, func(b built) bool {

@@ -29,8 +29,7 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 			key, name = path.Base(entry), entry
 		}
 		if source := w.input(name, append(field, "files", index(j))); source != nil {
-			mark := w.marks.marker().add(&origin{place: source.place(), key: key, parent: data})
-			files = append(files, key+"="+w.store(source.text, []byte(mark)))
+			files = append(files, key+"="+w.storeValue(source.text, &origin{place: source.place(), key: key, parent: data}))
 		}
 	}
 	for j, entry := range pairs.LiteralSources {
@@ -40,12 +39,11 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 			w.problem("a literal must be key=value", append(field, "literals", index(j))...)
 			continue
 		}
-		mark := w.marks.marker().add(&origin{place: o.place, key: key, at: o.at, value: o.value, parent: data})
-		files = append(files, key+"="+w.store([]byte(unquote(value)), []byte(mark)))
+		files = append(files, key+"="+w.storeValue([]byte(unquote(value)), &origin{place: o.place, key: key, at: o.at, value: o.value, parent: data}))
 	}
 	for j, entry := range pairs.EnvSources {
 		if source := w.input(entry, append(field, "envs", index(j))); source != nil {
-			environments = append(environments, w.store(source.text, w.environment(source, data)))
+			environments = append(environments, w.store(source.text, func(m *marker) []byte { return m.environment(source, data) }))
 		}
 	}
 	pairs.FileSources, pairs.LiteralSources, pairs.EnvSources = files, nil, environments
@@ -71,14 +69,22 @@ func (w *rewriter) input(name string, field []string) *file {
 }
 
 // store adds the content of one value to the copy and returns its path.
-func (w *rewriter) store(text, marked []byte) string {
+func (w *rewriter) store(text []byte, marked func(*marker) []byte) string {
 	target := copyPath(inputRoot, path.Join(w.folder.dir, "value-"+index(len(w.folder.copied))))
-	w.folder.copied[target] = fixed(text, marked)
+	own := w.newMarks(target)
+	m := &marker{id: own.id}
+	content := fixed(text, marked(m))
+	content.marks, own.origins = own, func() []*origin { return m.origins }
+	w.folder.copied[target] = content
 	return target
 }
 
+func (w *rewriter) storeValue(text []byte, o *origin) string {
+	return w.store(text, func(m *marker) []byte { return []byte(m.add(o)) })
+}
+
 // environment marks the values of a file of key=value lines.
-func (w *rewriter) environment(source *file, data *origin) []byte {
+func (m *marker) environment(source *file, data *origin) []byte {
 	var out bytes.Buffer
 	number := 0
 	for line := range strings.Lines(string(source.text)) {
@@ -89,7 +95,7 @@ func (w *rewriter) environment(source *file, data *origin) []byte {
 			continue
 		}
 		at := place{file: source.label, line: number - 1}
-		out.WriteString(key + "=" + w.marks.marker().add(&origin{place: at, key: strings.TrimSpace(key), value: scalar(""), parent: data}) + "\n")
+		out.WriteString(key + "=" + m.add(&origin{place: at, key: strings.TrimSpace(key), value: scalar(""), parent: data}) + "\n")
 	}
 	return out.Bytes()
 }

@@ -28,7 +28,7 @@ var kustomizeState sync.Mutex //nolint:gochecknoglobals // what it guards is glo
 
 // built is one resource of a build, before variables are replaced.
 type built struct {
-	object  map[string]any
+	shared
 	origins *resourceOrigins
 }
 
@@ -41,12 +41,13 @@ func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	if plain, ok := p.untransformed(folders); ok {
 		return plain, folders, nil
 	}
-	resources, err := copiedBuild(root, folders, func(c copied) []byte { return c.text })
+	cache := p.repository.cache
+	resources, err := cache.build(root, folders, asWritten)
 	if err != nil && slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
 		folders = optionalPatches(folders)
 		root = folders[0]
 		for dropGenerator(folders, err); ; {
-			if resources, err = copiedBuild(root, folders, func(c copied) []byte { return c.text }); err == nil || !dropGenerator(folders, err) {
+			if resources, err = cache.build(root, folders, asWritten); err == nil || !dropGenerator(folders, err) {
 				break
 			}
 		}
@@ -57,15 +58,17 @@ func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	second := &markedBuild{planner: p, root: root, folders: folders}
 	out := make([]built, 0, len(resources))
 	for i, r := range resources {
-		out = append(out, built{r.object, &resourceOrigins{marks: p.marks, build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
+		out = append(out, built{r.shared, &resourceOrigins{build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
 	}
 	return out, folders, nil
 }
 
 // resource is an object as Kustomize returns it, with the kind and the name it had in its file.
 type resource struct {
+	shared
 	kind, name string
-	object     map[string]any
+	// file and document say where it stands, if no build has changed it.
+	file, document string
 }
 
 // copiedBuild hands Kustomize the copy of some folders. It may panic on hostile input.
@@ -95,26 +98,35 @@ func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) (
 
 // memory writes the copy, and reports whether it changes what Kustomize knows about kinds.
 func memory(folders []*folder, content func(copied) []byte) (files filesys.FileSystem, custom bool, err error) {
+	if err := strayPaths(folders); err != nil {
+		return nil, false, err
+	}
 	files = filesys.MakeFsInMemory()
 	for _, f := range folders {
-		if name := strayPath(f.kustomization); name != "" {
-			return nil, false, fmt.Errorf("%w: %s names %q, which is not copied", errInvalid, f.dir, name)
-		}
 		custom = custom || len(f.kustomization.OpenAPI) > 0
 		data, err := json.Marshal(f.kustomization)
 		if err != nil {
-			return nil, false, fmt.Errorf("write the kustomization of %s: %w", f.dir, err)
+			return nil, false, fmt.Errorf("%w: write the kustomization of %s: %w", errBuild, f.dir, err)
 		}
 		if err := files.WriteFile(copyPath(repositoryRoot, path.Join(f.dir, "kustomization.yaml")), data); err != nil {
-			return nil, false, fmt.Errorf("copy %s: %w", f.dir, err)
+			return nil, false, fmt.Errorf("%w: copy %s: %w", errBuild, f.dir, err)
 		}
 		for name, c := range f.copied {
 			if err := files.WriteFile(name, content(c)); err != nil {
-				return nil, false, fmt.Errorf("copy %s: %w", name, err)
+				return nil, false, fmt.Errorf("%w: copy %s: %w", errBuild, name, err)
 			}
 		}
 	}
 	return files, custom, nil
+}
+
+func strayPaths(folders []*folder) error {
+	for _, f := range folders {
+		if name := strayPath(f.kustomization); name != "" {
+			return fmt.Errorf("%w: %s names %q, which is not copied", errInvalid, f.dir, name)
+		}
+	}
+	return nil
 }
 
 // strayPath returns a path of a kustomization that leads out of the copy, where Kustomize would start git for it. It finds one only where a
@@ -140,7 +152,7 @@ func strayPath(k types.Kustomization) string {
 func read(found resmap.ResMap) ([]resource, error) {
 	out := make([]resource, 0, found.Size())
 	for _, r := range found.Resources() {
-		next := resource{kind: r.GetKind(), name: r.OrgId().Name, object: directObject(r.YNode())}
+		next := resource{kind: r.GetKind(), name: r.OrgId().Name, shared: shared{object: directObject(r.YNode())}}
 		if next.object == nil {
 			if data, err := r.MarshalJSON(); err != nil || jsonnumbers.Unmarshal(data, &next.object) != nil {
 				return nil, fmt.Errorf("%w: read %s %s", errBuild, r.GetKind(), r.GetName())

@@ -31,6 +31,8 @@ type Options struct {
 	Exclude func(name string) bool
 	// Files are named by themselves. Their ResourceSets and Applications are followed.
 	Files []string
+	// Cache may be nil.
+	Cache *Cache
 }
 
 // Cluster is one that the user declared.
@@ -89,6 +91,7 @@ type Problem struct {
 // Resource is an object as it would be applied.
 type Resource struct {
 	// Object holds JSON types: maps, lists, string, int64, float64, bool and nil. A value that only the cluster knows stays as written.
+	// Equal resources share it, so it must not be changed.
 	Object map[string]any
 	// BuiltBy is what a person calls the build: "Kustomization flux-system/apps" or the folder of an overlay.
 	BuiltBy string

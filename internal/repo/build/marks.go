@@ -2,14 +2,18 @@ package build
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/sha256"
 	"encoding/base64"
+	"encoding/hex"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 
 	nodes "go.yaml.in/yaml/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // originKey is a field of the marked copy of a resource; its mark tells the document that the resource began as.
@@ -17,68 +21,83 @@ const originKey = "portcullisOrigin"
 
 const markPrefix = "portcullis-mark-"
 
-// marks knows the origin behind each mark. A mark is a text that takes the place of a value while Kustomize moves it.
+// marks are those of one text of the copy. A mark takes the place of a value while Kustomize moves it.
 type marks struct {
-	// markers has one for each text, in the order in which they were read, however late each is marked.
-	markers []*marker
-	pattern *regexp.Regexp
+	// id follows from the path in the copy, so that builds of the same files have the same marked copy.
+	id string
+	// order is the place of the text among all that were read.
+	order int
+	// origins has one for each mark, by its number.
+	origins func() []*origin
+}
+
+func (p *planner) newMarks(target string) *marks {
+	sum := sha256.Sum256([]byte(target))
+	p.texts++
+	return &marks{id: hex.EncodeToString(sum[:6]), order: p.texts}
 }
 
 // marker marks the values of one text.
 type marker struct {
-	first   int64
+	id      string
 	origins []*origin
 }
 
-// marksPerText is more than a text of maxFileSize has values.
-const marksPerText = 100_000_000
-
-func (m *marks) marker() *marker {
-	next := &marker{first: int64(len(m.markers)) * marksPerText}
-	m.markers = append(m.markers, next)
-	return next
+func (m *marker) add(o *origin) string {
+	m.origins = append(m.origins, o)
+	return markPrefix + m.id + "-" + strconv.Itoa(len(m.origins)-1) + "-"
 }
 
-// copied returns a text whose marked form is made when a position is first needed.
-func (m *marks) copied(text []byte, roots []*nodes.Node, at place, as role) copied {
-	reserved := m.marker()
-	return copied{text, sync.OnceValue(func() []byte {
-		if marked, err := reserved.copyOf(roots, at, as); err == nil {
-			return marked
+// markable returns a text whose marked form is made when a position is first needed. Its place is asked for even later, when a
+// position lies in it, because the place of an inline patch takes another marked build.
+func (p *planner) markable(target string, text []byte, as role, roots func() []*nodes.Node, at func() (place, bool)) copied {
+	own := p.newMarks(target)
+	own.origins = sync.OnceValue(func() []*origin {
+		m := &marker{id: own.id}
+		if written, known := at(); known {
+			m.documents(roots(), written, as)
 		}
-		return text
+		return m.origins
+	})
+	return copied{text: text, marks: own, marked: sync.OnceValue(func() []byte {
+		return p.repository.cache.marked.Get(memo.Sum(own.id, as == asPatch, text), func() []byte {
+			documents, _ := parse(text) // It was checked when it was added.
+			if marked, err := encode((&marker{id: own.id}).documents(documents, place{}, as)); err == nil {
+				return marked
+			}
+			return text
+		})
 	})}
 }
 
-func (m *marks) origin(number int64) *origin {
-	if text := number / marksPerText; text < int64(len(m.markers)) && number%marksPerText < int64(len(m.markers[text].origins)) {
-		return m.markers[text].origins[number%marksPerText]
+// mark is one that a marked build gave.
+type mark struct {
+	*marks
+	number int
+}
+
+func (m mark) origin() *origin {
+	if origins := m.origins(); m.number < len(origins) {
+		return origins[m.number]
 	}
 	return nil
 }
 
-func newMarks() *marks { return &marks{pattern: regexp.MustCompile(markPrefix + `(\d+)-`)} }
+func compareMarks(a, b mark) int { return cmp.Or(a.order-b.order, a.number-b.number) }
 
-func (m *marker) add(o *origin) string {
-	m.origins = append(m.origins, o)
-	return markPrefix + strconv.FormatInt(m.first+int64(len(m.origins)-1), 10) + "-"
-}
-
-// find returns the number of the mark in a text. A Secret holds it in base64.
-func (m *marks) find(text string) (int64, bool) {
-	if !strings.Contains(text, markPrefix) {
+// findMark returns the mark in a text. A Secret holds it in base64.
+func findMark(text string, known map[string]*marks) (mark, bool) {
+	_, rest, found := strings.Cut(text, markPrefix)
+	if !found {
 		decoded, err := base64.StdEncoding.DecodeString(text)
-		if err != nil || !bytes.Contains(decoded, []byte(markPrefix)) {
-			return 0, false
+		if _, rest, found = strings.Cut(string(decoded), markPrefix); err != nil || !found {
+			return mark{}, false
 		}
-		text = string(decoded)
 	}
-	found := m.pattern.FindStringSubmatch(text)
-	if found == nil {
-		return 0, false
-	}
-	number, err := strconv.ParseInt(found[1], 10, 64)
-	return number, err == nil && m.origin(number) != nil
+	id, rest, _ := strings.Cut(rest, "-")
+	digits, _, _ := strings.Cut(rest, "-")
+	number, err := strconv.Atoi(digits)
+	return mark{known[id], number}, err == nil && known[id] != nil
 }
 
 // role is what Kustomize reads a text as.
@@ -89,22 +108,30 @@ const (
 	asPatch
 )
 
-// copyOf returns a text with a mark in place of every value that Kustomize does not need itself.
-func (m *marker) copyOf(roots []*nodes.Node, at place, as role) ([]byte, error) {
+// documents returns copies with a mark in place of every value that Kustomize does not need itself.
+func (m *marker) documents(roots []*nodes.Node, at place, as role) []*nodes.Node {
+	out := make([]*nodes.Node, len(roots))
+	for i, root := range roots {
+		o := &origin{place: at, at: root, value: root}
+		if as == asPatch && root.Kind == nodes.SequenceNode {
+			out[i] = m.operations(o)
+		} else {
+			out[i] = m.document(o, as)
+		}
+	}
+	return out
+}
+
+func encode(roots []*nodes.Node) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := nodes.NewEncoder(&out)
 	for _, root := range roots {
-		o := &origin{place: at, at: root, value: root}
-		marked := m.document(o, as)
-		if as == asPatch && root.Kind == nodes.SequenceNode {
-			marked = m.operations(o)
-		}
-		if err := encoder.Encode(marked); err != nil {
-			return nil, fmt.Errorf("mark a document of %s: %w", at.file, err)
+		if err := encoder.Encode(root); err != nil {
+			return nil, fmt.Errorf("write a marked document: %w", err)
 		}
 	}
 	if err := encoder.Close(); err != nil {
-		return nil, fmt.Errorf("mark the documents of %s: %w", at.file, err)
+		return nil, fmt.Errorf("write the marked documents: %w", err)
 	}
 	return out.Bytes(), nil
 }

@@ -87,3 +87,8 @@ func (m *mounts) ReadDir(name string) ([]fs.DirEntry, error) {
 	tree, inner := m.split(name)
 	return fs.ReadDir(tree.Files, inner) //nolint:wrapcheck // as in Open
 }
+
+func (m *mounts) ReadFile(name string) ([]byte, error) {
+	tree, inner := m.split(name)
+	return fs.ReadFile(tree.Files, inner) //nolint:wrapcheck // as in Open
+}

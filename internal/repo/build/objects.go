@@ -117,17 +117,17 @@ func (v variables) fill(declared map[string]string) {
 func (v variables) set(name, value string, encoded bool) {
 	delete(v.known, name)
 	delete(v.unknown, name)
-	if isEncrypted(value) || strings.Contains(value, "${") {
-		v.unknown[name] = true
-		return
-	}
 	if encoded {
-		decoded, err := base64.StdEncoding.DecodeString(value)
+		decoded, err := base64.StdEncoding.DecodeString(value) // A placeholder is no base64, but a generator may encode one.
 		if err != nil {
 			v.unknown[name] = true
 			return
 		}
 		value = string(decoded)
+	}
+	if values.Unknown(value) {
+		v.unknown[name] = true
+		return
 	}
 	v.known[name] = strings.ReplaceAll(value, "\n", "")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	nodes "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/types"
 )
 
@@ -33,13 +34,13 @@ func (w *rewriter) patches() {
 func (w *rewriter) patch(patch types.Patch, field ...string) {
 	k := &w.folder.kustomization
 	if patch.Path == "" {
-		w.inline(patch, w.written(field...))
+		w.inline(patch, func() *origin { return w.written(field...) })
 		return
 	}
 	if strings.Contains(patch.Path, "://") {
 		if source := w.fetched(patch.Path, field...); source != nil {
 			patch.Patch = string(source.text)
-			w.inline(patch, &origin{place: source.place()})
+			w.inline(patch, func() *origin { return &origin{place: source.place()} })
 		}
 		return
 	}
@@ -49,33 +50,34 @@ func (w *rewriter) patch(patch types.Patch, field ...string) {
 		return
 	}
 	w.folder.patchFiles = append(w.folder.patchFiles, full)
-	source, roots, err := w.parsed(full)
+	source, err := w.parsed(full)
 	if err != nil {
 		w.unparsed(full, err, field...)
 		return
 	}
 	patch.Path = copyPath(patchRoot, full)
-	w.add(patch.Path, source, roots, asPatch)
-	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, Position{File: source.label, Line: 1}})
+	w.add(patch.Path, source, asPatch)
+	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, func() Position { return Position{File: source.label, Line: 1} }})
 	k.Patches = append(k.Patches, patch)
 }
 
 // inline adds a patch whose text stands in a field. It becomes a file too, so that no message of Kustomize quotes it.
-func (w *rewriter) inline(patch types.Patch, o *origin) {
+func (w *rewriter) inline(patch types.Patch, written func() *origin) {
 	k, text := &w.folder.kustomization, []byte(patch.Patch)
 	roots, err := parse(text)
 	if err != nil || len(roots) == 0 {
-		w.problemAt(o, "the patch cannot be read: "+reason(err))
+		w.problemAt(written(), "the patch cannot be read: "+reason(err))
 		return
-	}
-	content := fixed(text, text)
-	if o.value != nil {
-		content = w.marks.copied(text, roots, o.within(), asPatch)
 	}
 	patch.Path = copyPath(patchRoot, path.Join(w.folder.dir, "inline-patch-"+index(len(w.folder.copied))))
 	patch.Patch = ""
-	w.folder.copied[patch.Path] = content
-	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, o.position()})
+	w.folder.copied[patch.Path] = w.markable(patch.Path, text, asPatch, func() []*nodes.Node { return roots }, func() (place, bool) {
+		if o := written(); o.value != nil {
+			return o.within(), true
+		}
+		return place{}, false
+	})
+	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, func() Position { return written().position() }})
 	k.Patches = append(k.Patches, patch)
 }
 

@@ -3,6 +3,7 @@ package build
 import (
 	"bytes"
 	"slices"
+	"strconv"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/kustomize/api/provider"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -28,23 +30,27 @@ func UTF8(text []byte) []byte {
 	return bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
 }
 
-// objects returns some resources of a file as kubectl reads them, the items of lists among them. The caller reports a file that is invalid.
+// objects returns some resources of a file as kubectl reads them. The caller reports a file that is invalid.
 func (f *file) objects(wanted func(apiVersion, kind string) bool) []built {
 	var out []built
-	var visit func(roots []*nodes.Node)
-	visit = func(roots []*nodes.Node) {
-		for _, root := range roots {
-			if _, items, ok := child(root, "items"); ok && strings.HasSuffix(text(root, "kind"), "List") {
-				visit(items.Content)
-			} else if wanted(text(root, "apiVersion"), text(root, "kind")) {
-				if object, err := plainObject(root); err == nil {
-					out = append(out, built{object, writtenIn(f.place(), root)})
-				}
-			}
+	for _, root := range itemsOf(f.roots(), wanted) {
+		if object, err := plainObject(root); err == nil {
+			out = append(out, built{shared{object: object}, writtenIn(f.place(), root)})
 		}
 	}
-	roots, _ := f.documents()
-	visit(roots)
+	return out
+}
+
+// itemsOf returns the wanted documents, the items of lists among them.
+func itemsOf(roots []*nodes.Node, wanted func(apiVersion, kind string) bool) []*nodes.Node {
+	var out []*nodes.Node
+	for _, root := range roots {
+		if _, items, ok := child(root, "items"); ok && strings.HasSuffix(text(root, "kind"), "List") {
+			out = append(out, itemsOf(items.Content, wanted)...)
+		} else if wanted(text(root, "apiVersion"), text(root, "kind")) {
+			out = append(out, root)
+		}
+	}
 	return out
 }
 
@@ -80,7 +86,26 @@ func (p *planner) untransformed(folders []*folder) ([]built, bool) {
 			return nil, false
 		}
 	}
-	var out []built
+	resources, err := p.repository.cache.resources(memo.Sum("listed", copyDigest(folders[0], folders, asWritten)), func() ([]resource, error) {
+		return p.listed(folders[0])
+	})
+	out := make([]built, len(resources))
+	for i, r := range resources {
+		source := p.repository.known[r.file]
+		if source == nil { // A remote file may have had another address.
+			return nil, false
+		}
+		out[i] = built{r.shared, &resourceOrigins{derived: func(path values.Path) *origin {
+			number, _ := strconv.Atoi(r.document)
+			return writtenIn(source.place(), source.roots()[number]).origin(path)
+		}}}
+	}
+	return out, err == nil
+}
+
+// listed returns the resources of a folder and its bases, or errBuild if Kustomize has to build it.
+func (p *planner) listed(root *folder) ([]resource, error) {
+	var out []resource
 	seen := map[string]bool{}
 	unique := func(key string) bool { defer func() { seen[key] = true }(); return !seen[key] }
 	var visit func(name string) bool
@@ -88,12 +113,16 @@ func (p *planner) untransformed(folders []*folder) ([]built, bool) {
 		if base := p.folders[name]; base != nil {
 			return unique(name) && every(base.entries, visit)
 		}
-		found, ok := p.repository.known[name].resources()
-		out = append(out, found...)
-		return ok && every(found, func(b built) bool { return unique(identity(b.object)) })
+		objects, ok := p.repository.known[name].resources()
+		for i, object := range objects {
+			out = append(out, resource{shared: shared{object: object}, file: name, document: index(i)})
+		}
+		return ok && every(objects, func(object map[string]any) bool { return unique(identity(object)) })
 	}
-	ok := every(folders[0].entries, visit)
-	return out, ok
+	if !every(root.entries, visit) {
+		return nil, errBuild
+	}
+	return out, nil
 }
 
 // identity is the same for all resources that Kustomize may take for one. It ignores the namespace of a built-in cluster-wide kind.
@@ -110,39 +139,40 @@ func every[T any](items []T, holds func(T) bool) bool {
 }
 
 // resources reads a file as Kustomize does, and reports whether that is all Kustomize would do to it.
-func (f *file) resources() ([]built, bool) {
+func (f *file) resources() ([]map[string]any, bool) {
 	if bytes.Contains(f.text, []byte("config.kubernetes.io/")) || bytes.Contains(f.text, []byte("config.k8s.io/")) {
 		return nil, false
 	}
+	roots, _ := parse(f.text) // It was checked when it was added.
 	// Kustomize splits a file by its own rules, which agree with YAML's for bare separators.
 	bare := bytes.Count(f.text, []byte("\n---")) == bytes.Count(f.text, []byte("\n---\n")) && !bytes.Contains(f.text, []byte("\n..."))
-	ordinary := bare && !isUTF16(f.text) && (len(f.roots) == 1 || !bytes.ContainsAny(f.text, "&\r"))
-	out := make([]built, len(f.roots))
-	for i, root := range f.roots {
-		if out[i] = (built{directResource(root), writtenIn(f.place(), root)}); out[i].object == nil || !ordinary {
-			return f.readByKustomize()
+	ordinary := bare && !isUTF16(f.text) && (len(roots) == 1 || !bytes.ContainsAny(f.text, "&\r"))
+	out := make([]map[string]any, len(roots))
+	for i, root := range roots {
+		if out[i] = directResource(root); out[i] == nil || !ordinary {
+			return f.readByKustomize(roots)
 		}
 	}
 	return out, true
 }
 
-func (f *file) readByKustomize() (out []built, ok bool) {
+func (f *file) readByKustomize(roots []*nodes.Node) (out []map[string]any, ok bool) {
 	kustomizeState.Lock()
 	defer kustomizeState.Unlock()
 	defer func() { ok = recover() == nil && ok }()
 	read, err := provider.NewDefaultDepProvider().GetResourceFactory().SliceFromBytes(f.text)
-	if err != nil || len(read) != len(f.roots) {
+	if err != nil || len(read) != len(roots) {
 		return nil, false
 	}
 	for i, resource := range read {
 		var object map[string]any
-		if resource.SetAnnotations(resource.GetAnnotations()) != nil || resource.GetKind() != text(f.roots[i], "kind") {
+		if resource.SetAnnotations(resource.GetAnnotations()) != nil || resource.GetKind() != text(roots[i], "kind") {
 			return nil, false
 		}
 		if data, err := resource.MarshalJSON(); err != nil || jsonnumbers.Unmarshal(data, &object) != nil {
 			return nil, false
 		}
-		out = append(out, built{object, writtenIn(f.place(), f.roots[i])})
+		out = append(out, object)
 	}
 	return out, true
 }

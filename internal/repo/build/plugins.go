@@ -36,7 +36,7 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 			continue
 		}
 		// Kustomize takes a text that it cannot read as a plugin for the address of a base.
-		kept = append(kept, w.store(text, text))
+		kept = append(kept, w.store(text, func(*marker) []byte { return text }))
 		if read != "" {
 			w.folder.reads = append(w.folder.reads, read)
 		}

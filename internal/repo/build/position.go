@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"slices"
 
 	nodes "go.yaml.in/yaml/v3"
@@ -10,7 +11,6 @@ import (
 
 // resourceOrigins tells where the fields of one resource were written.
 type resourceOrigins struct {
-	marks *marks
 	// build is the build the resource came from, nil for one that was read from a file.
 	build *markedBuild
 	// number is the place of the resource among the count resources of the build; kind and name are those of its file.
@@ -34,6 +34,8 @@ type markedBuild struct {
 	folders   []*folder
 	done      bool
 	resources []resource
+	// marks are those of its texts, by their id.
+	marks map[string]*marks
 }
 
 // load runs the marked build. Kustomize has state of its own, so a lock keeps the builds of a repository apart.
@@ -46,8 +48,16 @@ func (r *resourceOrigins) load() {
 	defer b.planner.lock.Unlock()
 	if !b.done {
 		b.done = true
-		if found, err := copiedBuild(b.root, b.folders, func(c copied) []byte { return c.marked() }); err == nil {
+		if found, err := b.planner.repository.cache.build(b.root, b.folders, withMarks); err == nil {
 			b.resources = found
+		}
+		b.marks = map[string]*marks{}
+		for _, f := range b.folders {
+			for _, c := range f.copied {
+				if c.marks != nil {
+					b.marks[c.marks.id] = c.marks
+				}
+			}
 		}
 	}
 	if r.loaded {
@@ -70,7 +80,7 @@ func (b *markedBuild) documents(kind, name string) []*origin {
 			if err != nil {
 				continue
 			}
-			for _, root := range source.roots {
+			for _, root := range source.roots() {
 				if text(root, "kind") == kind && text(root, "metadata", "name") == name {
 					out = append(out, &origin{place: source.place(), at: root, value: root})
 				}
@@ -109,27 +119,35 @@ func (r *resourceOrigins) origin(path values.Path) *origin {
 
 // find returns the origin of the value at a path that is part of the marked resource.
 func (r *resourceOrigins) find(path values.Path) (*origin, bool) {
-	if mark, ok := r.marked[originKey].(string); ok && len(path) == 0 {
-		if number, ok := r.marks.find(mark); ok {
-			return r.marks.origin(number), true
+	if text, ok := r.marked[originKey].(string); ok && len(path) == 0 {
+		if m, ok := findMark(text, r.build.marks); ok && m.origin() != nil {
+			return m.origin(), true
 		}
 	}
 	value, ok := values.Lookup(r.marked, path)
 	if !ok {
 		return nil, false
 	}
-	first, found := int64(-1), (*origin)(nil)
-	for below, mark := range values.All[string](value, nil) {
-		number, marked := r.marks.find(mark)
-		if !marked || first >= 0 && number > first {
-			continue
-		}
-		o, ok := r.marks.origin(number).ancestor(below)
-		if ok && (o.key == "" || len(path) > 0 && o.key == path[len(path)-1]) {
-			first, found = number, o
+	type leaf struct {
+		mark
+		below values.Path
+	}
+	var marked []leaf
+	for below, text := range values.All[string](value, nil) {
+		if m, ok := findMark(text, r.build.marks); ok {
+			marked = append(marked, leaf{m, slices.Clone(below)})
 		}
 	}
-	return found, found != nil
+	slices.SortFunc(marked, func(a, b leaf) int { return cmp.Or(compareMarks(a.mark, b.mark), slices.Compare(a.below, b.below)) })
+	for _, l := range marked {
+		if l.origin() == nil {
+			continue
+		}
+		if o, ok := l.origin().ancestor(l.below); ok && (o.key == "" || len(path) > 0 && o.key == path[len(path)-1]) {
+			return o, true
+		}
+	}
+	return nil, false
 }
 
 // written returns the last document that has the whole path, or else the deepest that any has.

@@ -55,10 +55,10 @@ func (t Transformation) build(text []byte) ([]resource, error) {
 	name := copyPath(repositoryRoot, "rendered.yaml")
 	f := &folder{dir: ".", kustomization: types.Kustomization{Resources: []string{name}, Images: t.Images}, copied: map[string]copied{name: {text: text}}}
 	for _, patch := range t.Patches {
-		(&rewriter{folder: f}).inline(patch, &origin{})
+		(&rewriter{planner: &planner{}, folder: f}).inline(patch, func() *origin { return &origin{} })
 	}
 	if len(f.problems) > 0 {
 		return nil, errors.New(f.problems[0].Message)
 	}
-	return copiedBuild(f, []*folder{f}, func(c copied) []byte { return c.text })
+	return copiedBuild(f, []*folder{f}, asWritten.text)
 }

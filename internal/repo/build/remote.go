@@ -25,7 +25,7 @@ func (w *rewriter) remote(url string, field ...string) {
 		w.skip(Skipped{Name: url, Reason: err.Error(), Cause: causeRemoteFile}, field...)
 		return
 	}
-	w.add(copyPath(repositoryRoot, url), source, roots, asResource)
+	w.add(copyPath(repositoryRoot, url), source, asResource)
 }
 
 // isRemoteFile goes by the name where it can. Otherwise it tries a download first, as Kustomize does.

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -34,6 +36,7 @@ type repository struct {
 	// fetch returns what a URL has; nil to fetch nothing.
 	fetch func(url string) ([]byte, error)
 	known map[string]*file
+	cache *Cache
 }
 
 // file is a file of the repository; its documents are parsed when they are first needed.
@@ -41,9 +44,10 @@ type file struct {
 	// name is its path, and label its name in findings.
 	name, label string
 	text        []byte
-	parsed      bool
-	roots       []*nodes.Node
-	err         error
+	digest      memo.Digest
+	// err says why it cannot be read.
+	err   error
+	cache *Cache
 }
 
 // place is where the first document of the file stands.
@@ -53,7 +57,7 @@ func (r *repository) file(name string) (*file, error) {
 	if f, ok := r.known[name]; ok {
 		return f, f.err
 	}
-	f := &file{name: name, label: r.files.label(name)}
+	f := &file{name: name, label: r.files.label(name), cache: r.cache}
 	r.known[name] = f
 	info, err := fs.Stat(r.files, name)
 	switch {
@@ -67,6 +71,7 @@ func (r *repository) file(name string) (*file, error) {
 		if f.text, err = fs.ReadFile(r.files, name); err != nil {
 			f.err = fmt.Errorf("read %s: %w", name, err)
 		}
+		f.digest = sha256.Sum256(f.text)
 	}
 	return f, f.err
 }
@@ -75,8 +80,9 @@ func (r *repository) file(name string) (*file, error) {
 func (r *repository) fetched(url string) *file {
 	f, known := r.known[url]
 	if !known {
-		f = &file{name: url, label: url}
+		f = &file{name: url, label: url, cache: r.cache}
 		f.text, f.err = r.fetch(url)
+		f.digest = sha256.Sum256(f.text)
 		r.known[url] = f
 	}
 	return f
@@ -110,15 +116,33 @@ func (r *repository) kustomizationFile(dir string) string {
 
 // documents returns the documents that hold anything, with the positions of their fields.
 func (f *file) documents() ([]*nodes.Node, error) {
-	if !f.parsed && f.err == nil {
-		f.parsed = true
-		f.roots, f.err = parse(f.text)
-		if f.err != nil {
-			f.err = fmt.Errorf("%s %w", f.name, f.err)
-		}
+	if f.err != nil {
+		return nil, f.err
 	}
-	return f.roots, f.err
+	roots, err := f.cache.documents.Get(f.digest, func() ([]*nodes.Node, error) { return parse(f.text) })
+	if err != nil {
+		return nil, fmt.Errorf("%s %w", f.name, err)
+	}
+	return roots, nil
 }
+
+// roots returns the documents, none for a file that cannot be parsed.
+func (f *file) roots() []*nodes.Node {
+	roots, _ := f.documents()
+	return roots
+}
+
+// holds reports whether the file is valid YAML and passes a named test. It keeps no documents: they take ten times the size of the
+// text, and most are never needed again.
+func (f *file) holds(name string, test func(roots []*nodes.Node) bool) bool {
+	return f.err == nil && f.cache.Memo.Holds(memo.Sum(name, f.digest), func() bool {
+		roots, err := parse(f.text)
+		return err == nil && test(roots)
+	})
+}
+
+// hasOnlyResources reports whether the file is valid YAML in which each document is a resource.
+func (f *file) hasOnlyResources() bool { return f.holds("only resources", areResources) }
 
 // parse reads the documents of a text. Its errors quote nothing of it, since it may hold secrets.
 func parse(text []byte) ([]*nodes.Node, error) {

@@ -121,11 +121,13 @@ func (w *rewriter) unparsed(name string, err error, field ...string) {
 }
 
 // add puts a file of the repository into the copy.
-func (w *rewriter) add(target string, source *file, roots []*nodes.Node, as role) {
+func (w *rewriter) add(target string, source *file, as role) {
 	w.folder.reads = append(w.folder.reads, source.name)
-	w.folder.copied[target] = w.marks.copied(source.text, roots, source.place(), as)
-	if len(roots) > 1 && isUTF16(source.text) {
-		w.problemAt(&origin{place: source.place(), at: roots[1]}, "Kustomize drops all but the first document of a UTF-16 file; save it as UTF-8")
+	content := w.markable(target, source.text, as, source.roots, func() (place, bool) { return source.place(), true })
+	content.ofFile = source.digest
+	w.folder.copied[target] = content
+	if isUTF16(source.text) && len(source.roots()) > 1 {
+		w.problemAt(&origin{place: source.place(), at: source.roots()[1]}, "Kustomize drops all but the first document of a UTF-16 file; save it as UTF-8")
 	}
 	if as == asResource {
 		w.folder.entries = append(w.folder.entries, source.name)
@@ -144,28 +146,28 @@ func (w *rewriter) problemAt(o *origin, message string) {
 
 // manifest adds a file with resources.
 func (w *rewriter) manifest(name string, field ...string) {
-	source, roots, err := w.parsed(name)
+	source, err := w.parsed(name)
 	if err != nil {
 		w.unparsed(name, err, field...)
 		return
 	}
-	if w.root == nil && !areResources(roots) {
+	if w.root == nil && !source.hasOnlyResources() {
 		w.folder.skipped = append(w.folder.skipped, Skipped{
 			File: name, Line: 1, Name: name, Reason: "not a Kubernetes resource", Cause: "other YAML in a Flux folder",
 			Remedy: "exclude it from the source with a .sourceignore file",
 		})
 		return
 	}
-	w.add(copyPath(repositoryRoot, name), source, roots, asResource)
+	w.add(copyPath(repositoryRoot, name), source, asResource)
 }
 
-func (w *rewriter) parsed(name string) (*file, []*nodes.Node, error) {
+// parsed returns a file that is valid YAML.
+func (w *rewriter) parsed(name string) (*file, error) {
 	source, err := w.repository.file(name)
-	if err != nil {
-		return nil, nil, err
+	if err == nil && !source.hasOnlyResources() {
+		_, err = source.documents()
 	}
-	roots, err := source.documents()
-	return source, roots, err
+	return source, err
 }
 
 func areResources(roots []*nodes.Node) bool {
@@ -246,7 +248,7 @@ func (w *rewriter) plain(name string) (string, error) {
 	if !ok || !w.repository.isFile(full) {
 		return "", fmt.Errorf("%w: %s: file %q not found", errInvalid, w.folder.file, name)
 	}
-	source, _, err := w.parsed(full)
+	source, err := w.parsed(full)
 	if err != nil {
 		return "", err
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -29,8 +30,7 @@ type run struct {
 	unreadable []Skipped
 	objects    *objects
 	// builds are those of Kustomize; several clusters and passes share them.
-	builds        map[string]kustomized
-	substitutions substitutions
+	builds map[string]kustomized
 
 	progress
 }
@@ -57,17 +57,19 @@ func newRun(files fs.FS, options Options) *run {
 	if options.Exclude == nil {
 		options.Exclude = func(string) bool { return false }
 	}
+	if options.Cache == nil {
+		options.Cache = &Cache{Memo: memo.New(nil, "")}
+	}
 	declared := map[string]map[string]string{}
 	for _, cluster := range options.Clusters {
 		declared[cluster.Name] = cluster.Variables
 	}
 	return &run{
 		planner: planner{
-			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}},
-			marks:      newMarks(), folders: map[string]*folder{}, generated: map[[2]string]*folder{}, ignores: map[[2]string]*remote.Ignore{},
+			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}, cache: options.Cache},
+			folders:    map[string]*folder{}, generated: map[[2]string]*folder{}, ignores: map[[2]string]*remote.Ignore{},
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
-		substitutions: substitutions{},
 		objects: &objects{
 			known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, ofKind: map[string][]objectKey{}, declared: declared, secrets: map[string]bool{},
 		},

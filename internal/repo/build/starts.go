@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	nodes "go.yaml.in/yaml/v3"
+
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -72,6 +74,9 @@ func (r *run) findObjects(name string) {
 	}
 	cluster := r.relative(path.Dir(name))
 	wanted := func(apiVersion, kind string) bool { return referable(kind) || appliesOthers(apiVersion, kind) }
+	if source.holds("nothing that applies or is referred to", func(roots []*nodes.Node) bool { return len(itemsOf(roots, wanted)) == 0 }) {
+		return
+	}
 	for _, found := range source.objects(wanted) {
 		r.objects.add("", found.object)
 		r.objects.add(cluster, found.object)

@@ -1,42 +1,70 @@
 package build
 
 import (
-	"crypto/sha256"
-	"encoding/json"
-	"fmt"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
-// substitutions remembers what variables did to resources. Each pass, and each cluster that shares a base, asks for the same again.
-type substitutions map[[sha256.Size]byte]substituted
+// substitute returns what variables.replace does to each resource of a build. Each pass, each revision and each cluster that shares a
+// base asks for the same again.
+func (c *Cache) substitute(v variables, resources []shared) []substituted {
+	out, inputs := make([]substituted, len(resources)), []any{"substitute"}
+	var affected []int
+	for i, r := range resources {
+		if out[i].object = r.object; v.apply() && strings.Contains(r.encoded, "${") {
+			affected, inputs = append(affected, i), append(inputs, r.encoded)
+		}
+	}
+	if len(affected) == 0 {
+		return out
+	}
+	key := memo.Sum(append(inputs, v.inputs(func(string) bool { return true }))...)
+	results := c.replacedInBuild.Get(key, func() (results []substituted) {
+		for _, row := range c.rows(key, func() (rows [][]string) {
+			for _, i := range affected {
+				rows = append(rows, c.replace(v, resources[i]))
+			}
+			return rows
+		}) {
+			next := substituted{object: c.decode(row[0]).object, undefined: row[2:]}
+			if row[1] != "" {
+				next.err = errors.New(row[1])
+			}
+			results = append(results, next)
+		}
+		return results
+	})
+	for j, i := range affected {
+		out[i] = results[j]
+	}
+	return out
+}
 
-// replace returns what variables.replace does. The key holds only the variables whose names occur in the resource.
-func (s substitutions) replace(v variables, object map[string]any) substituted {
-	if !v.apply() || !mentions(object, "${") {
-		return substituted{object: object}
-	}
-	data, err := json.Marshal(object)
-	if err != nil {
-		return v.replace(object)
-	}
-	text := string(data)
+// replace returns the encoded object, the error and the undefined variables. Its key holds only the variables that the resource names.
+func (c *Cache) replace(v variables, r shared) []string {
+	named := v.inputs(func(name string) bool { return strings.Contains(r.encoded, name) })
+	return c.replaced.Get(memo.Sum(r.encoded, named), func() []string {
+		result, message := v.replace(r.object), ""
+		if result.err != nil {
+			message = result.err.Error()
+		}
+		return append([]string{c.share(result.object).encoded, message}, result.undefined...)
+	})
+}
+
+// inputs returns what a result depends on, of the variables with some names.
+func (v variables) inputs(wanted func(name string) bool) []any {
 	names := slices.AppendSeq(slices.Collect(maps.Keys(v.known)), maps.Keys(v.unknown))
-	names = slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(text, name) })
 	slices.Sort(names)
-	data = fmt.Appendf(data, "%t", v.open)
+	out := []any{v.open}
 	for _, name := range names {
-		data = fmt.Appendf(data, "%q%q%t", name, v.known[name], v.unknown[name])
+		if wanted(name) {
+			out = append(out, name, v.known[name], v.unknown[name])
+		}
 	}
-	key := sha256.Sum256(data)
-	out, known := s[key]
-	if !known {
-		out = v.replace(object)
-		s[key] = out
-	}
-	out.object = runtime.DeepCopyJSON(out.object)
 	return out
 }

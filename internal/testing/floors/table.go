@@ -47,6 +47,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/kube/builtin", floor: 0, nature: pure},
 		{path: "internal/kube/object", floor: 0, nature: pure},
 		{path: "internal/lint/diskcache", floor: 0, nature: effect},
+		{path: "internal/memo", floor: 0, nature: pure},
 		{path: "internal/repo/gitfs", floor: 0, nature: effect},
 		{path: "internal/repo/remote", floor: 0, nature: pure},
 		{path: "internal/runtime/certs", floor: 0, nature: effect},
@@ -123,6 +124,7 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/lint", floor: 7, nature: pure},
 
 		{path: "internal/gitlab/admit", floor: 8, nature: pure},
+		{path: "internal/lint/checks", floor: 8, nature: pure},
 		{path: "internal/lint/compare", floor: 8, nature: pure},
 		{path: "internal/lint/config", floor: 8, nature: pure},
 		{path: "internal/lint/report", floor: 8, nature: pure},

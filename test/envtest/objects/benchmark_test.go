@@ -5,6 +5,7 @@ package objects_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -21,6 +22,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/checks"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -68,7 +70,10 @@ func BenchmarkShareOfARun(b *testing.B) {
 			}
 		}
 		middle := cpu()
-		err := must(lint.NewObjectChecks(nil)).Step(ctx, c)
+		var err error
+		for _, check := range checks.All() {
+			err = errors.Join(err, check(ctx, c))
+		}
 		repeated, inStep = repeated+middle-start, inStep+cpu()-middle
 		return err
 	}
@@ -77,7 +82,7 @@ func BenchmarkShareOfARun(b *testing.B) {
 		catalogue, _ := chart.OpenCatalogue(folder, chart.DefaultLimits())
 		snapshot := must(repo.Load(b.Context(), releases, []string{"."}, repo.Options{Location: repo.Location{Root: "."}}))
 		must(lint.Run(b.Context(), snapshot, lint.Options{
-			Cluster: func(string) lint.Target { return lint.NewTarget("v1.37.2", nil) }, Steps: []lint.Step{timed},
+			Cluster: func(string) lint.Target { return lint.NewTarget("v1.37.2", nil) }, Checks: []lint.Check{timed}, CRDs: must(lint.NewKnownCRDs(nil)),
 			Checkers: lint.Checkers{lint.GitOps{
 				Tools: chartcheck.Tools{Schemas: schema.NewChecker(), Renderer: render.NewInProcess()},
 				Charts: func() (gitops.Charts, error) {

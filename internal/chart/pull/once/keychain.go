@@ -13,6 +13,8 @@ import (
 	"github.com/docker/cli/cli/config/configfile"
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // Logins finds the credentials for a registry in Helm's file and then in Docker's. A file or credential helper that does not work is
@@ -25,13 +27,13 @@ type Logins struct {
 	// Logf reports what is skipped.
 	Logf func(format string, args ...any)
 
-	found    memo[string, authn.Authenticator]
+	found    memo.Results[string, authn.Authenticator]
 	reported sync.Map // errors, by their text
 }
 
 // Resolve returns the credentials for a repository of a registry.
 func (l *Logins) Resolve(target authn.Resource) (authn.Authenticator, error) {
-	return l.found.get(target.String(), func() (authn.Authenticator, error) {
+	return l.found.Get(target.String(), func() (authn.Authenticator, error) {
 		for _, resolve := range []func(authn.Resource) (authn.Authenticator, error){l.ofHelm, l.Docker.Resolve} {
 			for _, alias := range aliasesOf(target) {
 				login, err := resolve(alias)

@@ -19,7 +19,7 @@ type index struct {
 }
 
 func (p *Puller) inIndex(ctx context.Context, q chart.Query) (located, error) {
-	all, err := p.indexes.get(q.Repository, func() (index, error) {
+	all, err := p.indexes.Get(q.Repository, func() (index, error) {
 		repository, err := p.open(q.Repository)
 		if err != nil {
 			return index{}, err

@@ -10,13 +10,13 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -47,9 +47,9 @@ type Puller struct {
 	options Options
 	cache   *pull.Cache
 	answers answers
-	charts  memo[chart.Query, *chart.Chart]
-	indexes memo[string, index]
-	files   memo[string, []byte]
+	charts  memo.Results[chart.Query, *chart.Chart]
+	indexes memo.Results[string, index]
+	files   memo.Results[string, []byte]
 }
 
 // New returns a Puller.
@@ -65,7 +65,7 @@ func New(options Options) *Puller {
 
 // Find returns a chart. The error wraps chart.ErrUnavailable if the repository certainly does not have it.
 func (p *Puller) Find(ctx context.Context, q chart.Query) (*chart.Chart, error) {
-	return p.charts.get(q, func() (*chart.Chart, error) {
+	return p.charts.Get(q, func() (*chart.Chart, error) {
 		var err error
 		if q.Repository, err = p.address(q.Repository); err != nil {
 			return nil, err
@@ -133,7 +133,7 @@ func (p *Puller) download(ctx context.Context, q chart.Query) (*chart.Chart, err
 // File returns what an address has. A JSON schema, which keep asks for, is stored for runs that are offline or get no answer.
 func (p *Puller) File(ctx context.Context, address string, keep bool) ([]byte, error) {
 	name := "schemas/" + pull.Digest([]byte(address)) + ".json"
-	return p.files.get(address, func() ([]byte, error) {
+	return p.files.Get(address, func() ([]byte, error) {
 		err := chart.ErrNotCached
 		if !p.options.Offline {
 			var text []byte
@@ -161,24 +161,4 @@ func withRemedy(err error) error {
 		return fmt.Errorf("%w; use --plain-http", err)
 	}
 	return err
-}
-
-// memo computes the value of each key once.
-type memo[K comparable, V any] struct {
-	mu      sync.Mutex
-	results map[K]func() (V, error)
-}
-
-func (m *memo[K, V]) get(key K, compute func() (V, error)) (V, error) {
-	m.mu.Lock()
-	if m.results == nil {
-		m.results = map[K]func() (V, error){}
-	}
-	result, ok := m.results[key]
-	if !ok {
-		result = sync.OnceValues(compute)
-		m.results[key] = result
-	}
-	m.mu.Unlock()
-	return result()
 }

@@ -1,7 +1,8 @@
-package lint
+package checks
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,7 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
-	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -22,15 +23,15 @@ func (n fluxNode) String() string { return n.namespace + "/" + n.name }
 type dependencyGraph map[fluxNode][]fluxNode
 
 // nodeOf returns false for an object of another kind.
-func nodeOf(o applied) (node fluxNode, needs []fluxNode, ok bool) {
-	if !isGitOps(o.Unstructured) || (o.GetKind() != "HelmRelease" && o.GetKind() != "Kustomization") {
+func nodeOf(o lint.Object) (node fluxNode, needs []fluxNode, ok bool) {
+	if !lint.IsGitOps(o.Unstructured) || (o.GetKind() != "HelmRelease" && o.GetKind() != "Kustomization") {
 		return fluxNode{}, nil, false
 	}
-	node = fluxNode{scope(o.entry), o.GetKind(), namespaceOf(o.Unstructured, ""), o.GetName()}
-	if o.rendered {
-		node.namespace = namespaceOf(o.Unstructured, o.entry.Release.Key.Namespace)
+	node = fluxNode{o.Entry.Scope(), o.GetKind(), lint.NamespaceOf(o.Unstructured, ""), o.GetName()}
+	if o.Rendered {
+		node.namespace = lint.NamespaceOf(o.Unstructured, o.Entry.Release.Key.Namespace)
 	}
-	for _, ref := range mapsAt(o.Object, "spec", "dependsOn") {
+	for _, ref := range values.MapsAt(o.Object, "spec", "dependsOn") {
 		needed := fluxNode{node.scope, node.kind, cmp.Or(values.StringAt(ref, "namespace"), node.namespace), values.StringAt(ref, "name")}
 		if ref["readyExpr"] != nil || ref["kind"] != nil { // It does not wait for Ready, or not for this kind.
 			needed.name = ""
@@ -40,52 +41,32 @@ func nodeOf(o applied) (node fluxNode, needs []fluxNode, ok bool) {
 	return node, needs, true
 }
 
-// checkDependencies reports dependsOn entries that can never become ready.
-func (inv *inventory) checkDependencies() {
-	complete := inv.complete()
-	for _, at := range inv.sites {
+// dependencies reports dependsOn entries that can never become ready.
+func dependencies(_ context.Context, c *lint.Cluster) error {
+	for _, at := range c.Sites {
 		graph := dependencyGraph{}
-		for _, o := range at.objects {
+		for _, o := range at.Objects {
 			if node, needs, ok := nodeOf(o); ok {
 				graph[node] = needs
 			}
 		}
-		for _, o := range at.objects {
+		for _, o := range at.Objects {
 			node, needs, _ := nodeOf(o)
 			for i, needed := range needs {
-				p, found := graph.problem(node, needed, complete && applierOf(o.entry.Document) != nil)
+				p, found := graph.problem(node, needed, c.Complete && o.Entry.Applier() != nil)
 				p.Path = []string{"spec", "dependsOn", strconv.Itoa(i)}
 				if found {
-					o.report(p)
+					o.Report(p)
 				}
 			}
 		}
 	}
-}
-
-// complete reports whether the entries hold every document of the cluster, and every part of it was built.
-func (inv *inventory) complete() bool {
-	checked := map[*repo.Document]bool{}
-	for _, e := range inv.Entries {
-		checked[e.Document] = true
-	}
-	return len(inv.Entries) > 0 && !slices.ContainsFunc(inv.Entries[0].snapshot.Documents, func(d *repo.Document) bool {
-		return (d.Cluster == inv.Name && d.ChartFolder == "" && !checked[d]) || (d.Problem != nil && (d.Cluster == inv.Name || d.Cluster == ""))
-	})
-}
-
-func (o applied) report(p objectcheck.Problem) {
-	if r := o.entry.Release; o.rendered {
-		o.entry.addRendered(r.Check.FaultOf(o.Unstructured, p, *r.Rendered))
-		return
-	}
-	o.entry.Skipped = false
-	o.entry.Add(p.Fault(o.Unstructured))
+	return nil
 }
 
 // problem reports a missing name only in a complete cluster, or where a namesake shows what was meant.
 func (g dependencyGraph) problem(node, needed fluxNode, complete bool) (objectcheck.Problem, bool) {
-	if needed.name == "" || (objectcheck.Target{}).Unresolved(needed.String()) {
+	if needed.name == "" || values.Unknown(needed.String()) {
 		return objectcheck.Problem{}, false
 	}
 	if _, exists := g[needed]; exists {

@@ -1,6 +1,7 @@
-package lint
+package checks
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,24 +11,31 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// numbers warns where a chart expects a string and prints a number differently from how it was written, such as 4.10 as 4.1.
-func (w written) numbers(e *Entry) {
-	if e.Release.Rendered == nil || e.Release.Tools.Schemas == nil {
-		return
-	}
+// misreadNumbers warns where a chart expects a string and prints a number differently from how it was written, such as 4.10 as 4.1.
+func misreadNumbers(ctx context.Context, c *lint.Cluster) error {
+	return c.EachRendered(ctx, func(e *lint.Entry) {
+		if e.Release.Tools.Schemas != nil {
+			checkNumbers(c, e)
+		}
+	})
+}
+
+func checkNumbers(c *lint.Cluster, e *lint.Entry) {
 	for _, leaf := range e.Release.Effective.Leaves() {
 		number, ok := leaf.Value.(float64)
 		// The message shows the value, so one that is masked is left out.
-		if !ok || leaf.Origin.Field == "" || strings.HasPrefix(leaf.Text(), "[") || !e.Release.expectsString(leaf.Path) {
+		if !ok || leaf.Origin.Field == "" || strings.HasPrefix(leaf.Text(), "[") || !expectsString(c.Cache, e.Release, leaf.Path) {
 			continue
 		}
 		at, printed := e.Locate(finding.Fault{}.At(leaf.Origin)), fmt.Sprint(number)
-		literal := numberLiteral(w.linesFrom(e, at), leaf.Path[len(leaf.Path)-1], number)
+		literal := numberLiteral(c.LinesFrom(at), leaf.Path[len(leaf.Path)-1], number)
 		// Templates often convert a large number, which is then right.
-		if literal == "" || literal == printed || strings.Contains(printed, "e+") && !e.Release.renders(printed) {
+		if literal == "" || literal == printed || strings.Contains(printed, "e+") && !renders(e.Release, printed) {
 			continue
 		}
 		f := chartcheck.Fault(finding.Warning, finding.ValueMisread, "", fmt.Sprintf("%s is a number, which templates print as %s", literal, printed))
@@ -37,13 +45,15 @@ func (w written) numbers(e *Entry) {
 }
 
 // expectsString goes by the chart's default, or else by the name. A CPU quantity means the same in any notation.
-func (r *Release) expectsString(path values.Path) bool {
+func expectsString(cache *memo.Cache, r *lint.Release, path values.Path) bool {
 	key := strings.ToLower(path[len(path)-1])
 	if strings.HasSuffix(key, "tag") || strings.HasSuffix(key, "version") {
 		return true
 	}
-	_, isString, _ := unstructured.NestedString(r.Tools.Schemas.Known(r.Chart), path...)
-	return isString && !strings.Contains(key, "cpu")
+	return !strings.Contains(key, "cpu") && memo.Value(cache, memo.Sum("default is a string", r.Chart.Digest, path), func() (bool, bool) {
+		_, isString, _ := unstructured.NestedString(r.Tools.Schemas.Known(r.Chart), path...)
+		return isString, true
+	})
 }
 
 // numberLiteral returns how the first of some lines spells the number at a key, or nothing if it does not.
@@ -60,6 +70,6 @@ func numberLiteral(lines []string, key string, number float64) string {
 	return ""
 }
 
-func (r *Release) renders(text string) bool {
-	return slices.ContainsFunc(r.Manifest().Objects, func(o Staged) bool { return strings.Contains(fmt.Sprint(o.Object.Object), text) })
+func renders(r *lint.Release, text string) bool {
+	return slices.ContainsFunc(r.Manifest().Objects, func(o lint.Staged) bool { return strings.Contains(fmt.Sprint(o.Object.Object), text) })
 }

@@ -1,6 +1,7 @@
-package lint
+package checks
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -10,20 +11,21 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/appproject"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // projects are the declarations of each AppProject by name. What any of them permits is permitted.
 type projects map[string][]appproject.Project
 
-// checkProjects reports what the AppProject of an Application does not permit. These are warnings: global projects, and
+// projectLimits reports what the AppProject of an Application does not permit. These are warnings: global projects, and
 // repositories and clusters scoped to a project, add permissions that only Argo CD knows.
-func (inv *inventory) checkProjects() {
-	known := inv.projects()
+func projectLimits(_ context.Context, c *lint.Cluster) error {
+	known := projectsOf(c)
 	if len(known) == 0 {
-		return
+		return nil
 	}
-	for _, e := range inv.Entries {
+	for _, e := range c.Entries {
 		for _, p := range known.ofApplication(e.Installer()) {
 			if e.Application() != "" {
 				p.Path = slices.Concat(values.Path{"spec", "template"}, p.Path)
@@ -31,27 +33,24 @@ func (inv *inventory) checkProjects() {
 			e.Add(p.Fault(e.Object))
 		}
 	}
-	for _, at := range inv.sites {
-		reported := map[*Entry][]string{}
-		for _, o := range at.objects {
-			application := applierOf(o.entry.Document)
-			if o.rendered {
-				application = o.entry.Installer()
-			}
-			namespaced, scoped := inv.namespaced(o.Unstructured, at)
-			if p, found := known.ofObject(application, o.Unstructured, namespaced, scoped); found && !slices.Contains(reported[o.entry], p.Rule) {
-				reported[o.entry] = append(reported[o.entry], p.Rule)
-				o.report(p)
+	for _, at := range c.Sites {
+		reported := map[*lint.Entry][]string{}
+		for _, o := range at.Objects {
+			namespaced, scoped := c.Namespaced(o.Unstructured, at)
+			if p, found := known.ofObject(o.Owner, o.Unstructured, namespaced, scoped); found && !slices.Contains(reported[o.Entry], p.Rule) {
+				reported[o.Entry] = append(reported[o.Entry], p.Rule)
+				o.Report(p)
 			}
 		}
 	}
+	return nil
 }
 
-func (inv *inventory) projects() projects {
+func projectsOf(c *lint.Cluster) projects {
 	known := projects{}
-	for _, at := range inv.sites {
-		for _, o := range at.objects {
-			if o.GetKind() != "AppProject" || !isGitOps(o.Unstructured) || (objectcheck.Target{}).Unresolved(o.Object["spec"]) {
+	for _, at := range c.Sites {
+		for _, o := range at.Objects {
+			if o.GetKind() != "AppProject" || !lint.IsGitOps(o.Unstructured) || values.Unknown(o.Object["spec"]) {
 				continue
 			}
 			if p, err := appproject.Read(o.Unstructured); err == nil { // Its schema reports the others.
@@ -64,7 +63,7 @@ func (inv *inventory) projects() projects {
 
 // denies returns the problem if the project of an Application is known and does not permit the subject.
 func (known projects) denies(application *unstructured.Unstructured, at values.Path, subject string, permits func(appproject.Project) bool) (objectcheck.Problem, bool) {
-	if application == nil || application.GetKind() != "Application" || (objectcheck.Target{}).Unresolved(subject) {
+	if application == nil || application.GetKind() != "Application" || values.Unknown(subject) {
 		return objectcheck.Problem{}, false
 	}
 	name := values.StringAt(application.Object, "spec", "project")
@@ -75,12 +74,12 @@ func (known projects) denies(application *unstructured.Unstructured, at values.P
 
 func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.Problem {
 	var out []objectcheck.Problem
-	d := destinationOf(u)
+	d := lint.DestinationOf(u)
 	if p, denied := known.denies(u, values.Path{"spec", "destination"}, fmt.Sprintf("namespace %q of %s", d.Namespace, d.Server+d.Name),
 		func(p appproject.Project) bool { return p.PermitsDestination(d) }); denied {
 		out = append(out, p)
 	}
-	sources := make([]values.Path, len(mapsAt(u.Object, "spec", "sources")))
+	sources := make([]values.Path, len(values.MapsAt(u.Object, "spec", "sources")))
 	for i := range sources {
 		sources[i] = values.Path{"spec", "sources", strconv.Itoa(i), "repoURL"}
 	}
@@ -98,11 +97,11 @@ func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.
 
 // ofObject gives an object of unknown scope the benefit of both.
 func (known projects) ofObject(application, u *unstructured.Unstructured, namespaced, scoped bool) (objectcheck.Problem, bool) {
-	kind, d := u.GroupVersionKind().GroupKind(), destinationOf(application)
+	kind, d := u.GroupVersionKind().GroupKind(), lint.DestinationOf(application)
 	p, denied := known.denies(application, values.Path{"kind"}, kind.String(), func(p appproject.Project) bool {
 		return p.PermitsObject(kind, u.GetName(), namespaced) || (!scoped && p.PermitsObject(kind, u.GetName(), !namespaced))
 	})
-	if denied || !namespaced || u.GetNamespace() == "" || u.GetNamespace() == d.Namespace || (objectcheck.Target{}).Unresolved(d.Server+d.Name) {
+	if denied || !namespaced || u.GetNamespace() == "" || u.GetNamespace() == d.Namespace || values.Unknown(d.Server+d.Name) {
 		return p, denied
 	}
 	d.Namespace = u.GetNamespace()

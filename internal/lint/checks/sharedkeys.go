@@ -1,28 +1,30 @@
-package lint
+package checks
 
 import (
+	"context"
 	"slices"
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// dropSharedKeys removes the warnings about an unknown key that is also given to another chart, which does not call it unknown.
-// Such a key cannot be deleted.
-func dropSharedKeys(entries []*Entry) {
+// sharedKeys removes the warnings about an unknown key that is also given to another chart of the cluster, which does not call it
+// unknown. Such a key cannot be deleted.
+func sharedKeys(_ context.Context, c *lint.Cluster) error {
 	type key struct {
 		at    repo.Position
 		topic string
 	}
-	unknown, decided := map[*Entry][]values.Path{}, map[key]bool{}
-	releases := slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool { return e.Release == nil || e.Release.GitOps == nil })
+	unknown, decided := map[*lint.Entry][]values.Path{}, map[key]bool{}
+	releases := slices.DeleteFunc(c.Releases(), func(e *lint.Entry) bool { return e.Release.GitOps == nil })
 	for _, e := range releases {
-		unknown[e] = e.unknownKeys()
+		unknown[e] = unknownKeys(e)
 	}
 	for _, e := range releases {
-		var kept []Finding
+		var kept []lint.Finding
 		for i, f := range e.Findings {
 			k := key{f.Position, f.Topic}
 			if _, ok := decided[k]; !ok && unknown[e][i] != nil {
@@ -34,10 +36,11 @@ func dropSharedKeys(entries []*Entry) {
 		}
 		e.Findings = kept
 	}
+	return nil
 }
 
 // unknownKeys returns for each finding the key that it calls unknown, or nil.
-func (e *Entry) unknownKeys() []values.Path {
+func unknownKeys(e *lint.Entry) []values.Path {
 	out := make([]values.Path, len(e.Findings))
 	paths := sync.OnceValue(func() map[string]values.Path {
 		byField := map[string]values.Path{}
@@ -50,16 +53,16 @@ func (e *Entry) unknownKeys() []values.Path {
 	})
 	for i, f := range e.Findings {
 		if f.Code == finding.UnknownValue {
-			out[i] = paths()[f.reported.Field]
+			out[i] = paths()[f.Reported().Field]
 		}
 	}
 	return out
 }
 
-func readElsewhere(e *Entry, at repo.Position, key values.Path, releases []*Entry, unknown map[*Entry][]values.Path) bool {
+func readElsewhere(e *lint.Entry, at repo.Position, key values.Path, releases []*lint.Entry, unknown map[*lint.Entry][]values.Path) bool {
 	covers := func(p values.Path) bool { return p != nil && len(p) <= len(key) && slices.Equal(p, key[:len(p)]) }
 	source := e.Release.Effective.Origin(key).In.Name
-	return slices.ContainsFunc(releases, func(other *Entry) bool {
+	return slices.ContainsFunc(releases, func(other *lint.Entry) bool {
 		r := other.Release
 		if r.GitOps.Chart.Name == e.Release.GitOps.Chart.Name || !r.Effective.SetAnywhere(key) || slices.ContainsFunc(unknown[other], covers) {
 			return false

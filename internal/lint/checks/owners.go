@@ -1,7 +1,8 @@
-package lint
+package checks
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 
@@ -11,52 +12,54 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// checkOwners reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
-func (inv *inventory) checkOwners() {
+// ownerConflicts reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
+func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 	type identity struct{ site, scope, kind, namespace, name string }
-	owners := map[identity]*Entry{}
-	for _, e := range inv.Entries {
+	owners := map[identity]*lint.Entry{}
+	for _, e := range c.Entries {
 		r := e.Release
 		if r == nil || r.Rendered == nil || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
 			continue
 		}
-		at, near, reported := releaseSite(e), scope(e), map[*Entry]finding.Severity{}
+		at, near, reported := c.SiteOfRelease(e), e.Scope(), map[*lint.Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
-			id := identity{at, near, u.GroupVersionKind().GroupKind().String(), "", u.GetName()}
+			id := identity{at.Name, near, u.GroupVersionKind().GroupKind().String(), "", u.GetName()}
 			if standIn := r.Check.Key.Name; standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.
 				id.name = strings.ReplaceAll(id.name, standIn, r.Key.Name)
 			}
-			if namespaced, _ := inv.namespaced(u, inv.sites[at]); namespaced {
-				id.namespace = namespaceOf(u, r.Key.Namespace)
+			if namespaced, _ := c.Namespaced(u, at); namespaced {
+				id.namespace = lint.NamespaceOf(u, r.Key.Namespace)
 			}
 			first := cmp.Or(owners[id], e)
-			if owners[id] = first; first == e || ownerName(first) == ownerName(e) || id.name == "" || r.Check.Target.Unresolved(at+id.namespace+id.name) {
+			if owners[id] = first; first == e || ownerName(first) == ownerName(e) || id.name == "" || r.Check.Target.Unresolved(at.Name+id.namespace+id.name) {
 				continue
 			}
 			p := conflict(u, first, e)
 			if before, repeated := reported[first]; !repeated || p.Severity < before {
 				reported[first] = p.Severity
-				e.addRendered(r.Check.FaultOf(u, p, *r.Rendered))
+				e.AddRendered(r.Check.FaultOf(u, p, *r.Rendered))
 			}
 		}
 	}
+	return nil
 }
 
-func ownerName(e *Entry) string { return object.RefOf(e.Installer()).String() }
+func ownerName(e *lint.Entry) string { return object.RefOf(e.Installer()).String() }
 
-func conflict(u *unstructured.Unstructured, first, second *Entry) objectcheck.Problem {
+func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: ownerName(first) + " renders too",
 		Note: "they take it from each other, and removing either can delete it",
 	}
 	strict := false
-	for _, e := range []*Entry{first, second} {
+	for _, e := range []*lint.Entry{first, second} {
 		spec, _ := e.Installer().Object["spec"].(map[string]any)
 		// Suspending one is how an object moves between releases.
-		if len(e.Release.Missing) > 0 || spec["suspend"] == true || (applierOf(e.Document) == nil && e.Document.File != first.Document.File) {
+		if len(e.Release.Missing) > 0 || spec["suspend"] == true || (e.Applier() == nil && e.Document.File != first.Document.File) {
 			return p
 		}
 		options, _, _ := unstructured.NestedStringSlice(spec, "syncPolicy", "syncOptions")

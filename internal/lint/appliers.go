@@ -1,0 +1,98 @@
+package lint
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/gitops/appproject"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// IsGitOps reports whether an object is a resource of Flux or Argo CD.
+func IsGitOps(u *unstructured.Unstructured) bool {
+	group := u.GroupVersionKind().Group
+	return strings.HasSuffix(group, ".toolkit.fluxcd.io") || (group == "argoproj.io" && strings.HasPrefix(u.GetKind(), "App"))
+}
+
+// Applier returns the resource that applies the document of an entry, or nil.
+func (e *Entry) Applier() *unstructured.Unstructured {
+	if by := e.Document.AppliedBy(); by != nil {
+		return &unstructured.Unstructured{Object: by.Object}
+	}
+	return nil
+}
+
+// Literal reports whether Flux applies the document of an entry without replacing its variables.
+func (e *Entry) Literal() bool {
+	by, d := e.Applier(), e.Document
+	return by != nil && by.GetKind() == "Kustomization" && d.Built != nil && !d.Built.Substituted
+}
+
+// InstalledCRDs returns the content of the crds folders, unless the release skips them.
+func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
+	spec, _ := e.Installer().Object["spec"].(map[string]any)
+	skipped := values.StringAt(spec, "install", "crds") == "Skip" || values.At(spec, "install", "skipCRDs") == true ||
+		values.At(spec, "source", "helm", "skipCrds") == true ||
+		slices.ContainsFunc(values.MapsAt(spec, "sources"), func(source map[string]any) bool { return values.At(source, "helm", "skipCrds") == true })
+	if skipped || e.Release.Applier == chartcheck.Operator {
+		return nil
+	}
+	return e.Release.Rendered.Definitions
+}
+
+// DestinationOf returns where an Application deploys to. The Application may be nil.
+func DestinationOf(application *unstructured.Unstructured) appproject.Destination {
+	if application == nil {
+		return appproject.Destination{}
+	}
+	d := values.At(application.Object, "spec", "destination")
+	return appproject.Destination{Server: values.StringAt(d, "server"), Name: values.StringAt(d, "name"), Namespace: values.StringAt(d, "namespace")}
+}
+
+// remote names the other cluster that a resource applies to, and is empty for its own.
+func remote(u *unstructured.Unstructured) string {
+	if u == nil {
+		return ""
+	}
+	if config := values.At(u.Object, "spec", "kubeConfig"); config != nil {
+		return u.GetNamespace() + "/" + values.StringAt(config, "secretRef", "name") + values.StringAt(config, "configMapRef", "name")
+	}
+	d := DestinationOf(u)
+	if strings.HasPrefix(d.Server, "https://kubernetes.default.svc") || d.Name == "in-cluster" {
+		return ""
+	}
+	return d.Server + d.Name
+}
+
+// documentSite names the site of an entry's resource, and releaseSite that of the objects which it renders.
+func documentSite(e *Entry) string {
+	if e.Parent != nil {
+		return releaseSite(e.Parent)
+	}
+	return remote(e.Applier())
+}
+
+func releaseSite(e *Entry) string { return cmp.Or(remote(e.Installer()), documentSite(e)) }
+
+// Scope is equal for entries that are applied together. Files outside any cluster are so only within one folder:
+// the folders may be environments.
+func (e *Entry) Scope() string {
+	if e.Cluster != "" {
+		return ""
+	}
+	if by := e.Applier(); by != nil {
+		return by.GetName()
+	}
+	return path.Dir(e.Document.File)
+}
+
+// NamespaceOf returns the namespace that a namespaced object gets.
+func NamespaceOf(u *unstructured.Unstructured, fallback string) string {
+	return cmp.Or(u.GetNamespace(), fallback, repo.DefaultNamespace)
+}

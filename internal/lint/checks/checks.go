@@ -1,0 +1,45 @@
+// Package checks has the checks that look at a whole cluster. Each is a function of a lint.Cluster in a file of its own, and a line in All.
+// What a chart's schema, its templates and the built-in kinds say about one release is checked when it is rendered.
+package checks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+)
+
+// All returns the checks in the order in which they run.
+func All() []lint.Check {
+	return []lint.Check{
+		keysWithPurpose,
+		sharedKeys,
+		misreadNumbers,
+		manifests,
+		renderedObjects,
+		kindsWithoutCRD,
+		literalVariables,
+		releaseSize,
+		versionSuffix,
+		crdSize,
+		unstableOutput,
+		ownerConflicts,
+		dependencies,
+		projectLimits,
+		policyCoverage,
+	}
+}
+
+// remembered returns the faults of a check that depends on one release and some further inputs, the first of which is its name.
+// If a render fails, which may be for lack of time, the result counts for this run only.
+func remembered(ctx context.Context, c *lint.Cluster, r *lint.Release, inputs []any, check func() ([]finding.Fault, error)) []finding.Fault {
+	cache := c.Cache
+	if r.Inputs == (memo.Digest{}) {
+		cache = nil
+	}
+	return memo.Value(cache, memo.Sum(append(inputs, r.Inputs)...), func() ([]finding.Fault, bool) {
+		faults, err := check()
+		return faults, err == nil && ctx.Err() == nil
+	})
+}

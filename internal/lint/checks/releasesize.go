@@ -1,0 +1,90 @@
+package checks
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+)
+
+// maxSecret is the size that the data of a Secret may have. The estimate gives a warning from nearLimit on, and an error above farBeyond.
+const (
+	maxSecret = 1 << 20
+	nearLimit = maxSecret * 95 / 100
+	farBeyond = maxSecret * 120 / 100
+)
+
+// releaseSize reports the Flux releases that do not fit into Helm's release Secret.
+func releaseSize(ctx context.Context, c *lint.Cluster) error {
+	return c.EachRendered(ctx, func(e *lint.Entry) {
+		if r := e.Release; r.Applier == chartcheck.Flux {
+			e.AddRendered(remembered(ctx, c, r, []any{"release size"}, func() ([]finding.Fault, error) { return tooLarge(c.Cache, r), nil })...)
+		}
+	})
+}
+
+// tooLarge estimates the Secret: base64 of gzipped JSON with the chart's own files, the values and the manifest.
+func tooLarge(cache *memo.Cache, r *lint.Release) []finding.Fault {
+	content := []any{r.Effective.Values()}
+	for _, u := range r.Rendered.WithHooks() {
+		content = append(content, u.Object)
+	}
+	manifest, err := json.Marshal(content)
+	if err != nil {
+		return nil
+	}
+	size, stored := 0, sync.OnceValue(func() []byte { return storedFiles(r.Chart) })
+	// Each level takes longer and gives a smaller size. Most releases fit without the last one, which is Helm's.
+	for _, level := range []int{gzip.NoCompression, gzip.BestSpeed, gzip.DefaultCompression} {
+		files := memo.Value(cache, memo.Sum("stored chart", r.Chart.Digest, level), func() (int, bool) { return gzipped(stored(), level), true })
+		if size = base64.StdEncoding.EncodedLen(files + gzipped(manifest, level)); size < nearLimit {
+			return nil
+		}
+	}
+	severity := finding.Warning
+	if size > farBeyond {
+		severity = finding.Error
+	}
+	return []finding.Fault{{
+		Severity: severity, Code: finding.ReleaseTooLarge, Field: r.Check.Fields.Chart, Lacking: true,
+		Message: fmt.Sprintf("the compressed release takes about %.1f MiB, and Helm's release Secret holds 1 MiB", float64(size)/maxSecret),
+		Remedy:  "install large objects separately, or list unneeded files in .helmignore",
+	}}
+}
+
+// storedFiles returns the part of a chart that Helm stores with a release.
+func storedFiles(c *chart.Chart) []byte {
+	files, size := slices.DeleteFunc(c.Files(), func(f chart.File) bool {
+		return strings.HasPrefix(f.Name, "charts/") || f.Name == "values.yaml" // The values are stored without their comments.
+	}), 0
+	for _, f := range files {
+		size += base64.StdEncoding.EncodedLen(len(f.Data))
+	}
+	data := make([]byte, 0, size)
+	for _, f := range files {
+		data = base64.StdEncoding.AppendEncode(data, f.Data)
+	}
+	return data
+}
+
+func gzipped(data []byte, level int) int {
+	if level == gzip.NoCompression {
+		return len(data)
+	}
+	var out bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&out, level) // The level is valid, and a buffer does not fail.
+	_, _ = w.Write(data)
+	_ = w.Close()
+	return out.Len()
+}

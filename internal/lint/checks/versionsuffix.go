@@ -1,0 +1,82 @@
+package checks
+
+import (
+	"bytes"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// revisionSuffix stands for what Flux appends to a chart's version.
+const revisionSuffix = "+0123456789ab"
+
+// versionSuffix reports what breaks once Flux appends the digest or the commit to the version of the chart.
+func versionSuffix(ctx context.Context, c *lint.Cluster) error {
+	return c.EachRendered(ctx, func(e *lint.Entry) {
+		spec := e.Installer().Object["spec"]
+		byCommit := values.StringAt(spec, "chart", "spec", "reconcileStrategy") == "Revision" && values.StringAt(spec, "chart", "spec", "sourceRef", "kind") != "HelmRepository"
+		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" || values.StringAt(spec, "chart", "kind") == "OCIRepository"
+		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) {
+			e.AddRendered(remembered(ctx, c, e.Release, []any{"version suffix", byCommit}, func() ([]finding.Fault, error) {
+				return brokenBySuffix(ctx, e.Release, byCommit)
+			})...)
+		}
+	})
+}
+
+func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]finding.Fault, error) {
+	suffixed := withSuffix(r.Check.Chart)
+	if suffixed == nil {
+		return nil, nil
+	}
+	rendered, err := r.Rerender(ctx, suffixed, r.Check.Effective)
+	if err != nil {
+		return nil, err
+	}
+	for _, u := range r.Check.Applied(*rendered) {
+		for _, p := range objectcheck.Check(ctx, u, r.Check.ObjectTarget()) {
+			if !strings.Contains(values.StringAt(u.Object, p.Path...), revisionSuffix[:2]) {
+				continue
+			}
+			p.Note = "with reconcileStrategy Revision, Flux appends +commit to the chart version"
+			if !byCommit {
+				p = p.Warn("Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on")
+			}
+			f := r.Check.FaultOf(u, p, *rendered)
+			f.Field, f.Remedy = r.Check.Fields.Chart, `the template needs | replace "+" "_"`
+			return []finding.Fault{f}, nil
+		}
+	}
+	return nil, nil
+}
+
+// withSuffix returns the chart with Flux's version, or nil if every use of the version replaces the plus sign.
+func withSuffix(c *chart.Chart) *chart.Chart {
+	files := c.Files()
+	if !slices.ContainsFunc(files, func(f chart.File) bool {
+		return !strings.HasSuffix(f.Name, "NOTES.txt") && slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
+			return bytes.Contains(line, []byte(".Chart.Version")) && !bytes.Contains(line, []byte(`replace "+"`))
+		})
+	}) {
+		return nil
+	}
+	version, _, _ := strings.Cut(c.Ref.Version, "+")
+	for i, f := range files {
+		if f.Name == "Chart.yaml" {
+			files[i].Data = regexp.MustCompile(`(?m)^version:.*`).ReplaceAllLiteral(f.Data, []byte("version: "+version+revisionSuffix))
+		}
+	}
+	suffixed, err := chart.FromFiles(files, chart.DefaultLimits())
+	if err != nil {
+		return nil
+	}
+	return suffixed
+}

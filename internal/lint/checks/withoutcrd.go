@@ -1,0 +1,23 @@
+package checks
+
+import (
+	"context"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// kindsWithoutCRD counts the custom resources that nothing describes.
+func kindsWithoutCRD(_ context.Context, c *lint.Cluster) error {
+	for _, at := range c.Sites {
+		for _, o := range at.Objects {
+			group := o.GroupVersionKind().Group
+			checkedAsResource := !o.Rendered && repo.IsOperatorGroup(group)
+			if strings.Contains(group, ".") && !checkedAsResource && !at.Describes(o.Unstructured) {
+				c.WithoutCRD = append(c.WithoutCRD, o.GetKind())
+			}
+		}
+	}
+	return nil
+}

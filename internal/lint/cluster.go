@@ -1,0 +1,137 @@
+package lint
+
+import (
+	"context"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Check looks at one cluster and adds its findings to the entries. Package checks has the list. Clusters are checked concurrently.
+type Check func(ctx context.Context, cluster *Cluster) error
+
+// Cluster is everything that one cluster gets. The one without a name holds the files that stand for themselves.
+type Cluster struct {
+	Name string
+	Target
+	Surroundings
+	// Entries are its documents and releases. A release whose chart is missing, or that does not render, is among them without objects.
+	Entries []*Entry
+	// Sites are the API servers that its objects go to, with its own under the empty name. Argo CD and Flux can apply to others.
+	Sites map[string]*Site
+	// Policies returns those of a namespace. It is nil if none are enforced.
+	Policies func(namespace string) policy.Set
+	// Cache keeps the results of expensive checks. It may be nil.
+	Cache *memo.Cache
+
+	// Notes go to Result.Notes, and WithoutCRD gets the kind of each custom resource that no CRD describes.
+	Notes, WithoutCRD []string
+
+	snapshot *repo.Snapshot
+	lines    memo.Map[string, []string]
+}
+
+// Surroundings are all that the checks of a cluster know about the rest of the repository.
+type Surroundings struct {
+	// Complete says that every part of the cluster was read and built.
+	Complete bool
+	Layout   Layout
+}
+
+// Object is one that a cluster gets, as a manifest or from a release.
+type Object struct {
+	*unstructured.Unstructured
+	// Entry is its origin: that of its document, or of the release that renders it.
+	Entry    *Entry
+	Rendered bool
+	// Owner is the Kustomization, HelmRelease, ResourceSet or Application that applies it; nil if the repository does not say.
+	Owner *unstructured.Unstructured
+}
+
+// Report adds a finding at the written line that a problem of the object comes from.
+func (o Object) Report(p objectcheck.Problem) {
+	if r := o.Entry.Release; o.Rendered {
+		o.Entry.AddRendered(r.Check.FaultOf(o.Unstructured, p, *r.Rendered))
+		return
+	}
+	o.Entry.Skipped = false
+	o.Entry.Add(p.Fault(o.Unstructured))
+}
+
+// collect sorts the objects of the entries into their sites.
+func (c *Cluster) collect(known *KnownCRDs) {
+	c.Sites = map[string]*Site{}
+	site := func(name string) *Site {
+		if c.Sites[name] == nil {
+			c.Sites[name] = &Site{Name: name, known: known, namespaces: map[string][]map[string]string{}, mutated: map[string]bool{}}
+		}
+		return c.Sites[name]
+	}
+	seen := map[*repo.Document]bool{}
+	for _, e := range c.Entries {
+		if !seen[e.Document] && c.Layout.Applies(e) {
+			seen[e.Document] = true
+			site(documentSite(e)).add(Object{&e.Document.Unstructured, e, false, e.Applier()})
+		}
+		if e.Release != nil && e.Release.Rendered != nil {
+			at := site(releaseSite(e))
+			for _, u := range slices.Concat(e.InstalledCRDs(), e.Release.Check.Applied(*e.Release.Rendered)) {
+				at.add(Object{u, e, true, e.Installer()})
+			}
+			at.addManagedNamespace(e.Installer())
+		}
+	}
+}
+
+// SiteOfDocument returns where the resource of an entry is applied.
+func (c *Cluster) SiteOfDocument(e *Entry) *Site { return c.Sites[documentSite(e)] }
+
+// SiteOfRelease returns where the objects that an entry renders are applied.
+func (c *Cluster) SiteOfRelease(e *Entry) *Site { return c.Sites[releaseSite(e)] }
+
+// Namespaced reports the scope of an object, and whether it is known.
+func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *Site) (namespaced, known bool) {
+	kind := u.GroupVersionKind().GroupKind()
+	if crds := at.crds[kind]; len(crds) > 0 {
+		return crds[0].Namespaced, true
+	}
+	return c.Capabilities.Namespaced(kind), objectcheck.BuiltIn(u.GroupVersionKind()) && kind.Kind != "PodSecurityPolicy"
+}
+
+// Releases returns the entries that have a release.
+func (c *Cluster) Releases() []*Entry {
+	return slices.DeleteFunc(slices.Clone(c.Entries), func(e *Entry) bool { return e.Release == nil })
+}
+
+// EachRendered calls a function for each entry whose release was rendered, on all cores.
+func (c *Cluster) EachRendered(ctx context.Context, do func(*Entry)) error {
+	return Each(ctx, slices.DeleteFunc(c.Releases(), func(e *Entry) bool { return e.Release.Rendered == nil }), do)
+}
+
+// Each calls a function for each entry, on all cores. The error is that of the context.
+func Each(ctx context.Context, entries []*Entry, do func(*Entry)) error {
+	return onAllCores(ctx, len(entries), func(_ context.Context, i int) error {
+		do(entries[i])
+		return nil
+	})
+}
+
+// LinesFrom returns the lines of a file from a position on, for checks of how a value is spelled. A file outside the repository has none.
+func (c *Cluster) LinesFrom(at repo.Position) []string {
+	lines := c.lines.Get(at.File, func() []string {
+		name, inside := c.snapshot.Inside(at.File)
+		if !inside {
+			return nil
+		}
+		text, _ := fs.ReadFile(c.snapshot.Files, name)
+		return strings.Split(string(text), "\n")
+	})
+	return lines[min(max(at.Line-1, 0), len(lines)):]
+}

@@ -1,0 +1,189 @@
+package lint
+
+import (
+	"context"
+	"runtime"
+	"slices"
+	"sync/atomic"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/policy"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Fleet is the clusters of a snapshot. A shortcut chooses which of them to check and filters the result; it cannot change what a check sees.
+type Fleet struct {
+	options  Options
+	snapshot *repo.Snapshot
+	kinds    []schema.GroupVersionKind
+	// slots bounds the checks in progress, nested ones included.
+	slots    chan struct{}
+	clusters map[string]*member
+	// documents end with the chart folders, and entries are those of each document.
+	documents []*repo.Document
+	entries   [][]*Entry
+	// charts are the folders whose Chart.yaml is among the documents.
+	charts map[string]bool
+	unread []UnreadValues
+}
+
+// stage is how far the work on a cluster goes.
+type stage int
+
+const (
+	unopened stage = iota
+	// surveyed releases have their charts and values. Only those that may declare further releases are rendered.
+	surveyed
+	checked
+)
+
+// member is a cluster with the indexes of its documents, and how many of them have not reached its stage yet.
+type member struct {
+	Cluster
+	resources *repo.Cluster
+	stage     stage
+	documents []int
+	left      atomic.Int64
+}
+
+// NewFleet sorts the documents of a snapshot into their clusters.
+func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
+	r := &Fleet{
+		options: options, snapshot: snapshot, kinds: options.Checkers.Kinds(), slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
+		clusters: map[string]*member{}, charts: map[string]bool{},
+	}
+	for _, root := range options.Roots {
+		if d := r.rootDocument(root); d != nil {
+			r.documents = append(r.documents, d)
+		}
+	}
+	if options.Documents == nil {
+		options.Documents = snapshot.Documents
+	}
+	var charts []*repo.Document
+	for _, d := range options.Documents {
+		switch {
+		case d.ChartFolder == "":
+			r.documents = append(r.documents, d)
+		case !r.charts[d.ChartFolder] && gitops.InstallsCharts(snapshot.Files, d.ChartFolder):
+			// Any other chart has no values that could be wrong: they are its own.
+			charts, r.charts[d.ChartFolder] = append(charts, asResource(d)), true
+		}
+	}
+	r.documents = append(r.documents, charts...)
+	r.entries = make([][]*Entry, len(r.documents))
+	layout, broken := layoutOf(snapshot.Documents), map[string]bool{}
+	for _, d := range snapshot.Documents {
+		broken[d.Cluster] = broken[d.Cluster] || d.Problem != nil
+	}
+	for i, d := range r.documents {
+		if r.clusters[d.Cluster] == nil {
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{!broken[d.Cluster] && !broken[""], layout.seenFrom(d.Cluster)})
+		}
+		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
+	}
+	return r
+}
+
+func (r *Fleet) newMember(name string, around Surroundings) *member {
+	c := &member{resources: r.snapshot.Cluster(name), Cluster: Cluster{
+		Name: name, Target: r.options.Cluster(name), Surroundings: around, Cache: r.options.Cache, snapshot: r.snapshot,
+	}}
+	if r.options.Policies != nil {
+		c.Policies = func(namespace string) policy.Set { return r.options.Policies(name, namespace) }
+	}
+	return c
+}
+
+// Survey finds the releases of every cluster with their charts and values, and returns the clusters by name. They have no Sites yet.
+func (r *Fleet) Survey(ctx context.Context) (map[string]*Cluster, error) {
+	clusters := make(map[string]*Cluster, len(r.clusters))
+	for name, c := range r.clusters {
+		clusters[name] = &c.Cluster
+	}
+	return clusters, r.advance(ctx, func(string) stage { return surveyed })
+}
+
+// Check renders and checks the chosen clusters, each one whole.
+func (r *Fleet) Check(ctx context.Context, chosen func(cluster string) bool) error {
+	return r.advance(ctx, func(name string) stage {
+		switch {
+		case chosen(name):
+			return checked
+		case len(r.charts) > 0 && chosen(""): // A chart folder is checked by itself unless some release installs it.
+			return surveyed
+		}
+		return unopened
+	})
+}
+
+// advance brings each cluster to a stage, unless it is there already.
+func (r *Fleet) advance(ctx context.Context, goal func(cluster string) stage) error {
+	due := map[string]bool{}
+	for name, c := range r.clusters {
+		if next := goal(name); next > c.stage {
+			c.stage, due[name] = next, true
+			c.left.Store(int64(len(c.documents)))
+		}
+	}
+	firstChart := len(r.documents) - len(r.charts)
+	var todo []int
+	for i, d := range r.documents[:firstChart] {
+		if due[d.Cluster] {
+			todo = append(todo, i)
+		}
+	}
+	err := onAllCores(ctx, len(todo), func(ctx context.Context, i int) (err error) {
+		if r.entries[todo[i]], err = r.document(ctx, r.documents[todo[i]]); err != nil {
+			return err
+		}
+		return r.done(ctx, todo[i])
+	})
+	if err != nil || !due[""] {
+		return err
+	}
+	return r.chartFolders(ctx, firstChart)
+}
+
+// done notes that a document has its entries. After the last one of a cluster, it runs the checks and frees the rendered objects.
+func (r *Fleet) done(ctx context.Context, document int) error {
+	c := r.clusters[r.documents[document].Cluster]
+	if r.options.Progress != nil && c.stage == checked {
+		r.options.Progress()
+	}
+	if c.left.Add(-1) > 0 {
+		return nil
+	}
+	c.Entries = nil
+	for _, i := range c.documents {
+		c.Entries = append(c.Entries, r.entries[i]...)
+	}
+	if c.stage != checked {
+		return nil
+	}
+	c.collect(r.options.CRDs)
+	for _, check := range r.options.Checks {
+		if err := check(ctx, &c.Cluster); err != nil {
+			return err
+		}
+	}
+	c.Sites = nil
+	for _, e := range c.Entries {
+		if e.Guessed() {
+			r.softenGuesses(e)
+		}
+		e.countUnrendered()
+		if e.Release != nil && !r.options.Keep {
+			e.Release.Chart, e.Release.Rendered, e.Release.Check = nil, nil, chartcheck.Release{}
+		}
+	}
+	return nil
+}
+
+// Result returns the entries of the clusters that were surveyed or checked.
+func (r *Fleet) Result() *Result {
+	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(r.chartNotes()), Unread: r.unread}
+}

@@ -1,0 +1,145 @@
+package lint
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Site is what is applied to one API server.
+type Site struct {
+	Name    string
+	Objects []Object
+
+	crds  crds
+	known *KnownCRDs
+	// namespaces are the labels of each declaration of a Namespace.
+	namespaces map[string][]map[string]string
+	// mutated are the API groups that a mutating webhook names.
+	mutated map[string]bool
+}
+
+// crds has the CRDs of each kind. There are several when more than one chart ships it.
+type crds map[schema.GroupKind][]crd
+
+type crd struct {
+	*definition.CRD
+	digest func() memo.Digest
+}
+
+func (c *crds) add(u *unstructured.Unstructured) {
+	read := definition.ReadCRD(u)
+	if read == nil {
+		return
+	}
+	if *c == nil {
+		*c = crds{}
+	}
+	(*c)[read.Kind] = append((*c)[read.Kind], crd{read, sync.OnceValue(func() memo.Digest { return memo.Sum(u.Object["spec"]) })})
+}
+
+// KnownCRDs are those that every cluster has besides the ones it installs.
+type KnownCRDs struct {
+	given   crds
+	bundled *gitopscrds.Bundle
+}
+
+// NewKnownCRDs returns some CRDs with the bundled ones of Flux and Argo CD.
+func NewKnownCRDs(given []*unstructured.Unstructured) (*KnownCRDs, error) {
+	bundled, err := gitopscrds.Open()
+	known := &KnownCRDs{bundled: bundled}
+	for _, u := range given {
+		known.given.add(u)
+	}
+	return known, err
+}
+
+// Schema is what describes a custom resource at a site.
+type Schema struct {
+	objectcheck.Schema
+	written []crd
+}
+
+// Digest is equal for schemas that judge alike.
+func (s Schema) Digest() memo.Digest {
+	inputs := []any{s.Bundled, s.Mutated}
+	for _, c := range s.written {
+		inputs = append(inputs, c.digest())
+	}
+	return memo.Sum(inputs...)
+}
+
+// Schema prefers the CRDs that the cluster installs, then the given ones, then the bundled ones. The error says that the bundle is damaged.
+func (s *Site) Schema(u *unstructured.Unstructured) (Schema, error) {
+	kind := u.GroupVersionKind().GroupKind()
+	out := Schema{Schema: objectcheck.Schema{Mutated: s.mutated[kind.Group]}, written: s.crds[kind]}
+	if len(out.written) == 0 && s.known != nil {
+		out.written = s.known.given[kind]
+	}
+	for _, c := range out.written {
+		out.CRDs = append(out.CRDs, c.CRD)
+	}
+	if len(out.CRDs) > 0 || s.known == nil {
+		return out, nil
+	}
+	bundled, err := s.known.bundled.Lookup(kind)
+	if bundled != nil {
+		if _, served := bundled.Version(u.GroupVersionKind().Version); served {
+			out.CRDs, out.Bundled = []*definition.CRD{bundled}, true
+		}
+	}
+	return out, err
+}
+
+// Describes reports whether the kind of an object is built in or has a CRD.
+func (s *Site) Describes(u *unstructured.Unstructured) bool {
+	if objectcheck.BuiltIn(u.GroupVersionKind()) {
+		return true
+	}
+	found, _ := s.Schema(u) // The check of the object reports the error.
+	return len(found.CRDs) > 0
+}
+
+func (s *Site) add(o Object) {
+	s.Objects = append(s.Objects, o)
+	switch o.GetKind() {
+	case "CustomResourceDefinition":
+		s.crds.add(o.Unstructured)
+	case "Namespace":
+		s.namespaces[o.GetName()] = append(s.namespaces[o.GetName()], o.GetLabels())
+	case "MutatingWebhookConfiguration":
+		for _, webhook := range values.MapsAt(o.Object, "webhooks") {
+			for _, rule := range values.MapsAt(webhook, "rules") {
+				groups, _, _ := unstructured.NestedStringSlice(rule, "apiGroups")
+				for _, group := range groups {
+					s.mutated[group] = true
+				}
+			}
+		}
+	}
+}
+
+func (s *Site) addManagedNamespace(application *unstructured.Unstructured) {
+	labels, found, _ := unstructured.NestedStringMap(application.Object, "spec", "syncPolicy", "managedNamespaceMetadata", "labels")
+	if name := DestinationOf(application).Namespace; found {
+		s.namespaces[name] = append(s.namespaces[name], labels)
+	}
+}
+
+// Labels returns those of a Namespace, and nil where its declarations disagree.
+func (s *Site) Labels(namespace string) map[string]string {
+	all := s.namespaces[namespace]
+	if len(all) == 0 || slices.ContainsFunc(all, func(labels map[string]string) bool { return !maps.Equal(labels, all[0]) }) {
+		return nil
+	}
+	return all[0]
+}
