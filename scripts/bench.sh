@@ -1,14 +1,17 @@
 #!/usr/bin/env bash
 # Prints the ratios of docs/speed.md. Each compares two things in one run on this machine; the absolute times mean little.
-# Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), CHART (a published GitLab archive).
+# Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), CHART (a published GitLab archive),
+# LARGE (Git checkouts as DIR:FILE, with a file to edit) and EARLIER (an earlier build of the command).
+# With an argument, such as "Fleet|Large", it runs only those benchmarks of the command.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 echo "== whole runs of the command against its peers"
 go build -tags bridge -o bin/ ./cmd/portcullis
 [[ -n ${HELM:-} ]] || go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
-go test ./test/speed -run '^$' -bench . -benchtime 1x -timeout 30m -args -portcullis "$PWD/bin/portcullis" -helm "${HELM:-$PWD/bin/helm}" \
-  -flate "${FLATE:-}" -releases "${RELEASES:-}"
+go test ./test/speed -run '^$' -bench "${1:-.}" -benchtime 1x -timeout 30m -args -portcullis "$PWD/bin/portcullis" -helm "${HELM:-$PWD/bin/helm}" \
+  -flate "${FLATE:-}" -releases "${RELEASES:-}" -large "${LARGE:-}" -earlier "${EARLIER:-}"
+[[ $# -eq 0 ]] || exit 0
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
 echo "== a full admission without render against an empty handler in the same server, 50 at once"

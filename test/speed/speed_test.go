@@ -22,6 +22,8 @@ var (
 	portcullis  = flag.String("portcullis", "", "path of the command to measure")
 	helm        = flag.String("helm", "helm", "path of Helm")
 	flate       = flag.String("flate", "", "path of flate; without it, only Helm is compared")
+	earlier     = flag.String("earlier", "", "path of an earlier build of the command, to compare with on large repositories")
+	large       = flag.String("large", "", "large Git checkouts as DIR:FILE, with a file to edit, separated by spaces")
 	releasesDir = flag.String("releases", "", "directory with a folder per chart, holding its archive and one values file per release")
 )
 
@@ -35,10 +37,16 @@ type cost struct {
 // run fails unless the program succeeds. With the command, that also means that every release was checked.
 func run(tb testing.TB, dir, cache, program string, args ...string) cost {
 	tb.Helper()
+	return runAccepting(tb, 0, dir, cache, program, args...)
+}
+
+// runAccepting fails if the exit code is above a limit.
+func runAccepting(tb testing.TB, highest int, dir, cache, program string, args ...string) cost {
+	tb.Helper()
 	cmd := exec.CommandContext(tb.Context(), program, args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "XDG_CACHE_HOME="+cache)
 	out, err := cmd.CombinedOutput()
-	if err != nil {
+	if code := cmd.ProcessState.ExitCode(); code < 0 || code > highest {
 		tb.Fatalf("%s: %v\n%s", cmd, err, out[max(0, len(out)-4000):])
 	}
 	usage, _ := cmd.ProcessState.SysUsage().(*syscall.Rusage)
@@ -104,20 +112,62 @@ func BenchmarkFleet(b *testing.B) {
 		b.Fatalf("the run with --base does not report %s:\n%s", want, changed.output)
 	}
 	row(b, "one line changed", changed, map[string]cost{"helm": templated, "flate": theirs})
-	row(b, "three clusters", median(3, func() cost { return validate(b, three, b.TempDir()) }), map[string]cost{"one": first})
+	changed = median(5, func() cost { changeOneLine(b, dir); return validate(b, dir, cache) })
+	row(b, "one line changed, no base", changed, map[string]cost{"helm": templated})
+	row(b, "three clusters", median(1, func() cost { return validate(b, three, b.TempDir()) }), map[string]cost{"one": first})
 }
 
 // changeOneLine gives the first image tag or domain a value that no earlier run has seen.
 func changeOneLine(tb testing.TB, dir string) {
 	tb.Helper()
 	for _, file := range glob(tb, dir, "apps", "*", "release.yaml") {
-		text := read(tb, file)
-		if at := regexp.MustCompile(` (tag|domain): ["']?`).FindStringIndex(text); at != nil {
-			write(tb, file, text[:at[1]]+"a"+text[at[1]:])
+		if changeLineOf(tb, file) {
 			return
 		}
 	}
 	tb.Fatal("no values file sets a tag or a domain")
+}
+
+func changeLineOf(tb testing.TB, file string) bool {
+	tb.Helper()
+	text := read(tb, file)
+	at := regexp.MustCompile(` (tag|newTag|domain|ingressHost): ["']?`).FindStringIndex(text)
+	if at != nil {
+		write(tb, file, text[:at[1]]+"a"+text[at[1]:])
+	}
+	return at != nil
+}
+
+// BenchmarkLarge runs on copies of real repositories, without their charts. They may have findings.
+func BenchmarkLarge(b *testing.B) {
+	if *large == "" {
+		b.Skip("needs -large")
+	}
+	for entry := range strings.FieldsSeq(*large) {
+		source, file, _ := strings.Cut(entry, ":")
+		dir, cache, name := b.TempDir(), b.TempDir(), filepath.Base(source)
+		run(b, dir, dir, "git", "clone", "-q", "--shared", source, ".")
+		run(b, dir, dir, "git", "remote", "set-url", "origin", strings.TrimSpace(run(b, source, dir, "git", "remote", "get-url", "origin").output))
+		edited := func(cache string, args ...string) cost {
+			if !changeLineOf(b, filepath.Join(dir, file)) {
+				b.Fatalf("%s sets no tag, newTag, domain or ingressHost", file)
+			}
+			c := runAccepting(b, 2, dir, cache, *portcullis, append([]string{"validate"}, args...)...)
+			if !strings.Contains(c.output, " passed, ") {
+				b.Fatal(c.output)
+			}
+			return c
+		}
+		others := map[string]cost{}
+		if *earlier != "" {
+			others["earlier"] = runAccepting(b, 2, dir, b.TempDir(), *earlier, "validate", ".")
+		}
+		others["full"] = edited(cache, ".")
+		row(b, name+", full", others["full"], others)
+		row(b, name+", named file", median(3, func() cost { return edited(cache, file) }), others)
+		row(b, name+", base", median(3, func() cost { return edited(cache, "--base", "HEAD", ".") }), others)
+		row(b, name+", base, cold", edited(b.TempDir(), "--base", "HEAD", "."), others)
+	}
 }
 
 func BenchmarkStartUp(b *testing.B) {
