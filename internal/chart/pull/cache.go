@@ -36,6 +36,8 @@ type Cache struct {
 	MaxCharts int
 	MaxBytes  int64
 	KeepOld   bool
+	// Describe keeps a file beside each archive whose key is its digest, so that later processes need not unpack it to know its chart.
+	Describe bool
 	// Now is the clock.
 	Now func() time.Time
 
@@ -136,9 +138,9 @@ func (c *Cache) open(key string, packed []byte) (opened *chart.Chart, err error)
 	return opened, c.Add(key, opened, int64(len(packed)))
 }
 
-// unpack opens an archive. If its key is its digest, a file beside it saves later processes from unpacking it to learn what it holds.
+// unpack opens an archive, by its description if it has one.
 func (c *Cache) unpack(key string, packed []byte) (*chart.Chart, error) {
-	if c.Folder == "" || c.Chart != "" || Digest(packed) != key {
+	if !c.Describe || c.Folder == "" || Digest(packed) != key {
 		return chart.FromArchive(packed, c.Limits)
 	}
 	var known chart.Description

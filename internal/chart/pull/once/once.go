@@ -59,7 +59,7 @@ func New(options Options) *Puller {
 	}
 	folder := answers(options.Folder)
 	return &Puller{options: options, answers: folder, cache: &pull.Cache{
-		Folder: folder.in("charts"), Limits: options.Limits, MaxCharts: maxCharts, MaxBytes: maxBytes, Now: options.Now,
+		Folder: folder.in("charts"), Limits: options.Limits, MaxCharts: maxCharts, MaxBytes: maxBytes, Describe: true, Now: options.Now,
 	}}
 }
 
