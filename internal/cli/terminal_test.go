@@ -8,17 +8,17 @@ import (
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // onTerminal returns what a command prints on a terminal without colours. The store may be nil.
-func (files tree) onTerminal(t *testing.T, store gitops.Store, line string) string {
+func (files tree) onTerminal(t *testing.T, store memo.Store, line string) string {
 	t.Helper()
 	var out bytes.Buffer
 	env := files.env(&out)
 	env.StdoutTerminal, env.Stderr, env.Stdin = true, io.Discard, strings.NewReader(files["stdin"])
 	env.Lookup = func(name string) (string, bool) { return map[string]string{"NO_COLOR": "1"}[name], name == "NO_COLOR" }
-	env.Cache = func() gitops.Store { return store }
+	env.Cache = func() memo.Store { return store }
 	cli.Run(t.Context(), env, strings.Fields(line))
 	return out.String()
 }

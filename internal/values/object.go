@@ -12,7 +12,7 @@ import (
 // but a valid map with string keys and no aliases, which the caller then reads in the slower way.
 func PlainObject(text []byte) (map[string]any, bool) {
 	var tree any
-	if checkDirectives(text) != nil || mayHaveAlias(text) || yaml.UnmarshalStrict(text, &tree) != nil {
+	if checkDirectives(text) != nil || mayHaveAlias(text) || yaml.UnmarshalStrict(text, &tree) != nil { //nolint:forbidigo // the text has no alias
 		return nil, false
 	}
 	converted, ok := asJSON(tree)
