@@ -29,6 +29,6 @@ func BackupNeedsToolbox(spec *v2alpha1.Upgrade, e values.Effective) []finding.Fa
 		return nil
 	}
 	return []finding.Fault{finding.Fault{
-		Severity: finding.Error, Code: finding.RuleViolated, Message: "the toolbox is switched off, and spec.upgrade.backup needs it",
+		Severity: finding.Error, Code: finding.FieldInvalid, Message: "the toolbox is switched off, and spec.upgrade.backup needs it",
 	}.Advise("enable the toolbox, or set spec.upgrade.backup.enabled to false").At(e.Origin(at))}
 }
