@@ -73,9 +73,9 @@ func asked(t *testing.T, c plan.Facts, namespace string) (map[string]plan.Presen
 
 // TestAResourceAtRestAsksForNothingThatWasThere: a manager has thousands of resources, each with some Secrets.
 func TestAResourceAtRestAsksForNothingThatWasThere(t *testing.T) {
-	r, now := &reader{}, time.Now()
+	r, cache, now := &reader{}, &reader{}, time.Now()
 	reconciler := facts.WithSecrets{
-		Cluster: &facts.Cluster{Objects: facts.ObjectsOf(r, r)}, Secrets: r, Seen: &facts.Seen{Now: func() time.Time { return now }},
+		Cluster: &facts.Cluster{Objects: facts.ObjectsOf(r, r)}, Secrets: r, Seen: &facts.Seen{Now: func() time.Time { return now }, SecretVersions: cache},
 	}
 	asked := func(name string, want plan.Presence) int {
 		t.Helper()
@@ -88,10 +88,10 @@ func TestAResourceAtRestAsksForNothingThatWasThere(t *testing.T) {
 	if first, second := asked("there", plan.Present), asked("there", plan.Present); first != 1 || second != 0 {
 		t.Errorf("asked %d times at first, and %d times at rest", first, second)
 	}
-	now = now.Add(10 * time.Minute)
 	r.err = apierrors.NewNotFound(schema.GroupResource{Resource: "secrets"}, "there")
+	cache.err = r.err
 	if later, again := asked("there", plan.Missing), asked("there", plan.Missing); later != 1 || again != 1 {
-		t.Errorf("asked %d times after a while, and %d times for what is missing", later, again)
+		t.Errorf("asked %d times after its deletion, and %d times for what is missing", later, again)
 	}
 }
 
