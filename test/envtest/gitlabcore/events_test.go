@@ -18,6 +18,7 @@ import (
 var _ = Describe("The events of a GitLabCore", func() {
 	It("name what was deleted or changed by hand and put right, and nothing that was asked for", func(ctx context.Context) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
 		i.pass(ctx)

@@ -169,6 +169,7 @@ var _ = Describe("A GitLabCore", func() {
 
 	It("takes a later patch of its minor", func(ctx context.Context) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
 		core := i.upgraded(ctx)

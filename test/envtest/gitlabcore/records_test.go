@@ -117,6 +117,7 @@ var _ = Describe("The records of a GitLabCore", func() {
 
 	It("say that another version is on its way while its hooks run", func(ctx context.Context) {
 		i := create(ctx, withHooks)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		i.ends(ctx, secretsJob, batchv1.JobComplete)
 		says(i.pass(ctx), v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonUpgradeComplete)

@@ -119,6 +119,7 @@ var _ = Describe("A GitLabCore whose chart renders a GitLabSecrets", func() {
 
 	It("waits before a version is gone to, and runs none of its hooks", func(ctx context.Context) {
 		i := running(ctx)
+		i.serverSecrets(ctx)
 		core := i.read(ctx)
 		core.Status.Version, core.Status.TargetVersion, core.Status.HooksVersion = "10.5.0-rc.1", "10.5.0-rc.1", "10.5.0-rc.1"
 		Expect(w.Live.Status().Update(ctx, core)).To(Succeed())

@@ -55,6 +55,7 @@ var _ = Describe("A GitLabCore that ran", func() {
 		})
 		versions := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "versions"}, Data: map[string]string{"chart": "10.4.0"}}
 		Expect(w.Live.Create(ctx, versions)).To(Succeed())
+		i.serverSecrets(ctx)
 		Expect(i.hooked(ctx)).To(HaveLen(1))
 		i.restart()
 		Expect(i.hooked(ctx)).To(BeEmpty(), "nor does the full pass of a new manager")

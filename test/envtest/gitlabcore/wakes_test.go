@@ -37,6 +37,7 @@ func (i *instance) statuses(ctx context.Context) map[string]v2alpha1.GitLabCoreS
 var _ = Describe("A running manager with GitLabCores that refer to other objects", func() {
 	It("looks at once at each that names a ConfigMap or a Secret that changes, and at no other", func(ctx context.Context) {
 		i := create(ctx, referring)
+		i.serverSecrets(ctx)
 		meta := func(name string) metav1.ObjectMeta {
 			return metav1.ObjectMeta{
 				Namespace: i.namespace, Name: name,

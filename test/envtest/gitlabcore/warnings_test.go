@@ -48,6 +48,7 @@ var _ = Describe("A warning about a GitLabCore", func() {
 
 	It("about RBAC that is not applied is told when its list changes, with the command that prints it", func(ctx context.Context) {
 		i := create(ctx, small)
+		i.serverSecrets(ctx)
 		i.pass(ctx)
 		Expect(i.told(v2alpha1.EventObjectsSkipped)).To(ConsistOf(And(
 			ContainSubstring("Role instance-webservice"), ContainSubstring("portcullis render --rbac -f FILE"))))
