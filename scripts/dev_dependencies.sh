@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Gives a development cluster what a GitLabCore needs: PostgreSQL, Valkey and an object storage, with their Secrets, in the
 # namespace and the cluster kubectl points at. It writes external-deps-v2alpha1.yaml, a resource wired to them, to apply as it is.
-# Secrets that exist are kept, so that a second setup finds its data again.
+# Secrets that exist are kept, so that a second setup finds its data again. The ServiceAccount gitlab-manager outlives a teardown.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -59,11 +59,35 @@ host_bucket = object-storage.$namespace.svc:7070
 use_https = False
 "
   kubectl -n "$namespace" apply -f "$servers"
+  # One that exists may belong to an installation of the operator or to another instance.
+  kubectl -n "$namespace" get serviceaccount gitlab-manager >/dev/null 2>&1 || kubectl -n "$namespace" apply -f - <<<"$(service_account)"
   for server in postgresql valkey object-storage; do
     kubectl -n "$namespace" rollout status "statefulset/$server" --timeout="${TIMEOUT:-5m}"
   done
   resource >"$file"
   echo "$file written; to use it, run: kubectl apply -f $file"
+}
+
+# Charts before 10.5 generate their Secrets in a Job that runs as this ServiceAccount, and the operator applies no RBAC.
+service_account() {
+  cat <<YAML
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: gitlab-manager}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: gitlab-manager}
+rules:
+  - {apiGroups: [""], resources: [secrets], verbs: [get, list, create, patch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: gitlab-manager}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: gitlab-manager}
+subjects:
+  - {kind: ServiceAccount, name: gitlab-manager, namespace: $namespace}
+YAML
 }
 
 resource() {

@@ -87,6 +87,32 @@ func TestTheResourceOfTheDevelopmentServersIsValid(t *testing.T) {
 	}
 }
 
+// An instance without a route gets a warning. PUBLISHED_CHARTS replaces the stand-ins.
+func TestTheResourceOfTheDevelopmentServersIsReachableOnChart10(t *testing.T) {
+	shelf := os.Getenv("PUBLISHED_CHARTS")
+	if shelf == "" {
+		shelf = t.TempDir()
+		if err := charts.GitLab().WriteArchives(shelf, charts.Published()...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, version := range charts.Published() {
+		if !strings.HasPrefix(version, "10.") {
+			continue
+		}
+		t.Setenv("CHART_VERSION", version)
+		_, written := setup(t)
+		var output bytes.Buffer
+		code := cli.Run(t.Context(), cli.Env{
+			Name: "portcullis", Stdout: &output, Stderr: &output, DirFS: os.DirFS,
+			Lookup: func(string) (string, bool) { return "", false },
+		}, []string{"validate", "--fail-on-warning", "--charts", shelf, written})
+		if code != 0 {
+			t.Errorf("chart %s: exits with %d: %s", version, code, &output)
+		}
+	}
+}
+
 // TestTheDevelopmentServersStart starts the installed programs with the settings of the pods.
 func TestTheDevelopmentServersStart(t *testing.T) {
 	t.Run("PostgreSQL", func(t *testing.T) {
