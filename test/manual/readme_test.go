@@ -1,4 +1,4 @@
-// Package manual_test runs the README's commands and validates the YAML examples of the documentation.
+// Package manual_test runs the commands of the README and the tutorials, and validates the YAML examples of the documentation.
 package manual_test
 
 import (
@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -20,29 +21,38 @@ func TestManual(t *testing.T) {
 	bin := t.TempDir()
 	t.Setenv("GOBIN", bin)
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	for _, session := range blocks(t, "README.md", "console") {
-		for _, step := range strings.Split("\n"+session, "\n$ ")[1:] {
-			runStep(t, step)
-		}
-	}
+	newSession(t).follow(t, steps(t, "README.md", "console"))
 	if _, err := os.Stat(filepath.Join(bin, "portcullis")); err != nil {
 		t.Fatalf("the README does not install the command: %v", err)
 	}
+	t.Run("repository tutorial", followRepositoryTutorial)
 	t.Run("examples", validateExamples)
 }
 
-// runStep runs a command and compares its output with the lines below it, in which an ellipsis stands for any text.
-func runStep(t *testing.T, step string) {
-	t.Helper()
-	command, want, _ := strings.Cut(strings.TrimSpace(step), "\n")
-	got, code := run(t, root, "bash", "-c", command)
-	wantCode := 0
-	if strings.Contains(want, ": error: ") {
-		wantCode = 1
+// followRepositoryTutorial also produces the comment that the README quotes.
+func followRepositoryTutorial(t *testing.T) {
+	const page = "docs/tutorial-repository.md"
+	t.Setenv("TMPDIR", t.TempDir())
+	all := steps(t, page, "console")
+	newSession(t).follow(t, all)
+	picture(t, "docs/images/data-loss.svg", find(t, all, "existingClaim"), find(t, all, "validate --base main ."))
+	comment, quoted := find(t, all, "-o markdown").output, 0
+	for line := range strings.Lines(read(t, "README.md")) {
+		if line, ok := strings.CutPrefix(line, "> "); ok {
+			quoted++
+			if !(step{want: strings.TrimSpace(line)}).matches(comment) {
+				t.Errorf("the README quotes %q, and the comment is:\n%s", line, comment)
+			}
+		}
 	}
-	pattern := regexp.MustCompile("(?m)^" + strings.ReplaceAll(regexp.QuoteMeta(want), "…", ".*") + "$")
-	if code != wantCode || !pattern.MatchString(got) {
-		t.Errorf("%s: exit code %d, want %d; output:\n%s\nwant:\n%s", command, code, wantCode, got, want)
+	if quoted == 0 {
+		t.Error("the README quotes no comment")
+	}
+}
+
+func TestTheGitLabCoreOfTheREADMEIsTheExampleFile(t *testing.T) {
+	if !slices.Contains(blocks(t, "README.md", "yaml"), read(t, "examples/gitlab.yaml")) {
+		t.Error("the README does not show examples/gitlab.yaml")
 	}
 }
 
