@@ -26,13 +26,16 @@ type secrets struct {
 	refused atomic.Int64
 }
 
+// ofSiphon marks the context of a Siphon's reconcile, which reads the Secrets of its pods to notice a rotation.
+type ofSiphon struct{}
+
 var errSecret = errors.New("no Secret may be read here")
 
 // closed returns a client that reads no Secret.
 func (s *secrets) closed(c client.WithWatch) client.WithWatch {
-	return world.Through(c, func(_ context.Context, call world.Call, send func() error) error {
+	return world.Through(c, func(ctx context.Context, call world.Call, send func() error) error {
 		_, list := call.Object.(*metav1.PartialObjectMetadataList)
-		if _, metadata := call.Object.(*metav1.PartialObjectMetadata); metadata || list || !call.Reads() || s.open.Load() {
+		if _, metadata := call.Object.(*metav1.PartialObjectMetadata); metadata || list || !call.Reads() || s.open.Load() || ctx.Value(ofSiphon{}) != nil {
 			return send()
 		}
 		gvk, err := apiutil.GVKForObject(call.Object.(runtime.Object), c.Scheme())

@@ -149,6 +149,9 @@ func (p *place) orbit(ctx context.Context, change func(*v2alpha1.Orbit)) {
 }
 
 func (p *place) reconcile(ctx context.Context, r reconcile.Reconciler, name string) (ctrl.Result, error) {
+	if _, ok := r.(*siphon.Reconciler); ok {
+		ctx = context.WithValue(ctx, ofSiphon{}, true)
+	}
 	return r.Reconcile(ctx, ctrl.Request{NamespacedName: key(p.namespace, name)})
 }
 
