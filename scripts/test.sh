@@ -73,9 +73,10 @@ flux() {
 }
 
 demo() {
-  echo "== the demo of the README"
+  echo "== the demo of the README, and the GitLab tutorial"
   bash scripts/demo.sh offline
   bash scripts/demo.sh
+  go test -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestGitLabTutorial
   bash scripts/demo.sh down
 }
 
