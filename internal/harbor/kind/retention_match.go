@@ -138,7 +138,15 @@ func (m *matcher) selected(rule retentionRuleBody, artifacts []artifact) []artif
 	})
 }
 
-// deleted returns the artifacts of a repository that rules would delete, and sets matched for each rule that selects any.
+// provenBy reports whether a selected artifact shows that the patterns of a rule match. By default Harbor selects an artifact without tags
+// whatever the pattern is, so such an artifact says nothing about a pattern that asks for certain tags.
+func (r retentionRuleBody) provenBy(selected artifact) bool {
+	return len(selected.Tags) > 0 || !slices.ContainsFunc(r.Tags, func(s selectorBody) bool {
+		return s.Decoration != "excludes" && strings.Trim(s.Pattern, "*") != ""
+	})
+}
+
+// deleted returns the artifacts of a repository that rules would delete, and sets matched for each rule whose patterns match any.
 func (m *matcher) deleted(rules []retentionRuleBody, name string, artifacts []artifact, now time.Time, matched []bool) []artifact {
 	covered, kept := false, map[string]bool{}
 	for i, rule := range rules {
@@ -146,7 +154,7 @@ func (m *matcher) deleted(rules []retentionRuleBody, name string, artifacts []ar
 			continue
 		}
 		selected := m.selected(rule, artifacts)
-		covered, matched[i] = true, matched[i] || len(selected) > 0
+		covered, matched[i] = true, matched[i] || slices.ContainsFunc(selected, rule.provenBy)
 		for _, a := range rule.retained(selected, now) {
 			kept[a.Digest] = true
 		}

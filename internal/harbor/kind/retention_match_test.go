@@ -54,6 +54,27 @@ func TestRetentionRulesAreEvaluatedAsInHarbor(t *testing.T) {
 	}
 }
 
+func TestAnUntaggedArtifactDoesNotProveAPattern(t *testing.T) {
+	untagged, tagged := artifact{Digest: "a"}, artifact{Digest: "b", Tags: []artifactTag{{Name: "latest"}}}
+	for _, c := range []struct {
+		tags      v1alpha1.Selector
+		artifacts []artifact
+		matches   bool
+	}{
+		{v1alpha1.Selector{Pattern: "release-*"}, []artifact{untagged, tagged}, false},
+		{v1alpha1.Selector{Pattern: "release-*", Extras: `{"untagged":true}`}, []artifact{untagged, tagged}, false},
+		{v1alpha1.Selector{Pattern: "late*"}, []artifact{untagged, tagged}, true},
+		{v1alpha1.Selector{Pattern: "**"}, []artifact{untagged}, true},
+		{v1alpha1.Selector{Pattern: "**", Decoration: "excludes"}, []artifact{untagged, tagged}, true},
+	} {
+		rule := retentionRuleBody{Template: "always", selectorsBody: selectorsOf([]v1alpha1.Selector{c.tags}, nil)}
+		matched := []bool{false}
+		if newMatcher(t.Context()).deleted([]retentionRuleBody{rule}, "web", c.artifacts, time.Time{}, matched); matched[0] != c.matches {
+			t.Errorf("%+v: matches is %v", c.tags, matched[0])
+		}
+	}
+}
+
 func TestAPatternThatBacktracksForLongIsNotEvaluated(t *testing.T) {
 	for pattern, refused := range map[string]bool{
 		strings.Repeat("*a", 30) + "b": true, strings.Repeat("{a,a}", 60) + "b": true, "{v*.*.*,v*.*.*-alpine,*-rc.*}": false,
