@@ -362,9 +362,8 @@ paths:
       responses: {"201": {description: Location ends in the id}}
   /users/search:
     get:
-      description: Finds people by a part of their name in any case. Every account may ask.
+      description: Finds people by a part of their name in exactly that case, and has only one page. Every account may ask.
       parameters:
-        - {name: page, in: query, schema: {type: integer}}
         - {name: page_size, in: query, schema: {type: integer}}
         - {name: username, in: query, schema: {type: string}}
       responses: {"200": {description: OK}}
@@ -376,9 +375,8 @@ paths:
       responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Group"}}}}}}
   /usergroups/search:
     get:
-      description: Finds groups by name for an account that may not list them.
+      description: Finds groups by name for an account that may not list them. It has only one page.
       parameters:
-        - {name: page, in: query, schema: {type: integer}}
         - {name: page_size, in: query, schema: {type: integer}}
         - {name: groupname, in: query, schema: {type: string}}
       responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Group"}}}}}}
@@ -694,6 +692,7 @@ components:
         id: {type: integer}
         name: {type: string}
         description: {type: string}
+        creation_time: {type: string, description: An update stores the one that it sends; an absent one erases it.}
         enabled: {type: boolean}
         event_types: {type: array, items: {type: string}}
         targets: {type: array, items: {$ref: "#/components/schemas/Target"}}

@@ -50,6 +50,15 @@ func List[T any](ctx context.Context, c *Client, at string, query url.Values) ([
 	return all, nil
 }
 
+// Best reads the results of a search for users or groups, the shortest names first. Harbor answers every page of those with the first one.
+func Best[T any](ctx context.Context, c *Client, at string, query url.Values) ([]T, error) {
+	asked := url.Values{"page_size": {strconv.Itoa(pageSize)}}
+	maps.Copy(asked, query)
+	var found []T
+	err := c.Search(ctx, at, asked, &found)
+	return found, err
+}
+
 var (
 	errNoList  = errors.New("the answer is not a list of the expected form")
 	errTooMuch = errors.New("the list is too long")
@@ -97,11 +106,18 @@ func Missing(at string) error {
 // Exactly is a query for entries whose field has this value. Harbor decodes a query twice. It has no escape for a comma, so a value
 // with one is not filtered by.
 func Exactly(field, value string) url.Values {
-	if strings.Contains(value, ",") {
-		return url.Values{}
-	}
 	if strings.IndexAny(value, `~[{(\`) == 0 {
 		value = `\` + value // These would begin a pattern.
+	}
+	return filter(field, value)
+}
+
+// Containing is a query for entries whose field contains a text in any case. A text with a comma is not filtered by.
+func Containing(field, text string) url.Values { return filter(field, "~"+text) }
+
+func filter(field, value string) url.Values {
+	if strings.Contains(value, ",") {
+		return url.Values{}
 	}
 	return url.Values{"q": {field + "=" + strings.NewReplacer("%", "%25", "+", "%2B").Replace(value)}}
 }

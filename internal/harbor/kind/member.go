@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -141,29 +140,6 @@ func (m members) Find(ctx context.Context, id string, want memberBody) (string, 
 	return found, live, err
 }
 
-// findOtherSpelling finds the membership of a person whose name Harbor has in another case.
-func (m members) findOtherSpelling(ctx context.Context, want memberBody) (string, memberBody, error) {
-	name, err := m.spelling(ctx, want.username)
-	if err != nil || name == want.username {
-		return "", memberBody{}, cmp.Or(err, harborclient.Missing(m.at))
-	}
-	want.username = name
-	return m.part.Find(ctx, "", want)
-}
-
-// spelling returns a name as Harbor has it. It stays as it is unless exactly one account has it in any case: local ones may differ by case alone.
-func (m members) spelling(ctx context.Context, name string) (string, error) {
-	found, err := harborclient.List[memberUserBody](ctx, m.harbor, "/users/search", url.Values{"username": {cmp.Or(searchTerm(name), name)}})
-	if harborclient.Is(err, harborclient.Forbidden) {
-		return name, nil
-	}
-	found = slices.DeleteFunc(found, func(u memberUserBody) bool { return !strings.EqualFold(u.Username, name) })
-	if len(found) != 1 {
-		return name, err
-	}
-	return found[0].Username, nil
-}
-
 // Desired returns the membership that the resource asks for. People and groups may be those of another namespace, where an administrator
 // looks after them: they are only named here.
 func (m members) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Member) (memberBody, outcome.Outcome) {
@@ -211,7 +187,7 @@ func (m members) Create(ctx context.Context, want memberBody) (string, error) {
 		body.MemberGroup = &memberGroupBody{want.EntityID}
 		return m.post(ctx, want, body)
 	}
-	name, err := m.spelling(ctx, want.username)
+	name, err := m.spelling(ctx, want)
 	if err != nil {
 		return "", err
 	}

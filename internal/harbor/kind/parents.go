@@ -43,7 +43,7 @@ func groupParent(harbor *harborclient.Client, o *v1alpha1.UserGroupClaim) lifecy
 		}
 		// A project's administrator may not read groups, but may search them.
 		const search = "/usergroups/search"
-		found, err := harborclient.List[groupBody](ctx, harbor, search, url.Values{"groupname": {cmp.Or(searchTerm(want.Name), want.Name)}})
+		found, err := harborclient.Best[groupBody](ctx, harbor, search, url.Values{"groupname": {cmp.Or(searchTerm(want.Name), want.Name)}})
 		if err == nil {
 			_, err = harborclient.First(found, search, func(b groupBody) bool { return b.ID == number(id) && b.Name == want.Name })
 		}

@@ -2,6 +2,7 @@ package kind
 
 import (
 	"context"
+	"slices"
 )
 
 // findAnyName reads an object by its id alone.
@@ -37,6 +38,24 @@ func (l labels) FindRenamed(ctx context.Context, id string, want labelBody) (str
 
 // FindRenamed reads the policy under any name, in the wanted project.
 func (w webhooks) FindRenamed(ctx context.Context, id string, want webhookBody) (string, webhookBody, error) {
-	w.is = func(webhookBody, webhookBody) bool { return true }
-	return w.Find(ctx, id, want)
+	w.is = func(entry, want webhookBody) bool {
+		return !entry.Created.IsZero() || entry.Name == want.Name || entry.sameDelivery(want)
+	}
+	return w.part.Find(ctx, id, want)
+}
+
+// Find reads the policy. An update without a creation time erases it in Harbor. Such a policy is known under another name by what it delivers.
+func (w webhooks) Find(ctx context.Context, id string, want webhookBody) (string, webhookBody, error) {
+	if id != "" {
+		w.is = func(entry, want webhookBody) bool {
+			return entry.Name == want.Name || entry.Created.IsZero() && entry.sameDelivery(want)
+		}
+	}
+	return w.part.Find(ctx, id, want)
+}
+
+// sameDelivery reports whether two policies send the same events to the same addresses.
+func (b webhookBody) sameDelivery(want webhookBody) bool {
+	return sameEvents(b.EventTypes, want.EventTypes) &&
+		slices.EqualFunc(b.Targets, want.Targets, func(a, b webhookTargetBody) bool { return a.Address == b.Address })
 }

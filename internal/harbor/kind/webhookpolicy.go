@@ -96,10 +96,12 @@ func webhookFields() fields[webhookBody] {
 		plain("description", func(b *webhookBody) *string { return &b.Description }),
 		plain("enabled", func(b *webhookBody) *bool { return &b.Enabled }),
 		compared("targets", func(b *webhookBody) *[]webhookTargetBody { return &b.Targets }, sameTargets),
-		compared("eventTypes", func(b *webhookBody) *[]string { return &b.EventTypes }, func(live, want []string) bool {
-			return slices.Equal(slices.Compact(slices.Sorted(slices.Values(live))), slices.Sorted(slices.Values(want)))
-		}),
+		compared("eventTypes", func(b *webhookBody) *[]string { return &b.EventTypes }, sameEvents),
 	}
+}
+
+func sameEvents(live, want []string) bool {
+	return slices.Equal(slices.Compact(slices.Sorted(slices.Values(live))), slices.Sorted(slices.Values(want)))
 }
 
 // sameTargets takes an absent format for the default: policies from before Harbor 2.8 have none.
@@ -112,6 +114,7 @@ func sameTargets(live, want []webhookTargetBody) bool {
 
 // Update changes the policy. A spec without targets keeps those in Harbor.
 func (w webhooks) Update(ctx context.Context, id string, live, want webhookBody) error {
+	want.stamped = live.stamped // Harbor stores the creation time of the request, also an absent one.
 	if len(want.Targets) == 0 {
 		want.Targets = live.Targets
 	}

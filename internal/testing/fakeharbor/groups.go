@@ -4,7 +4,6 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -15,7 +14,7 @@ func fuzzy(name, term string) bool {
 
 func (h *Harbor) groups() {
 	h.handle("GET /usergroups/search", func(w http.ResponseWriter, r *http.Request) {
-		send(w, slices.DeleteFunc(h.sorted("groups"), func(o Object) bool { return !fuzzy(text(o, "group_name"), r.URL.Query().Get("groupname")) }))
+		search(w, r, h.sorted("groups"), "group_name", r.URL.Query().Get("groupname"))
 	})
 	h.handle("GET /usergroups", func(w http.ResponseWriter, r *http.Request) {
 		name, dn := r.URL.Query().Get("group_name"), r.URL.Query().Get("ldap_group_dn")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -26,6 +27,13 @@ func list(w http.ResponseWriter, r *http.Request, all []Object, matches func(Obj
 	send(w, found[from:min(from+size, len(found))])
 }
 
+// search answers a search for users or groups. Unlike a list it minds case, puts short names first, and ignores the number of the page.
+func search(w http.ResponseWriter, r *http.Request, all []Object, field, term string) {
+	all = slices.DeleteFunc(all, func(o Object) bool { return !fuzzy(text(o, field), term) || !strings.Contains(text(o, field), term) })
+	slices.SortStableFunc(all, func(a, b Object) int { return len(text(a, field)) - len(text(b, field)) })
+	send(w, all[:min(len(all), integer(r, "page_size", 10))])
+}
+
 func integer(r *http.Request, name string, otherwise int) int {
 	n, err := strconv.Atoi(r.URL.Query().Get(name))
 	if err != nil {
@@ -34,7 +42,7 @@ func integer(r *http.Request, name string, otherwise int) int {
 	return n
 }
 
-// asked applies the query q: exact values, decoded once more than other parameters. A field that an object does not have matches everything.
+// asked applies the query q: exact values or parts after a tilde, decoded once more than other parameters. A field that an object does not have matches everything.
 func asked(r *http.Request, o Object) bool {
 	for term := range strings.SplitSeq(r.URL.Query().Get("q"), ",") {
 		field, value, ok := strings.Cut(term, "=")
@@ -42,7 +50,11 @@ func asked(r *http.Request, o Object) bool {
 		if decoded, err := url.QueryUnescape(value); err == nil {
 			value = decoded
 		}
-		if ok && known && fmt.Sprint(has) != strings.TrimPrefix(value, `\`) {
+		matches := fmt.Sprint(has) == strings.TrimPrefix(value, `\`)
+		if part, isPart := strings.CutPrefix(value, "~"); isPart {
+			matches = fuzzy(fmt.Sprint(has), part)
+		}
+		if ok && known && !matches {
 			return false
 		}
 	}

@@ -18,11 +18,9 @@ func (h *Harbor) people() {
 	h.handle("GET /users/search", func(w http.ResponseWriter, r *http.Request) {
 		found := []Object{}
 		for _, o := range h.sorted("users") {
-			if fuzzy(text(o, "username"), r.URL.Query().Get("username")) {
-				found = append(found, Object{"user_id": o["user_id"], "username": o["username"]})
-			}
+			found = append(found, Object{"user_id": o["user_id"], "username": o["username"]})
 		}
-		send(w, found)
+		search(w, r, found, "username", r.URL.Query().Get("username"))
 	})
 	h.handle("POST /users", h.addPerson)
 	h.handle("GET /users/{id}", func(w http.ResponseWriter, r *http.Request) {

@@ -11,8 +11,10 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // Before starts what stands before a real Harbor that has nobody else's objects: it passes requests on, and has the log, the faults and
@@ -174,7 +176,19 @@ func (r *behind) change(sort string, change func(Object)) {
 func (r *behind) remove(sort string) {
 	r.tb.Helper()
 	for _, f := range r.find(sort) {
+		if sort == "retentions" {
+			r.awaitRuns(f.path)
+		}
 		r.ask(http.MethodDelete, f.path, nil, nil)
+	}
+}
+
+// awaitRuns waits up to a minute for the runs of a retention policy, which cannot be deleted before they end.
+func (r *behind) awaitRuns(policy string) {
+	r.tb.Helper()
+	running := func(run found) bool { return run.object["status"] == "Running" }
+	for attempt := 0; attempt < 120 && slices.ContainsFunc(r.list(policy+"/executions", "", "id"), running); attempt++ {
+		time.Sleep(500 * time.Millisecond)
 	}
 }
 

@@ -1,6 +1,7 @@
 package fakeharbor
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 )
@@ -25,7 +26,8 @@ func (h *Harbor) webhooks() {
 			return
 		}
 		if o, ok := h.webhook(w, r, whole(old, "project"), id); ok {
-			o["id"], o["creation_time"] = float64(id), old["creation_time"]
+			// Harbor takes the creation time from the request.
+			o["id"], o["creation_time"] = float64(id), cmp.Or(text(o, "creation_time"), "0001-01-01T00:00:00.000Z")
 			h.objects["webhooks"][id] = o
 		}
 	})

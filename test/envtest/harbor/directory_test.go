@@ -2,6 +2,7 @@ package harbor_test
 
 import (
 	"context"
+	"net/http"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -55,6 +56,21 @@ var _ = Describe("On any Harbor", func() {
 		}
 		Expect(s.harbor.Objects("groups")).To(HaveLen(1))
 	})
+
+	DescribeTable("a member is found in another case by an account that may not list users", func(ctx context.Context, stored string, present bool) {
+		s := open(ctx)
+		member := func(of *stage, name string) lifecycle.Managed {
+			return withSpec(of.samples()["Member"].object, `"creationPolicy":"CreateOrAdopt","memberUser":{"userRef":{"name":""},"username":"`+name+`"}`)
+		}
+		s.establish(ctx, s.project().object, withSpec(s.user("alice"), `"name":"`+stored+`"`))
+		if present {
+			s.establish(ctx, member(s, stored))
+		}
+		team := s.otherTeam(ctx)
+		s.harbor.Fail(fakeharbor.Fault{Method: http.MethodGet, Path: "/users", Status: http.StatusForbidden})
+		team.establish(ctx, withSpec(team.project().object, adopting), member(team, "ALICE"))
+		Expect(s.harbor.Objects("members")).To(ContainElement(HaveKeyWithValue("entity_name", stored)))
+	}, Entry("in lower case", "alice", false), Entry("among the members", "Alice", true))
 
 	It("a member is named in any case, and waits for a person who never logged in", func(ctx context.Context) {
 		s := open(ctx)

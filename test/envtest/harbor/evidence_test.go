@@ -34,13 +34,10 @@ var _ = Describe("Every kind", func() {
 		})
 
 		It(name+" finds its object when Harbor starts empty and is restored later", func(ctx context.Context) {
-			if os.Getenv("HARBOR_URL") != "" {
-				Skip("it needs two backups")
-			}
 			s := open(ctx)
-			it, empty := s.samples()[name], s.harbor.Backup()
+			it, empty := s.samples()[name], s.backUpHarbor(ctx)
 			s.establish(ctx, it.all()...)
-			id, restore := it.object.GetRemoteID(), s.harbor.Backup()
+			id, restore := it.object.GetRemoteID(), s.backUpHarbor(ctx)
 			for _, load := range []func(){empty, restore} {
 				load()
 				for _, o := range it.all() {
@@ -73,6 +70,9 @@ func createByHand(ctx context.Context, s *stage, kind string, different bool) (*
 	if different && kind != "ImmutableTagRule" {
 		theirs.change(theirs.object)
 	} else if different {
+		if os.Getenv("HARBOR_URL") != "" {
+			Skip("it needs a clock that can be set")
+		}
 		s.harbor.Advance(time.Hour) // Rules with other selectors do not collide, so only the time can differ.
 	}
 	team.establish(ctx, theirs.object)
@@ -139,6 +139,40 @@ var _ = Describe("On any Harbor", func() {
 		rename()
 		deletesItsObject(ctx, s, it)
 	}, Entry(nil, "Label"), Entry(nil, "Registry"), Entry(nil, "ReplicationPolicy"), Entry(nil, "WebhookPolicy"), Entry(nil, "ScannerRegistration"))
+
+	Describe("a webhook policy without a creation time", func() {
+		// erase updates a policy as a client does that does not send the creation time back.
+		erase := func(s *stage, name string) {
+			s.harbor.Change("webhooks", func(o fakeharbor.Object) { o["name"], o["creation_time"] = name, "0001-01-01T00:00:00.000Z" })
+		}
+
+		It("gets its name back", func(ctx context.Context) {
+			s, it := begin(ctx, "WebhookPolicy")
+			s.establish(ctx, it.object)
+			for range 2 { // The second time, no creation time is on record either.
+				erase(s, "renamed")
+				s.ready(ctx, "WebhookPolicy", it.object)
+				Expect(s.harbor.Objects(it.sort)).To(ConsistOf(HaveKeyWithValue("name", "chat")))
+			}
+			erase(s, "renamed")
+			deletesItsObject(ctx, s, it)
+		})
+
+		It("is not ours by its id alone", func(ctx context.Context) {
+			s, it := begin(ctx, "WebhookPolicy")
+			restore := s.backUpHarbor(ctx)
+			s.establish(ctx, it.object)
+			restore()
+			team := s.otherTeam(ctx)
+			theirs := withSpec(team.samples()["WebhookPolicy"].object, `"name":"theirs","targets":[{"address":"https://theirs.example.com"}]`)
+			team.establish(ctx, withSpec(team.project().object, adopting), theirs)
+			Expect(theirs.GetRemoteID()).To(Equal(it.object.GetRemoteID()))
+			erase(s, "theirs")
+			s.ready(ctx, "WebhookPolicy", it.object)
+			deletesItsObject(ctx, s, it)
+			team.untouched(ctx, theirs)
+		})
+	})
 
 	It("a removed field goes back to its default, unless it was removed before that was recorded", func(ctx context.Context) {
 		const set, removed = `"replicateDeletion":true,"override":true,"speed":100`, `{"spec":{"replicateDeletion":null,"override":null,"speed":null}}`

@@ -28,7 +28,7 @@ func (s *stage) pushImages(ctx context.Context) {
 | sha256:1 | v1     | image |        |            |            |             | RETAIN    |`})
 		return
 	}
-	send := func(method, at, mediaType, content string) *url.URL {
+	send := func(ctx context.Context, method, at, mediaType, content string) *url.URL {
 		request, err := http.NewRequestWithContext(ctx, method, os.Getenv("HARBOR_URL")+at, strings.NewReader(content))
 		Expect(err).NotTo(HaveOccurred())
 		request.SetBasicAuth(fakeharbor.Admin, cmp.Or(os.Getenv("HARBOR_PASSWORD"), fakeharbor.Password))
@@ -36,18 +36,20 @@ func (s *stage) pushImages(ctx context.Context) {
 		response, err := http.DefaultClient.Do(request)
 		Expect(err).NotTo(HaveOccurred())
 		defer func() { _ = response.Body.Close() }()
-		Expect(response).To(HaveHTTPStatus(http.StatusCreated, http.StatusAccepted))
+		Expect(response).To(HaveHTTPStatus(http.StatusOK, http.StatusCreated, http.StatusAccepted))
 		location, _ := response.Location()
 		return location
 	}
-	DeferCleanup(func(ctx context.Context) error { return s.asAdmin().Delete(ctx, "/projects/alpha/repositories/web") })
+	DeferCleanup(func(ctx context.Context) {
+		send(ctx, http.MethodDelete, fakeharbor.Prefix+"/projects/alpha/repositories/web", "application/json", "")
+	})
 	for _, tag := range []string{"v1", "latest", "prod"} {
 		const binary, manifest = "application/octet-stream", "application/vnd.oci.image.manifest.v1+json"
 		config := `{"architecture":"amd64","os":"linux","author":"` + tag + `"}`
 		digest := fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(config)))
-		upload := send(http.MethodPost, "/v2/alpha/web/blobs/uploads/", binary, "")
-		send(http.MethodPut, upload.Path+"?digest="+digest+"&"+upload.RawQuery, binary, config)
-		send(http.MethodPut, "/v2/alpha/web/manifests/"+tag, manifest, fmt.Sprintf(
+		upload := send(ctx, http.MethodPost, "/v2/alpha/web/blobs/uploads/", binary, "")
+		send(ctx, http.MethodPut, upload.Path+"?digest="+digest+"&"+upload.RawQuery, binary, config)
+		send(ctx, http.MethodPut, "/v2/alpha/web/manifests/"+tag, manifest, fmt.Sprintf(
 			`{"schemaVersion":2,"mediaType":%q,"layers":[],"config":{"mediaType":"application/vnd.oci.image.config.v1+json","digest":%q,"size":%d}}`,
 			manifest, digest, len(config)))
 	}

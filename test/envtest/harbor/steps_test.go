@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"time"
@@ -133,17 +134,19 @@ func (s *stage) drainEvents() string {
 // otherTeam uses the same Harbor from another cluster.
 func (s *stage) otherTeam(ctx context.Context) *stage { return openFor(ctx, GinkgoTB(), s.harbor) }
 
-// backUpHarbor returns what restores Harbor. A real one needs the shell commands HARBOR_BACKUP and HARBOR_RESTORE.
+// backUpHarbor returns what restores Harbor. A real one needs the shell commands HARBOR_BACKUP and HARBOR_RESTORE, which get a
+// file for the dump as $1.
 func (s *stage) backUpHarbor(ctx context.Context) (restore func()) {
 	GinkgoHelper()
 	if os.Getenv("HARBOR_URL") == "" {
 		return s.harbor.Backup()
 	}
+	dump := filepath.Join(GinkgoT().TempDir(), "dump")
 	run := func(variable string) {
 		if os.Getenv(variable) == "" {
 			Skip(variable + " is not set")
 		}
-		out, err := exec.CommandContext(ctx, "sh", "-c", os.Getenv(variable)).CombinedOutput()
+		out, err := exec.CommandContext(ctx, "sh", "-c", os.Getenv(variable), "sh", dump).CombinedOutput()
 		Expect(err).NotTo(HaveOccurred(), "%s", out)
 	}
 	run("HARBOR_BACKUP")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
@@ -42,6 +43,7 @@ var (
 )
 
 func TestHarbor(t *testing.T) {
+	ctrl.SetLogger(logr.Discard())
 	w = world.Start(t, world.Harbor(t))
 	operator = restricted(t)
 	outside = fakeharbor.Outside(t)
