@@ -2,7 +2,9 @@ package kind
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strings"
 
@@ -17,6 +19,15 @@ import (
 
 // maxGroupName is the length of a group's name in Harbor's database.
 const maxGroupName = 255
+
+// directorySearch is where Harbor looks for a group in the directory.
+const directorySearch = "/ldap/groups/search"
+
+// searchFailed tells the answer that Harbor gives alike for a DN that is malformed or absent, and for a directory that it cannot reach.
+func searchFailed(err error) bool {
+	e, ok := errors.AsType[*harborclient.Error](err)
+	return ok && e.Status == http.StatusInternalServerError
+}
 
 func (g groupBody) hasDN() bool { return g.Type == ldapGroup && g.DN != "" }
 
@@ -41,7 +52,7 @@ func normalDN(dn string) string {
 // so the normalized DN only stands in where Harbor does not tell.
 func (g groups) loginDN(ctx context.Context, dn string) (string, error) {
 	var found []groupBody
-	err := g.harbor.Search(ctx, "/ldap/groups/search", url.Values{"groupdn": {dn}}, &found)
+	err := g.harbor.Search(ctx, directorySearch, url.Values{"groupdn": {dn}}, &found)
 	switch {
 	case len(found) == 1 && found[0].DN != "":
 		return strings.ToLower(strings.TrimSpace(found[0].DN)), nil
@@ -55,7 +66,9 @@ func (g groups) loginDN(ctx context.Context, dn string) (string, error) {
 func (g groups) Find(ctx context.Context, id string, want groupBody) (string, groupBody, error) {
 	if id == "" && want.hasDN() {
 		dn, err := g.loginDN(ctx, want.DN)
-		if err != nil {
+		if searchFailed(err) {
+			dn = normalDN(want.DN) // Harbor may have a group that the directory has lost.
+		} else if err != nil {
 			return "", groupBody{}, err
 		}
 		g.query = func(groupBody) url.Values { return url.Values{"ldap_group_dn": {dn}} }
@@ -70,7 +83,10 @@ func (g groups) Create(ctx context.Context, want groupBody) (string, error) {
 		return g.collection.Create(ctx, want)
 	}
 	var err error
-	if want.DN, err = g.loginDN(ctx, want.DN); err != nil {
+	if want.DN, err = g.loginDN(ctx, want.DN); searchFailed(err) {
+		return "", &harborclient.Error{Method: http.MethodGet, Path: directorySearch, Class: harborclient.NotFound, Message: "spec.ldapGroupDN: " +
+			"Harbor cannot find the group in the directory; check the DN, and that Harbor's LDAP settings are complete and the directory answers"}
+	} else if err != nil {
 		return "", err
 	}
 	id, err := g.collection.Create(ctx, want)

@@ -37,6 +37,17 @@ var _ = Describe("An LDAP group", func() {
 		Expect(s.harbor.Objects("groups")).To(ContainElement(HaveKeyWithValue("ldap_group_dn", normal)))
 	})
 
+	It("that the directory lacks is reported as missing, unless Harbor has it", func(ctx context.Context) {
+		s.establish(ctx, claim("early", normal))
+		s.harbor.Fail(fakeharbor.Fault{Path: "/ldap/groups/search", Status: http.StatusInternalServerError})
+		s.establish(ctx, claim("late", spaced))
+		o := claim("absent", "cn=absent,dc=example")
+		s.readsOnly(func() { Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonNotFound)) })
+		Expect(conditionOf(o, "Ready").Message).To(ContainSubstring("cannot find the group in the directory"))
+		s.harbor.Heal()
+		s.ready(ctx, "UserGroupClaim", o)
+	})
+
 	It("loses its membership after it was renamed", func(ctx context.Context) {
 		group := claim("sec", spaced)
 		member := withSpec(s.samples()["Member"].object, `"memberUser":null,"memberGroup":{"groupClaimRef":{"name":"sec"}}`)
