@@ -68,6 +68,9 @@ func (r *Reconciler[P, R]) givesUp(p *pass[P, R], o outcome.Outcome) bool {
 		abandoned := p.harbor.Deleting && waitsFor(o, v1alpha1.ReasonDependencyNotReady)
 		return p.object.GetPolicy().Harbor.Suspend || abandoned && r.blockedFor(p, p.object.GetDeletionTimestamp().Time, outageGrace)
 	}
+	if fail, ok := o.(outcome.Fail); ok && apierrors.IsForbidden(fail.Err) && p.harbor.Home == p.object.GetNamespace() {
+		return true // The namespace has lost the RoleBinding that opened its Secrets.
+	}
 	grace := outageGrace
 	switch wait, _ := o.(outcome.Wait); wait.Reason {
 	case v1alpha1.ReasonConnectionNotFound, v1alpha1.ReasonDependencyNotReady:

@@ -61,6 +61,12 @@ var _ = Describe("With watchNamespaces, the manager", func() {
 		Expect(w.Live.DeleteAllOf(ctx, &rbacv1.RoleBinding{}, client.InNamespace(s.namespace))).To(Succeed())
 		Eventually(readSecret, time.Minute).WithArguments(ctx, s).Should(Satisfy(apierrors.IsForbidden))
 		deletesItsObject(ctx, s, it)
+
+		By("reporting what stays after a restart, and letting the namespace go at once")
+		s.settings.Connections = &connection.Resolver{Cached: manager, Secrets: manager, Timeout: time.Minute}
+		s.restart()
+		s.discard(ctx, it.needs[0].object)
+		Expect(s.drainEvents()).To(ContainSubstring(v1alpha1.EventLeftInHarbor))
 	})
 
 	It("reads no Secret of another namespace, and only removes finalizers there", func(ctx context.Context) {
