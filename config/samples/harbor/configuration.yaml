@@ -1,4 +1,4 @@
-# System settings, here at Harbor's defaults. Settings that are not named stay as they are.
+# System settings, here at Harbor's defaults. Settings that were never named stay as they are.
 apiVersion: harbor.harbor-operator.io/v1alpha1
 kind: Configuration
 metadata:

@@ -12,37 +12,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// isDefaultSetting reports whether a value of Harbor's configuration is that of a fresh installation.
-func isDefaultSetting(name string, value any) bool {
-	switch text := textOf(value); name {
-	case "auth_mode":
-		return text == "db_auth"
-	case "ldap_scope", "ldap_group_search_scope":
-		return text == "2"
-	case "ldap_timeout":
-		return text == "5"
-	case "ldap_uid":
-		return text == "cn"
-	case "ldap_group_membership_attribute":
-		return text == "memberof"
-	case "ldap_verify_cert", "http_authproxy_verify_cert", "oidc_verify_cert", "notification_enable", "quota_per_project_enable":
-		return text == "true"
-	case "project_creation_restriction":
-		return text == "everyone"
-	case "token_expiration", "robot_token_duration":
-		return text == "30"
-	case "session_timeout":
-		return text == "60"
-	case "oidc_extra_redirect_parms":
-		return text == "{}"
-	case "robot_name_prefix":
-		return text == "robot$"
-	case "storage_per_project":
-		return text == "-1"
-	}
-	return isZero(value)
-}
-
 // Foreign names the wanted settings that were changed in Harbor before the resource named them. A hidden password counts as set where its
 // account is.
 func (configurations) Foreign(_ context.Context, live, want configurationBody, managed lifecycle.Fields) (string, error) {

@@ -192,6 +192,7 @@ func (projects) Reset(live, want projectBody, reset func(field string) bool) pro
 		"enable_content_trust": "false", "enable_content_trust_cosign": "false", "prevent_vul": "false", "auto_scan": "false",
 		"auto_sbom_generation": "false", reuseAllowlist: "true", "proxy_speed_kb": "-1", "max_upstream_conn": "-1",
 		"proxy_cache_local_on_not_found": "false", "proxy_referrer_api": "false", "proxy_cache_filter_pattern": "",
+		"severity": "low", // Harbor's web page shows and saves this for a project without one.
 	} {
 		removed := reset("metadata."+key) || key == reuseAllowlist && reset(allowlistField)
 		if _, wanted := want.Metadata[key]; removed && !wanted && live.Metadata[key] != "" {

@@ -66,6 +66,12 @@ type Resetter[R any] interface {
 	Reset(live, want R, reset func(field string) bool) R
 }
 
+// Keeper is a Resetter with fields that are too dangerous to reset. Their removal is only reported.
+type Keeper interface {
+	// KeepsRemoved reports whether a field is one of them.
+	KeepsRemoved(field string) bool
+}
+
 // Marker is an Adapter whose Create marks the object. The mark is then the only evidence that a request with a lost answer created it.
 type Marker[R any] interface {
 	// Marked reports whether the object has the mark of this resource.

@@ -108,7 +108,10 @@ func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.O
 	}
 	defer r.saveOwnership(ctx, p)
 	o := r.update(ctx, p)
-	if o.Stops() || r.Kind.Publish == nil {
+	if o.Stops() {
+		return o
+	}
+	if r.releaseRemoved(p); r.Kind.Publish == nil {
 		return o
 	}
 	p.again, o = r.Kind.Publish(ctx, r.scope(p), p.id, p.want)

@@ -34,7 +34,7 @@ var _ = Describe("On any Harbor, a setting", func() {
 	BeforeEach(func(ctx context.Context) { s = open(ctx) })
 
 	It("of a project is applied, imported, and reset when it is removed", func(ctx context.Context) {
-		o := project(allowlist + `,"scanner":"second","metadata":{"auto_scan":"true"}`)
+		o := project(allowlist + `,"scanner":"second","metadata":{"auto_scan":"true","severity":"critical"}`)
 		s.establish(ctx, s.scanner().object)
 		Expect(s.attempt(ctx, o)).To(Equal(v1alpha1.ReasonNotFound))
 		s.establish(ctx, &v1alpha1.ScannerRegistration{
@@ -48,6 +48,7 @@ var _ = Describe("On any Harbor, a setting", func() {
 		s.untouched(ctx, o)
 		Expect(s.harbor.Objects("projects")).To(ConsistOf(And(
 			HaveKeyWithValue("cve_allowlist", HaveKeyWithValue("items", BeEmpty())),
+			HaveKeyWithValue("metadata", HaveKeyWithValue("severity", "low")),
 			HaveKeyWithValue("metadata", And(HaveKeyWithValue("reuse_sys_cve_allowlist", "true"), HaveKeyWithValue("auto_scan", "false"))),
 		)))
 	})
@@ -73,6 +74,31 @@ var _ = Describe("On any Harbor, a setting", func() {
 		patch(ctx, o, `{"spec":{"cve_allowlist":null}}`)
 		s.ready(ctx, "Configuration", o)
 		Expect(everything(ctx)).NotTo(ContainSubstring("CVE-2026-1"))
+	})
+
+	It("of the system is reset once when it is removed, unless logins depend on it", func(ctx context.Context) {
+		o := withSpec(&v1alpha1.Configuration{ObjectMeta: s.at("all"), Spec: v1alpha1.ConfigurationSpec{SettingsSpec: settings()}},
+			`"creationPolicy":"CreateOrAdopt","settings":{"self_registration":{"value":true},"session_timeout":{"value":90},`+
+				`"banner_message":{"value":"{}"},"ldap_url":{"value":"ldap://127.0.0.1"}}`)
+		s.establish(ctx, o)
+		patch(ctx, o, `{"spec":{"settings":null}}`)
+		s.ready(ctx, "Configuration", o)
+		Expect(s.harbor.Objects("configurations")).To(ConsistOf(And(
+			HaveKeyWithValue("self_registration", false), HaveKeyWithValue("session_timeout", 60.0), HaveKeyWithValue("banner_message", ""),
+			HaveKeyWithValue("ldap_url", "ldap://127.0.0.1"),
+		)))
+		s.harbor.Change("configurations", func(o fakeharbor.Object) { o["session_timeout"] = 30.0 })
+		s.untouched(ctx, o)
+		Expect(conditionOf(o, v1alpha1.ConditionUnmanagedFields).Message).To(ContainSubstring(": settings.ldap_url;"))
+	})
+
+	It("of the system that was removed before removals were recorded is only reported", func(ctx context.Context) {
+		o := s.samples()["Configuration"].object
+		s.establish(ctx, o)
+		patch(ctx, o, `{"spec":{"settings":null}}`)
+		patchStatus(ctx, o, `"ownership":{"managed":null}`)
+		s.untouched(ctx, o, o)
+		Expect(conditionOf(o, v1alpha1.ConditionUnmanagedFields).Message).To(ContainSubstring("settings.read_only"))
 	})
 
 	It("of the storage limit follows an edit, unless a Quota has set another", func(ctx context.Context) {
