@@ -57,7 +57,7 @@ func contentsOf(r *render.Result) []any {
 	if r == nil {
 		return nil
 	}
-	var out []any
+	out := make([]any, 0, len(r.Objects)+len(r.Definitions)+len(r.Hooks))
 	for _, u := range slices.Concat(r.Objects, r.Definitions) {
 		out = append(out, u.Object)
 	}

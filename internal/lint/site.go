@@ -71,11 +71,11 @@ type Schema struct {
 
 // Digest is equal for schemas that judge alike.
 func (s Schema) Digest() memo.Digest {
-	inputs := []any{s.Bundled, s.Mutated}
-	for _, c := range s.written {
-		inputs = append(inputs, c.digest())
+	written := make([]any, len(s.written))
+	for i, c := range s.written {
+		written[i] = c.digest()
 	}
-	return memo.Sum(inputs...)
+	return memo.Sum(s.Bundled, s.Mutated, written)
 }
 
 // Schema prefers the CRDs that the cluster installs, then the given ones, then the bundled ones. The error says that the bundle is damaged.

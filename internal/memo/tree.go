@@ -31,7 +31,7 @@ var ErrEncoding = errors.New("invalid encoding")
 func Encode(value any) []byte { return appendValue(nil, value) }
 
 func appendHead(out []byte, tag byte, number int) []byte {
-	return binary.AppendUvarint(append(out, tag), uint64(number))
+	return binary.AppendUvarint(append(out, tag), uint64(number)) //nolint:gosec // a length is not negative
 }
 
 func appendText[T string | []byte](out []byte, tag byte, text T) []byte {
@@ -48,7 +48,7 @@ func appendValue(out []byte, value any) []byte {
 		}
 		return append(out, tagFalse)
 	case int64:
-		return binary.AppendUvarint(append(out, tagInt), uint64(v))
+		return binary.AppendUvarint(append(out, tagInt), uint64(v)) //nolint:gosec // Decode converts the same bits back
 	case float64:
 		return binary.AppendUvarint(append(out, tagFloat), math.Float64bits(v))
 	case string:
@@ -138,7 +138,7 @@ func (d *decoder) value() any {
 	case tagFalse, tagTrue:
 		return tag == tagTrue
 	case tagInt:
-		return int64(number)
+		return int64(number) //nolint:gosec // these are the bits of an int64
 	case tagFloat:
 		return math.Float64frombits(number)
 	case tagString:

@@ -29,17 +29,8 @@ func (p *Passed) Check(ctx context.Context, u *unstructured.Unstructured, t Targ
 	return p.once(ctx, u, setting{Target: t}, func() []Problem { return Check(ctx, u, t) })
 }
 
-// CheckCustom returns what the function CheckCustom does. Only a bundled CRD is known to stay the same.
-func (p *Passed) CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t Target) []Problem {
-	if !s.Bundled {
-		p = nil
-	}
-	return p.once(ctx, u, setting{Target: t, custom: true}, func() []Problem { return CheckCustom(ctx, u, s, t) })
-}
-
 type setting struct {
 	Target
-	custom bool
 	object uint64
 }
 

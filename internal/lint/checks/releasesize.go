@@ -36,8 +36,9 @@ func releaseSize(ctx context.Context, c *lint.Cluster) error {
 
 // tooLarge estimates the Secret: base64 of gzipped JSON with the chart's own files, the values and the manifest.
 func tooLarge(cache *memo.Cache, r *lint.Release) []finding.Fault {
-	content := []any{r.Effective.Values()}
-	for _, u := range r.Rendered.WithHooks() {
+	objects := r.Rendered.WithHooks()
+	content := append(make([]any, 0, 1+len(objects)), r.Effective.Values())
+	for _, u := range objects {
 		content = append(content, u.Object)
 	}
 	manifest, err := json.Marshal(content)
