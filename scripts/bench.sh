@@ -14,10 +14,7 @@ go test ./test/speed -run '^$' -bench "${1:-.}" -benchtime 1x -timeout 30m -args
 [[ $# -eq 0 ]] || exit 0
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
-echo "== a full admission without render against an empty handler in the same server, 50 at once"
-go test -tags bridge ./webhooks -run '^$' -bench 'Admission$' -benchtime 20x
-echo "== a full admission with its render against what helm template does inside; CHART names a published archive to add"
-go test -tags bridge ./webhooks -run '^$' -bench WithRender -benchtime 5x -args ${CHART:+-real-chart "$CHART"}
+INSTANCES=${INSTANCES:-200} IDLE=${IDLE:-10m} bash scripts/bench_operator.sh
 echo "== an unchanged pass against the first pass of the same resource"
 KUBEBUILDER_ASSETS="$(go run -C test/cluster . assets)"
 export KUBEBUILDER_ASSETS

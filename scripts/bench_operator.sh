@@ -16,6 +16,8 @@ admission() {
   bench ./webhooks -bench 'Admission$' -benchtime 10x
   echo "== admission with its render against Helm's render"
   bench ./webhooks -bench WithRender -benchtime 4x -args ${CHART:+-real-chart "$CHART"}
+  echo "== CPU time and renders of one admission, accepted and refused"
+  bench ./webhooks -bench AdmissionCost -benchtime 2x -args ${CHART:+-real-chart "$CHART"}
 }
 
 peer() {
