@@ -7,7 +7,8 @@ cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
 export CGO_ENABLED=0
 # The linter includes go vet; a second run here would analyse every dependency again.
-GOFLAGS="$(go env GOFLAGS) -vet=off"
+# Without the state of the checkout in them, the programs are not linked again while another stage runs them.
+GOFLAGS="$(go env GOFLAGS) -vet=off -buildvcs=false"
 # The compiler and the API servers spend much of their time collecting garbage at the default.
 export GOFLAGS GOGC=400
 
