@@ -39,7 +39,8 @@ func start(b *testing.B, program, metricsFlag string, env []string, args ...stri
 	log, err := os.Create(filepath.Join(b.TempDir(), "log"))
 	Expect(err).NotTo(HaveOccurred())
 	cmd := exec.Command(program, append(args, metricsFlag+"="+c.metrics)...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(env, "KUBECONFIG="+os.Getenv("KUBECONFIG"), "HOME="+b.TempDir()), log, log
+	cmd.Env = append([]string{"KUBECONFIG=" + os.Getenv("KUBECONFIG"), "HOME=" + b.TempDir()}, env...)
+	cmd.Stdout, cmd.Stderr = log, log
 	Expect(cmd.Start()).To(Succeed())
 	b.Cleanup(func() {
 		_ = cmd.Process.Kill()

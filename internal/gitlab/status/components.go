@@ -94,7 +94,7 @@ func withWorkloadProblem(problems []Problem, c Component, p *Problem) []Problem 
 		return append(problems, *p)
 	}
 	if !slices.ContainsFunc(problems[at].Commands, func(command string) bool { return strings.Contains(command, " logs ") }) {
-		problems[at].Commands = append(p.Commands, problems[at].Commands...)
+		problems[at].Commands = slices.Concat(p.Commands, problems[at].Commands)
 	}
 	return problems
 }

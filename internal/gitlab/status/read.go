@@ -62,7 +62,7 @@ func Read(ctx context.Context, cluster Lister, q Query) (Report, error) {
 		return Report{}, errors.New("the cluster does not serve GitLabCores; install the operator, or choose another cluster with --context")
 	}
 	if err != nil {
-		return Report{}, err //nolint:wrapcheck // The lister says what it listed.
+		return Report{}, err
 	}
 	r := &reader{cluster: cluster, query: q}
 	cores := decode[v2alpha1.GitLabCore](r, list.Items)
