@@ -129,10 +129,11 @@ func (r *Reconciler) holdMigrations(ctx context.Context, p *pass, rendering rele
 	if wanted == nil || p.core.Status.RanVersion() == "" {
 		return outcome.Continue{}
 	}
-	if done, o := r.replacingJob(ctx, p, wanted); o.Stops() {
-		return o
-	} else if done != nil {
+	done, o := r.replacingJob(ctx, p, wanted)
+	if done != nil {
 		p.Retain, p.Pick = append(p.Retain, object.RefOf(done)), atRestWithout(wanted)
+	}
+	if done != nil || o.Stops() {
 		return o
 	}
 	working, o := r.workingJobs(ctx, p)

@@ -57,13 +57,13 @@ func TestHistory(t *testing.T) {
 	at := func(minute int64) time.Time { return time.Unix(minute*60, 0) }
 	text := func(h upgrade.History) (out []string) {
 		for _, hop := range h {
-			line := hop.From + " to " + hop.Version
+			line := fmt.Appendf(nil, "%s to %s", hop.From, hop.Version)
 			for _, s := range hop.Steps {
-				if line += fmt.Sprintf(", %s %d-", s.Step, s.StartedAt.Unix()/60); s.FinishedAt != nil {
-					line += fmt.Sprint(s.FinishedAt.Unix() / 60)
+				if line = fmt.Appendf(line, ", %s %d-", s.Step, s.StartedAt.Unix()/60); s.FinishedAt != nil {
+					line = fmt.Append(line, s.FinishedAt.Unix()/60)
 				}
 			}
-			out = append(out, line)
+			out = append(out, string(line))
 		}
 		return out
 	}

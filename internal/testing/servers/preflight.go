@@ -85,5 +85,5 @@ func (c Container) Run(tb testing.TB) (corev1.ContainerStateTerminated, string) 
 		tb.Fatal(err)
 	}
 	message, _ := os.ReadFile(report)                                                                                           // A container that crashes leaves none.
-	return corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}, string(log) //nolint:gosec // an exit code is a byte
+	return corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}, string(log)
 }

@@ -64,7 +64,7 @@ type PostgreSQL struct {
 func StartPostgreSQL(tb testing.TB, major, port int) *PostgreSQL {
 	tb.Helper()
 	s := &PostgreSQL{Port: port, tb: tb, bin: programs(major)}
-	dir, err := os.MkdirTemp("", "postgresql") //nolint:usetesting // another user cannot enter the directory of a test
+	dir, err := os.MkdirTemp("", "postgresql") // Another user cannot enter the directory of a test.
 	if err != nil {
 		tb.Fatal(err)
 	}
