@@ -5,10 +5,10 @@ import (
 	"reflect"
 	"testing"
 
+	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
+
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-import jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
 func TestPlainObjectReadsAsTheConversionToJSONDoes(t *testing.T) {
 	scalars := []string{

@@ -6,7 +6,10 @@ import (
 )
 
 // MarkStart and MarkEnd enclose a parameter that only the controller of an ApplicationSet knows. They have no meaning in YAML.
-const MarkStart, MarkEnd = "⟦", "⟧"
+const (
+	MarkStart = "⟦"
+	MarkEnd   = "⟧"
+)
 
 const sopsStart, vaultStart = "ENC[", "<path:"
 
