@@ -84,6 +84,6 @@ func (c Container) Run(tb testing.TB) (corev1.ContainerStateTerminated, string) 
 	if cmd.ProcessState == nil {
 		tb.Fatal(err)
 	}
-	message, _ := os.ReadFile(report)                                                                                           // A container that crashes leaves none.
+	message, _ := os.ReadFile(report) // A container that crashes leaves none.
 	return corev1.ContainerStateTerminated{ExitCode: int32(cmd.ProcessState.ExitCode()), Message: string(message)}, string(log)
 }
