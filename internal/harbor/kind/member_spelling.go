@@ -13,8 +13,11 @@ import (
 // findOtherSpelling finds the membership of a person whose name Harbor has in another case.
 func (m members) findOtherSpelling(ctx context.Context, want memberBody) (string, memberBody, error) {
 	name, err := m.spelling(ctx, want)
-	if err != nil || name == want.username {
-		return "", memberBody{}, cmp.Or(err, harborclient.Missing(m.at))
+	if err != nil {
+		return "", memberBody{}, err
+	}
+	if name == want.username {
+		return "", memberBody{}, harborclient.Missing(m.at)
 	}
 	want.username = name
 	return m.part.Find(ctx, "", want)
