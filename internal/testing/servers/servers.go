@@ -16,8 +16,10 @@ import (
 const (
 	// Password is that of both servers. It has characters that need quoting in a URL, in YAML and in a shell.
 	Password = `p@ss: w/"%41#$x`
-	// User and Database are the chart's defaults.
-	User, Database = "gitlab", "gitlabhq_production"
+	// User is the chart's default.
+	User = "gitlab"
+	// Database is the chart's default.
+	Database = "gitlabhq_production"
 
 	nobody = 65534
 )
