@@ -62,12 +62,13 @@ func draw(text string) string {
 				rows[len(rows)-1] += fmt.Sprintf("<tspan%s>%s</tspan>", current, html.EscapeString(string(runes[:fits])))
 				runes, width = runes[fits:], width+fits
 			}
-			current = ""
+			var set strings.Builder
 			for code := range strings.SplitSeq(codes[i][1], ";") {
 				if attribute, ok := attributes[code]; ok {
-					current += " " + attribute
+					set.WriteString(" " + attribute)
 				}
 			}
+			current = set.String()
 		}
 	}
 	var svg strings.Builder

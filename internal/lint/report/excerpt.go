@@ -83,6 +83,7 @@ func (d *document) visit(n *nodes.Node, at values.Path, secret bool) {
 		}
 	case nodes.ScalarNode:
 		d.visitScalar(n, at, secret)
+	case nodes.DocumentNode, nodes.AliasNode: // Neither has a value of its own on its line.
 	}
 }
 
