@@ -105,7 +105,8 @@ lane() {
   done
 }
 
-# The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests.
+# The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests. The suites
+# against an API server follow those: on two cores, both at once leave specs too little time.
 all() {
   local stage failed=0
   rm -rf "$results" && mkdir -p "$results"
@@ -113,10 +114,9 @@ all() {
   trap 'trap "" TERM; kill 0; wait; exit 130' INT
   timed programs
   echo "== running the stages side by side; until one ends, its output is in $results"
-  lane unit &
-  lane envtest &
-  lane operator demo &
-  lane flux &
+  lane unit envtest &
+  lane operator &
+  lane flux demo &
   wait
   summary
   for stage in unit envtest operator demo flux; do

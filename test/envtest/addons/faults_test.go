@@ -78,7 +78,7 @@ var _ = Describe("An API server that fails each call once", Label("slow"), func(
 					Expect(got).To(Equal(whole), "call %d of %d, after=%v", n, first, after)
 				}
 			}
-		}, NodeTimeout(10*time.Minute))
+		}, NodeTimeout(25*time.Minute))
 	}
 })
 

@@ -128,5 +128,5 @@ var _ = Describe("A GitLabCore with a GitLabSecrets and an API server that fails
 			}
 		}
 		_, _ = fmt.Fprintf(GinkgoWriter, "%d calls of a pass that waits\n", total)
-	}, NodeTimeout(10*time.Minute))
+	}, NodeTimeout(25*time.Minute))
 })

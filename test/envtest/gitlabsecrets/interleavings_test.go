@@ -52,7 +52,7 @@ var _ = Describe("A value that is present", Label("slow"), func() {
 		lanes.Wait()
 		AddReportEntry("played", fmt.Sprintf("%d interleavings, %d calls in drawn order, %d faults", interleavings, calls.Load(), faults.Load()))
 		Expect(faults.Load()).To(BeNumerically(">", interleavings))
-	}, NodeTimeout(15*time.Minute))
+	}, NodeTimeout(25*time.Minute))
 })
 
 // play is one interleaving.
