@@ -106,7 +106,7 @@ lane() {
 }
 
 # The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests. The suites
-# against an API server follow those: on two cores, both at once leave specs too little time.
+# against an API server come last: beside the others, two cores leave their webhooks too little time.
 all() {
   local stage failed=0
   rm -rf "$results" && mkdir -p "$results"
@@ -114,9 +114,11 @@ all() {
   trap 'trap "" TERM; kill 0; wait; exit 130' INT
   timed programs
   echo "== running the stages side by side; until one ends, its output is in $results"
-  lane unit envtest &
+  lane unit &
   lane operator &
   lane flux demo &
+  wait
+  lane envtest &
   wait
   summary
   for stage in unit envtest operator demo flux; do
