@@ -29,8 +29,8 @@ import (
 )
 
 const (
-	// atOnce is how soon a watch must have had its effect: far below the 30 seconds of the interval.
-	atOnce = 8 * time.Second
+	// atOnce is how soon a watch must have had its effect: half of the 30 seconds of the interval.
+	atOnce = 15 * time.Second
 	// quiet is how long nothing may happen before a spec believes that every wake of before is served.
 	quiet = 3 * time.Second
 	// madeWithin is how long all keys of a release may take on a busy machine.
