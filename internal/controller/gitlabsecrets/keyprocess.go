@@ -31,7 +31,7 @@ func GenerateRSA(bits string, stdin io.Reader, stdout io.Writer) int {
 }
 
 func generateRSA(bits string, stdout io.Writer) int {
-	// The priority of a group covers all threads. In a group of somebody else it would slow their processes too.
+	// The priority of a group covers all threads. In a shared group it would slow the other processes too.
 	if unix.Getpgrp() == unix.Getpid() {
 		_ = unix.Setpriority(unix.PRIO_PGRP, 0, niceness) // Where it fails the process is only less polite.
 	}

@@ -27,7 +27,7 @@ type Cache struct {
 	replacedInBuild memo.Map[memo.Digest, []substituted]
 }
 
-// shared is an object that nobody may change, with its encoding.
+// shared is a read-only object with its encoding.
 type shared struct {
 	object  map[string]any
 	encoded string
