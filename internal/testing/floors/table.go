@@ -31,7 +31,7 @@ const testFloor = 100
 // table is the floor plan. A package imports only packages of strictly lower floors; there is no exception list.
 // A path that ends in /* covers every package directly below it. Every row has its package: a package that is only
 // planned has no row yet.
-func table() []room { //nolint:funlen // it is as long as the house has rooms
+func table() []room {
 	return []room{
 		{path: "api/apps/v2alpha1", floor: 0, nature: words},
 		{path: "api/harbor/v1alpha1", floor: 0, nature: words},
@@ -124,25 +124,26 @@ func table() []room { //nolint:funlen // it is as long as the house has rooms
 		{path: "internal/lint", floor: 7, nature: pure},
 
 		{path: "internal/gitlab/admit", floor: 8, nature: pure},
-		{path: "internal/lint/checks", floor: 8, nature: pure},
-		{path: "internal/lint/compare", floor: 8, nature: pure},
 		{path: "internal/lint/config", floor: 8, nature: pure},
 		{path: "internal/lint/report", floor: 8, nature: pure},
 
-		{path: "internal/controller/*", floor: 9, nature: mixed},
-		{path: "internal/gitlab/offline", floor: 9, nature: pure},
-		{path: "internal/lint/diffreport", floor: 9, nature: pure},
-		{path: "internal/lint/workspace", floor: 9, nature: pure},
+		{path: "internal/lint/checks", floor: 9, nature: pure},
+		{path: "internal/lint/compare", floor: 9, nature: pure},
 
-		{path: "internal/cli", floor: 10, nature: door},
-		{path: "internal/operator", floor: 10, nature: mixed},
+		{path: "internal/controller/*", floor: 10, nature: mixed},
+		{path: "internal/gitlab/offline", floor: 10, nature: pure},
+		{path: "internal/lint/diffreport", floor: 10, nature: pure},
+		{path: "internal/lint/workspace", floor: 10, nature: pure},
 
-		{path: "cmd/manager", floor: 11, nature: mixed},
-		{path: "cmd/portcullis", floor: 11, nature: door},
-		{path: "cmd/portcullis-comment", floor: 11, nature: door},
-		{path: "config/generate", floor: 11, nature: mixed},
-		{path: "scripts/*", floor: 11, nature: mixed},
-		{path: "webhooks/generate", floor: 11, nature: door},
+		{path: "internal/cli", floor: 11, nature: door},
+		{path: "internal/operator", floor: 11, nature: mixed},
+
+		{path: "cmd/manager", floor: 12, nature: mixed},
+		{path: "cmd/portcullis", floor: 12, nature: door},
+		{path: "cmd/portcullis-comment", floor: 12, nature: door},
+		{path: "config/generate", floor: 12, nature: mixed},
+		{path: "scripts/*", floor: 12, nature: mixed},
+		{path: "webhooks/generate", floor: 12, nature: door},
 
 		{path: "internal/testing/*", floor: testFloor, nature: mixed},
 	}
