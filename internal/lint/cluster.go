@@ -3,11 +3,13 @@ package lint
 import (
 	"context"
 	"io/fs"
+	"iter"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy"
@@ -26,6 +28,8 @@ type Cluster struct {
 	Entries []*Entry
 	// Sites are the API servers that its objects go to, with its own under the empty name. Argo CD and Flux can apply to others.
 	Sites map[string]*Site
+	// Owners are the resources that apply its objects.
+	Owners *Owners
 	// Policies returns those of a namespace. It is nil if none are enforced.
 	Policies func(namespace string) policy.Set
 	// Cache keeps the results of expensive checks. It may be nil.
@@ -65,7 +69,45 @@ func (o Object) Report(p objectcheck.Problem) {
 	o.Entry.Add(p.Fault(o.Unstructured))
 }
 
-// collect sorts the objects of the entries into their sites.
+// AppliedNamespace returns the namespace that the object gets if its kind has one.
+func (o Object) AppliedNamespace() string {
+	if o.Rendered && o.Entry.Release.Applier != chartcheck.Kustomize {
+		return NamespaceOf(o.Unstructured, o.Entry.Release.Key.Namespace)
+	}
+	return NamespaceOf(o.Unstructured, DestinationOf(o.Entry.Applier()).Namespace)
+}
+
+func (o Object) site() string {
+	if o.Rendered {
+		return releaseSite(o.Entry)
+	}
+	return documentSite(o.Entry)
+}
+
+// objectsOf yields the documents of some entries that are applied, and what their releases render.
+func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
+	return func(yield func(Object) bool) {
+		seen := map[*repo.Document]bool{}
+		for _, e := range entries {
+			if !seen[e.Document] && layout.Applies(e) {
+				seen[e.Document] = true
+				if !yield(Object{&e.Document.Unstructured, e, false, e.Applier()}) {
+					return
+				}
+			}
+			if e.Release == nil || e.Release.Rendered == nil {
+				continue
+			}
+			for _, u := range slices.Concat(e.InstalledCRDs(), e.Release.Check.Applied(*e.Release.Rendered)) {
+				if !yield(Object{u, e, true, e.Installer()}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// collect sorts the objects of the entries into their sites, and finds their owners.
 func (c *Cluster) collect(known *KnownCRDs) {
 	c.Sites = map[string]*Site{}
 	site := func(name string) *Site {
@@ -74,20 +116,15 @@ func (c *Cluster) collect(known *KnownCRDs) {
 		}
 		return c.Sites[name]
 	}
-	seen := map[*repo.Document]bool{}
+	for o := range objectsOf(c.Entries, c.Layout) {
+		site(o.site()).add(o)
+	}
 	for _, e := range c.Entries {
-		if !seen[e.Document] && c.Layout.Applies(e) {
-			seen[e.Document] = true
-			site(documentSite(e)).add(Object{&e.Document.Unstructured, e, false, e.Applier()})
-		}
 		if e.Release != nil && e.Release.Rendered != nil {
-			at := site(releaseSite(e))
-			for _, u := range slices.Concat(e.InstalledCRDs(), e.Release.Check.Applied(*e.Release.Rendered)) {
-				at.add(Object{u, e, true, e.Installer()})
-			}
-			at.addManagedNamespace(e.Installer())
+			site(releaseSite(e)).addManagedNamespace(e.Installer())
 		}
 	}
+	c.Owners = NewOwners(c.Entries)
 }
 
 // SiteOfDocument returns where the resource of an entry is applied.

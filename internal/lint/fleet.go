@@ -170,7 +170,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			return err
 		}
 	}
-	c.Sites = nil
+	c.Sites, c.Owners = nil, nil
 	for _, e := range c.Entries {
 		if e.Guessed() {
 			r.softenGuesses(e)

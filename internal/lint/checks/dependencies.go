@@ -1,7 +1,6 @@
 package checks
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,95 +13,101 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fluxNode is a HelmRelease or a Flux Kustomization. Each depends only on its own kind.
-type fluxNode struct{ scope, kind, namespace, name string }
-
-func (n fluxNode) String() string { return n.namespace + "/" + n.name }
-
-// dependencyGraph holds the dependsOn list of each node.
-type dependencyGraph map[fluxNode][]fluxNode
-
-// nodeOf returns false for an object of another kind.
-func nodeOf(o lint.Object) (node fluxNode, needs []fluxNode, ok bool) {
-	if !lint.IsGitOps(o.Unstructured) || (o.GetKind() != "HelmRelease" && o.GetKind() != "Kustomization") {
-		return fluxNode{}, nil, false
-	}
-	node = fluxNode{o.Entry.Scope(), o.GetKind(), lint.NamespaceOf(o.Unstructured, ""), o.GetName()}
-	if o.Rendered {
-		node.namespace = lint.NamespaceOf(o.Unstructured, o.Entry.Release.Key.Namespace)
-	}
-	for _, ref := range values.MapsAt(o.Object, "spec", "dependsOn") {
-		needed := fluxNode{node.scope, node.kind, cmp.Or(values.StringAt(ref, "namespace"), node.namespace), values.StringAt(ref, "name")}
-		if ref["readyExpr"] != nil || ref["kind"] != nil { // It does not wait for Ready, or not for this kind.
-			needed.name = ""
-		}
-		needs = append(needs, needed)
-	}
-	return node, needs, true
-}
-
-// dependencies reports dependsOn entries that can never become ready.
+// dependencies reports dependsOn entries and health checks that can never become ready.
 func dependencies(_ context.Context, c *lint.Cluster) error {
-	for _, at := range c.Sites {
-		graph := dependencyGraph{}
-		for _, o := range at.Objects {
-			if node, needs, ok := nodeOf(o); ok {
-				graph[node] = needs
+	cycles := cyclesOf(milestones(c.Owners), lint.Milestone.Prerequisites)
+	for _, o := range c.Owners.All {
+		if o.Object.Entry == nil {
+			continue
+		}
+		for i, d := range o.DependsOn {
+			var p objectcheck.Problem
+			switch start, needed := (lint.Milestone{Owner: o}), (lint.Milestone{Owner: d.Owner, Ready: true}); {
+			case d.Owner == nil:
+				p = missingDependency(c, o, d)
+			case d.Ready && cycles.joins(start, needed):
+				p = cycle(slices.Insert(needed.WayTo(start), 0, start))
+			}
+			if p.Code != "" {
+				p.Path = values.Path{"spec", "dependsOn", strconv.Itoa(i)}
+				o.Object.Report(p)
 			}
 		}
-		for _, o := range at.Objects {
-			node, needs, _ := nodeOf(o)
-			for i, needed := range needs {
-				p, found := graph.problem(node, needed, c.Complete && o.Entry.Applier() != nil)
-				p.Path = []string{"spec", "dependsOn", strconv.Itoa(i)}
-				if found {
-					o.Report(p)
-				}
-			}
-		}
+		reportHealthCycle(o, cycles)
 	}
 	return nil
 }
 
-// problem reports a missing name only in a complete cluster, or where a namesake shows what was meant.
-func (g dependencyGraph) problem(node, needed fluxNode, complete bool) (objectcheck.Problem, bool) {
-	if needed.name == "" || values.Unknown(needed.String()) {
-		return objectcheck.Problem{}, false
+func milestones(g *lint.Owners) []lint.Milestone {
+	out := make([]lint.Milestone, 0, 2*len(g.All))
+	for _, o := range g.All {
+		out = append(out, lint.Milestone{Owner: o}, lint.Milestone{Owner: o, Ready: true})
 	}
-	if _, exists := g[needed]; exists {
-		way := g.way(needed, node, map[fluxNode]bool{})
-		return objectcheck.Problem{
-			Code: finding.DependencyCycle, Rule: fmt.Sprintf("forms a cycle that never becomes ready: %s -> %s", node, strings.Join(way, " -> ")),
-		}, way != nil
+	return out
+}
+
+// reportHealthCycle reports a cycle of health checks alone. One with a dependsOn entry stands at that entry.
+func reportHealthCycle(o *lint.Owner, cycles cycles[lint.Milestone]) {
+	ready := lint.Milestone{Owner: o, Ready: true}
+	for _, other := range o.Awaits {
+		awaited := lint.Milestone{Owner: other, Ready: true}
+		if o.Spec("wait") == true || !cycles.joins(ready, awaited) {
+			continue
+		}
+		if way := awaited.WayTo(ready); !slices.ContainsFunc(way, func(m lint.Milestone) bool { return !m.Ready }) {
+			p := cycle(slices.Insert(way, 0, ready))
+			p.Path = values.Path{"spec", "healthChecks"}
+			o.Object.Report(p)
+			return
+		}
 	}
-	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.DependencyMissing, Rule: fmt.Sprintf("waits for %s %s, which this cluster does not define", needed.kind, needed),
-	}
-	for other := range g {
+}
+
+// cycle describes a way that ends where it starts. The notes explain the links that no dependsOn entry shows.
+func cycle(way []lint.Milestone) objectcheck.Problem {
+	names, notes := []string{way[0].Owner.Key()}, []string{}
+	p := objectcheck.Problem{Code: finding.DependencyCycle}
+	for i, to := range way[1:] {
+		from := way[i]
 		switch {
-		case other.name != needed.name || other.scope != needed.scope || other == node:
-		case other.kind == needed.kind:
-			p.Note = max(p.Note, "there is one in namespace "+other.namespace)
-		case complete:
-			p.Note = max(p.Note, fmt.Sprintf("a %s cannot depend on %s %s", node.kind, other.kind, other))
+		case from.Ready && !to.Ready:
+			continue
+		case from.Ready && from.Owner.Spec("wait") == true:
+			notes = append(notes, fmt.Sprintf("%s has wait: true and applies %s", from.Owner, to.Owner))
+		case from.Ready:
+			notes = append(notes, fmt.Sprintf("%s has a health check of %s", from.Owner, to.Owner))
+		case !to.Ready:
+			// An owner that exists already does not wait for its parent.
+			p.Severity = finding.Warning
+			notes = append(notes, fmt.Sprintf("on a new cluster, %s exists only after %s has applied it", from.Owner, to.Owner))
 		}
+		names = append(names, to.Owner.Key())
 	}
-	return p, complete || p.Note != ""
+	p.Rule, p.Note = "forms a cycle that never becomes ready: "+strings.Join(names, " -> "), strings.Join(notes, "; ")
+	return p
 }
 
-// way returns the nodes that lead from one to another, or nil.
-func (g dependencyGraph) way(from, to fluxNode, seen map[fluxNode]bool) []string {
-	if from == to {
-		return []string{to.String()}
+// missingDependency reports a missing name only in a complete cluster, or where a namesake shows what was meant.
+func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) objectcheck.Problem {
+	if d.Kind != o.Kind || o.Kind == lint.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
+		return objectcheck.Problem{}
 	}
-	if seen[from] {
-		return nil
+	kind, complete := o.Object.GetKind(), c.Complete && o.Object.Entry.Applier() != nil
+	p := objectcheck.Problem{
+		Severity: finding.Warning, Code: finding.DependencyMissing,
+		Rule: fmt.Sprintf("waits for %s %s/%s, which this cluster does not define", kind, d.Namespace, d.Name),
 	}
-	seen[from] = true
-	for _, next := range g[from] {
-		if rest := g.way(next, to, seen); rest != nil {
-			return slices.Insert(rest, 0, from.String())
+	for _, other := range c.Owners.All {
+		switch {
+		case other.Name != d.Name || other == o || !other.Beside(o):
+		case other.Kind == d.Kind:
+			p.Note = max(p.Note, "there is one in namespace "+other.Namespace)
+		case complete && (other.Kind == lint.KindHelmRelease || other.Kind == lint.KindKustomization):
+			p.Note = max(p.Note, fmt.Sprintf("a %s cannot depend on %s", kind, other))
 		}
 	}
-	return nil
+	if !complete && p.Note == "" {
+		return objectcheck.Problem{}
+	}
+	return p
 }
