@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -23,6 +24,8 @@ type Request struct {
 	Assumed bool
 	// KubeVersionAssumed says that the Kubernetes version is a default, not that of the cluster.
 	KubeVersionAssumed bool
+	// Flux is the release of helm-controller, for a HelmRelease.
+	Flux fluxversion.Version
 	// NoRender leaves the templates out.
 	NoRender bool
 }

@@ -38,6 +38,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	}
 	found, own, err := k.Cache.CheckAll(ctx, req.Object, renderedFacts{req.Resources, req.entry}, charts, gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
+		Flux: req.Flux,
 	}, func(o gitops.Outcome) bool { return req.Skip != nil && req.Skip(releaseOf(o)) })
 	if len(found) == 0 {
 		return []Outcome{{Faults: own}}, err

@@ -6,6 +6,7 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -14,6 +15,8 @@ type Target struct {
 	Capabilities render.Capabilities
 	// Assumed says that it may serve more APIs, and KubeVersionAssumed that its version is only the default.
 	Assumed, KubeVersionAssumed bool
+	// Flux is the release of the controllers that apply to it.
+	Flux fluxversion.Version
 }
 
 // NewTarget returns a cluster that serves APIs besides the built-in ones. Only when apiVersions lists kinds, and no bare

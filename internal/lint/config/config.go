@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -28,6 +29,7 @@ type Config struct {
 	Version      int                    `yaml:"version" doc:"Format version."`
 	KubeVersion  string                 `yaml:"kubeVersion,omitempty" doc:"Kubernetes version of clusters that set none."`
 	APIVersions  []string               `yaml:"apiVersions,omitempty" doc:"APIs that all clusters serve besides the built-in ones: group/version or group/version/Kind."`
+	FluxVersion  string                 `yaml:"fluxVersion,omitempty" doc:"Flux version of clusters that set none. Default: the one that the repository installs."`
 	Clusters     []Cluster              `yaml:"clusters,omitempty" doc:"Clusters and what they apply."`
 	Exclude      []string               `yaml:"exclude,omitempty" doc:"Paths or patterns that are checked only if something else uses them."`
 	Repositories []Repository           `yaml:"repositories,omitempty" doc:"Local checkouts of other Git repositories."`
@@ -45,6 +47,7 @@ type Cluster struct {
 	Paths       []string          `yaml:"paths,omitempty,flow" doc:"Entry points: the folders and files that are applied first."`
 	KubeVersion string            `yaml:"kubeVersion,omitempty" doc:"Kubernetes version."`
 	APIVersions []string          `yaml:"apiVersions,omitempty" doc:"Further APIs that this cluster serves."`
+	FluxVersion string            `yaml:"fluxVersion,omitempty" doc:"Flux version."`
 	Variables   map[string]string `yaml:"variables,omitempty" doc:"Flux postBuild variables that are not in the repository."`
 	RootCharts  []RootChart       `yaml:"rootCharts,omitempty" doc:"Charts that are installed from outside the repository, such as an app of apps."`
 }
@@ -101,6 +104,16 @@ func (c *Config) Target(cluster string) (kubeVersion string, apiVersions []strin
 		return cmp.Or(c.Clusters[i].KubeVersion, c.KubeVersion), slices.Concat(c.APIVersions, c.Clusters[i].APIVersions)
 	}
 	return c.KubeVersion, c.APIVersions
+}
+
+// Flux returns the version of Flux that is configured for a cluster, or the zero value.
+func (c *Config) Flux(cluster string) fluxversion.Version {
+	text := c.FluxVersion
+	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
+		text = cmp.Or(c.Clusters[i].FluxVersion, text)
+	}
+	version, _ := fluxversion.Parse(text) // An invalid one was refused when the file was read.
+	return version
 }
 
 // Roots returns the root charts that lie below the given names.

@@ -5,12 +5,14 @@ import (
 	"path"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // validate checks what the types do not say. A path that does not exist is refused, since its cluster would silently be empty.
 func (p *parser) validate() {
 	p.target("", &p.KubeVersion, p.APIVersions)
+	p.fluxVersion("fluxVersion", p.FluxVersion)
 	names := map[string]bool{}
 	for i, cluster := range p.Clusters {
 		field := item("clusters", i)
@@ -22,6 +24,7 @@ func (p *parser) validate() {
 			p.problem(field, "paths or rootCharts is required")
 		}
 		p.target(field+".", &p.Clusters[i].KubeVersion, cluster.APIVersions)
+		p.fluxVersion(field+".fluxVersion", cluster.FluxVersion)
 		for j, name := range cluster.Paths {
 			p.exists(item(field+".paths", j), name)
 		}
@@ -60,6 +63,12 @@ func (p *parser) target(prefix string, kubeVersion *string, apiVersions []string
 		if !lint.IsAPI(api) {
 			p.problem(item(prefix+"apiVersions", i), "invalid API %q; use group/version or group/version/Kind", api)
 		}
+	}
+}
+
+func (p *parser) fluxVersion(field, text string) {
+	if _, ok := fluxversion.Parse(text); !ok && text != "" {
+		p.problem(field, "invalid version %q; use one such as 2.9", text)
 	}
 }
 

@@ -43,7 +43,9 @@ func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result,
 	if err != nil {
 		return nil, err
 	}
-	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: w.Checkers(ctx), Cluster: w.Target, NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded)})
+	result, err := lint.Run(ctx, snapshot, lint.Options{
+		Checkers: w.Checkers(ctx), Cluster: lint.WithFlux(snapshot, w.Target), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded),
+	})
 	if err == nil {
 		w.applyConfig(result, snapshot, false)
 	}
@@ -82,7 +84,7 @@ func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
 
 // lintOptions returns what validate checks a snapshot with.
 func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
-	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.Target, NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
+	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: lint.WithFlux(snapshot, w.Target), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
 	options.Checks, options.Cache = checks.All(), w.cache
 	if err := w.addCRDs(&options); err != nil {
 		return options, err
@@ -102,5 +104,6 @@ func (w *Workspace) Target(cluster string) lint.Target {
 	}
 	target := lint.NewTarget(cmp.Or(kubeVersion, w.KubeVersion), apiVersions)
 	target.KubeVersionAssumed = kubeVersion == ""
+	target.Flux = cmp.Or(w.config, &config.Config{}).Flux(cluster)
 	return target
 }

@@ -64,6 +64,7 @@ func table() []room {
 		{path: "internal/gitlab/tableset", floor: 1, nature: pure},
 		{path: "internal/gitlab/version", floor: 1, nature: pure},
 		{path: "internal/gitops/applicationset", floor: 1, nature: pure},
+		{path: "internal/gitops/fluxversion", floor: 1, nature: pure},
 		{path: "internal/harbor/ownership", floor: 1, nature: mixed},
 		{path: "internal/kube/diff", floor: 1, nature: pure},
 		{path: "internal/kube/readiness", floor: 1, nature: pure},

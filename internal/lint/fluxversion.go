@@ -1,0 +1,48 @@
+package lint
+
+import (
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// WithFlux returns targets that also know the Flux which the documents of a snapshot install. A version that is set already wins.
+func WithFlux(snapshot *repo.Snapshot, target func(cluster string) Target) func(cluster string) Target {
+	installations := fluxInstallationsOf(snapshot.Documents)
+	return func(cluster string) Target {
+		t := target(cluster)
+		found := installations.version(cluster)
+		if t.Flux.Gates = found.Gates; !t.Flux.Exact && t.Flux.Minor <= found.Minor {
+			t.Flux = found
+		}
+		return t
+	}
+}
+
+// fluxInstallations holds what the documents of a repository say about the Flux of its clusters.
+type fluxInstallations struct {
+	ofCluster map[string]*fluxversion.Evidence
+	// unapplied is from the documents that nothing is known to apply, such as those of a bootstrap script.
+	unapplied fluxversion.Evidence
+}
+
+func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
+	f := &fluxInstallations{ofCluster: map[string]*fluxversion.Evidence{}}
+	for _, d := range documents {
+		if f.ofCluster[d.Cluster] == nil {
+			f.ofCluster[d.Cluster] = &fluxversion.Evidence{}
+		}
+		f.ofCluster[d.Cluster].Add(d.Object)
+		if d.AppliedBy() == nil && !isSample(d.File) {
+			f.unapplied.Add(d.Object)
+		}
+	}
+	return f
+}
+
+func (f *fluxInstallations) version(cluster string) fluxversion.Version {
+	evidence := f.ofCluster[cluster]
+	if evidence == nil || evidence.Empty() {
+		evidence = &f.unapplied
+	}
+	return evidence.Version()
+}
