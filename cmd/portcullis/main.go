@@ -45,7 +45,7 @@ func environment() cli.Env {
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
-		Connect: connect, Now: time.Now,
+		MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
 	}
 }
 

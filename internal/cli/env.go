@@ -43,6 +43,8 @@ type Env struct {
 	Cache func() memo.Store
 	// CreateFile writes a file that does not exist yet.
 	CreateFile func(name string, content []byte) error
+	// MakeDir creates a directory with its parents, as os.MkdirAll does.
+	MakeDir func(name string, mode fs.FileMode) error
 	// Lookup reads an environment variable, as os.LookupEnv does.
 	Lookup func(name string) (string, bool)
 	// Connect opens the cluster that status reads; nil in a program that reaches none.

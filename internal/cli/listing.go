@@ -11,9 +11,9 @@ import (
 )
 
 func (c *command) valuesCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "values [flags] -f FILE", Short: "Print the effective chart values", RunE: c.run(c.values)}
-	cmd.Example = "  portcullis values --origins -f apps/production"
-	c.addFileFlag(cmd)
+	cmd := &cobra.Command{Use: "values [flags] PATH...", Short: "Print the effective chart values", RunE: c.run(c.values)}
+	cmd.Example = "  portcullis values --origins apps/production"
+	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addShowSecretsFlag(cmd)
 	cmd.Flags().BoolVar(&c.listing.Origins, "origins", false, "list each value with the layer, the field and the line that set it")
@@ -22,9 +22,9 @@ func (c *command) valuesCommand() *cobra.Command {
 }
 
 func (c *command) renderCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "render [flags] -f FILE", Short: "Print the rendered objects in apply order", RunE: c.run(c.list)}
-	cmd.Example = "  portcullis render --pull -f apps/production\n  portcullis render --rbac -f gitlab.yaml | kubectl apply -f -"
-	c.addFileFlag(cmd)
+	cmd := &cobra.Command{Use: "render [flags] PATH...", Short: "Print the rendered objects in apply order", RunE: c.run(c.list)}
+	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -f gitlab.yaml | kubectl apply -f -"
+	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
 	c.addShowSecretsFlag(cmd)
@@ -32,12 +32,21 @@ func (c *command) renderCommand() *cobra.Command {
 	return cmd
 }
 
+// addPaths makes a command take its files as arguments, or with -f as kubectl does.
+func (c *command) addPaths(cmd *cobra.Command) {
+	cmd.Flags().StringArrayVarP(&c.files, "filename", "f", nil, "`FILE` or directory to read, like a PATH; - reads standard input")
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		c.files = append(c.files, args...)
+		return needsPaths("must specify a file or directory, or - for standard input")(cmd, c.files)
+	}
+}
+
 func (c *command) values(ctx context.Context, args []string) (int, error) {
 	c.work.NoRender, c.listing.OnlyValues = true, true
 	return c.list(ctx, args)
 }
 
-// list checks the files of -f and prints each release that is written there. Findings go to standard error.
+// list checks the named files and prints each release that is written there. Findings go to standard error.
 func (c *command) list(ctx context.Context, _ []string) (int, error) {
 	result, err := c.work.Releases(ctx, c.files)
 	if err != nil {

@@ -76,7 +76,7 @@ func (c *command) root() *cobra.Command {
 	root.PersistentFlags().StringVar(&c.ConfigFile, "config", "", "configuration `FILE` (default: the nearest .portcullis.yaml in the repository)")
 	root.SetOut(c.Stdout)
 	root.SetErr(c.Stderr)
-	root.AddCommand(c.validateCommand(), c.diffCommand(), c.valuesCommand(), c.renderCommand(),
+	root.AddCommand(c.validateCommand(), c.diffCommand(), c.buildCommand(), c.imagesCommand(), c.valuesCommand(), c.renderCommand(),
 		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
 		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),

@@ -36,8 +36,9 @@ func TestCommandLines(t *testing.T) {
 		"an invalid version":                    {args: "validate --kube-version newest in", code: cli.ExitFailure, stderr: `invalid --kube-version "newest"; use a version such as 1.37.2`},
 		"an invalid API":                        {args: "validate --api-versions a//b in", code: cli.ExitFailure, stderr: `invalid --api-versions "a//b"; use group/version or group/version/Kind`},
 		"a missing directory of charts":         {args: "validate --charts nowhere in", code: cli.ExitFailure, stderr: `portcullis: --charts: "nowhere" is not a directory`},
-		"values without a file":                 {args: "values", code: cli.ExitFailure, stderr: `portcullis: required flag(s) "filename" not set`},
-		"values with a bare file":               {args: "values in/gitlab.yaml", code: cli.ExitFailure, stderr: `portcullis: unexpected argument "in/gitlab.yaml"; name files with -f`},
+		"values without a file":                 {args: "values", code: cli.ExitFailure, stderr: "portcullis: must specify a file or directory"},
+		"values with a bare file":               {args: "values in/gitlab.yaml", code: cli.ExitOK, stdout: "# GitLabCore prod/gitlab, chart "},
+		"render with a path and -f":             {args: "render in/gitlab.yaml -f in/rest.yaml", code: cli.ExitOK, stdout: "kind: Deployment\n"},
 		"values of a file without a resource":   {args: "values -f in/rest.yaml", code: cli.ExitFailure, stderr: "portcullis: no resources with chart values found in in/rest.yaml"},
 		"version": {args: "version", code: cli.ExitOK, stdout: "portcullis v1.2.3\n" +
 			"built with go1.26.0, Helm v3.22.0, Kubernetes libraries v0.37.2\n" +

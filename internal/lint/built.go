@@ -1,0 +1,101 @@
+package lint
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// Built is everything that some clusters get.
+type Built struct {
+	// Objects are sorted by their destination.
+	Objects []Applied
+	// Result has only the findings that say what is missing from the objects, or why an applier would refuse them.
+	Result *Result
+}
+
+// Build builds and renders the named destinations, or all if none is named. It runs no checks across a cluster.
+func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destinations []string) (*Built, error) {
+	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
+	var (
+		lock    sync.Mutex
+		objects = map[string][]Applied{}
+		known   = map[string]bool{}
+		related = map[*Entry]bool{}
+	)
+	options.Checks = []Check{func(_ context.Context, c *Cluster) error {
+		applied := c.Applied()
+		lock.Lock()
+		defer lock.Unlock()
+		objects[c.Name] = slices.DeleteFunc(applied, func(a Applied) bool { return !wanted(a.Destination) })
+		for _, e := range c.Entries {
+			for _, name := range c.Destinations(e) {
+				// Where a part that was not built would go is not known.
+				known[name], related[e] = true, related[e] || wanted(name) || e.Document.Problem != nil
+			}
+		}
+		return nil
+	}}
+	options.Keep = true
+	fleet := NewFleet(snapshot, options)
+	if err := fleet.Check(ctx, fleet.mayApplyTo(destinations)); err != nil {
+		return nil, err
+	}
+	for name := range fleet.clusters {
+		known[name] = true
+	}
+	for _, name := range destinations {
+		if !known[name] {
+			return nil, fmt.Errorf("cluster %q not found; available: %q", name, slices.Sorted(maps.Keys(known)))
+		}
+	}
+	built := &Built{Result: fleet.Result()}
+	for _, name := range slices.Sorted(maps.Keys(objects)) {
+		built.Objects = append(built.Objects, objects[name]...)
+	}
+	slices.SortStableFunc(built.Objects, func(a, b Applied) int { return cmp.Compare(a.Destination, b.Destination) })
+	built.Result.Entries = slices.DeleteFunc(built.Result.Entries, func(e *Entry) bool { return !related[e] })
+	for _, e := range built.Result.Entries {
+		e.onlyGaps()
+	}
+	return built, nil
+}
+
+// mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.
+func (r *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
+	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, func(d *repo.Document) bool {
+		return IsGitOps(&d.Unstructured) && d.GroupVersionKind().Group == "argoproj.io"
+	})
+	return func(cluster string) bool {
+		named := slices.ContainsFunc(destinations, func(name string) bool { return name == cluster || strings.HasPrefix(name, cluster+"/") })
+		return len(destinations) == 0 || argo || cluster == "" || named
+	}
+}
+
+// Absent reports whether the entry stands for objects that are not known: a part that was not built, or a release that was not rendered.
+func (e *Entry) Absent() bool {
+	return e.Document.Problem != nil || e.Release != nil && e.Release.Rendered == nil
+}
+
+// onlyGaps removes the warnings about objects that are complete, and names what an incomplete release was rendered without.
+func (e *Entry) onlyGaps() {
+	explains := func(f Finding) bool { return f.Severity == finding.Error || f.Unchecked != "" }
+	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool { return !explains(f) && e.Document.Problem == nil })
+	switch {
+	case e.Release == nil, slices.ContainsFunc(e.Findings, explains):
+	case e.Release.Rendered == nil:
+		e.Add(finding.Fault{Severity: finding.Warning, Code: finding.RenderSkipped, Field: "spec", Message: "not rendered; portcullis validate says why"})
+	case len(e.Release.Missing) > 0:
+		e.Add(finding.Fault{
+			Severity: finding.Warning, Code: finding.ReferenceMissing, Field: "spec",
+			Message: "rendered without the values of " + strings.Join(e.Release.Missing, ", ") + ", which are not known here",
+		})
+	}
+}
