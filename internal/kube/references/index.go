@@ -1,0 +1,99 @@
+package references
+
+import (
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Index finds what provides an object. After the last Add it is safe for concurrent use.
+type Index struct {
+	table *Table
+	exact map[ID][]Provided
+	// patterns are by kind and namespace. Those whose namespace is a pattern too are under "*".
+	patterns map[ID][]Provided
+}
+
+// NewIndex returns an index of what every cluster has, and of the providers that were declared without a cause.
+func (t *Table) NewIndex() *Index {
+	x := &Index{table: t, exact: map[ID][]Provided{}, patterns: map[ID][]Provided{}}
+	for _, p := range t.always {
+		x.Insert(p.provided(nil, "*")...)
+	}
+	return x
+}
+
+// Add adds what an object provides. Namespace is where its applier puts an object that names none.
+func (x *Index) Add(u *unstructured.Unstructured, namespace string) {
+	x.Insert(x.table.Provides(u, namespace)...)
+}
+
+// Insert adds provided objects. A placeholder in a name or a namespace matches any text.
+func (x *Index) Insert(provided ...Provided) {
+	for _, p := range provided {
+		p.Name, p.Namespace = asPattern(p.Name), asPattern(p.Namespace)
+		switch {
+		case strings.Contains(p.Namespace, "*"):
+			key := ID{p.GroupKind, "*", ""}
+			x.patterns[key] = append(x.patterns[key], p)
+		case p.Pattern():
+			key := ID{p.GroupKind, p.Namespace, ""}
+			x.patterns[key] = append(x.patterns[key], p)
+		default:
+			x.exact[p.ID] = append(x.exact[p.ID], p)
+		}
+	}
+}
+
+// Find returns all that provides an object, or may do so. Do not change the result.
+func (x *Index) Find(id ID) []Provided {
+	out := x.exact[id]
+	out = out[:len(out):len(out)]
+	for _, namespace := range []string{id.Namespace, "*"} {
+		for _, p := range x.patterns[ID{id.GroupKind, namespace, ""}] {
+			if matches(p.Name, id.Name) && matches(p.Namespace, id.Namespace) {
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+// Pattern reports whether the name stands for many.
+func (p Provided) Pattern() bool { return strings.Contains(p.Name, "*") }
+
+// Namespace returns the identity of a Namespace.
+func Namespace(name string) ID { return ID{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: name} }
+
+// asPattern keeps what stands before the first placeholder.
+func asPattern(text string) string {
+	if !strings.ContainsAny(text, "$<[{"+values.MarkStart) {
+		return text
+	}
+	if !values.HasVariable(text) && !strings.Contains(text, values.MarkStart) {
+		return "*" // It is encrypted, or a template.
+	}
+	return text[:strings.IndexAny(text, "$"+values.MarkStart)] + "*"
+}
+
+// matches reports whether a text fits a pattern in which * is any text.
+func matches(pattern, text string) bool {
+	start, pattern, starred := strings.Cut(pattern, "*")
+	text, found := strings.CutPrefix(text, start)
+	if !found || !starred {
+		return found && text == ""
+	}
+	for {
+		part, rest, more := strings.Cut(pattern, "*")
+		if !more {
+			return strings.HasSuffix(text, part)
+		}
+		if _, text, found = strings.Cut(text, part); !found {
+			return false
+		}
+		pattern = rest
+	}
+}

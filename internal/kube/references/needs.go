@@ -1,0 +1,100 @@
+package references
+
+import (
+	"cmp"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Effect says what happens while a needed object is missing, as a clause.
+type Effect string
+
+// The effects. Only PodsWait and ClaimWaits keep a workload from becoming ready.
+const (
+	PodsWait      Effect = "its pods cannot start"
+	ClaimWaits    Effect = "the claim is never bound"
+	NoCredentials Effect = "images are pulled without it"
+	NoTraffic     Effect = "requests fail"
+	NotServed     Effect = "nothing serves it"
+	NoCertificate Effect = "its certificate is not served"
+	NoEffect      Effect = "it has no effect"
+	NotReady      Effect = "it never becomes ready"
+)
+
+// Need is a field that names another object.
+type Need struct {
+	ID
+	// Path leads to the name, and NamespacePath to the namespace if the reference has one.
+	Path, NamespacePath values.Path
+	// Keys are those needed of a ConfigMap or Secret.
+	Keys []Field
+	// Port is the number or name of a port of a Service, if one is needed.
+	Port Field
+	// Optional says that the object works without it.
+	Optional bool
+	Effect   Effect
+}
+
+// needRow is a field that names an object. All fields but from and at are relative to the values at at.
+type needRow struct {
+	// from are the kinds that have the field, and to is the kind that it names.
+	from, at, to string
+	// name is "name" if empty. The namespace is that of the object if its field is not set.
+	name, namespace, keys, port string
+	// typed says that the fields kind, and group, apiGroup or apiVersion, replace the parts of to.
+	typed  bool
+	effect Effect
+}
+
+// Needs returns the references of an object, apart from its namespace and its CRD. Namespace is where its applier puts an object that
+// names none. Names may hold placeholders; see values.Unknown.
+func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
+	namespace = cmp.Or(u.GetNamespace(), namespace, "default")
+	var out []Need
+	read := func(root any, at values.Path, rows []needRow) {
+		for _, row := range rows {
+			each(root, at, row.at, func(path values.Path, reference any) {
+				if need, found := row.read(reference, path, namespace); found {
+					out = append(out, need)
+				}
+			})
+		}
+	}
+	if pod, found := PodOf(u); found {
+		read(pod.Spec, pod.At(), t.podNeeds)
+	}
+	read(u.Object, nil, t.needs[u.GroupVersionKind().GroupKind()])
+	return out
+}
+
+func (r needRow) read(reference any, at values.Path, namespace string) (Need, bool) {
+	name := firstScalar(reference, at, cmp.Or(r.name, "name"))
+	if name.Value == "" {
+		return Need{}, false
+	}
+	kind, elsewhere := schema.ParseGroupKind(r.to), firstScalar(reference, at, r.namespace)
+	if r.typed {
+		kind = typeOf(reference, kind)
+	}
+	return Need{
+		ID: newID(kind, cmp.Or(elsewhere.Value, namespace), name.Value), Path: name.Path, NamespacePath: elsewhere.Path,
+		Keys: scalars(reference, at, r.keys), Port: firstScalar(reference, at, r.port),
+		Optional: values.At(reference, "optional") == true, Effect: r.effect,
+	}, true
+}
+
+func typeOf(reference any, kind schema.GroupKind) schema.GroupKind {
+	kind.Kind = cmp.Or(values.StringAt(reference, "kind"), kind.Kind)
+	if version := values.StringAt(reference, "apiVersion"); version != "" {
+		kind.Group = version[:max(0, strings.Index(version, "/"))]
+	}
+	kind.Group = cmp.Or(values.StringAt(reference, "group"), values.StringAt(reference, "apiGroup"), kind.Group)
+	if kind.Kind == "Service" && (kind.Group == "core" || values.At(reference, "group") == "") {
+		kind.Group = ""
+	}
+	return kind
+}

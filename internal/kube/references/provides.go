@@ -1,0 +1,129 @@
+package references
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Provider says that objects exist at run time which no manifest holds. In Name and Namespace, {field} is a field of the object that
+// causes them, {a|b} the first of two that is set, and * any text.
+type Provider struct {
+	// From are the kinds whose objects cause them, separated by spaces. Without one they always exist.
+	From string
+	// Kind are the kinds of what is made, and Name their names. Both are separated by spaces.
+	Kind, Name string
+	// Namespace is by default that of the causing object, and any without one.
+	Namespace string
+	// Keys are all that a ConfigMap or Secret has; nil if they are not known. A {field} that is a map stands for its keys.
+	Keys []string
+	// When and Unless are conditions on the causing object: field or field=value, with | between alternatives.
+	When, Unless string
+	// MoreKeys is a condition under which there are further keys.
+	MoreKeys string
+}
+
+// Provided is an object that a cluster has because of another one, or that object itself. Its name and namespace may be patterns.
+type Provided struct {
+	ID
+	// By is the object that causes it; nil for what every cluster has.
+	By *unstructured.Unstructured
+	// Itself says that By is the provided object. Any other appears only after a controller has seen By.
+	Itself bool
+	// Keys are all keys of a ConfigMap or Secret, and nil if they are not known.
+	Keys []string
+}
+
+// Provides returns an object itself, followed by what controllers make of it. Namespace is where its applier puts an object that names none.
+func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provided {
+	id := IDOf(u, namespace)
+	out := []Provided{{ID: id, By: u, Itself: true, Keys: ownKeys(u)}}
+	for _, p := range t.providers[id.GroupKind] {
+		if (p.When == "" || holds(u.Object, p.When)) && !holds(u.Object, p.Unless) {
+			out = append(out, p.provided(u, cmp.Or(id.Namespace, "*"))...)
+		}
+	}
+	if copiedToNamespaces(u) {
+		for _, p := range out {
+			if p.Kind == secret || p.Kind == configMap {
+				p.Namespace, p.Itself = "*", false
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+// HasProviders reports whether the table knows what the objects of a kind make.
+func (t *Table) HasProviders(kind schema.GroupKind) bool { return len(t.providers[kind]) > 0 }
+
+func (p Provider) provided(by *unstructured.Unstructured, namespace string) []Provided {
+	var object map[string]any
+	if by != nil {
+		object = by.Object
+	}
+	namespaces, keys := expand(object, cmp.Or(p.Namespace, namespace)), p.keys(object)
+	if len(namespaces) == 0 {
+		namespaces = []string{namespace}
+	} else if len(namespaces) > 1 {
+		namespaces = []string{"*"} // Which name goes with which is not known.
+	}
+	var out []Provided
+	for template := range strings.FieldsSeq(p.Name) {
+		for _, name := range expand(object, template) {
+			for kind := range strings.FieldsSeq(p.Kind) {
+				out = append(out, Provided{ID: newID(schema.ParseGroupKind(kind), namespaces[0], name), By: by, Keys: keys})
+			}
+		}
+	}
+	return out
+}
+
+func (p Provider) keys(object map[string]any) []string {
+	if holds(object, p.MoreKeys) {
+		return nil
+	}
+	var out []string
+	for _, template := range p.Keys {
+		out = append(out, expand(object, template)...)
+		if field, whole := strings.CutPrefix(template, "{"); whole {
+			each(object, nil, strings.TrimSuffix(field, "}"), func(_ values.Path, value any) {
+				table, _ := value.(map[string]any)
+				out = append(out, slices.Sorted(maps.Keys(table))...)
+			})
+		}
+	}
+	return out
+}
+
+// ownKeys is nil for an object without data, which is usually filled at run time, and for one that asks a controller for more.
+func ownKeys(u *unstructured.Unstructured) []string {
+	if u.GetKind() != secret && u.GetKind() != configMap {
+		return nil
+	}
+	filled := "type=kubernetes.io/service-account-token|metadata.annotations[sealedsecrets.bitnami.com/patch]|" +
+		"metadata.annotations[secret-generator.v1.mittwald.de/autogenerate]|metadata.annotations[secret-generator.v1.mittwald.de/type]|" +
+		"metadata.annotations[replicator.v1.mittwald.de/replicate-from]|metadata.annotations[reflector.v1.k8s.emberstack.com/reflects]|" +
+		"metadata.annotations[kustomize.toolkit.fluxcd.io/ssa]|metadata.annotations[service.beta.openshift.io/inject-cabundle]"
+	// The Secret of Argo CD gets its signing key and certificate from the server.
+	return Provider{Keys: []string{"{data}", "{stringData}", "{binaryData}"}, MoreKeys: filled + "|metadata.name=argocd-secret"}.keys(u.Object)
+}
+
+// copiedToNamespaces reports whether an object, or the Secret that it makes, is marked for a controller that copies it.
+func copiedToNamespaces(u *unstructured.Unstructured) bool {
+	places := [][]string{{"metadata"}, {"spec", "secretTemplate"}, {"spec", "template", "metadata"}, {"spec", "target", "template", "metadata"}}
+	marks := []string{
+		"reflector.v1.k8s.emberstack.com/reflection-auto-enabled", "replicator.v1.mittwald.de/replicate-to",
+		"replicator.v1.mittwald.de/replicate-to-matching", "kubed.appscode.com/sync",
+	}
+	return slices.ContainsFunc(places, func(place []string) bool {
+		annotations, _ := values.At(values.At(u.Object, place...), "annotations").(map[string]any)
+		return slices.ContainsFunc(marks, func(mark string) bool { return annotations[mark] != nil })
+	})
+}

@@ -1,0 +1,79 @@
+// Package references says what a Kubernetes object needs and what it provides, also at run time. The knowledge is data: a field that
+// names another object is a row in needrows.go, and a kind that makes objects is a row in providerrows.go.
+//
+// Kinds are written as kubectl does, Kind.group, and fields as a.b[].c, where [] stands for every item of a list or a map.
+package references
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
+
+// ID identifies an object whatever its API version. A cluster-scoped object has no namespace.
+type ID struct {
+	schema.GroupKind
+	Namespace, Name string
+}
+
+// String returns "Kind namespace/name", or "Kind name" without a namespace.
+func (id ID) String() string {
+	if id.Namespace == "" {
+		return id.Kind + " " + id.Name
+	}
+	return id.Kind + " " + id.Namespace + "/" + id.Name
+}
+
+// Table holds the rows by kind. Make one for many objects; it is safe for concurrent use.
+type Table struct {
+	needs     map[schema.GroupKind][]needRow
+	podNeeds  []needRow
+	providers map[schema.GroupKind][]Provider
+	// always are the providers that depend on no object.
+	always []Provider
+}
+
+// NewTable returns the built-in rows with further providers.
+func NewTable(declared ...Provider) *Table {
+	t := &Table{needs: map[schema.GroupKind][]needRow{}, podNeeds: podRows(), providers: map[schema.GroupKind][]Provider{}}
+	for _, row := range needRows() {
+		for from := range strings.FieldsSeq(row.from) {
+			kind := schema.ParseGroupKind(from)
+			t.needs[kind] = append(t.needs[kind], row)
+		}
+	}
+	for _, p := range slices.Concat(providerRows(), declared) {
+		if p.From == "" {
+			t.always = append(t.always, p)
+		}
+		for from := range strings.FieldsSeq(p.From) {
+			kind := schema.ParseGroupKind(from)
+			t.providers[kind] = append(t.providers[kind], p)
+		}
+	}
+	return t
+}
+
+// IDOf returns the identity of an object. Namespace is where its applier puts an object that names none.
+func IDOf(u *unstructured.Unstructured, namespace string) ID {
+	return newID(u.GroupVersionKind().GroupKind(), cmp.Or(u.GetNamespace(), namespace, "default"), u.GetName())
+}
+
+func newID(kind schema.GroupKind, namespace, name string) ID {
+	if clusterScoped(kind) {
+		namespace = ""
+	}
+	return ID{kind, namespace, name}
+}
+
+// clusterScoped is exact for the kinds that a row names.
+func clusterScoped(kind schema.GroupKind) bool {
+	switch kind.Kind {
+	case "Namespace", "PersistentVolume", "CustomResourceDefinition", "APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
+		return true
+	}
+	return (strings.HasSuffix(kind.Kind, "Class") && kind.Kind != "SecretProviderClass") || (strings.HasPrefix(kind.Kind, "Cluster") && kind.Kind != "Cluster")
+}
