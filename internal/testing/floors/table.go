@@ -68,6 +68,7 @@ func table() []room {
 		{path: "internal/harbor/ownership", floor: 1, nature: mixed},
 		{path: "internal/kube/diff", floor: 1, nature: pure},
 		{path: "internal/kube/readiness", floor: 1, nature: pure},
+		{path: "internal/kube/references", floor: 1, nature: pure},
 		{path: "internal/render/templates", floor: 1, nature: pure},
 		{path: "internal/repo/clone", floor: 1, nature: mixed},
 		{path: "internal/repo/resourceset", floor: 1, nature: pure},
