@@ -45,7 +45,7 @@ func (r Release) ObjectTarget() objectcheck.Target {
 func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
 	out := slices.Clone(rendered.Objects)
 	for _, hook := range rendered.Hooks {
-		if r.Applier != Operator || slices.Contains(hook.Events, "pre-install") {
+		if events := r.Events(hook); r.Applier != Operator && len(events) > 0 || slices.Contains(events, "pre-install") {
 			out = append(out, hook.Object)
 		}
 	}
@@ -171,7 +171,7 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 	value, _ := values.Nearest(p.object.Object, p.Path)
 	empty := p.Missing || value == ""
 	switch {
-	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(h.Events, deploys) }):
+	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(r.Events(h), deploys) }):
 		return p.Warn("the hook runs only on deletion or rollback")
 	case r.mayBePatched(p.Path):
 		return p.Warn("a patch of an overlay may correct it")

@@ -35,6 +35,10 @@ type Release struct {
 	Target objectcheck.Target
 	// PatchedLater are the keys named by patches that the applier adds and a render does not.
 	PatchedLater []string
+	// SkippedHooks are the events whose hooks the applier does not run, such as pre-install.
+	SkippedHooks []string
+	// Moment is zero for an install.
+	Moment Moment `json:"-"`
 }
 
 // Applier is the program that applies the objects of a release.
@@ -72,7 +76,10 @@ type Tools struct {
 
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
 func (r Release) Request() render.Request {
-	return render.Request{Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities, Helm4: r.Applier != Operator}
+	return render.Request{
+		Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities, Helm4: r.Applier != Operator,
+		Revision: r.Moment.Revision, Found: r.Moment.Live, ClockOffset: r.Moment.ClockOffset,
+	}
 }
 
 // CheckValues returns what the schemas of the chart and its defaults say of the values. Usable is false for a chart that does not

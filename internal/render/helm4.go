@@ -16,7 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
 )
 
-// executeHelm4 runs the templates with the steps of a Helm 4 install. After a template fails, the output still says what was asked.
+// executeHelm4 runs the templates with the steps of Helm 4. After a template fails, the output still says what was asked.
 func (p *Prepared) executeHelm4(ctx context.Context, req Request) (output, error) {
 	pristine, err := p.helm4()
 	if err != nil {
@@ -53,7 +53,9 @@ func (p *Prepared) helm4Data(req Request, pristine *chart4.Chart) (*chart4.Chart
 	capabilities.KubeVersion, capabilities.APIVersions = *version, req.Capabilities.APIVersions
 	// The SDK names no patch version, and charts match the three numbers of a released Helm.
 	capabilities.HelmVersion.Version += ".0"
-	options := common.ReleaseOptions{Name: req.Release.Name, Namespace: req.Release.Namespace, Revision: 1, IsInstall: true}
+	options := common.ReleaseOptions{
+		Name: req.Release.Name, Namespace: req.Release.Namespace, Revision: max(req.Revision, 1), IsInstall: req.Revision <= 1, IsUpgrade: req.Revision > 1,
+	}
 	data, err := commonutil.ToRenderValuesWithSchemaValidation(c, req.Values, options, capabilities, true)
 	if err != nil {
 		return nil, nil, explainValues(asHelm3(c), err)

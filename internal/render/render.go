@@ -2,6 +2,7 @@ package render
 
 import (
 	"context"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -29,6 +30,10 @@ type Request struct {
 	Helm4 bool
 	// KeepNulls leaves the nulls in objects and hooks, for a post-renderer that patches them. Package sandbox ignores it.
 	KeepNulls bool
+	// Revision is .Release.Revision, for Helm 4 only. Above 1 the templates see an upgrade; zero is an install.
+	Revision int
+	// ClockOffset is added to the time that the templates see. Package sandbox ignores it.
+	ClockOffset time.Duration
 
 	probe bool // set by Probe
 }

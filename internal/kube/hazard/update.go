@@ -14,6 +14,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+const kindCRD = "CustomResourceDefinition.apiextensions.k8s.io"
+
 // Refusal is a reason why an object cannot be updated. It quotes no value.
 type Refusal struct {
 	// Field and Detail are the API server's.
@@ -24,6 +26,10 @@ type Refusal struct {
 	Unless string
 	// Remedy is set where there is a better one than replacing the object.
 	Remedy string
+	// ServerSideOnly says that Unless does not hold if both revisions are applied server-side.
+	ServerSideOnly bool
+	// Forbidden says that admission refuses it, after which no force setting deletes the object.
+	Forbidden bool
 }
 
 // Message says that the named object cannot be updated, and why.
@@ -110,7 +116,7 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
 		return []Refusal{{
 			Field: "spec.strategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
-			Unless: "it is applied client-side",
+			Unless: "it is applied client-side", ServerSideOnly: true,
 			Remedy: "first run: kubectl patch " + Target(after) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`,
 		}}
 	}

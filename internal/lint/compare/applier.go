@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
@@ -141,12 +142,16 @@ func byApplication(app, n *node) treatment {
 	finalized := slices.ContainsFunc(app.GetFinalizers(), func(name string) bool { return strings.HasPrefix(name, "resources-finalizer.argocd.argoproj.io") }) ||
 		app.ownedBy(kindApplicationSet) && !app.owner.enabled("spec", "syncPolicy", "preserveResourcesOnDeletion")
 	prune, deletion := syncOption(app, n, "Prune"), syncOption(app, n, "Delete")
+	var live *unstructured.Unstructured
+	if n.twin != nil {
+		live = n.twin.Unstructured
+	}
+	sync := hazard.SyncOf(app.Unstructured, n.Unstructured, live)
 	t := treatment{
 		prunes:   n.id.kind != kindCRD && prune != "false",
 		cascades: n.id.kind != kindCRD && finalized && deletion != "false" && deletion != "confirm" && !object.Kept(n),
 		keep:     annotated(n, argoSyncOptions, "Prune=false,Delete=false"), force: annotated(n, argoSyncOptions, "Force=true,Replace=true"),
-		recreates:  syncOption(app, n, "Force") == "true" || n.twin != nil && syncOption(nil, n.twin, "Force") == "true",
-		serverSide: syncOption(app, n, "ServerSideApply") == "true" && syncOption(app, n, "Replace") != "true",
+		recreates: sync.RecreatesRefused(n.Unstructured), serverSide: sync.ServerSide,
 	}
 	automated, set := app.value("spec", "syncPolicy", "automated", "enabled").(bool)
 	if prune == "confirm" || !app.enabled("spec", "syncPolicy", "automated", "prune") || set && !automated {

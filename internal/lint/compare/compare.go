@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"runtime"
-	"slices"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -82,7 +81,12 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).dropExisting,
 		(*Comparison).reportGaps,
 		(*Comparison).reportBumps,
+		(*Comparison).reportUpgradeFaults,
 		(*Comparison).reportUpdates,
+		(*Comparison).reportSyncs,
+		(*Comparison).reportUpgradeRecreations,
+		(*Comparison).reportRemediations,
+		(*Comparison).reportTakeovers,
 		(*Comparison).reportDeletions,
 		(*Comparison).reportEmptyVolumes,
 	}
@@ -103,7 +107,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	c.base.isBase, c.base.other, c.head.other = true, c.head, c.base
 	alignClusters(c.base, c.head)
 	markSame(c.base, c.head)
-	parallel(slices.Concat(c.base.releases, c.head.releases), func(r *release) { r.findRandom(ctx) })
+	renderChanged(ctx, c.base, c.head)
 	pair(c.base, c.head)
 	for _, r := range c.head.releases {
 		if !r.same && r.Rendered != nil && r.twin != nil && r.twin.Rendered != nil {

@@ -57,6 +57,9 @@ func (c *Comparison) doubt(n *node, fields []diff.Field) string {
 	if n.entry.Guessed() {
 		return "the root chart is installed with other values"
 	}
+	if n.needsEarlierUpgrade() {
+		return firstUpgrade
+	}
 	if u := c.upgradeOf(n); u != nil {
 		if u.after.GitOps == nil && (u.before.resource.enabled("spec", "suspend") || u.after.resource.enabled("spec", "suspend")) {
 			return "it is replaced while the resource is suspended"

@@ -68,6 +68,9 @@ type node struct {
 	unknown bool
 	// again is the object from a second render, if that differs.
 	again map[string]any
+	// installed is the object as an install renders it, if the node is from an upgrade and differs.
+	installed *unstructured.Unstructured
+	stage     stage
 }
 
 // release is a Helm release of one revision.
@@ -80,6 +83,8 @@ type release struct {
 	signature string
 	// same says that the other revision has it with the same inputs.
 	same bool
+	// upgrade is nil unless Flux upgrades it.
+	upgrade *helmUpgrade
 }
 
 // String returns "Kind namespace/name".

@@ -7,20 +7,23 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
 
-// findRandom renders a changed release a second time, to learn what differs without any change.
+// findRandom renders a changed release as it would be at a later time, to learn what differs without any change.
 func (r *release) findRandom(ctx context.Context) {
-	if r.same || r.Rendered == nil {
+	if r.same || r.Rendered == nil || !r.Rendered.Volatile && r.Check.Moment.Revision == 0 {
 		return
 	}
-	rendered, err := r.Rerender(ctx, r.Chart, r.Effective)
+	later := *r.Release
+	later.Check.Moment = r.Check.Moment.Next()
+	rendered, err := later.Rerender(ctx, r.Chart, r.Effective)
 	if err != nil {
 		return // Everything then counts as a real change.
 	}
 	r.matchRender(r.nodesOf(rendered), func(n, second *node) {
 		if n.id != second.id {
-			n.id.name, n.role = stem(n.id.name)+diff.Random, hook // It is never updated, only replaced.
+			n.id.name, n.role = randomName(n.id.name, second.id.name), hook // It is never updated, only replaced.
 		}
 		if !reflect.DeepEqual(n.Object, second.Object) {
 			n.again = second.Object
@@ -28,15 +31,38 @@ func (r *release) findRandom(ctx context.Context) {
 	}, func(*node) bool { return true })
 }
 
-// matchRender links the objects of the release with those of another render. Those that may have a random name match by its stem.
-func (r *release) matchRender(others []*node, link func(own, other *node), randomName func(own *node) bool) {
+// matchRender links the objects of the release with those of another render. Those that may have a random name match by its stem,
+// or else in their order.
+func (r *release) matchRender(others []*node, link func(own, other *node), mayBeRandom func(own *node) bool) {
+	kind := func(n *node) string { return n.id.kind + "/" + n.annotation(hazard.AnnotationHelmHook) }
 	exact := func(n *node) string { return n.id.kind + "/" + n.id.namespace + "/" + n.id.name }
-	match(r.objects, others, link, exact, func(n *node) string {
-		if slices.Contains(r.objects, n) && !randomName(n) {
-			return ""
+	ifRandom := func(key func(*node) string) func(*node) string {
+		return func(n *node) string {
+			if slices.Contains(r.objects, n) && !mayBeRandom(n) {
+				return ""
+			}
+			return key(n)
 		}
-		return n.id.kind + "/" + stem(n.GetName())
-	})
+	}
+	match(r.objects, others, link, func(n *node) string { return kind(n) + exact(n) }, exact,
+		ifRandom(func(n *node) string { return kind(n) + "/" + stem(n.GetName()) }), ifRandom(kind))
+}
+
+// namedPerRender reports whether the name of an object holds randomness, the time or the revision of its release.
+func (n *node) namedPerRender() bool { return n.GetName() != "" && n.id.name != n.GetName() }
+
+// randomName returns what two names of one object have in common.
+func randomName(first, second string) string {
+	parts, others := strings.Split(first, "-"), strings.Split(second, "-")
+	if len(parts) != len(others) || len(parts) > 1 && stem(first) == stem(second) {
+		return stem(first) + diff.Random
+	}
+	for i, part := range parts {
+		if part != others[i] {
+			parts[i] = diff.Random
+		}
+	}
+	return strings.Join(parts, "-")
 }
 
 // stem returns a name without its last part and without a trailing timestamp.

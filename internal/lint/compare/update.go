@@ -15,24 +15,17 @@ import (
 
 // reportUpdates judges each object that is updated in place.
 func (c *Comparison) reportUpdates(ctx context.Context) {
-	catalogs := map[string]*definition.Catalog{}
-	for _, ch := range c.changes {
-		if len(ch.fields) == 0 || ch.after.role == hook || deletionOf(ch.before) != nil {
-			continue
-		}
+	catalogs, syncs := map[string]*definition.Catalog{}, c.syncs()
+	for _, ch := range c.updates() {
 		n := ch.after
 		t := treat(n.owner, n)
-		if t.frozen {
+		if t.frozen || !n.updatedInPlace(syncs[n.owner] != nil) || deletionOf(ch.before) != nil {
 			continue
 		}
 		if catalogs[n.cluster()] == nil {
 			catalogs[n.cluster()] = c.catalog(n.cluster())
 		}
-		refusals := hazard.Refusals(ctx, ch.before.Unstructured, n.Unstructured, t.serverSide)
-		for _, f := range catalogs[n.cluster()].Transitions(ctx, ch.before.Unstructured, n.Unstructured) {
-			refusals = append(refusals, hazard.Refusal{Field: f.Field, Detail: f.Message, Changed: hazard.Changed(ch.before.Unstructured, n.Unstructured, f.Field)})
-		}
-		for _, r := range refusals {
+		for _, r := range n.refusals(ctx, catalogs[n.cluster()], t) {
 			c.reportRefusal(ctx, ch, t, r)
 		}
 		if i := slices.IndexFunc(ch.fields, func(f diff.Field) bool { return f.Name == "spec.replicas" }); i >= 0 &&
@@ -43,6 +36,108 @@ func (c *Comparison) reportUpdates(ctx context.Context) {
 			}, "the remaining replicas hold the same data")
 		}
 	}
+}
+
+// updates returns the objects that get other content. An upgrade also changes what is random, or differs from the install.
+func (c *Comparison) updates() []*change {
+	var out []*change
+	for _, ch := range c.changes {
+		if len(ch.fields) > 0 && !ch.after.variesInUpgrade() {
+			out = append(out, ch)
+		}
+	}
+	for _, n := range c.head.nodes {
+		if n.variesInUpgrade() && n.compared() {
+			ch := changeOf(n)
+			for _, f := range diff.Fields(n.twin.asInstalled().Object, n.nextRender().Object) {
+				if !diff.Touches(ch.fields, f.Name) {
+					ch.fields = append(ch.fields, f)
+				}
+			}
+			out = append(out, ch)
+		}
+	}
+	return out
+}
+
+func (n *node) variesInUpgrade() bool {
+	return n.twin != nil && n.release != nil && n.release.Check.Moment.Revision > 0 && (n.again != nil || n.twin.installed != nil)
+}
+
+func (n *node) asInstalled() *unstructured.Unstructured { return cmp.Or(n.installed, n.Unstructured) }
+
+// nextRender returns the object at a later time and revision than those of the base.
+func (n *node) nextRender() *unstructured.Unstructured {
+	if n.again == nil {
+		return n.Unstructured
+	}
+	return &unstructured.Unstructured{Object: n.again}
+}
+
+// updatedInPlace is false for an object that is deleted first or gets a new name. A hook that is never deleted is updated when it runs.
+func (n *node) updatedInPlace(synced bool) bool {
+	if n.ownedBy(kindApplication) && hazard.SyncOf(n.owner.Unstructured, n.Unstructured, n.twin.Unstructured).Recreates(n.Unstructured) {
+		return false
+	}
+	if n.role != hook {
+		return true
+	}
+	h, runs := n.hook(), synced || n.release != nil && n.release.upgrade != nil
+	return runs && h.OnUpdate && !h.DeletedBefore && n.twin.hook().Stays() && n.GetName() != "" && !n.namedPerRender()
+}
+
+// refusals returns why the API server refuses the update. The cluster has the object from the install or from an earlier upgrade.
+func (n *node) refusals(ctx context.Context, catalog *definition.Catalog, t treatment) []hazard.Refusal {
+	between := func(before, after *unstructured.Unstructured) []hazard.Refusal {
+		out := hazard.Refusals(ctx, before, after, t.serverSide)
+		for _, f := range catalog.Transitions(ctx, before, after) {
+			out = append(out, hazard.Refusal{Field: f.Field, Detail: f.Message, Changed: hazard.Changed(before, after, f.Field)})
+		}
+		if len(out) == 0 && hazard.Grows(before, after) {
+			if r, refused := hazard.ResizeRefusal(before, after, n.storageClasses()); refused {
+				out = append(out, r)
+			}
+		}
+		return out
+	}
+	if !n.variesInUpgrade() {
+		return between(n.twin.Unstructured, n.Unstructured)
+	}
+	out := between(n.twin.asInstalled(), n.nextRender())
+	for i := range out {
+		out[i].Unless = cmp.Or(out[i].Unless, n.release.unansweredLookup())
+	}
+	for _, r := range between(n.twin.Unstructured, n.nextRender()) {
+		if !slices.ContainsFunc(out, func(known hazard.Refusal) bool { return known.Field == r.Field }) {
+			r.Unless = firstUpgrade
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+func (n *node) storageClasses() []*unstructured.Unstructured {
+	var out []*unstructured.Unstructured
+	for _, class := range n.side.nodes {
+		if class.id.kind == "StorageClass.storage.k8s.io" && class.owner != nil && class.scope() == n.scope() && class.destination() == n.destination() {
+			out = append(out, class.Unstructured)
+		}
+	}
+	return out
+}
+
+// alwaysServerSide reports whether both revisions of an object are certainly applied server-side. Helm may have installed it otherwise.
+func (n *node) alwaysServerSide() bool {
+	certain := func(n *node) bool {
+		if n.ownedBy(kindApplication) {
+			return hazard.SyncOf(n.owner.Unstructured, n.Unstructured, nil).ServerSide
+		}
+		if n.ownedBy(kindHelmRelease) {
+			return n.owner.enabled("spec", "install", "serverSideApply") && n.owner.text("spec", "upgrade", "serverSideApply") != "disabled"
+		}
+		return n.ownedBy(kindKustomization) || n.ownedBy(kindResourceSet)
+	}
+	return certain(n) && certain(n.twin)
 }
 
 func (c *Comparison) catalog(cluster string) *definition.Catalog {
@@ -65,6 +160,12 @@ func (c *Comparison) reportRefusal(ctx context.Context, ch *change, t treatment,
 	} else {
 		r.Unless = "Argo CD never syncs it; ignoreDifferences applies to a sync only with RespectIgnoreDifferences=true"
 	}
+	if r.ServerSideOnly && n.alwaysServerSide() {
+		r.Unless = ""
+	}
+	if n.role == hook && !n.twin.hook().OnInstall {
+		r.Unless = cmp.Or(r.Unless, firstUpgrade)
+	}
 	if t.guessed {
 		r.Unless = cmp.Or(r.Unless, "the tool that applies it creates it again")
 	}
@@ -74,6 +175,7 @@ func (c *Comparison) reportRefusal(ctx context.Context, ch *change, t treatment,
 		Remedy: cmp.Or(r.Remedy, "revert the change, or "+hazard.Procedure(n.Unstructured, r)),
 	}
 	switch {
+	case r.Forbidden:
 	case t.recreates && data == "":
 		return
 	case t.recreates:

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"text/template"
+	"time"
 )
 
 // Options are the settings of one render.
@@ -20,6 +21,8 @@ type Options struct {
 	Lookup func(apiVersion, kind, namespace, name string) map[string]any
 	// Comparable makes random values, the time and checksums constant, so that two outputs differ only where a value is really used.
 	Comparable bool
+	// ClockOffset is added to the result of now.
+	ClockOffset time.Duration
 }
 
 // Output is what the templates wrote and asked for. After a failure it covers those that ran.

@@ -15,6 +15,9 @@ const (
 )
 
 func (r *run) watchVolatile(all template.FuncMap) {
+	if now, ok := all["now"].(func() time.Time); ok && r.options.ClockOffset != 0 {
+		all["now"] = func() time.Time { return now().Add(r.options.ClockOffset) }
+	}
 	for name := range strings.FieldsSeq(randomOfLength + " " + randomStrings + " " + certificates + " randInt now") {
 		all[name] = preceded(all[name], func([]reflect.Value) { r.out.Volatile = true })
 	}

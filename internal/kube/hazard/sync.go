@@ -1,0 +1,99 @@
+package hazard
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Sync is how Argo CD sends one object to the API server.
+type Sync struct {
+	// Force deletes the object if its update is refused, and Replace sends it with a PUT.
+	Force, Replace bool
+	// ServerSide is false with Replace, which wins.
+	ServerSide bool
+	// OnlyChanged says that a sync leaves the object out unless it differs from the live one.
+	OnlyChanged bool
+	// KeepsIgnored says that the fields which the Application ignores are taken from the live object.
+	KeepsIgnored bool
+}
+
+// SyncOf reads the options of an Application, of the object that it applies, and of the live one. The first and last may be nil.
+// Argo CD takes Force only from annotations, and no annotation turns the Application's Replace off.
+func SyncOf(application, target, live *unstructured.Unstructured) Sync {
+	var shared []string
+	if application != nil {
+		shared, _, _ = unstructured.NestedStringSlice(application.Object, "spec", "syncPolicy", "syncOptions")
+	}
+	own := annotationList(target, object.AnnotationSyncOptions)
+	annotated := slices.Concat(own, annotationList(live, object.AnnotationSyncOptions))
+	s := Sync{
+		Force:        slices.Contains(annotated, "Force=true"),
+		Replace:      slices.Contains(annotated, "Replace=true") || slices.Contains(shared, "Replace=true"),
+		OnlyChanged:  slices.Contains(shared, "ApplyOutOfSyncOnly=true"),
+		KeepsIgnored: slices.Contains(shared, "RespectIgnoreDifferences=true") && ignoresKind(application, target.GetKind()),
+	}
+	if !s.Replace && !slices.Contains(own, "ServerSideApply=false") {
+		s.ServerSide = slices.Contains(own, "ServerSideApply=true") || slices.Contains(shared, "ServerSideApply=true")
+	}
+	return s
+}
+
+func ignoresKind(application *unstructured.Unstructured, kind string) bool {
+	return slices.ContainsFunc(values.MapsAt(application.Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
+		return rule["kind"] == kind || rule["kind"] == "*"
+	})
+}
+
+// Recreates reports whether each sync deletes an object before it creates it. Argo CD exempts Namespaces and CRDs.
+func (s Sync) Recreates(u *unstructured.Unstructured) bool {
+	return s.Force && s.Replace && !alwaysUpdated(u)
+}
+
+// RecreatesRefused reports whether Argo CD deletes an object whose update would be refused.
+func (s Sync) RecreatesRefused(u *unstructured.Unstructured) bool {
+	if s.Replace {
+		return s.Recreates(u)
+	}
+	return s.Force && !s.ServerSide
+}
+
+func alwaysUpdated(u *unstructured.Unstructured) bool { return is(u, "Namespace") || is(u, kindCRD) }
+
+// Refusal returns why the PUT of an existing object fails even if its manifest has not changed: it would remove what the cluster added.
+func (s Sync) Refusal(u *unstructured.Unstructured) (Refusal, bool) {
+	if !s.Replace || s.Force || s.KeepsIgnored {
+		return Refusal{}, false
+	}
+	const remedy = "set Replace=true only on the objects that need it"
+	switch {
+	case is(u, kindClaim) && values.StringAt(u.Object, "spec", "volumeName") == "":
+		return Refusal{Field: "spec.volumeName", Detail: "Replace=true would remove it from the bound claim, and it is immutable", Remedy: remedy}, true
+	case is(u, "Job.batch") && values.At(u.Object, "spec", "manualSelector") != true:
+		return Refusal{
+			Field: "spec.selector", Detail: "Replace=true would remove the generated selector, and it is immutable", Unless: expires(u),
+			Remedy: remedy + ", or annotate the Job with " + object.AnnotationSyncOptions + ": Force=true,Replace=true to run it in every sync",
+		}, true
+	case is(u, "Pod"):
+		return Refusal{Field: "spec", Detail: "Replace=true would remove what the cluster has added to it, and it is immutable", Remedy: remedy}, true
+	}
+	return Refusal{}, false
+}
+
+// annotationList returns the comma-separated entries of an annotation. The object may be nil.
+func annotationList(u *unstructured.Unstructured, key string) []string {
+	if u == nil {
+		return nil
+	}
+	var out []string
+	for entry := range strings.SplitSeq(values.StringAt(u.Object, "metadata", "annotations", key), ",") {
+		if entry = strings.TrimSpace(entry); entry != "" {
+			out = append(out, entry)
+		}
+	}
+	return out
+}
