@@ -106,6 +106,9 @@ func (r *Fleet) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	r.slots <- struct{}{}
 	defer func() { <-r.slots }()
 	c := r.clusters[e.Cluster]
+	if r.options.ChartFiles != nil {
+		e.chartFiles = r.options.ChartFiles(e)
+	}
 	req := Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, entry: e}
 	if c.Policies != nil && !e.surveyed {
 		req.Policies = c.Policies(e.Object.GetNamespace())

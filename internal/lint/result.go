@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -55,6 +56,8 @@ type Entry struct {
 
 	snapshot *repo.Snapshot
 	siblings siblings
+	// chartFiles replace the files of the snapshot for its chart, unless they are nil.
+	chartFiles fs.FS
 	// surveyed says that its cluster is not checked, so that its findings are only counted.
 	surveyed bool
 }

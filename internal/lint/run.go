@@ -4,6 +4,7 @@ package lint
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"runtime"
 
 	"golang.org/x/sync/errgroup"
@@ -33,6 +34,9 @@ type Options struct {
 	// CRDs and Cache are handed to the Checks. Both may be nil.
 	CRDs  *KnownCRDs
 	Cache *memo.Cache
+	// ChartFiles returns the files that the HelmRelease of an entry has its chart from, in place of those of the snapshot. It and its
+	// result may be nil.
+	ChartFiles func(*Entry) fs.FS
 	// Progress, if not nil, is called concurrently for each document that is done.
 	Progress func()
 }

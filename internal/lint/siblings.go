@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	gitremote "github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -46,6 +47,14 @@ func (f renderedFacts) Resource(group, kind, namespace, name string) map[string]
 		}
 	}
 	return f.Facts.Resource(group, kind, namespace, name)
+}
+
+func (f renderedFacts) Repository(url, ref string) (gitremote.Tree, error) {
+	tree, err := f.Facts.Repository(url, ref)
+	if err == nil && tree.Key == "" && f.entry != nil && f.entry.chartFiles != nil {
+		tree.Files = f.entry.chartFiles
+	}
+	return tree, err
 }
 
 // inParent restates a finding as one of the release that renders the entry's resource, or the ConfigMap or Secret with the value.

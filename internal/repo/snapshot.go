@@ -53,6 +53,7 @@ type Snapshot struct {
 	Secrets         values.Redactor
 
 	options  Options
+	built    *build.Result
 	clusters map[string]*Cluster
 	// consumed are the files that builds have read.
 	consumed map[string]bool
@@ -74,7 +75,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	if err != nil {
 		return nil, err
 	}
-	r.consumed = built.Consumed
+	r.built, r.consumed = built, built.Consumed
 	sources, err := r.read(paths)
 	if err != nil {
 		return nil, err
