@@ -28,7 +28,7 @@ func Data(u *unstructured.Unstructured) string {
 	case deletesClaims(u, "whenDeleted"):
 		return "its volumes (whenDeleted: Delete)"
 	}
-	return ""
+	return managedBy(u).what
 }
 
 // ScalesVolumesAway reports whether a StatefulSet gets fewer replicas and deletes the claims of those that go.
