@@ -6,6 +6,10 @@ const (
 	UpdateRefused Code = "UpdateRefused"
 	// DataLoss is a change that deletes a PersistentVolumeClaim, CRD or Namespace, or starts a StatefulSet on empty volumes.
 	DataLoss Code = "DataLoss"
+	// DataFormatChanged is a database image whose new version does not start on the files of the old one.
+	DataFormatChanged Code = "DataFormatChanged"
+	// ManifestNotListed is a manifest or an overlay that a change adds and no kustomization file lists.
+	ManifestNotListed Code = "ManifestNotListed"
 	// ValueDropped is a value that affected the output of the previous chart and does nothing in the new one.
 	ValueDropped Code = "ValueDropped"
 	// DefaultChanged is a default that a chart bump changes and that reaches the rendered objects.

@@ -81,6 +81,11 @@ func (o *Owner) Key() string { return o.Namespace + "/" + o.Name }
 // Spec returns the value at a path below spec.
 func (o *Owner) Spec(path ...string) any { return values.At(o.Object.Object["spec"], path...) }
 
+// HasHealthExpression reports whether spec.healthCheckExprs replaces the health check of a kind.
+func (o *Owner) HasHealthExpression(kind string) bool {
+	return slices.ContainsFunc(values.MapsAt(o.Spec(), "healthCheckExprs"), func(expr map[string]any) bool { return expr["kind"] == kind })
+}
+
 // Ancestors yields the parent, then its parent, and so on. The owner may be nil.
 func (o *Owner) Ancestors() iter.Seq[*Owner] {
 	return func(yield func(*Owner) bool) {

@@ -237,9 +237,7 @@ func (g *Owners) link(o *Owner) {
 			}
 		}
 	}
-	expressions := values.MapsAt(o.Object.Object, "spec", "healthCheckExprs")
 	o.Awaits = slices.DeleteFunc(slices.Clone(awaited), func(other *Owner) bool {
-		custom := slices.ContainsFunc(expressions, func(expr map[string]any) bool { return expr["kind"] == other.Object.GetKind() })
-		return other == o || custom || !other.Kind.isFlux()
+		return other == o || !other.Kind.isFlux() || o.HasHealthExpression(other.Object.GetKind())
 	})
 }
