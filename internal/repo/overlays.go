@@ -67,11 +67,7 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 		failed(s.Name, s.File, s.Line, fault)
 	}
 	for _, p := range built.Problems {
-		fault := finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message}
-		if p.Passes {
-			fault.Severity = finding.Warning
-		}
-		failed(p.Name, p.File, p.Line, fault)
+		failed(p.Name, p.File, p.Line, finding.Fault{Code: finding.ManifestInvalid, Message: p.Name + ": " + p.Message})
 	}
 	for i := range built.Resources {
 		one := &built.Resources[i]

@@ -53,6 +53,13 @@ func (d *Document) At(path values.Path) Position {
 	return Position(found)
 }
 
+// OfVariable returns the line on which a document that was built uses a variable.
+func (d *Document) OfVariable(v build.Variable) Position {
+	found := d.Built.PositionOf(v)
+	found.File = d.snapshot.Display(found.File)
+	return Position(found)
+}
+
 // Locate returns where the value of a finding about a document was written, which may be a file or object that it refers to.
 func (r *Snapshot) Locate(d *Document, f finding.Fault) Position {
 	if f.Source.Name != "" {

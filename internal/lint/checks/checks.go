@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/flux"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
@@ -26,6 +27,11 @@ func All() []lint.Check {
 		unstableOutput,
 		ownerConflicts,
 		dependencies,
+		flux.APIVersions,
+		flux.Settings,
+		flux.AppliedObjects,
+		flux.Variables,
+		flux.Sources,
 		projectLimits,
 		policyCoverage,
 	}

@@ -142,19 +142,26 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		r.fail(b, common, k.position("spec", "path"))
 		return
 	}
+	common.Settled = r.settled(cluster, k, b)
+	r.refuseUnbuildable(b, from, k)
 	r.consume(b)
-	r.refuseIgnored(b, from, k)
 	written := make([]shared, len(b.resources))
 	for i, resource := range b.resources {
 		written[i] = r.decrypted(resource.shared)
-		if object, changed := k.withMetadata(written[i].object); changed {
-			written[i] = r.repository.cache.share(object)
-		}
 	}
 	for i, replaced := range r.repository.cache.substitute(variables, written) {
 		out := common
 		out.Object, out.origins = replaced.object, b.resources[i].origins
-		r.report(out, written[i].object, replaced)
+		_, out.Encrypted = b.resources[i].object["sops"]
+		out.Undefined = undefinedIn(written[i].object, replaced.undefined)
+		if replaced.err != nil {
+			at, _ := out.Position(nil)
+			r.problem(Problem{File: at.File, Line: at.Line, Name: out.BuiltBy, Message: replaced.err.Error()})
+		}
+		out.MistypedLabel = mistypedLabel(out.Object)
+		if object, changed := k.withMetadata(out.Object, out.MistypedLabel != ""); changed {
+			out.Object = r.repository.cache.share(object).object
+		}
 		r.add(out)
 	}
 }
@@ -167,29 +174,6 @@ func (r *run) decrypted(resource shared) shared {
 	object := maps.Clone(resource.object)
 	delete(object, "sops")
 	return r.repository.cache.share(object)
-}
-
-// report notes what keeps Flux from replacing the variables of a resource.
-func (r *run) report(resource Resource, written map[string]any, replaced substituted) {
-	if replaced.err != nil {
-		at, _ := resource.Position(nil)
-		r.problem(Problem{File: at.File, Line: at.Line, Name: resource.BuiltBy, Message: replaced.err.Error()})
-	}
-	for _, name := range replaced.undefined {
-		var path values.Path
-		if found := leaves(written, func(s string) bool { return uses(s, name) }); len(found) > 0 {
-			path = found[0]
-		}
-		// A shared patch puts one variable into every release, and each position costs a build.
-		if !r.first(fmt.Sprint("variable ", name, path)) {
-			continue
-		}
-		at := resource.variablePosition(path, name)
-		r.problem(Problem{
-			File: at.File, Line: at.Line, Name: resource.BuiltBy, Passes: true,
-			Message: fmt.Sprintf("variable %q is not set and has no default, which kustomize-controller refuses since 1.9", name),
-		})
-	}
 }
 
 // add keeps a resource, and queues what it applies.

@@ -2,7 +2,6 @@ package build
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -45,13 +44,10 @@ type fluxSpec struct {
 		Name      string `json:"name"`
 		Namespace string `json:"namespace"`
 	} `json:"sourceRef"`
-	TargetNamespace string        `json:"targetNamespace"`
-	Images          []types.Image `json:"images"`
-	CommonMetadata  struct {
-		Annotations map[string]string `json:"annotations"`
-		Labels      map[string]string `json:"labels"`
-	} `json:"commonMetadata"`
-	PostBuild *postBuild `json:"postBuild"`
+	TargetNamespace string         `json:"targetNamespace"`
+	Images          []types.Image  `json:"images"`
+	CommonMetadata  CommonMetadata `json:"commonMetadata"`
+	PostBuild       *postBuild     `json:"postBuild"`
 }
 
 type postBuild struct {
@@ -142,28 +138,4 @@ func mergeImage(images []types.Image, next types.Image) []types.Image {
 		return images
 	}
 	return append(images, next)
-}
-
-// withMetadata returns a copy of an object with the labels and annotations that a Kustomization gives all its resources, if it has any.
-func (k *fluxKustomization) withMetadata(object map[string]any) (map[string]any, bool) {
-	common := k.Spec.CommonMetadata
-	metadata, ok := object["metadata"].(map[string]any)
-	if !ok || len(common.Labels)+len(common.Annotations) == 0 {
-		return nil, false
-	}
-	object, metadata = maps.Clone(object), maps.Clone(metadata)
-	object["metadata"] = metadata
-	for field, pairs := range map[string]map[string]string{"labels": common.Labels, "annotations": common.Annotations} {
-		if len(pairs) == 0 {
-			continue
-		}
-		merged := map[string]any{}
-		written, _ := metadata[field].(map[string]any)
-		maps.Copy(merged, written)
-		for key, value := range pairs {
-			merged[key] = value
-		}
-		metadata[field] = merged
-	}
-	return object, true
 }

@@ -54,6 +54,8 @@ type folder struct {
 	entries []string
 	// patchFiles are the reads that hold patches, and ignored the files below a generated folder that Flux leaves out.
 	patchFiles, ignored []string
+	// chartFiles are the Chart.yaml files below a generated folder that Flux does not leave out.
+	chartFiles []string
 	// writtenPatches are its patches in order.
 	writtenPatches []writtenPatch
 	// reordered says that it has patches in the deprecated fields, which Kustomize applies at other steps than the copy does.

@@ -3,6 +3,7 @@ package build
 import (
 	"fmt"
 	"io/fs"
+	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -33,8 +34,14 @@ func (p *planner) generate(f *folder, ignore string) error {
 				w.base(name)
 				return fs.SkipDir
 			}
-			if entry.Name() == ".git" || IsChart(p.repository.files, name) {
-				return fs.SkipDir // Flux applies nothing of a folder with a chart in it.
+			if entry.Name() == ".git" {
+				return fs.SkipDir
+			}
+			if IsChart(p.repository.files, name) {
+				if file := path.Join(name, "Chart.yaml"); !p.leavesOut(file, ignore) && !remote.ExcludedByDefault(file) {
+					f.chartFiles = append(f.chartFiles, file)
+				}
+				return fs.SkipDir
 			}
 		case !isYAML(name) || remote.ExcludedByDefault(name):
 		case p.leavesOut(name, ignore):
@@ -53,12 +60,18 @@ func (p *planner) generate(f *folder, ignore string) error {
 
 // leavesOut reports whether .sourceignore or spec.ignore keeps a file out of its source.
 func (p *planner) leavesOut(name, ignore string) bool {
+	patterns, inner := p.ignoreOf(name, ignore)
+	return patterns.Excludes(inner)
+}
+
+// ignoreOf returns the patterns of the source that holds a file, and the name of the file in that source.
+func (p *planner) ignoreOf(name, ignore string) (*remote.Ignore, string) {
 	tree, inner := p.repository.files.split(name)
 	key := [2]string{mountOf(name), ignore}
 	if p.ignores[key] == nil {
 		p.ignores[key] = remote.NewIgnore(tree.Files, ignore)
 	}
-	return p.ignores[key].Excludes(inner)
+	return p.ignores[key], inner
 }
 
 // isIgnored reports whether a start is meant for Flux, which never sees it.
@@ -68,18 +81,4 @@ func (r *run) isIgnored(s *start) bool {
 	}
 	f := r.folder(s.dir)
 	return r.ignored[f.file] || slices.ContainsFunc(f.reads, func(name string) bool { return r.ignored[name] }) && r.leavesOut(f.file, "")
-}
-
-// refuseIgnored reports the first file that a build needs and its Git source leaves out.
-func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
-	if k.Spec.SourceRef.Kind != "GitRepository" || k.unpatched {
-		return
-	}
-	for _, name := range b.inputs {
-		if name != b.folders[0].file && mountOf(name) == mountOf(from.dir) && fs.ValidPath(name) && r.leavesOut(name, from.ignore) {
-			reason := fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
-			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true, inputs: []string{name}})
-			return
-		}
-	}
 }

@@ -84,8 +84,6 @@ type Problem struct {
 	Name string
 	// Message is one sentence without a final stop.
 	Message string
-	// Passes says that older releases of Flux go on.
-	Passes bool
 }
 
 // Resource is an object as it would be applied.
@@ -101,6 +99,14 @@ type Resource struct {
 	AppliedBy *Resource
 	// Substituted says that Flux replaces the variables of its build.
 	Substituted bool
+	// Settled says that the repository shows how its Flux Kustomization reaches the cluster, so that no unknown patch changes that.
+	Settled bool
+	// Encrypted says that Flux gets it with the metadata of SOPS, which Object does not have.
+	Encrypted bool
+	// Undefined are the variables that it uses without a default, and that no source of its Flux Kustomization has.
+	Undefined []Variable
+	// MistypedLabel is the key of a label that is not a string. Flux then drops all the labels that the resource has itself.
+	MistypedLabel string
 	// Inputs are the files that its build read. The resources of a build share the slice.
 	Inputs []string
 

@@ -153,8 +153,7 @@ func (w *rewriter) manifest(name string, field ...string) {
 	}
 	if w.root == nil && !source.hasOnlyResources() {
 		w.folder.skipped = append(w.folder.skipped, Skipped{
-			File: name, Line: 1, Name: name, Reason: "not a Kubernetes resource", Cause: "other YAML in a Flux folder",
-			Remedy: "exclude it from the source with a .sourceignore file",
+			File: name, Line: 1, Name: name, Reason: "not a Kubernetes resource", Cause: causeStrayFile, Remedy: remedyIgnore,
 		})
 		return
 	}

@@ -12,7 +12,11 @@ import (
 )
 
 // location is the folder that a Flux Kustomization applies, with spec.ignore of its source.
-type location struct{ dir, ignore string }
+type location struct {
+	dir, ignore string
+	// known says that the source is a GitRepository in the files, so that it has no other patterns.
+	known bool
+}
 
 // obstacle says why something is not built. It is certain if the controller fails as well.
 type obstacle struct {
@@ -39,7 +43,7 @@ func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obs
 	}
 	dir, ok := r.locate(ref.Kind, k, wanted)
 	if found && ok && (dir != "." || ref.Name == remote.Bootstrap) {
-		return location{dir, values.StringAt(source, "spec", "ignore")}, nil
+		return location{dir: dir, ignore: values.StringAt(source, "spec", "ignore")}, nil
 	}
 	reason := fmt.Sprintf("folder %q of %s %s/%s is not in this repository", path.Clean(k.Spec.Path), ref.Kind, ref.Namespace, ref.Name)
 	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
@@ -73,7 +77,7 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
 		return location{}, &obstacle{fmt.Sprintf("folder %q not found", tree.Label(wanted)), remote.CauseNotCheckedOut, remote.RemedyCheckOut, tree.Lacks(wanted), nil}
 	}
-	return location{dir, git.Ignore}, nil
+	return location{dir: dir, ignore: git.Ignore, known: true}, nil
 }
 
 // locate finds the folder of a path. An OCI artifact often holds one folder of the repository, so its paths start there: in

@@ -55,7 +55,7 @@ data: {OPEN: c2VzYW1l}
 			if got := values.At(web.Object, "spec", "values", "known"); got != int64(1) {
 				t.Errorf("the value beside it became %v", got)
 			}
-			if len(result.Problems) != c.problems {
+			if len(result.Problems)+len(web.Undefined) != c.problems {
 				t.Errorf("problems %v", result.Problems)
 			}
 		})
@@ -68,12 +68,12 @@ func TestAnUndefinedVariableIsReportedAtItsLine(t *testing.T) {
 		"clusters/a/apps.yaml": apps + "  postBuild: {substitute: {A: a}}\n",
 		"apps/release.yaml":    release + "    a: ${A}\n    b: ${AB}\n",
 	}, "clusters")
-	want := []Problem{{
-		File: "apps/release.yaml", Line: 8, Name: "Kustomization flux-system/apps", Passes: true,
-		Message: `variable "AB" is not set and has no default, which kustomize-controller refuses since 1.9`,
-	}}
-	if diff := cmp.Diff(want, result.Problems); diff != "" {
-		t.Errorf("-want +got:\n%s", diff)
+	web := named(t, result, "HelmRelease", "web")
+	if diff := cmp.Diff([]Variable{{"AB", values.Path{"spec", "values", "b"}}}, web.Undefined); diff != "" {
+		t.Fatalf("-want +got:\n%s", diff)
+	}
+	if at := web.PositionOf(web.Undefined[0]); at.File != "apps/release.yaml" || at.Line != 8 {
+		t.Errorf("it stands at %v", at)
 	}
 }
 

@@ -9,9 +9,10 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// defaultIgnores are the YAML files that source-controller leaves out of a source without patterns of its own.
+// defaultIgnores are the files that source-controller leaves out of a source without patterns of its own.
 const defaultIgnores = ".github/\n.circleci/\n.travis.yml\n.gitlab-ci.yml\nappveyor.yml\n.drone.yml\ncloudbuild.yaml\n" +
-	"codeship-services.yml\ncodeship-steps.yml\n.goreleaser.yml\n.sops.yaml\n.flux.yaml"
+	"codeship-services.yml\ncodeship-steps.yml\n.goreleaser.yml\n.sops.yaml\n.flux.yaml\n" +
+	"*.jpg\n*.jpeg\n*.gif\n*.png\n*.wmv\n*.flv\n*.tar.gz\n*.zip"
 
 // Ignore tells which files Flux leaves out of a source. It is not safe for concurrent use.
 type Ignore struct {
@@ -32,8 +33,20 @@ func (i *Ignore) Excludes(file string) bool {
 	return excludes(slices.Concat(i.patterns(path.Dir(file)), i.spec), file)
 }
 
-// ExcludedByDefault reports whether a file is one of the CI and tool files that Flux does not apply.
+// ExcludedByDefault reports whether a file is one of the CI files, tool files, images and archives that Flux leaves out by default.
 func ExcludedByDefault(file string) bool { return excludes(parsePatterns(".", defaultIgnores), file) }
+
+// UsesDefaults reports whether the source has no pattern at all. A single one, in any directory, replaces Flux's defaults.
+func (i *Ignore) UsesDefaults() bool {
+	found := len(i.spec) > 0
+	_ = fs.WalkDir(i.files, ".", func(name string, entry fs.DirEntry, err error) error {
+		if found = found || err != nil || entry.Name() == ".sourceignore" && len(i.patterns(path.Dir(name))) > 0; found {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return !found
+}
 
 func excludes(patterns []pattern, file string) bool {
 	for _, p := range slices.Backward(patterns) {
