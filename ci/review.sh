@@ -10,6 +10,10 @@ unset PORTCULLIS_TOKEN
 if [[ $platform == github ]]; then
   target=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF} reports=$RUNNER_TEMP max_bytes=65536
   request=${PORTCULLIS_PULL_REQUEST:-}
+  # A merge queue runs on gh-readonly-queue/TARGET/pr-NUMBER-COMMIT. The target gets the whole group at once, so all of it is the change.
+  if [[ -z $target && ${GITHUB_REF_NAME:-} =~ ^gh-readonly-queue/(.+)/[^/]+$ ]]; then
+    target=origin/${BASH_REMATCH[1]}
+  fi
 else
   # A merged results pipeline has the tip of the target branch in HEAD, and only it sets the first variable.
   target=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:-}} reports=. max_bytes=1000000

@@ -19,6 +19,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
 )
 
 // version is what a release was built as: go build -ldflags "-X main.version=1.2.3". The linker writes into variables
@@ -45,7 +46,7 @@ func environment() cli.Env {
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
-		MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
+		Branches: gitfs.Branches, MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
 	}
 }
 

@@ -40,8 +40,12 @@ func (c *command) diff(ctx context.Context, paths []string, exitCode bool) (int,
 		return 0, err
 	}
 	result, found, err := c.work.Review(ctx, paths)
+	if err != nil {
+		return 0, err
+	}
+	options, err := c.reportOptions(ctx, paths)
 	if err == nil {
-		err = c.writeReports(result, found)
+		err = c.writeReports(result, found, options)
 	}
 	if err != nil {
 		return 0, err

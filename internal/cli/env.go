@@ -39,6 +39,8 @@ type Env struct {
 	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
+	// Branches returns the current and the default branch of the checkout at dir; nil without Git.
+	Branches func(ctx context.Context, dir string) []string
 	// Cache opens the store of results. It may be nil, or return nil.
 	Cache func() memo.Store
 	// CreateFile writes a file that does not exist yet.
@@ -70,6 +72,9 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 	}
 	if c.Clones != nil {
 		s.Git = c.Clones(ctx, c.Pull, c.plainHTTP)
+	}
+	if c.Branches != nil {
+		s.Branches = func(dir string) []string { return c.Branches(ctx, dir) }
 	}
 	if useCache && c.Cache != nil {
 		s.Store = c.Cache()

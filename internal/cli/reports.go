@@ -70,14 +70,24 @@ func (c *command) findings(ctx context.Context, paths []string) (*lint.Result, *
 	return c.work.Review(ctx, paths)
 }
 
-func (c *command) writeReports(result *lint.Result, change *compare.Diff) error {
+// reportOptions checks the paths once more without the base if a format must list the old findings too.
+func (c *command) reportOptions(ctx context.Context, paths []string) (options report.Options, err error) {
+	options = report.Options{FailOnWarning: c.failOnWarning, Version: c.Build.Version}
+	needs := func(r reportFile) bool { return report.NeedsOldFindings(r.format) }
+	if c.Base != "" && (report.NeedsOldFindings(c.output) || slices.ContainsFunc(c.reports, needs)) {
+		options.WithoutBase, err = c.work.WithoutBase(ctx, paths)
+	}
+	return options, err
+}
+
+func (c *command) writeReports(result *lint.Result, change *compare.Diff, options report.Options) error {
 	for _, r := range c.reports {
 		var text bytes.Buffer
 		var err error
 		if r.isDiff() {
 			err = diffreport.Write(&text, strings.TrimPrefix(r.format, diffPrefix), change, diffreport.Options{MaxBytes: c.maxBytes})
 		} else {
-			_, err = report.Write(&text, r.format, result, report.Options{FailOnWarning: c.failOnWarning, Version: c.Build.Version})
+			_, err = report.Write(&text, r.format, result, options)
 		}
 		if err == nil {
 			err = c.CreateFile(r.name, text.Bytes())

@@ -51,15 +51,19 @@ func (c *command) printFindings(ctx context.Context, paths []string, out io.Writ
 		c.Stderr, c.work.Progress = progress, progress.Step
 	}
 	result, change, err := c.findings(ctx, paths)
+	var options report.Options
+	if err == nil {
+		options, err = c.reportOptions(ctx, paths)
+	}
 	printf(progress, "")
 	if err != nil {
 		return 0, err
 	}
-	summary, err := report.Write(out, c.output, result, report.Options{
-		FailOnWarning: c.failOnWarning, Terminal: c.StdoutTerminal, Colour: c.colour(), Version: c.Build.Version,
-	})
+	printed := options
+	printed.Terminal, printed.Colour = c.StdoutTerminal, c.colour()
+	summary, err := report.Write(out, c.output, result, printed)
 	if err == nil {
-		err = c.writeReports(result, change)
+		err = c.writeReports(result, change, options)
 	}
 	return c.exitCode(summary), err
 }

@@ -17,12 +17,17 @@ type Options struct {
 	Terminal, Colour bool
 	// Version is that of the program.
 	Version string
+	// WithoutBase is the result of the same run without a base revision, for the formats for which NeedsOldFindings holds.
+	WithoutBase *lint.Result
 }
 
 // Formats returns the formats of Write.
 func Formats() []string {
 	return []string{"text", "json", "sarif", "junit", "codequality", "github", "status"}
 }
+
+// NeedsOldFindings reports whether the reader of a format compares reports itself, and takes what is left out for resolved.
+func NeedsOldFindings(format string) bool { return format == "codequality" }
 
 // Write prints a result in one of the Formats, and returns its summary.
 func Write(w io.Writer, format string, found *lint.Result, options Options) (Summary, error) {
@@ -34,7 +39,30 @@ func Write(w io.Writer, format string, found *lint.Result, options Options) (Sum
 		return Summary{}, fmt.Errorf("unknown output format %q", format)
 	}
 	r := &report{options, found.Entries, Lines(found.Entries...), Summarize(found, options)}
+	if options.WithoutBase != nil && NeedsOldFindings(format) {
+		r.results = withOld(r.results, Lines(options.WithoutBase.Entries...))
+	}
 	return r.summary, write(r, w)
+}
+
+// withOld returns all findings of a revision, followed by those that only the comparison with its base has.
+func withOld(ofChange, all []Line) []Line {
+	type key struct {
+		file         string
+		line, column int
+		code         finding.Code
+		field        string
+	}
+	known := map[key]bool{}
+	for _, l := range all {
+		known[key{l.File, l.Line, l.Column, l.Code, l.Field}] = true
+	}
+	for _, l := range ofChange {
+		if !known[key{l.File, l.Line, l.Column, l.Code, l.Field}] {
+			all = append(all, l)
+		}
+	}
+	return all
 }
 
 type report struct {

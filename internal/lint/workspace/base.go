@@ -15,12 +15,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // Revision holds the files of a Git commit. Close reports whether any could not be read.
 type Revision interface {
 	fs.FS
 	io.Closer
+	// Branch is the one that it was named by, empty for a tag or a commit.
+	Branch() string
+	// Gaps returns what cannot be compared with the work tree, as far as it was read.
+	Gaps() []remote.Gap
 }
 
 // lintChange returns the findings that are new since --base.
@@ -42,6 +47,13 @@ func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Re
 	return result, found, err
 }
 
+// WithoutBase returns the findings of the paths, old and new. Nothing is logged, since the comparison did that.
+func (w *Workspace) WithoutBase(ctx context.Context, paths []string) (*lint.Result, error) {
+	whole := *w
+	whole.Base, whole.Logf = "", func(string, ...any) {}
+	return whole.Validate(ctx, paths)
+}
+
 // withComparison compares the paths with --base. The base can be read until the function returns.
 func (w *Workspace) withComparison(ctx context.Context, paths []string, use func(*compare.Comparison) error) (err error) {
 	if w.NoRender || slices.Contains(paths, "-") {
@@ -52,7 +64,9 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
-	if revision, ok := files.(Revision); ok {
+	revision, inGit := files.(Revision)
+	if inGit {
+		w.baseBranch = revision.Branch()
 		defer func() { err = errors.Join(err, revision.Close()) }()
 	}
 	if paths, err = w.withUsers(paths); err != nil { // Only what changed is checked, so no focus is needed.
@@ -73,6 +87,9 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	comparison, err := compare.Run(ctx, base, head)
 	if err != nil {
 		return err
+	}
+	if inGit {
+		w.reportGaps(comparison.Result, head.Snapshot, revision.Gaps())
 	}
 	w.applyConfig(comparison.Result, head.Snapshot, false)
 	return use(comparison)

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -70,23 +72,42 @@ func (w *Workspace) openRoot(dir string) fs.FS {
 
 // repositories returns what finds the files behind a Git URL.
 func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
-	out := &remote.Resolver{Own: remote.Describe(location.Root, nil, w.DirFS), Git: w.Git}
+	out := &remote.Resolver{Own: w.describe(location.Root, nil), Git: w.Git}
 	// A pipeline checks out a commit, and names the branch that it is on or is merged into.
 	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_REF_NAME", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "CI_COMMIT_BRANCH", "CI_DEFAULT_BRANCH", "PORTCULLIS_BRANCH"} {
 		if branch, set := w.Lookup(name); set {
-			out.Own.Branches = append(out.Own.Branches, branch)
+			out.Own.Branches = append(out.Own.Branches, queuedFor(branch))
 		}
+	}
+	if w.baseBranch != "" {
+		out.Own.Branches = append(out.Own.Branches, w.baseBranch)
 	}
 	for _, url := range slices.Sorted(maps.Keys(w.checkouts)) {
 		if dir := filepath.Clean(w.checkouts[url]); dir == location.Root {
 			out.Own.URLs = append(out.Own.URLs, url)
 		} else {
-			other := remote.Describe(dir, w.openRoot(dir), w.DirFS)
+			other := w.describe(dir, w.openRoot(dir))
 			other.URLs = []string{url}
 			out.Others = append(out.Others, other)
 		}
 	}
 	return out
+}
+
+func (w *Workspace) describe(dir string, files fs.FS) remote.Checkout {
+	checkout := remote.Describe(dir, files, w.DirFS)
+	if checkout.Reftable && w.Branches != nil {
+		checkout.Branches = w.Branches(dir)
+	}
+	return checkout
+}
+
+// queuedFor returns the target of a temporary branch of GitHub's merge queue, and any other branch as it is.
+func queuedFor(branch string) string {
+	if queued, found := strings.CutPrefix(branch, "gh-readonly-queue/"); found {
+		return path.Dir(queued)
+	}
+	return branch
 }
 
 func unreadable(d *repo.Document) error {

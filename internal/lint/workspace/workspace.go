@@ -32,6 +32,8 @@ type System struct {
 	Git    remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
+	// Branches asks Git for the current and the default branch of the checkout at dir. It may be nil.
+	Branches func(dir string) []string
 	// Store keeps results for later runs. It may be nil.
 	Store memo.Store
 	Logf  func(format string, args ...any)
@@ -61,6 +63,8 @@ type Workspace struct {
 	config    *config.Config
 	// rootDir replaces the root of the repository when the base is a directory.
 	rootDir string
+	// baseBranch is the branch that Options.Base names. The change is merged into it, so the work tree stands for it.
+	baseBranch string
 	// checkouts maps Git URLs to absolute directories. The checked repository itself stands for a fork or a mirror.
 	checkouts map[string]string
 	// loaded are the names in the repository that are read, and focus those whose users are checked; nil for all.

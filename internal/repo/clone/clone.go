@@ -17,8 +17,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/Masterminds/semver/v3"
-
 	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -54,7 +52,7 @@ func (c *Cache) Revision(dir, ref string) (fs.FS, error) {
 	if err != nil {
 		return nil, err
 	}
-	if tag := newest(tags, ref); tag != "" {
+	if tag := remote.NewestTag(tags, ref); tag != "" {
 		return c.open(dir, "refs/tags/"+tag)
 	}
 	return nil, remote.ErrNotCloned
@@ -144,24 +142,6 @@ func (c *Cache) open(dir, revision string) (fs.FS, error) {
 	}
 	context.AfterFunc(c.ctx, func() { _ = files.Close() })
 	return files, nil
-}
-
-// newest returns the highest tag within a version range, empty if there is none.
-func newest(tags []string, constraint string) string {
-	wanted, err := semver.NewConstraint(constraint)
-	if err != nil {
-		return ""
-	}
-	var best *semver.Version
-	for _, tag := range tags {
-		if v, err := semver.NewVersion(tag); err == nil && wanted.Check(v) && (best == nil || v.GreaterThan(best)) {
-			best = v
-		}
-	}
-	if best == nil {
-		return ""
-	}
-	return best.Original()
 }
 
 func digest(text string) string {

@@ -40,7 +40,7 @@ func (c *Cache) resolve(url, ref string) (string, error) {
 			tags = append(tags, tag)
 		}
 	}
-	id := cmp.Or(ids[cmp.Or(ref, "HEAD")], ids["refs/tags/"+ref], ids[remote.BranchPrefix+ref], ids["refs/"+ref], ids["refs/tags/"+newest(tags, ref)], ref)
+	id := cmp.Or(ids[cmp.Or(ref, "HEAD")], ids["refs/tags/"+ref], ids[remote.BranchPrefix+ref], ids["refs/"+ref], ids["refs/tags/"+remote.NewestTag(tags, ref)], ref)
 	if !remote.IsCommit(id) {
 		return "", remote.ErrNoRevision
 	}

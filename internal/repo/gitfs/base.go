@@ -11,7 +11,8 @@ import (
 )
 
 // OpenBase reads the merge base of a revision and HEAD as it would look in the checkout at dir, whose files are work. Line endings that Git
-// converted and untracked chart archives are taken from the checkout, because they are not part of the change.
+// converted and untracked chart archives are taken from the checkout, and what a sparse checkout leaves out is left out, because they are not
+// part of the change.
 func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error) {
 	commit, err := MergeBase(ctx, dir, revision)
 	if err != nil {
@@ -21,9 +22,16 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	if err != nil {
 		return nil, err
 	}
+	staged, err := readIndex(ctx, dir, work)
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	f.branch = branchOf(ctx, dir, revision)
+	f.omit(staged.omitted)
+	f.findSubmoduleGaps(ctx, dir, staged.submodules)
 	for name, n := range f.nodes {
 		if n.mode.IsRegular() {
-			n.read = withLineEndings(n.read, work, name)
+			n.read = withLineEndings(f.withLFS(ctx, n.read, dir, work, name), work, name)
 		}
 	}
 	untracked, err := output(ctx, dir, "ls-files", "-z", "--others", "--", "*.tgz")
@@ -37,6 +45,9 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	}
 	return f, nil
 }
+
+// Branch returns the branch that the revision given to OpenBase names, without its remote. It is empty for a tag or a commit.
+func (f *FS) Branch() string { return f.branch }
 
 func withLineEndings(read func() ([]byte, error), work fs.FS, name string) func() ([]byte, error) {
 	return func() ([]byte, error) {

@@ -114,6 +114,7 @@ type node struct {
 	name     string
 	mode     fs.FileMode
 	size     int64
+	object   string
 	read     func() ([]byte, error)
 	children []fs.DirEntry
 }

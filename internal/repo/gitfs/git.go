@@ -34,6 +34,24 @@ func Tags(ctx context.Context, dir string) ([]string, error) {
 	return strings.Fields(names), err
 }
 
+// Branches returns the current branch of the checkout at dir and the default branch of its origin, as far as it has them.
+func Branches(ctx context.Context, dir string) []string {
+	return slices.DeleteFunc([]string{branchOf(ctx, dir, "HEAD"), branchOf(ctx, dir, "origin/HEAD")}, func(name string) bool { return name == "" })
+}
+
+// branchOf returns the branch that a revision names, without its remote. It is empty for anything else.
+func branchOf(ctx context.Context, dir, revision string) string {
+	ref, _ := output(ctx, dir, "rev-parse", "--verify", "--quiet", "--symbolic-full-name", "--end-of-options", revision)
+	if remoteBranch, found := strings.CutPrefix(ref, "refs/remotes/"); found {
+		_, branch, _ := strings.Cut(remoteBranch, "/")
+		return branch
+	}
+	if branch, found := strings.CutPrefix(ref, "refs/heads/"); found {
+		return branch
+	}
+	return ""
+}
+
 // MergeBase returns the commit at which HEAD branched off from a revision. Its errors say how to get the missing history.
 func MergeBase(ctx context.Context, dir, revision string) (string, error) {
 	commit, err := Resolve(ctx, dir, revision)

@@ -10,6 +10,9 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // FS holds the files of one commit. Symbolic links are followed while they stay inside it. It is safe for concurrent use.
@@ -19,6 +22,13 @@ type FS struct {
 
 	nodes   map[string]*node
 	readers []*blobs
+	// submodules has the commit of each submodule.
+	submodules map[string]string
+
+	// The others are set by OpenBase. Pointers has the names of the files in Git LFS that were read and are not available.
+	branch   string
+	gaps     []remote.Gap
+	pointers sync.Map
 }
 
 // Open reads a revision of the repository at dir, which may be bare. A submodule has its files if its checkout has the recorded commit,
@@ -28,7 +38,7 @@ func Open(ctx context.Context, dir, revision string) (*FS, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &FS{Commit: commit, nodes: map[string]*node{".": {name: ".", mode: fs.ModeDir}}}
+	f := &FS{Commit: commit, nodes: map[string]*node{".": {name: ".", mode: fs.ModeDir}}, submodules: map[string]string{}}
 	if err := f.addCommit(ctx, dir, commit, "."); err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
@@ -72,7 +82,7 @@ func (f *FS) addCommit(ctx context.Context, dir, commit, prefix string) error {
 }
 
 func (b *blobs) node(mode, id, size string) *node {
-	n := &node{}
+	n := &node{object: id}
 	if mode == "120000" {
 		n.mode = fs.ModeSymlink
 	}
@@ -86,6 +96,7 @@ func (b *blobs) node(mode, id, size string) *node {
 
 func (f *FS) addSubmodule(ctx context.Context, dir, commit, prefix string) error {
 	f.add(prefix, &node{mode: fs.ModeDir})
+	f.submodules[prefix] = commit
 	if !hasCommit(ctx, dir, commit) {
 		return nil
 	}

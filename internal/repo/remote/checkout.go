@@ -21,6 +21,8 @@ type Checkout struct {
 	Branches []string
 	// Sparse says that Git leaves some files out.
 	Sparse bool
+	// Reftable says that Git keeps the refs in a binary format, so that Describe found no Branches.
+	Reftable bool
 }
 
 // Describe reads the remotes and branches of the checkout at dir, which may be a linked work tree or a submodule.
@@ -38,6 +40,11 @@ func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
 	head := readText(own, "HEAD")
 	if head != "" {
 		out.Dir = dir
+	}
+	if head == "ref: "+BranchPrefix+".invalid" {
+		// These lists change with every ref. Reading them keeps a stored result from being used on another branch.
+		out.Reftable = readText(own, "reftable/tables.list")+readText(common, "reftable/tables.list") != ""
+		return out
 	}
 	if branch, found := strings.CutPrefix(head, "ref: "+BranchPrefix); found {
 		out.Branches = append(out.Branches, branch)

@@ -48,7 +48,6 @@ func table() []room {
 		{path: "internal/kube/object", floor: 0, nature: pure},
 		{path: "internal/lint/diskcache", floor: 0, nature: effect},
 		{path: "internal/memo", floor: 0, nature: pure},
-		{path: "internal/repo/gitfs", floor: 0, nature: effect},
 		{path: "internal/repo/remote", floor: 0, nature: pure},
 		{path: "internal/runtime/certs", floor: 0, nature: effect},
 		{path: "internal/runtime/egress", floor: 0, nature: effect},
@@ -70,7 +69,7 @@ func table() []room {
 		{path: "internal/kube/readiness", floor: 1, nature: pure},
 		{path: "internal/kube/references", floor: 1, nature: pure},
 		{path: "internal/render/templates", floor: 1, nature: pure},
-		{path: "internal/repo/clone", floor: 1, nature: mixed},
+		{path: "internal/repo/gitfs", floor: 1, nature: effect},
 		{path: "internal/repo/resourceset", floor: 1, nature: pure},
 		{path: "internal/runtime/boundary", floor: 1, nature: pure},
 		{path: "internal/runtime/condition", floor: 1, nature: pure},
@@ -91,6 +90,7 @@ func table() []room {
 		// The scheme knows the built-in kinds, and makes no client.
 		{path: "internal/render", floor: 2, nature: pure, also: []string{"k8s.io/client-go/kubernetes/scheme"}},
 		{path: "internal/repo/argosource", floor: 2, nature: pure},
+		{path: "internal/repo/clone", floor: 2, nature: mixed},
 		{path: "internal/runtime/apply", floor: 2, nature: effect},
 		{path: "internal/runtime/statemetrics", floor: 2, nature: effect},
 		{path: "webhooks", floor: 2, nature: door, also: []string{

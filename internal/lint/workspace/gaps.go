@@ -1,0 +1,40 @@
+package workspace
+
+import (
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+)
+
+// reportGaps names the parts of a change that the clone has no files for.
+func (w *Workspace) reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []remote.Gap) {
+	excluded := w.config.Excluded()
+	for _, gap := range gaps {
+		if excluded(gap.Path) {
+			continue
+		}
+		if gap.InWorkTree {
+			doubtLosses(result, gap.Path)
+		}
+		problem := repo.Located{Position: repo.Position{File: snapshot.Display(gap.File), Line: 1, Column: 1}, Fault: finding.Fault{
+			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: remote.CauseNotCloned,
+			Message: gap.Path + " is not compared: " + gap.Reason, Remedy: gap.Remedy,
+		}}
+		e := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)
+		e.AddAt(problem)
+		result.Entries = append(result.Entries, e)
+	}
+}
+
+// doubtLosses turns losses into warnings, because what seems removed may have moved to a file that cannot be read.
+func doubtLosses(result *lint.Result, unread string) {
+	for _, e := range result.Entries {
+		for i, f := range e.Findings {
+			if f.Code == finding.DataLoss && f.Severity == finding.Error {
+				e.Findings[i].Severity = finding.Warning
+				e.Findings[i].Message += ", unless it moved to " + unread
+			}
+		}
+	}
+}
