@@ -70,8 +70,12 @@ func TestGitAsPipelinesHaveIt(t *testing.T) {
 		"removed file in LFS":           {"in_lfs; downloaded; rm shop/data.yaml", base, lost},
 		"file in LFS not downloaded":    {"in_lfs; rm shop/data.yaml", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
 		"pointer in the work tree":      {"in_lfs; downloaded; git checkout -q .", base, `data.yaml is not compared.*git lfs(?s:.*)exit 2`},
-		"sparse checkout":               {elsewise + "git sparse-checkout set other", base, passed},
-		"loss in a sparse checkout":     {elsewise + "git sparse-checkout set shop; rm shop/data.yaml", base, lost},
+		"chart archive as a pointer": {
+			"in_lfs; mkdir shop/charts; git show main:shop/data.yaml >shop/charts/db-1.0.0.tgz; printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml",
+			"portcullis validate .", `warning: .*pointer of Git LFS.*git lfs pull(?s:.*)exit 2`,
+		},
+		"sparse checkout":           {elsewise + "git sparse-checkout set other", base, passed},
+		"loss in a sparse checkout": {elsewise + "git sparse-checkout set shop; rm shop/data.yaml", base, lost},
 		"move out of a sparse checkout": {
 			elsewise + "mv shop/data.yaml other; commit; git sparse-checkout set shop", base,
 			`(?s)other/data.yaml is not compared.*warning: .*unless it moved to other/data.yaml.*exit 2`,

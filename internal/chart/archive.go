@@ -73,6 +73,9 @@ const byteOrderMark = "\xEF\xBB\xBF"
 // readArchive reads a packed chart, in name order. Archives of subcharts inside it are read as well, against the same
 // budget, but kept as they are.
 func readArchive(packed []byte, b *budget) ([]File, error) {
+	if bytes.HasPrefix(packed, []byte("version https://git-lfs.github.com/")) {
+		return nil, problem(ErrLFSPointer, "it is a pointer of Git LFS")
+	}
 	unzipped, err := gzip.NewReader(bytes.NewReader(packed))
 	if err != nil {
 		return nil, problem(ErrUnreadable, "it is not a gzip archive")

@@ -16,6 +16,8 @@ var (
 	ErrNoFile = errors.New("not a regular file")
 	// ErrUnreadable is content that is damaged or no chart at all.
 	ErrUnreadable = errors.New("unreadable")
+	// ErrLFSPointer is an archive that Git LFS has not downloaded.
+	ErrLFSPointer = fmt.Errorf("%w", ErrUnreadable)
 	// ErrDuplicate is a name or a chart version that is a duplicate with different content.
 	ErrDuplicate = errors.New("duplicate")
 )

@@ -53,7 +53,9 @@ func (r Release) Unchecked(err error) []finding.Fault {
 	if r.Chart.Unresolved != "" {
 		why.Unchecked, why.Remedy = cmp.Or(r.Chart.Cause, why.Unchecked), cmp.Or(r.Chart.Remedy, why.Remedy)
 	}
-	if problem, ok := errors.AsType[*chart.Problem](err); ok {
+	if errors.Is(err, chart.ErrLFSPointer) {
+		why.Remedy = `run "git lfs pull"`
+	} else if problem, ok := errors.AsType[*chart.Problem](err); ok {
 		why = chartcheck.Fault(finding.Error, finding.ChartFault, r.Fields.Chart, "the chart cannot be used: "+problem.Sentence)
 	}
 	if errors.Is(err, chart.ErrUnavailable) {

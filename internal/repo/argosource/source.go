@@ -76,10 +76,15 @@ func Of(application map[string]any, open Open) []Source {
 	return out
 }
 
+// Ref returns the revision that the source selects in a Git repository.
+func (s Source) Ref() string {
+	return remote.WithTagPrefix(s.text("tagPrefix"), s.text("targetRevision"))
+}
+
 // Repository opens the Git repository of the source. A revision that only Argo CD knows, such as that of a pull request, is taken for
 // the default branch.
 func (s Source) Repository(open Open) (remote.Tree, error) {
-	url, ref := s.text("repoURL"), s.text("targetRevision")
+	url, ref := s.text("repoURL"), s.Ref()
 	if Undecided(url) {
 		return remote.Tree{}, fmt.Errorf("repoURL %w", ErrUndecided)
 	}

@@ -41,7 +41,7 @@ func (r *run) buildApplication(application *Resource) {
 		if source.Tool != argosource.Kustomize && source.Tool != argosource.Directory || source.Conflict != "" || !source.Has(".") {
 			continue
 		}
-		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), values.StringAt(source.Spec, "targetRevision")), source.Dir)
+		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), source.Ref()), source.Dir)
 		common := Resource{BuiltBy: application.name(), Cluster: r.destination(application), AppliedBy: application}
 		switch {
 		case r.options.Exclude(dir):
