@@ -14,6 +14,8 @@ const (
 	RenderUnstable Code = "RenderUnstable"
 	// PodSecurityViolated is a workload whose pods the Pod Security level of their Namespace forbids.
 	PodSecurityViolated Code = "PodSecurityViolated"
+	// AdmissionDenied is an object that a ValidatingAdmissionPolicy of its cluster denies or warns about.
+	AdmissionDenied Code = "AdmissionDenied"
 	// OwnerConflict is an object that two releases of one cluster render.
 	OwnerConflict Code = "OwnerConflict"
 	// DependencyCycle is a dependsOn entry that leads back to its own resource.

@@ -28,6 +28,9 @@ type Applied struct {
 	Hook string
 	// Implied says that no file or chart has this Namespace: the applier creates it on request.
 	Implied bool
+
+	part     releasePart
+	tracking argoTracking
 }
 
 // Applied returns what the appliers send to all sites of the cluster.
@@ -60,12 +63,18 @@ func (c *Cluster) AppliedAt(at *Site) []Applied {
 			namespaces[namespace.GetName()] = true
 			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
 		}
-		sent := withOwnMetadata(o.Unstructured)
-		c.setNamespace(sent, o, by, at)
-		addApplierMetadata(sent, o, by, part, tracking)
-		out = append(out, Applied{Source: o, Sent: sent, By: by, Destination: destination, Hook: part.hook})
+		a := Applied{Source: o, By: by, Destination: destination, Hook: part.hook, part: part, tracking: tracking}
+		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
 	}
 	return out
+}
+
+// AppliedInstead returns what the applier of an object would send for another one, such as that of a render with other values.
+func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *Site) Applied {
+	a.Source.Unstructured, a.Sent = u, withOwnMetadata(u)
+	c.setNamespace(a.Sent, a.Source, a.By, at)
+	addApplierMetadata(a.Sent, a.Source, a.By, a.part, a.tracking)
+	return a
 }
 
 // releasePart tells the hooks and the crds folder of a chart from its ordinary objects, for which it is zero.

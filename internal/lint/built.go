@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -25,6 +26,7 @@ type Built struct {
 func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destinations []string) (*Built, error) {
 	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
 	var (
+		fleet   *Fleet
 		lock    sync.Mutex
 		objects = map[string][]Applied{}
 		known   = map[string]bool{}
@@ -32,11 +34,15 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	)
 	options.Checks = []Check{func(_ context.Context, c *Cluster) error {
 		applied := c.Applied()
+		for i, a := range applied {
+			applied[i].Destination = cmp.Or(a.Destination, fleet.clusterAround(a.Source.Entry))
+		}
 		lock.Lock()
 		defer lock.Unlock()
 		objects[c.Name] = slices.DeleteFunc(applied, func(a Applied) bool { return !wanted(a.Destination) })
 		for _, e := range c.Entries {
 			for _, name := range c.Destinations(e) {
+				name = cmp.Or(name, fleet.clusterAround(e))
 				// Where a part that was not built would go is not known.
 				known[name], related[e] = true, related[e] || wanted(name) || e.Document.Problem != nil
 			}
@@ -44,7 +50,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		return nil
 	}}
 	options.Keep = true
-	fleet := NewFleet(snapshot, options)
+	fleet = NewFleet(snapshot, options)
 	if err := fleet.Check(ctx, fleet.mayApplyTo(destinations)); err != nil {
 		return nil, err
 	}
@@ -66,6 +72,17 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		e.onlyGaps()
 	}
 	return built, nil
+}
+
+// clusterAround returns the cluster in whose folder a file lies that stands for itself, such as the first Kustomizations of Flux.
+func (r *Fleet) clusterAround(e *Entry) string {
+	folder, found := "/"+path.Dir(e.Document.File)+"/", ""
+	for name := range r.clusters {
+		if len(name) > len(found) && strings.Contains(folder, "/"+name+"/") {
+			found = name
+		}
+	}
+	return found
 }
 
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.

@@ -1,0 +1,222 @@
+package admissionpolicy
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/policy/validating"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// site is one API server with its policies and what they read.
+type site struct {
+	cluster *lint.Cluster
+	at      *lint.Site
+	objects []lint.Applied
+	byKind  map[schema.GroupKind][]lint.Applied
+	// namespaces has every declaration of each, and plurals the resource names that CRDs declare.
+	namespaces map[string][]lint.Applied
+	plurals    map[schema.GroupKind]string
+	bindings   []binding
+	// mutators say what mutating webhooks and policies may change.
+	mutators []admissionregistrationv1.MatchResources
+	gaps     gaps
+}
+
+// binding is one that denies or warns.
+type binding struct {
+	validating.Binding
+	written lint.Applied
+}
+
+func (k *Checker) newSite(c *lint.Cluster, at *lint.Site) *site {
+	s := &site{
+		cluster: c, at: at, objects: c.AppliedAt(at), byKind: map[schema.GroupKind][]lint.Applied{},
+		namespaces: map[string][]lint.Applied{}, plurals: map[schema.GroupKind]string{},
+	}
+	for _, a := range s.objects {
+		s.index(a)
+	}
+	for _, a := range s.byKind[schema.ParseGroupKind(validating.KindBinding)] {
+		b, ok := validating.ReadBinding(a.Sent)
+		if !ok || !b.Denies() && !b.Warns() {
+			continue
+		}
+		policies := s.beside(a, schema.ParseGroupKind(validating.KindPolicy), func(u *unstructured.Unstructured) bool { return u.GetName() == b.PolicyName })
+		switch {
+		case len(policies) == 0:
+			s.gaps.add(b.PolicyName, "it is not among the objects of the cluster", "binding "+a.Sent.GetName())
+		case placeholders(a).In(a.Sent.Object["spec"]), placeholders(policies[0]).In(policies[0].Sent.Object["spec"]):
+			s.gaps.add(b.PolicyName, "it has a variable whose value is not known", "binding "+a.Sent.GetName())
+		default:
+			if b.Policy = k.compiler.Policy(policies[0].Sent); b.Policy != nil {
+				s.bindings = append(s.bindings, binding{b, a})
+			}
+		}
+	}
+	return s
+}
+
+func (s *site) index(a lint.Applied) {
+	kind, spec := a.Sent.GroupVersionKind().GroupKind(), a.Sent.Object["spec"]
+	s.byKind[kind] = append(s.byKind[kind], a)
+	switch kind.String() {
+	case "Namespace":
+		s.namespaces[a.Sent.GetName()] = append(s.namespaces[a.Sent.GetName()], a)
+	case "CustomResourceDefinition.apiextensions.k8s.io":
+		s.plurals[schema.GroupKind{Group: values.StringAt(spec, "group"), Kind: values.StringAt(spec, "names", "kind")}] = values.StringAt(spec, "names", "plural")
+	case "MutatingWebhookConfiguration.admissionregistration.k8s.io":
+		for _, webhook := range values.MapsAt(a.Sent.Object, "webhooks") {
+			s.addMutator(map[string]any{"resourceRules": webhook["rules"], "namespaceSelector": webhook["namespaceSelector"], "objectSelector": webhook["objectSelector"]})
+		}
+	case "MutatingAdmissionPolicy.admissionregistration.k8s.io":
+		constraints, _ := values.At(spec, "matchConstraints").(map[string]any)
+		s.addMutator(constraints)
+	default:
+		mutates := slices.ContainsFunc(values.MapsAt(a.Sent.Object, "spec", "rules"), func(rule map[string]any) bool { return rule["mutate"] != nil })
+		if kind.Group == "mutations.gatekeeper.sh" || strings.HasSuffix(kind.Group, "kyverno.io") && (mutates || kind.Kind == "MutatingPolicy") {
+			s.mutators = append(s.mutators, admissionregistrationv1.MatchResources{}) // They register their webhooks when they run.
+		}
+	}
+}
+
+func (s *site) addMutator(constraints map[string]any) {
+	var m admissionregistrationv1.MatchResources
+	if runtime.DefaultUnstructuredConverter.FromUnstructured(constraints, &m) == nil && len(m.ResourceRules) > 0 {
+		s.mutators = append(s.mutators, m)
+	}
+}
+
+// beside returns the wanted objects of a kind. If some are certainly in the cluster of another object, it returns only those.
+func (s *site) beside(a lint.Applied, kind schema.GroupKind, wanted func(*unstructured.Unstructured) bool) []lint.Applied {
+	var near, far []lint.Applied
+	for _, other := range s.byKind[kind] {
+		switch {
+		case !wanted(other.Sent):
+		case s.together(a, other):
+			near = append(near, other)
+		default:
+			far = append(far, other)
+		}
+	}
+	if len(near) > 0 {
+		return near
+	}
+	return far
+}
+
+// together reports whether two objects certainly go to one cluster. Outside a named one, folders may be environments.
+func (s *site) together(a, b lint.Applied) bool {
+	if a.Source.Entry.Guessed() || b.Source.Entry.Guessed() {
+		return a.Source.Entry == b.Source.Entry
+	}
+	return s.at.Name != "" || a.Source.Entry.Scope() == b.Source.Entry.Scope() || s.rootScope(a) == s.rootScope(b)
+}
+
+// rootScope is the scope of the outermost resource that leads to an object.
+func (s *site) rootScope(a lint.Applied) string {
+	scope := a.Source.Entry.Scope()
+	for owner := s.cluster.Owners.Of(a.Source); owner != nil && owner.Object.Entry != nil; owner = owner.Parent {
+		scope = owner.Object.Entry.Scope()
+	}
+	return scope
+}
+
+func placeholders(a lint.Applied) values.Placeholders {
+	return values.Placeholders{Variables: !a.Source.Entry.Literal(), Marks: true}
+}
+
+// request returns the creation or the update of an object. Old may be nil. The objects have no defaults yet.
+func (s *site) request(a lint.Applied, sent, old *unstructured.Unstructured) validating.Request {
+	gvk := cmp.Or(sent, old).GroupVersionKind()
+	unknown := placeholders(a)
+	r := validating.Request{Object: sent, OldObject: old, Resource: s.resource(gvk), Placeholder: func(text string) bool { return unknown.In(text) }}
+	if gvk.Kind == "HorizontalPodAutoscaler" {
+		r.OtherVersions = []string{"v1", "v2"}
+	} else if !apiserver.Knows(gvk) {
+		described, _ := s.at.Schema(cmp.Or(sent, old)) // The check of the object reports the error.
+		for _, crd := range described.CRDs {
+			for _, v := range crd.Versions {
+				r.OtherVersions = append(r.OtherVersions, v.Name)
+			}
+		}
+	}
+	if name := cmp.Or(sent, old).GetNamespace(); name != "" {
+		r.Namespace, r.NamespaceKnown = s.namespace(name)
+	}
+	return r
+}
+
+func (s *site) resource(gvk schema.GroupVersionKind) schema.GroupVersionResource {
+	if plural := s.plurals[gvk.GroupKind()]; plural != "" {
+		return gvk.GroupVersion().WithResource(plural)
+	}
+	if name := strings.ToLower(gvk.Kind); strings.HasSuffix(name, "ay") || strings.HasSuffix(name, "ey") { // The guess would be "gatewaies".
+		return gvk.GroupVersion().WithResource(name + "s")
+	}
+	guess, _ := meta.UnsafeGuessKindToResource(gvk)
+	return guess
+}
+
+// namespace returns a Namespace as far as the files tell, and whether they tell all its labels and annotations.
+func (s *site) namespace(name string) (*corev1.Namespace, bool) {
+	out := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
+	declared := s.namespaces[name]
+	known := len(declared) == 1 && !declared[0].Implied
+	if len(declared) > 0 {
+		out.Labels, out.Annotations = declared[0].Sent.GetLabels(), declared[0].Sent.GetAnnotations()
+	}
+	for _, other := range declared[min(1, len(declared)):] {
+		maps.DeleteFunc(out.Labels, func(key, value string) bool { return other.Sent.GetLabels()[key] != value })
+		maps.DeleteFunc(out.Annotations, func(key, value string) bool { return other.Sent.GetAnnotations()[key] != value })
+	}
+	out.Labels = labels.Merge(out.Labels, labels.Set{corev1.LabelMetadataName: name})
+	return out, known
+}
+
+// withDefaults returns an object as admission sees it, and false if its defaults are not known. Nil stays nil.
+func (s *site) withDefaults(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+	if u == nil {
+		return nil, true
+	}
+	if apiserver.Knows(u.GroupVersionKind()) {
+		return apiserver.Admitted(u)
+	}
+	if described, _ := s.at.Schema(u); len(described.CRDs) > 0 {
+		return described.CRDs[0].Default(u)
+	}
+	return u, false
+}
+
+// params returns the parameters of a binding for a request in a namespace. A binding without any has one that is nil.
+func (s *site) params(b binding, namespace string) []*unstructured.Unstructured {
+	kind, ref := b.Policy.ParamKind(), b.ParamRef
+	if kind == nil || ref == nil {
+		return []*unstructured.Unstructured{nil}
+	}
+	selector, err := metav1.LabelSelectorAsSelector(ref.Selector)
+	found := s.beside(b.written, schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind).GroupKind(), func(u *unstructured.Unstructured) bool {
+		if in := u.GetNamespace(); in != "" && in != cmp.Or(ref.Namespace, namespace) {
+			return false
+		}
+		return ref.Name != "" && u.GetName() == ref.Name || ref.Name == "" && err == nil && selector.Matches(labels.Set(u.GetLabels()))
+	})
+	out := make([]*unstructured.Unstructured, len(found))
+	for i, a := range found {
+		out[i], _ = s.withDefaults(a.Sent)
+	}
+	return out
+}
