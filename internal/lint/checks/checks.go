@@ -32,6 +32,9 @@ func All() []lint.Check {
 		flux.AppliedObjects,
 		flux.Variables,
 		flux.Sources,
+		flux.HealthCheckTargets,
+		flux.SkippedCRDs,
+		order,
 		projectLimits,
 		policyCoverage,
 	}

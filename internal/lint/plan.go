@@ -1,0 +1,65 @@
+package lint
+
+import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Plan is how an owner applies its objects for the first time. Packages flux and argocd make the plans of their kinds.
+type Plan struct {
+	// Inputs are what the owner reads before it applies anything.
+	Inputs []references.Need
+	// Namespaces are those that the owner creates when it starts.
+	Namespaces []string
+	Stages     []Stage
+	// Later are the objects that the first time leaves out, such as upgrade hooks.
+	Later []Object
+	// Checked are the objects that must be healthy before the owner is ready, whoever applies them.
+	Checked []references.Need
+	// Remedy says how to apply one of its objects earlier.
+	Remedy string
+}
+
+// Stage is a set of objects that are applied together, after the previous stage.
+type Stage struct {
+	// Name is a noun phrase, such as "wave 1".
+	Name    string
+	Objects []Object
+	// Resolved are the objects, of any stage, whose kinds the API server must know before this one starts.
+	Resolved []Object
+	// Atomic says that nothing of the stage is applied if the API server refuses one object.
+	Atomic bool
+	// Awaits reports whether an object must be healthy before the owner goes on. It is nil if none must.
+	Awaits func(*unstructured.Unstructured) bool
+}
+
+// RunsPods reports whether an object is healthy only once its pods have started.
+func RunsPods(u *unstructured.Unstructured) bool {
+	switch u.GroupVersionKind().GroupKind().String() {
+	case "Pod", "Job.batch":
+		return values.At(u.Object, "spec", "suspend") != true
+	}
+	return diff.RollsOut(u)
+}
+
+// Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given with --crds, or belongs to Flux or
+// Argo CD, which are installed before they apply anything.
+func (s *Site) Preinstalled(u *unstructured.Unstructured) bool {
+	return IsGitOps(u) || ownerKindOf(u).isGitOps() || s.known != nil && len(s.known.given[u.GroupVersionKind().GroupKind()]) > 0
+}
+
+// SiteOf returns where an object is applied.
+func (c *Cluster) SiteOf(o Object) *Site { return c.Sites[o.site()] }
+
+// SiteOfOwned returns where an owner applies its objects, or nil if nothing goes there.
+func (c *Cluster) SiteOfOwned(o *Owner) *Site {
+	if len(o.Objects) > 0 {
+		return c.SiteOf(o.Objects[0])
+	}
+	return c.Sites[cmp.Or(remote(o.Object.Unstructured), o.place.site)]
+}
