@@ -18,6 +18,8 @@ const (
 	CRDNotUpgraded Code = "CRDNotUpgraded"
 	// ChartDowngrade is a release that moves to an older chart version.
 	ChartDowngrade Code = "ChartDowngrade"
+	// ChartNotDeployed is an edit of a chart in Git that Flux does not package, because its version stays the same.
+	ChartNotDeployed Code = "ChartNotDeployed"
 	// NotCompared is a changed release whose objects are unknown in one of the two revisions.
 	NotCompared Code = "NotCompared"
 )

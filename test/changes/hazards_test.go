@@ -73,7 +73,7 @@ func TestHazards(t *testing.T) {
 		"render is fixed":         {Flux(claim+`<<{{ fail "no" }}|>>`, ""), "warning NotCompared", ""},
 		"build breaks":            {Flux(claim, "").With(Files{"apps/kustomization.yaml": "resources: [web.yaml<<|, gone.yaml>>]\n"}), "error ManifestInvalid", ""},
 		"namespace pruned":        {plain(removed(namespace), "prune: true"), loss, "kustomize.toolkit.fluxcd.io/prune: disabled"},
-		"pruning turned off":      {plain(removed(namespace), "prune: <<true|false>>"), "", ""},
+		"pruning turned off":      {plain(removed(namespace), "prune: <<true|false>>"), loss, "spec.prune first"},
 		"pruning disabled":        {plain(removed(Object("v1", "Namespace", "shop, labels: {kustomize.toolkit.fluxcd.io/prune: disabled}", "")), "prune: true"), "", ""},
 		"renamed":                 {renamed("prune: true"), loss, "clusters/prod/apps.yaml:4"},
 		"renamed, no prune":       {renamed("prune: false"), "", ""},
@@ -98,10 +98,10 @@ func TestHazards(t *testing.T) {
 		}), refused, "zone is immutable"},
 		"cluster folder renamed": {Chart(claim).With(Files{"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>"), "clusters/<<a|b>>/web.yaml": HelmRelease("web", "")}), "", ""},
 
-		"Argo prunes":            {argo(removed(claim), "web", prune), loss, "Prune=false"},
+		"Argo prunes":            {argo(configMap("")+removed(claim), "web", prune), loss, "Prune=false"},
 		"Argo prunes by hand":    {argo(removed(claim), "web", ""), mayLose, ""},
 		"Argo Prune=false":       {argo(removed(Claim("data"+syncOptions("Prune=false"), "1Gi", "")), "web", prune), "", ""},
-		"Argo prunes kept":       {argo(removed(Claim("data"+keep, "1Gi", "")), "web", prune), loss, ""},
+		"Argo prunes kept":       {argo(configMap("")+removed(Claim("data"+keep, "1Gi", "")), "web", prune), loss, ""},
 		"Argo keeps CRDs":        {argo(removed(CRD("example.com", "")), "web", prune), "", ""},
 		"Argo cascades":          {argo(claim, "<<web|shop>>"+finalizer, prune), loss, "apps/web.yaml:4"},
 		"Argo without finalizer": {argo(claim, "<<web|shop>>", prune), "", ""},
@@ -119,7 +119,7 @@ func TestHazards(t *testing.T) {
 			"root.yaml": application("root", "charts/root", prune), "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
 			"charts/root/templates/web.yaml": application("web", "<<charts/web|a>>", prune), "a/claim.yaml": "<<|" + claim + ">>",
 		}), "", ""},
-		"below an unchanged app of apps": {Chart(removed(claim)).With(Files{
+		"below an unchanged app of apps": {Chart(configMap("") + removed(claim)).With(Files{
 			"root.yaml": application("root", "charts/root", prune), "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
 			"charts/root/templates/web.yaml": application("web", "charts/web", prune),
 		}), loss, ""},

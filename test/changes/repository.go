@@ -71,10 +71,10 @@ func Cluster(name string) string {
 		"spec: {interval: 1m, url: https://git.example.com/fleet.git, ref: {branch: main}}\n" + Kustomization("flux-system", "./clusters/"+name, "prune: true")
 }
 
-// HelmRelease returns a release of charts/web. The further fields of its spec start at line 7.
+// HelmRelease returns a release of every revision of charts/web. The further fields of its spec start at line 7.
 func HelmRelease(name, spec string) string {
 	return "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: " + name + ", namespace: web}\nspec:\n  interval: 1m\n" +
-		"  chart: {spec: {chart: ./charts/web, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}\n  " + spec + "\n"
+		"  chart: {spec: {chart: ./charts/web, reconcileStrategy: Revision, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}\n  " + spec + "\n"
 }
 
 // Chart returns charts/web with one template.

@@ -19,6 +19,8 @@ const (
 	operatorPrefix  = "fluxcd.controlplane.io/"
 
 	unknownPruning = "the tool that applies it does not prune"
+	manualPrune    = "it is left out of every manual prune"
+	lastObject     = "its Application stays empty and is never pruned by hand (automated sync needs allowEmpty to remove the last object)"
 )
 
 // treatment is what a resource does with one object that it applies.
@@ -26,8 +28,11 @@ type treatment struct {
 	// prunes says that the object is deleted once the resource no longer has it, unless the condition in unless holds.
 	prunes bool
 	unless string
-	// cascades says that it is deleted with the resource.
-	cascades bool
+	// orphans says that pruning leaves the dependents of the object.
+	orphans bool
+	// cascades says that it is deleted with the resource, unless the condition in cascadeUnless holds.
+	cascades      bool
+	cascadeUnless string
 	// keep is the setting that prevents both.
 	keep string
 	// frozen says that it is never updated, and recreates that it is deleted and created when an update is refused.
@@ -57,8 +62,7 @@ func treat(owner, n *node) treatment {
 		case kindApplication:
 			return byApplication(owner, n)
 		case kindApplicationSet:
-			policy := owner.text("spec", "syncPolicy", "applicationsSync")
-			return treatment{prunes: policy != "create-only" && policy != "create-update", cascades: true}
+			return byApplicationSet(owner, n)
 		}
 	}
 	kept := object.Kept(n) || n.marked(fluxPrefix+"prune", "disabled") || syncOption(nil, n, "Prune") == "false"
@@ -136,11 +140,23 @@ func byResourceSet(n *node) treatment {
 	}
 }
 
+// byApplicationSet leaves the deletion of its Applications to the garbage collector of Kubernetes, which races with a policy that keeps them.
+func byApplicationSet(set, n *node) treatment {
+	policy := set.text("spec", "syncPolicy", "applicationsSync")
+	t := treatment{
+		prunes: policy != "create-only" && policy != "create-update", cascades: true, frozen: policy == "create-only" || policy == "create-delete",
+	}
+	if !t.prunes {
+		t.cascadeUnless = set.String() + " releases " + n.String() + " first"
+	}
+	return t
+}
+
 // byApplication follows Argo CD, which never deletes a CRD, and for which Helm's keep annotation means Delete=false but not Prune=false.
 // Replace=true alone is a PUT, which is validated like any update.
 func byApplication(app, n *node) treatment {
 	finalized := slices.ContainsFunc(app.GetFinalizers(), func(name string) bool { return strings.HasPrefix(name, "resources-finalizer.argocd.argoproj.io") }) ||
-		app.ownedBy(kindApplicationSet) && !app.owner.enabled("spec", "syncPolicy", "preserveResourcesOnDeletion")
+		app.ownedBy(kindApplicationSet) && len(app.GetFinalizers()) == 0 && !app.owner.enabled("spec", "syncPolicy", "preserveResourcesOnDeletion")
 	prune, deletion := syncOption(app, n, "Prune"), syncOption(app, n, "Delete")
 	var live *unstructured.Unstructured
 	if n.twin != nil {
@@ -153,10 +169,13 @@ func byApplication(app, n *node) treatment {
 		keep:     annotated(n, argoSyncOptions, "Prune=false,Delete=false"), force: annotated(n, argoSyncOptions, "Force=true,Replace=true"),
 		recreates: sync.RecreatesRefused(n.Unstructured), serverSide: sync.ServerSide,
 	}
-	automated, set := app.value("spec", "syncPolicy", "automated", "enabled").(bool)
-	if prune == "confirm" || !app.enabled("spec", "syncPolicy", "automated", "prune") || set && !automated {
-		t.unless = "it is left out of every manual prune"
+	switch {
+	case prune == "confirm" || !app.reconciles() || !app.enabled("spec", "syncPolicy", "automated", "prune"):
+		t.unless = manualPrune
+	case !app.enabled("spec", "syncPolicy", "automated", "allowEmpty") && !slices.ContainsFunc(app.children(), func(c *node) bool { return c.role == regular }):
+		t.unless = lastObject
 	}
+	t.orphans = syncOption(app, app, "PrunePropagationPolicy") == "orphan"
 	return t
 }
 

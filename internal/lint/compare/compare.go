@@ -58,11 +58,28 @@ type change struct {
 
 // Run checks what differs between two revisions. A cluster that a changed input reaches is checked whole on both sides.
 func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
-	base, head = base.opened(), head.opened()
-	reached, err := reachedClusters(ctx, base, head)
+	stale, deployed := unbumped{}, head
+	deployed.Options.ChartFiles = stale.chartFiles(base.Snapshot.Files)
+	before, after := base.opened(), deployed.opened()
+	reached, err := reachedClusters(ctx, before, after)
 	if err != nil {
 		return nil, err
 	}
+	stale.add(before, after)
+	c, err := judge(ctx, before, after, reached)
+	if err != nil || len(stale) == 0 {
+		return c, err
+	}
+	written, err := judge(ctx, base.opened(), head.opened(), stale.clusters())
+	if err != nil {
+		return nil, err
+	}
+	c.reportUnbumped(ctx, stale, written)
+	return c, interrupted(ctx)
+}
+
+// judge runs all checks of a change on some clusters.
+func judge(ctx context.Context, base, head Revision, reached map[string]bool) (*Comparison, error) {
 	c, err := check(ctx, base, head, reached)
 	if err != nil {
 		return nil, err
@@ -77,6 +94,7 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 // changeChecks are the checks of two revisions, in their order. The findings of those after dropExisting are new by their nature.
 func changeChecks() []func(*Comparison, context.Context) {
 	return []func(*Comparison, context.Context){
+		(*Comparison).buildSteps,
 		(*Comparison).reportVersions,
 		(*Comparison).dropExisting,
 		(*Comparison).reportGaps,
@@ -89,6 +107,8 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportTakeovers,
 		(*Comparison).reportDeletions,
 		(*Comparison).reportEmptyVolumes,
+		(*Comparison).reportVolumeUse,
+		(*Comparison).reportUnlisted,
 	}
 }
 

@@ -19,7 +19,12 @@ type deletion struct {
 	unless string
 	// keep is the setting that prevents it.
 	keep string
+	// orphans says that Kubernetes leaves what has an owner reference to the trigger.
+	orphans bool
 }
+
+// byHand reports whether only a manual sync deletes the object.
+func (d *deletion) byHand() bool { return d.unless == manualPrune || d.unless == lastObject }
 
 // deletionOf returns nil for an object that stays. One that is deleted may be created again afterwards.
 // Annotations count as the base has them, because appliers read them from the live object.
@@ -27,35 +32,80 @@ func deletionOf(n *node) *deletion {
 	if n.role != regular || !n.known() {
 		return nil
 	}
-	var next *node
-	if n.owner != nil {
-		t := treat(n.owner, n)
-		if d := deletionOf(n.owner); d != nil && t.cascades {
-			if d.trigger == n.owner || d.keep == "" {
-				d.keep = t.keep
-			}
-			return d
-		}
-		if field := reinstalledFor(n.release); field != "" && t.prunes {
-			return &deletion{trigger: n.owner, reinstall: field, keep: t.keep}
-		}
-		if next = n.owner.twin; next == nil {
-			return nil
-		}
+	if n.owner == nil {
+		return pruning(n, nil)
 	}
+	if d := cascade(n); d != nil {
+		return d
+	}
+	if field, t := reinstalledFor(n.release), treat(n.owner, n); field != "" && t.prunes {
+		return &deletion{trigger: n.owner, reinstall: field, keep: t.keep, unless: n.owner.twin.suspension()}
+	}
+	if n.owner.twin == nil || n.owner.neverUpdated() {
+		return nil
+	}
+	return pruning(n, n.owner.twin)
+}
+
+// cascade returns the deletion of an object together with its owner.
+func cascade(n *node) *deletion {
+	t := treat(n.owner, n)
+	if !t.cascades {
+		return nil
+	}
+	d := deletionOf(n.owner)
+	if d == nil || d.orphans && d.trigger == n.owner && n.ownedBy(kindApplicationSet) {
+		return nil
+	}
+	if d.trigger == n.owner || d.keep == "" {
+		d.keep = t.keep
+	}
+	d.unless = cmp.Or(d.unless, t.cascadeUnless)
+	if updated := n.owner.oldSpec().applied(n); updated != nil && !treat(n.owner, updated).cascades {
+		d.unless = cmp.Or(d.unless, n.owner.String()+" applies the new setting that keeps it first")
+	}
+	if h, moves := handoverOf(n); moves && h.receivedAtOnce() {
+		d.unless = cmp.Or(d.unless, h.condition())
+	}
+	return d
+}
+
+// pruning returns the deletion of an object that its owner no longer has. Next is that owner in the new revision, or nil.
+func pruning(n, next *node) *deletion {
 	t := treat(next, n)
 	if !t.prunes || n.twin != nil && (n.twin.owner == next || t.guessed) {
 		return nil
 	}
-	d := &deletion{trigger: n, unless: t.unless, keep: t.keep}
-	// Flux and Argo CD leave an object alone once another owner has applied it.
-	if heir := n.heir(); heir != nil && !n.ownedBy(kindHelmRelease) {
+	if next != nil && next.target() != n.owner.target() {
+		return nil // The owner now looks at another cluster only.
+	}
+	d := &deletion{trigger: n, unless: cmp.Or(t.unless, next.suspension()), keep: t.keep, orphans: t.orphans}
+	if h, moves := handoverOf(n); moves {
+		if h.safe() {
+			return nil
+		}
+		d.unless = cmp.Or(d.unless, h.condition())
+	} else if heir := n.heir(); heir != nil && !n.ownedBy(kindHelmRelease) {
 		if heir.owner == next {
 			return nil
 		}
 		d.unless = cmp.Or(d.unless, heir.owner.String()+" takes it over first")
 	}
+	if s := n.owner.oldSpec(); s.drops(n) && n.ownedBy(kindKustomization) && !treat(n.owner, n).prunes {
+		d.unless = cmp.Or(d.unless, n.owner.String()+" first applies this commit with its old spec, which does not prune")
+	}
+	if updated := n.owner.oldSpec().applied(n); updated != nil && !treat(next, updated).prunes {
+		d.unless = cmp.Or(d.unless, n.owner.String()+" applies the new setting that keeps it first")
+	}
 	return d
+}
+
+// suspension returns a condition for a resource of Flux that applies nothing for now. The node may be nil.
+func (n *node) suspension() string {
+	if n != nil && (n.id.kind == kindKustomization || n.id.kind == kindHelmRelease) && !n.reconciles() {
+		return n.String() + " stays suspended"
+	}
+	return ""
 }
 
 // heir returns the object as another resource of the new revision applies it.
@@ -87,17 +137,34 @@ func (n *node) successor() *node {
 func (c *Comparison) reportDeletions(ctx context.Context) {
 	for _, n := range c.base.nodes {
 		data := hazard.Data(n.Unstructured)
-		if data == "" || n.id.kind == "Namespace" && slices.Contains([]string{"default", "kube-system", "kube-public"}, n.id.name) {
-			continue // The API server refuses to delete these namespaces.
+		if data == "" || n.id.kind == "Namespace" && isSystemNamespace(n.id.name) || !n.known() {
+			continue
 		}
 		d := deletionOf(n)
+		if d == nil || d.unless != "" {
+			if loss := lossInSteps(ctx, n, d); loss != nil && (d == nil || loss.unless == "") {
+				c.reportStepLoss(ctx, n, loss)
+				continue
+			}
+		}
 		if d == nil {
 			continue
 		}
 		at, why := c.explain(ctx, n, d)
 		f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " is deleted with " + data + ": " + why, Remedy: "to keep it, first deploy " + d.keep}
+		if h, moves := handoverOf(d.trigger); moves {
+			f.Remedy = "to move it, first deploy " + cmp.Or(treat(d.trigger.owner, d.trigger).keep, d.keep) + " in a commit of its own"
+			if obstacle := h.obstacle(); obstacle != "" {
+				f.Message += "; " + obstacle
+			}
+		}
 		c.reportHazard(n, at, f, cmp.Or(d.unless, retained(n), c.doubt(d.trigger, nil)))
 	}
+}
+
+// isSystemNamespace reports whether every cluster has a namespace. The API server refuses to delete those.
+func isSystemNamespace(name string) bool {
+	return slices.Contains([]string{"default", "kube-system", "kube-public"}, name)
 }
 
 // explain returns the edit behind a deletion, and the reason in words.
@@ -109,6 +176,12 @@ func (c *Comparison) explain(ctx context.Context, n *node, d *deletion) (at edit
 	subject := "it"
 	if t != n {
 		subject = t.String()
+	}
+	if h, moves := handoverOf(t); moves && t.release == nil && t.heir().release == nil {
+		return t.heir().whole(), subject + " moves from " + t.owner.String() + ", which prunes it, to " + h.receiver.String()
+	}
+	if t.stage == installOnly {
+		return c.causes(ctx, &change{before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
 	}
 	if t.release != nil {
 		return c.causes(ctx, &change{before: t}, nil)[0], "the release no longer renders " + subject
@@ -124,10 +197,14 @@ func (c *Comparison) explain(ctx context.Context, n *node, d *deletion) (at edit
 
 // retained returns a condition for a claim whose volume may outlive it.
 func retained(n *node) string {
+	if unless := hazard.Unless(n.Unstructured); unless != "" {
+		return unless
+	}
 	if n.text("spec", "volumeName") != "" {
 		return "its PersistentVolume is retained"
 	}
-	for _, class := range n.side.named[identity{kind: "StorageClass.storage.k8s.io", name: n.text("spec", "storageClassName")}] {
+	name := cmp.Or(n.text("spec", "storageClassName"), n.text("spec", "storage", "storageClass"))
+	for _, class := range n.side.named[identity{kind: "StorageClass.storage.k8s.io", name: name}] {
 		if class.cluster() == n.cluster() && class.text("reclaimPolicy") == "Retain" {
 			return "its PersistentVolume is retained, as its class says"
 		}

@@ -62,6 +62,8 @@ type node struct {
 	installs []*release
 	// checks are the entries that are about it.
 	checks []*lint.Entry
+	// steps are the states that a resource of the base passes on its way to the new revision.
+	steps []*step
 	// implied marks an owner that is no manifest of the run, such as a generated Application or a chart folder.
 	implied bool
 	// unknown marks an object whose state in the other revision is not known.
@@ -128,12 +130,20 @@ func (n *node) scope() string {
 // destination is the cluster that Argo CD applies the object to, or empty for its own.
 func (n *node) destination() string {
 	for at := range n.owner.chain() {
-		name := cmp.Or(at.text("spec", "destination", "name"), at.text("spec", "destination", "server"))
-		if name != "" && name != "in-cluster" && !strings.HasPrefix(name, "https://kubernetes.default.svc") {
-			return finding.WithoutCredentials(name)
+		if name := at.target(); name != "" {
+			return name
 		}
 	}
 	return ""
+}
+
+// target is the cluster that an Application deploys to, or empty for its own.
+func (n *node) target() string {
+	name := cmp.Or(n.text("spec", "destination", "name"), n.text("spec", "destination", "server"))
+	if name == "in-cluster" || strings.HasPrefix(name, "https://kubernetes.default.svc") {
+		return ""
+	}
+	return finding.WithoutCredentials(name)
 }
 
 func (n *node) ownedBy(kind string) bool { return n.owner != nil && n.owner.id.kind == kind }

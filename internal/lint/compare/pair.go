@@ -142,12 +142,9 @@ func (n *node) unresolved() bool {
 	if slices.ContainsFunc(n.installs, func(r *release) bool { return r.Rendered == nil && !r.same }) {
 		return true
 	}
-	empty := func() bool {
-		return !slices.ContainsFunc(n.side.nodes, func(other *node) bool { return other.owner == n })
-	}
 	for _, e := range n.checks {
 		for _, f := range e.Findings {
-			if f.Code == finding.NotBuilt || e.Release == nil && (f.Unchecked != "" || f.Severity == finding.Error && empty()) {
+			if f.Code == finding.NotBuilt || e.Release == nil && (f.Unchecked != "" || f.Severity == finding.Error && len(n.children()) == 0) {
 				return true
 			}
 		}

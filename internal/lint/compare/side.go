@@ -32,6 +32,9 @@ type side struct {
 	edited sync.Map
 	// appliedByFlux says that a Flux Kustomization applies some document.
 	appliedByFlux func() bool
+	// owners is the graph of the entries, and below has the nodes that each one applies.
+	owners func() *lint.Owners
+	below  func() map[*node][]*node
 }
 
 func newSide(revision Revision, result *lint.Result) *side {
@@ -40,6 +43,14 @@ func newSide(revision Revision, result *lint.Result) *side {
 		return slices.ContainsFunc(s.Snapshot.Documents, func(d *repo.Document) bool {
 			return d.AppliedBy() != nil && identify(d.AppliedBy().Object).kind == kindKustomization
 		})
+	})
+	s.owners = sync.OnceValue(func() *lint.Owners { return lint.NewOwners(s.entries) })
+	s.below = sync.OnceValue(func() map[*node][]*node {
+		out := map[*node][]*node{}
+		for _, n := range s.nodes {
+			out[n.owner] = append(out[n.owner], n)
+		}
+		return out
 	})
 	written, releases := map[*repo.Document]*node{}, map[*lint.Entry]*release{}
 	for _, e := range s.entries {
@@ -64,6 +75,9 @@ func newSide(revision Revision, result *lint.Result) *side {
 	}
 	return s
 }
+
+// children returns the objects that a resource applies.
+func (n *node) children() []*node { return n.side.below()[n] }
 
 func (s *side) cluster(e *lint.Entry) string { return cmp.Or(s.renamed[e.Cluster], e.Cluster) }
 

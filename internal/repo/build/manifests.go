@@ -62,6 +62,9 @@ type Result struct {
 	SecretVariables []string
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
 	Suspects map[Position][]string
+
+	// run has the files and folders that were read, for Reapply.
+	run *run
 }
 
 // Skipped is something that was not built.
@@ -136,7 +139,13 @@ func (r Resource) Position(path values.Path) (Position, bool) { return r.origins
 // Build builds every overlay and every Flux Kustomization that is found below some folders of a repository. What cannot be
 // built is named in the result; an error is that of the context or of a folder that cannot be read.
 func Build(ctx context.Context, repository fs.FS, dirs []string, options Options) (*Result, error) {
-	return newRun(repository, options).build(ctx, dirs)
+	r := newRun(repository, options)
+	result, err := r.build(ctx, dirs)
+	if err != nil {
+		return nil, err
+	}
+	result.run = r
+	return result, nil
 }
 
 // sort puts what was not built, and why, into the order of the files.

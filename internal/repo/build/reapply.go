@@ -1,0 +1,40 @@
+package build
+
+import (
+	"context"
+	"maps"
+	"slices"
+)
+
+// Reapply builds what one resource applies, from the files that the result was built from. The resource may be that of another
+// revision, and it comes first in the new result. Held are ConfigMaps and Secrets that replace those of its cluster.
+// Calls must not overlap.
+func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[string]any) (*Result, error) {
+	again, known, ofKind := r.run, r.run.objects.known, r.run.objects.ofKind
+	defer func() { again.objects.known, again.objects.ofKind = known, ofKind }()
+	again.objects.known, again.objects.ofKind = maps.Clone(known), maps.Clone(ofKind)
+	for _, object := range held {
+		again.objects.add(resource.Cluster, object)
+	}
+	// Nothing else starts a build, and no file is left to the caller.
+	again.starts, again.unreadable, again.dirs, again.options.Files, again.options.Clusters = nil, nil, nil, nil, nil
+	resource.AppliedBy, resource.BuiltBy = nil, ""
+	if err := again.pass(ctx, []*start{{resource: &resource}}); err != nil {
+		return nil, err
+	}
+	out := again.result
+	out.Resources = slices.DeleteFunc(out.Resources, func(found Resource) bool { return found.updates(&resource) })
+	out.Resources = slices.Insert(out.Resources, 0, resource)
+	out.sort()
+	return out, nil
+}
+
+// updates reports whether the resource is a newer form of one that applies itself, or follows from that form.
+func (r Resource) updates(root *Resource) bool {
+	for at := &r; at != nil && at != root; at = at.AppliedBy {
+		if at.name() == root.name() {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,49 @@
+package repo
+
+import (
+	"context"
+	"fmt"
+	"maps"
+
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+)
+
+// Reapply returns a snapshot of one resource and all that it applies, built from the files of this snapshot. The resource may be that of
+// another revision. It refers to the held documents first, and then to those of this snapshot. Calls must not overlap.
+func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []*Document) (*Snapshot, error) {
+	objects := make([]map[string]any, len(held))
+	for i, d := range held {
+		objects[i] = d.Object
+	}
+	built, err := r.built.Reapply(ctx, resource, objects)
+	if err != nil {
+		return nil, fmt.Errorf("build a resource from another revision: %w", err)
+	}
+	out := &Snapshot{
+		Location: r.Location, Files: r.Files, SecretVariables: r.SecretVariables, Secrets: r.Secrets,
+		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
+	}
+	out.Documents = out.builtDocuments(built)
+	out.index()
+	out.generators = r.generators
+	for name, c := range out.clusters {
+		around := store{}
+		for _, from := range []store{r.Cluster(name).shared, r.Cluster(name).own, c.shared} {
+			around.addAll(from)
+		}
+		for _, d := range held {
+			around.add(d)
+		}
+		c.shared = around
+	}
+	return out, nil
+}
+
+func (s store) addAll(other store) {
+	for in, documents := range other {
+		if s[in] == nil {
+			s[in] = make(map[string]*Document, len(documents))
+		}
+		maps.Copy(s[in], documents)
+	}
+}
