@@ -89,10 +89,10 @@ func schemeOf(gvk schema.GroupVersionKind) *runtime.Scheme {
 		return nil
 	case legacyscheme.Scheme.Recognizes(gvk):
 		return legacyscheme.Scheme
+	case extensionScheme().Recognizes(gvk): // Helm adds CRDs to the client's scheme, without what validation needs.
+		return extensionScheme()
 	case clientscheme.Scheme.Recognizes(gvk):
 		return clientscheme.Scheme
-	case extensionScheme().Recognizes(gvk):
-		return extensionScheme()
 	}
 	return nil
 }

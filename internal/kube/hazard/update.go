@@ -47,6 +47,9 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 	if before.GetAPIVersion() != after.GetAPIVersion() {
 		return nil
 	}
+	if is(after, kindCRD) { // No change of a schema is refused.
+		before, after = apiserver.WithoutSchemas(before), apiserver.WithoutSchemas(after)
+	}
 	var out []Refusal
 	for _, e := range apiserver.ValidateUpdate(ctx, bound(before), after) {
 		detail, _, _ := strings.Cut(e.Detail, "\n") // The rest is a dump of both values.
@@ -61,9 +64,27 @@ func Refusals(ctx context.Context, before, after *unstructured.Unstructured, ser
 		return nil // The change repairs a manifest that could never be applied.
 	}
 	for i, r := range out {
+		if is(after, kindCRD) && strings.HasPrefix(r.Field, "status.storedVersions") {
+			r = storedVersionRemoved(before)
+			out[i] = r
+		}
 		out[i].Changed = Changed(before, after, r.Field)
 	}
 	return out
+}
+
+// storedVersionRemoved restates the API server's error at the field that the manifest has.
+func storedVersionRemoved(before *unstructured.Unstructured) Refusal {
+	stored := ""
+	for _, version := range values.MapsAt(before.Object, "spec", "versions") {
+		if version["storage"] == true {
+			stored = values.StringAt(version, "name")
+		}
+	}
+	return Refusal{
+		Field: "spec.versions", Detail: stored + " is the version that its resources are stored in, and must remain while status.storedVersions lists it",
+		Remedy: "keep " + stored + " with storage: false; remove it in a later change, after migrating the resources and status.storedVersions",
+	}
 }
 
 // Changed returns the differences in a field that remain after the API server's defaulting.
