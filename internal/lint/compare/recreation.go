@@ -61,7 +61,7 @@ func recreatedByHelm(old, n *node) (recreation, bool) {
 // hook reads the hook annotations as the applier of the object does.
 func (n *node) hook() hazard.Hook {
 	switch {
-	case n.ownedBy(kindApplication):
+	case n.syncedByArgo():
 		return hazard.ArgoHook(n.Unstructured)
 	case n.release != nil && n.release.Applier == chartcheck.Flux:
 		return hazard.HelmHook(n.Unstructured, n.release.Check.SkippedHooks)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
@@ -20,7 +21,7 @@ func (c *Comparison) syncs() map[*node]*change {
 	out := map[*node]*change{}
 	for _, ch := range c.changes {
 		n := cmp.Or(ch.after, ch.before)
-		if !n.ownedBy(kindApplication) || n.hook().Annotation != "" {
+		if !n.syncedByArgo() || n.hook().Annotation != "" {
 			continue
 		}
 		app, differs := n.owner, ch.before == nil || ch.random > 0
@@ -35,6 +36,11 @@ func (c *Comparison) syncs() map[*node]*change {
 		}
 	}
 	return out
+}
+
+// syncedByArgo includes the charts of a kustomization file, whose applier the files do not tell, and which Flux does not build.
+func (n *node) syncedByArgo() bool {
+	return n.ownedBy(kindApplication) || n.release != nil && n.release.Applier == chartcheck.Kustomize
 }
 
 // reportSyncs reports what a sync deletes or fails on although the object may not have changed.
@@ -80,7 +86,7 @@ func (n *node) sent(s hazard.Sync) bool {
 func recreatedBySync(old, n *node) (recreation, bool) {
 	h, s := n.hook(), hazard.SyncOf(n.owner.Unstructured, n.Unstructured, old.Unstructured)
 	how := recreation{unless: syncDoubt(old, n)}
-	everySync := " in every sync, and this change makes " + n.owner.String() + " sync"
+	const everySync = " in every sync, and this change starts one"
 	switch {
 	case n.namedPerRender():
 		t := treat(n.owner, old)
@@ -99,6 +105,9 @@ func recreatedBySync(old, n *node) (recreation, bool) {
 // syncDoubt returns a condition under which a sync does not treat an object as the new revision says.
 func syncDoubt(old, n *node) string {
 	app := n.owner
+	if app.id.kind != kindApplication {
+		return "another tool than Argo CD applies it"
+	}
 	if app.value("spec", "syncPolicy", "automated") == nil || app.value("spec", "syncPolicy", "automated", "enabled") == false {
 		return "it is left out of every manual sync"
 	}

@@ -42,6 +42,7 @@ func (c *Comparison) reportUpgradeFaults(ctx context.Context) {
 			c.reportAtUpgrade(r, r.Check.Failure(r.Tools, r.upgrade.err), r.unansweredLookup())
 		}
 	}
+	c.reportInstallOnly()
 	if len(notRendered) > 0 {
 		slices.Sort(notRendered)
 		c.Result.Notes = append(c.Result.Notes, c.masker().Known("compared as installs, because their upgrades look up live objects: "+listed(slices.Compact(notRendered))))

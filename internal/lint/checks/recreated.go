@@ -1,0 +1,81 @@
+package checks
+
+import (
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// recreatedObjects warns of objects with data that each upgrade or sync deletes and creates again. The first one loses nothing, so the
+// error comes from the comparison of a later change. For our own kinds it is an error now, since no webhook can refuse it then.
+func recreatedObjects(_ context.Context, c *lint.Cluster) error {
+	for o := range c.Objects() {
+		own, data := repo.IsOperatorGroup(o.GroupVersionKind().Group), hazard.Data(o.Unstructured)
+		if !own && data == "" || o.GetName() == "" {
+			continue
+		}
+		p, recreated := recreation(o)
+		if !recreated {
+			continue
+		}
+		p.Code = finding.RecreatedOnSync
+		if own {
+			p.Rule += ", and no webhook can prevent that"
+			o.Entry.Findings = slices.DeleteFunc(o.Entry.Findings, func(f lint.Finding) bool { return f.Code == p.Code && f.Severity == finding.Warning && !o.Rendered })
+		} else {
+			p.Severity, p.Rule = finding.Warning, p.Rule+", with "+data
+		}
+		p.Rule += "; " + p.Remedy
+		o.Report(p)
+	}
+	return nil
+}
+
+// recreation returns the annotation that has an object deleted whenever its applier runs.
+func recreation(o lint.Object) (objectcheck.Problem, bool) {
+	at := func(annotation string) values.Path { return values.Path{"metadata", "annotations", annotation} }
+	if o.Rendered && o.Entry.Release.Applier == chartcheck.Flux {
+		h := hazard.HelmHook(o.Unstructured, o.Entry.Release.Check.SkippedHooks)
+		return objectcheck.Problem{
+			Path: at(h.Annotation), Rule: "makes Helm delete the object in every upgrade", Remedy: "remove pre-upgrade and post-upgrade from it",
+		}, h.Stays() && h.DeletedOnUpdate()
+	}
+	application, mayBeArgo := applicationOf(o)
+	if !mayBeArgo {
+		return objectcheck.Problem{}, false
+	}
+	h := hazard.ArgoHook(o.Unstructured)
+	if h.Stays() && h.DeletedOnUpdate() && (application != nil || h.Annotation == hazard.AnnotationArgoHook) {
+		return objectcheck.Problem{
+			Path: at(h.Annotation), Rule: "makes Argo CD delete the object in every sync", Remedy: "remove it; a sync wave orders an object without deleting it",
+		}, true
+	}
+	s, when := hazard.SyncOf(application, o.Unstructured, nil), "in every sync"
+	if s.OnlyChanged {
+		when = "whenever it changes"
+	}
+	return objectcheck.Problem{
+		Path: at(object.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when, Remedy: "remove Force=true",
+	}, s.Recreates(o.Unstructured) && (h.Annotation == "" || h.Stays())
+}
+
+// applicationOf returns the Application that applies an object. Where the files name no applier, it may be Argo CD.
+func applicationOf(o lint.Object) (application *unstructured.Unstructured, mayBeArgo bool) {
+	switch {
+	case o.Owner == nil:
+		return nil, true
+	case o.Owner.GetKind() == "Application":
+		return o.Owner, true
+	}
+	return nil, o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize
+}

@@ -1,0 +1,20 @@
+package lint
+
+import (
+	"iter"
+	"maps"
+	"slices"
+)
+
+// Objects yields the objects of all sites, in a fixed order.
+func (c *Cluster) Objects() iter.Seq[Object] {
+	return func(yield func(Object) bool) {
+		for _, name := range slices.Sorted(maps.Keys(c.Sites)) {
+			for _, o := range c.Sites[name].Objects {
+				if !yield(o) {
+					return
+				}
+			}
+		}
+	}
+}
