@@ -3,6 +3,7 @@ package gitops
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 )
 
@@ -21,6 +22,37 @@ func TargetOf(u *unstructured.Unstructured) objectcheck.Target {
 		return objectcheck.Target{Method: objectcheck.ServerSide, Normalizes: true}
 	}
 	return objectcheck.Target{Method: objectcheck.Undetermined}
+}
+
+// targetUnder is TargetOf in a cluster whose Flux may be known.
+func targetUnder(flux fluxversion.Version, u *unstructured.Unstructured) objectcheck.Target {
+	t := TargetOf(u)
+	if u == nil || u.GetKind() != kindHelmRelease || t.Method != objectcheck.Undetermined {
+		return t
+	}
+	switch flux.InstallsServerSide() {
+	case fluxversion.Yes:
+		t.Method, t.AtInstall = objectcheck.ServerSide, true
+	case fluxversion.No:
+		t.Method = objectcheck.Direct
+	case fluxversion.Unknown:
+	}
+	return t
+}
+
+// UpgradesServerSide answers whether Flux upgrades the release of a HelmRelease with server-side apply, if this Flux installed it.
+func UpgradesServerSide(flux fluxversion.Version, u *unstructured.Unstructured) fluxversion.Answer {
+	spec := fields(u.Object).sub("spec")
+	install, set := spec.sub("install")["serverSideApply"].(bool)
+	switch upgrade := spec.sub("upgrade").text("serverSideApply"); {
+	case upgrade == "disabled":
+		return fluxversion.No
+	case upgrade == "enabled", install:
+		return fluxversion.Yes
+	case set:
+		return fluxversion.No
+	}
+	return flux.InstallsServerSide()
 }
 
 // helmMethod is undetermined by default: helm-controller installs with server-side apply unless a feature gate says otherwise,

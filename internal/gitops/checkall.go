@@ -32,6 +32,9 @@ func CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, ch
 
 // CheckAll is the function of the same name with a cache.
 func (c *Cache) CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, charts Charts, req Request, skip func(Outcome) bool) ([]Outcome, []finding.Fault, error) {
+	if u.GetKind() == kindHelmRelease {
+		facts = underFlux{facts, req.Flux}
+	}
 	releases, own := Releases(u, facts)
 	out := make([]Outcome, len(releases))
 	for i, release := range releases {

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
 	"sigs.k8s.io/yaml"
@@ -99,9 +101,26 @@ func (s Source) WithValuesFiles(c *chart.Chart, limits chart.Limits) (*chart.Cha
 		return nil, fmt.Errorf("write the default values: %w", err)
 	}
 	replaced := slices.DeleteFunc(c.Files(), func(f chart.File) bool { return f.Name == "values.yaml" })
+	for i, f := range replaced {
+		if f.Name == "Chart.yaml" && s.Flux {
+			replaced[i].Data = WithBuildMetadata(f.Data, c.Ref.Version, valuesFilesSuffix)
+		}
+	}
 	changed, err := chart.FromFiles(append(replaced, chart.File{Name: "values.yaml", Data: merged}), limits)
 	if err != nil {
 		return nil, fmt.Errorf("replace the default values: %w", err)
 	}
+	changed.Ref = c.Ref // Findings name the version that was published.
 	return changed, nil
+}
+
+// valuesFilesSuffix is the generation of a new HelmChart, which Flux appends to the version of a chart whose values it replaces.
+const valuesFilesSuffix = "+1"
+
+var versionLine = regexp.MustCompile(`(?m)^version:.*`)
+
+// WithBuildMetadata returns a Chart.yaml in which a suffix such as +1 replaces the build metadata of its version, as Flux packages it.
+func WithBuildMetadata(chartFile []byte, version, suffix string) []byte {
+	version, _, _ = strings.Cut(strings.TrimPrefix(version, "v"), "+")
+	return versionLine.ReplaceAllLiteral(chartFile, []byte("version: "+version+suffix))
 }

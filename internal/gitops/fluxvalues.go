@@ -15,29 +15,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// fluxLayers are the values of a HelmRelease: those of spec.valuesFrom, then spec.values, then the single values of spec.valuesFrom
-// that have a target path.
-func fluxLayers(spec fields, namespace string, facts Facts) layers {
-	var out layers
-	refs := spec.maps("valuesFrom")
-	for i, ref := range refs {
-		if ref.text("targetPath") == "" {
-			out.addReference(item("spec.valuesFrom", i), ref, namespace, facts)
-		}
-	}
-	written := values.Tree(values.FreeForm, "spec.values", spec.sub("values"))
-	out.add(written)
-	for i, ref := range refs {
-		if ref.text("targetPath") != "" {
-			out.addTarget(item("spec.valuesFrom", i), ref, namespace, facts, values.Merge(written))
-		}
-	}
-	if spec.sub("upgrade").is("preserveValues") {
-		out.lacks("the values of the release before")
-	}
-	return out
-}
-
 // read returns the text of a key that a reference names. False means that there is nothing to add, and that it was said why.
 func (l *layers) read(field string, ref fields, namespace string, facts Facts) (text, source string, ok bool) {
 	kind, name, key := ref.text("kind"), ref.text("name"), cmp.Or(ref.text("valuesKey"), "values.yaml")
@@ -83,11 +60,11 @@ func (l *layers) addReference(field string, ref fields, namespace string, facts 
 	l.add(values.ReferenceTree(field, source, ref.text("kind") == "Secret", tree).OfObject(ref.text("kind"), ref.text("name")))
 }
 
-// addTarget sets a single value, as helm --set does. Where spec.values has one there as well, older controllers take that.
-func (l *layers) addTarget(field string, ref fields, namespace string, facts Facts, written values.Effective) {
+// addTarget sets a single value, as helm --set does. It reports whether there is one.
+func (l *layers) addTarget(field string, ref fields, namespace string, facts Facts) bool {
 	text, source, ok := l.read(field, ref, namespace, facts)
 	if !ok {
-		return
+		return false
 	}
 	set := strvals.ParseInto
 	if ref.is("literal") {
@@ -99,15 +76,10 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	layer, err := l.assigned(field, source, ref.text("kind") == "Secret", ref.text("targetPath")+"="+text, set)
 	if err != nil {
 		l.invalidPath(field, ref.text("targetPath"), err)
-		return
-	}
-	for _, leaf := range values.Merge(layer).Leaves() {
-		if _, both := written.Lookup(leaf.Path); both {
-			l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"),
-				"has no effect, since "+field+" sets the same value; helm-controller before 1.7 may take this one instead")
-		}
+		return false
 	}
 	l.add(layer.OfObject(ref.text("kind"), ref.text("name")))
+	return true
 }
 
 // assigned is the layer of one assignment of the form that helm --set takes. An index changes a list that is there already, so that

@@ -45,7 +45,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 		Fields:      chartcheck.Fields{Spec: "spec", Chart: "spec.chart"},
 		ValuesField: "spec.values",
 		Resource:    u,
-		PostRender:  fluxPostRender(spec),
+		PostRender:  fluxPostRender(spec, fluxOf(facts)),
 		Applier:     chartcheck.Flux,
 	}
 	if spec.sub("chartRef") != nil {

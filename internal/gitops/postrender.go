@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -25,8 +26,10 @@ import (
 // PostRender is what changes the objects of a chart before they are applied.
 type PostRender struct {
 	Steps []PostRenderStep
-	// SkipsHooks says that hooks stay as they are.
-	SkipsHooks bool
+	// Metadata is added after the steps.
+	Metadata build.CommonMetadata
+	// SkipsHooks says that hooks stay as they are, and HooksForCertain that they do not, whatever release of Flux the cluster runs.
+	SkipsHooks, HooksForCertain bool
 	// Partial says that the applier runs other steps before these, so a step that fails here may work there.
 	Partial bool
 	// Later are the keys named by the patches of other overlays, which are not applied here.
@@ -41,8 +44,17 @@ type PostRenderStep struct {
 	Field string `json:"-"`
 }
 
-func fluxPostRender(spec fields) PostRender {
-	out := PostRender{SkipsHooks: spec.text("postRenderStrategy") == "nohooks"}
+func (p PostRender) changes() bool { return len(p.Steps) > 0 || !p.Metadata.Empty() }
+
+func fluxPostRender(spec fields, flux fluxversion.Version) PostRender {
+	out := PostRender{SkipsHooks: flux.PostRendersHooks() == fluxversion.No, HooksForCertain: flux.PostRendersHooks() == fluxversion.Yes}
+	if strategy := spec.text("postRenderStrategy"); strategy != "" {
+		out.SkipsHooks, out.HooksForCertain = strategy == "nohooks", strategy != "nohooks"
+	}
+	var common build.CommonMetadata
+	if data, err := json.Marshal(spec["commonMetadata"]); err == nil && json.Unmarshal(data, &common) == nil {
+		out.Metadata = common.Valid()
+	}
 	for i, renderer := range spec.maps("postRenderers") {
 		out.add(item("spec.postRenderers", i)+".kustomize.patches", renderer.sub("kustomize"))
 	}
@@ -79,7 +91,7 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 	objects := make([]map[string]any, len(all))
 	for i, u := range all {
 		objects[i] = maps.Clone(u.Object)
-		objects[i][indexKey] = i
+		objects[i][indexKey] = int64(i)
 	}
 	for _, step := range p.Steps {
 		var err error
@@ -95,6 +107,7 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 	for _, content := range objects {
 		index, _ := content[indexKey].(int64)
 		delete(content, indexKey)
+		content = p.Metadata.AddTo(content)
 		if i := int(index) - len(rendered.Objects); i >= 0 && i < len(rendered.Hooks) {
 			hook := rendered.Hooks[i]
 			hook.Object = &unstructured.Unstructured{Object: content}
@@ -123,7 +136,7 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 		return rendered, err
 	}
 	steps := p.steps
-	steps.SkipsHooks = steps.SkipsHooks || sharesNames(rendered)
+	steps.SkipsHooks = steps.SkipsHooks || (len(steps.Steps) > 0 && sharesNames(rendered))
 	rendered, failure := steps.apply(rendered)
 	for _, u := range rendered.Objects {
 		object.DropNulls(u)
@@ -154,7 +167,7 @@ func sharesNames(rendered render.Result) bool {
 // checkPostRendered is Check with the steps of PostRender.
 func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, error) {
 	renderer := &postRenderer{Renderer: req.Tools.Renderer, steps: r.PostRender}
-	if len(r.PostRender.Steps) > 0 && !req.NoRender {
+	if r.PostRender.changes() && !req.NoRender {
 		req.Tools.Renderer = renderer
 	}
 	out, err := r.Check(ctx, req)
@@ -163,6 +176,9 @@ func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, e
 	}
 	if err != nil || out.Rendered == nil {
 		return out, err
+	}
+	if r.Applier == chartcheck.Flux {
+		out.Faults = r.asFluxFails(req.Chart, out)
 	}
 	ofObject := func(f finding.Fault) bool { return f.Object != finding.Object{} }
 	undecided := values.HasVariable(fmt.Sprint(r.PostRender.Steps))

@@ -97,7 +97,7 @@ func (s *storedRender) with(contents []any) *render.Result {
 func (s storedCheck) restore(r Release, req Request, known Values, rendered *render.Result) Checked {
 	out := Checked{Values: known, Input: s.Input.Release, Tools: req.Tools, Rendered: rendered}
 	out.Faults, out.Input.Chart, out.Input.Effective = s.Faults, req.Chart, known.Effective
-	if len(r.PostRender.Steps) > 0 {
+	if r.PostRender.changes() {
 		out.Tools.Renderer = &postRenderer{Renderer: req.Tools.Renderer, steps: r.PostRender}
 	}
 	return out

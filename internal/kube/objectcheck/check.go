@@ -142,6 +142,9 @@ func (t Target) underServerSide(p Problem, otherwise string) Problem {
 	case Undetermined:
 		return p.Warn("server-side apply refuses this")
 	case ServerSide:
+		if t.AtInstall {
+			p.Note = UnlessInstalledEarlier
+		}
 	}
 	return p
 }

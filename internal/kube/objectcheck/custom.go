@@ -117,11 +117,16 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 // longEnum is the length from which an enum is a list of providers, which grows with most releases.
 const longEnum = 8
 
+// isMisplacedMetadata reports whether a field belongs into metadata and stands in spec. That is a mistake and not a new feature.
+func isMisplacedMetadata(path values.Path) bool {
+	return len(path) == 2 && path[0] == "spec" && slices.Contains([]string{"metadata", "name", "namespace", "labels", "annotations"}, path[1])
+}
+
 func (s Schema) severity(p Problem, t Target) Problem {
 	switch {
 	case p.Code == finding.FieldUnknown && s.Bundled && p.Remedy != "":
 		return p // Refused or dropped, the controller does not do what was written.
-	case p.Code == finding.FieldUnknown && s.Bundled:
+	case p.Code == finding.FieldUnknown && s.Bundled && !t.BundleIsCurrent && !isMisplacedMetadata(p.Path):
 		return p.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")
 	case p.Code == finding.FieldUnknown:
 		return t.underServerSide(p, "the API server drops it")

@@ -25,12 +25,19 @@ const (
 	Undetermined
 )
 
+// UnlessInstalledEarlier is the note of a problem that depends on Target.AtInstall.
+const UnlessInstalledEarlier = "Flux refuses this, unless it installed the release before 2.8"
+
 // Target describes a cluster, and how objects reach it.
 type Target struct {
 	// KubeVersion is the version of the cluster; VersionAssumed says that it is only a default.
 	KubeVersion    string
 	VersionAssumed bool
 	Method         Method
+	// AtInstall says that the Method is that of a new Helm release. One that exists keeps the method it was installed with.
+	AtInstall bool
+	// BundleIsCurrent says that the cluster's CRD of the object is not newer than the bundled one.
+	BundleIsCurrent bool
 	// SyncOptions says that Argo CD applies the objects, whose annotations may then choose another method.
 	SyncOptions bool
 	// Normalizes says that the applier drops every status, and passes most built-in objects through their Go types, which drops

@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -40,6 +41,7 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 	u, t := &d.Unstructured, gitops.TargetOf(by)
 	described := at.Describes(u)
 	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.Literal()
+	t.BundleIsCurrent = c.Flux.Before(fluxversion.Newest+1) && strings.Contains(u.GetAPIVersion(), ".toolkit.fluxcd.io/")
 	if by == nil && (lint.IsGitOps(u) || !described) {
 		t.Fragment = true
 	}

@@ -3,13 +3,13 @@ package checks
 import (
 	"bytes"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -24,7 +24,8 @@ func versionSuffix(ctx context.Context, c *lint.Cluster) error {
 		spec := e.Installer().Object["spec"]
 		byCommit := values.StringAt(spec, "chart", "spec", "reconcileStrategy") == "Revision" && values.StringAt(spec, "chart", "spec", "sourceRef", "kind") != "HelmRepository"
 		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" || values.StringAt(spec, "chart", "kind") == "OCIRepository"
-		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) {
+		// With valuesFiles the chart has a suffix already.
+		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) && len(e.Release.GitOps.Chart.ValuesFiles) == 0 {
 			e.AddRendered(remembered(ctx, c, e.Release, []any{"version suffix", byCommit}, func() ([]finding.Fault, error) {
 				return brokenBySuffix(ctx, e.Release, byCommit)
 			})...)
@@ -68,10 +69,9 @@ func withSuffix(c *chart.Chart) *chart.Chart {
 	}) {
 		return nil
 	}
-	version, _, _ := strings.Cut(c.Ref.Version, "+")
 	for i, f := range files {
 		if f.Name == "Chart.yaml" {
-			files[i].Data = regexp.MustCompile(`(?m)^version:.*`).ReplaceAllLiteral(f.Data, []byte("version: "+version+revisionSuffix))
+			files[i].Data = gitops.WithBuildMetadata(f.Data, c.Ref.Version, revisionSuffix)
 		}
 	}
 	suffixed, err := chart.FromFiles(files, chart.DefaultLimits())

@@ -12,6 +12,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -63,9 +65,12 @@ func (c *Comparison) reportBump(ctx context.Context, u *upgrade) {
 	warn := func(code finding.Code, message, remedy string) {
 		c.report(u.after.entry, u.chartEdit("", diff.Field{}), finding.Fault{Severity: finding.Warning, Code: code, Message: message, Remedy: remedy})
 	}
-	if skipped := u.skippedCRDs(); len(skipped) > 0 {
-		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, which upgrades do not keep up to date: "+listed(skipped),
-			"set spec.upgrade.crds: CreateReplace")
+	if skipped, serverSide := u.skippedCRDs(); len(skipped) > 0 {
+		which := "which upgrades do not keep up to date"
+		if serverSide == fluxversion.Unknown {
+			which += " before Flux 2.8"
+		}
+		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), "set spec.upgrade.crds: CreateReplace")
 	}
 	if !u.chartChanged() {
 		return
@@ -84,21 +89,24 @@ func (c *Comparison) reportBump(ctx context.Context, u *upgrade) {
 	c.reportDropped(ctx, u)
 }
 
-// skippedCRDs names the CRDs that Flux may not apply. By default it updates none, and its API does not promise to create new ones.
-func (u *upgrade) skippedCRDs() []string {
+// skippedCRDs names the changed CRDs that Flux may not apply. By default it creates them, which updates one only under server-side apply.
+func (u *upgrade) skippedCRDs() (names []string, serverSide fluxversion.Answer) {
 	resource := u.after.resource
 	policy := resource.text("spec", "upgrade", "crds")
 	managedElsewhere := policy == "Skip" || resource.text("spec", "install", "crds") == "Skip" || resource.enabled("spec", "install", "skipCRDs")
 	if u.after.Applier != chartcheck.Flux || policy == "CreateReplace" || managedElsewhere {
-		return nil
+		return nil, fluxversion.Unknown
 	}
-	var out []string
+	flux := resource.side.Options.Cluster(u.after.entry.Cluster).Flux
+	if serverSide = gitops.UpgradesServerSide(flux, u.after.entry.Installer()); serverSide == fluxversion.Yes {
+		return nil, serverSide
+	}
 	for _, n := range u.after.objects {
-		if n.role == crdsFolder && (n.twin == nil && policy != "Create" || n.twin != nil && !reflect.DeepEqual(n.value("spec"), n.twin.value("spec"))) {
-			out = append(out, n.id.name)
+		if n.role == crdsFolder && n.twin != nil && !reflect.DeepEqual(n.value("spec"), n.twin.value("spec")) {
+			names = append(names, n.id.name)
 		}
 	}
-	return out
+	return names, serverSide
 }
 
 // changedDefaults describes the defaults that reach the output. Image versions are the point of a bump, and are left out.

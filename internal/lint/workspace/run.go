@@ -44,7 +44,7 @@ func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result,
 		return nil, err
 	}
 	result, err := lint.Run(ctx, snapshot, lint.Options{
-		Checkers: w.Checkers(ctx), Cluster: lint.WithFlux(snapshot, w.Target), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded),
+		Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded),
 	})
 	if err == nil {
 		w.applyConfig(result, snapshot, false)
@@ -84,13 +84,18 @@ func (w *Workspace) Checkers(ctx context.Context) lint.Checkers {
 
 // lintOptions returns what validate checks a snapshot with.
 func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (lint.Options, error) {
-	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: lint.WithFlux(snapshot, w.Target), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
+	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded)}
 	options.Checks, options.Cache = checks.All(), w.cache
 	if err := w.addCRDs(&options); err != nil {
 		return options, err
 	}
 	err := w.addPolicies(snapshot, &options)
 	return options, err
+}
+
+// targets adds to Target what the manifests of a snapshot install.
+func (w *Workspace) targets(snapshot *repo.Snapshot) func(cluster string) lint.Target {
+	return lint.WithInstalledAPIs(snapshot, lint.WithFlux(snapshot, w.Target))
 }
 
 // Target returns what is known about the API server of a cluster. Flags win over the configuration.

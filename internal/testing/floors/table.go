@@ -127,6 +127,7 @@ func table() []room {
 
 		{path: "internal/gitlab/admit", floor: 8, nature: pure},
 		{path: "internal/lint/config", floor: 8, nature: pure},
+		{path: "internal/lint/flux", floor: 8, nature: pure},
 		{path: "internal/lint/report", floor: 8, nature: pure},
 
 		{path: "internal/lint/checks", floor: 9, nature: pure},

@@ -1,0 +1,56 @@
+package gitops
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// underFlux are the facts of a HelmRelease in a cluster whose Flux may be known.
+type underFlux struct {
+	Facts
+	version fluxversion.Version
+}
+
+func fluxOf(facts Facts) fluxversion.Version {
+	known, _ := facts.(underFlux)
+	return known.version
+}
+
+// asFluxFails adjusts the findings of a rendered HelmRelease to what helm-controller and source-controller add to Helm.
+func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
+	faults := checked.Faults
+	version, _, _ := strings.Cut(c.Ref.Version, "+")
+	for i, f := range faults {
+		switch {
+		case f.Code == finding.FieldDuplicate && len(checked.Missing) == 0 && r.refusesDuplicate(c, *checked.Rendered, f):
+			faults[i].Severity, faults[i].Remedy = finding.Error, "set it only once"
+			faults[i].Message = strings.Replace(f.Message, "and the last value is used", "which Flux refuses", 1)
+		case f.Code == finding.ObjectInvalid && len(r.Chart.ValuesFiles) > 0 && strings.Contains(f.Message, version+valuesFilesSuffix):
+			faults[i].Message += "; with valuesFiles, Flux appends " + valuesFilesSuffix + " to the chart version"
+			faults[i].Field, faults[i].Remedy = r.Fields.Chart+".spec.valuesFiles", `the template needs | replace "+" "_"`
+		}
+	}
+	return faults
+}
+
+// refusesDuplicate reports whether the object of a finding certainly fails in the Kustomize step with which helm-controller labels
+// every object. A patch may remove the key first, and a key that overrides one of a YAML merge is no duplicate there.
+func (r Release) refusesDuplicate(c *chart.Chart, rendered render.Result, f finding.Fault) bool {
+	i := slices.IndexFunc(rendered.Warnings, func(w render.Warning) bool {
+		return w.Reason == render.DuplicateKey && strings.Contains(f.Message, w.Text)
+	})
+	if i < 0 || len(r.PostRender.Steps) > 0 {
+		return false
+	}
+	isHook := slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return object.RefOf(h.Object) == rendered.Warnings[i].Object })
+	merges := slices.ContainsFunc(c.AllFiles(), func(file chart.File) bool {
+		return strings.Contains(file.Name, "templates/") && strings.Contains(string(file.Data), "<<:")
+	})
+	return !merges && (!isHook || r.PostRender.HooksForCertain)
+}

@@ -1,0 +1,106 @@
+package gitops
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// targetPathsWin is the minor version of Flux from which a targetPath wins over all other values.
+const targetPathsWin = 10
+
+// target is a single value of spec.valuesFrom, with the number of the files before it.
+type target struct {
+	field string
+	layer values.Layer
+	files int
+}
+
+// fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and among or above those the single values
+// of spec.valuesFrom that have a target path.
+func fluxLayers(spec fields, namespace string, facts Facts) layers {
+	var out layers
+	refs := spec.maps("valuesFrom")
+	filesBefore := make([]int, len(refs))
+	for i, ref := range refs {
+		if filesBefore[i] = len(out.list); ref.text("targetPath") == "" {
+			out.addReference(item("spec.valuesFrom", i), ref, namespace, facts)
+		}
+	}
+	files := slices.Clone(out.list)
+	out.add(values.Tree(values.FreeForm, "spec.values", spec.sub("values")))
+	var targets []target
+	for i, ref := range refs {
+		if field := item("spec.valuesFrom", i); ref.text("targetPath") != "" && out.addTarget(field, ref, namespace, facts) {
+			targets = append(targets, target{field, out.list[len(out.list)-1], filesBefore[i]})
+		}
+	}
+	if len(targets) > 0 {
+		out.orderTargets(files, out.list[len(files)], targets, fluxOf(facts))
+	}
+	if spec.sub("upgrade").is("preserveValues") {
+		out.lacks("the values of the release before")
+	}
+	return out
+}
+
+// orderTargets reports the values that two sources set, and leaves the target paths on top unless an older Flux is known to take the
+// other value.
+func (l *layers) orderTargets(files []values.Layer, written values.Layer, targets []target, flux fluxversion.Version) {
+	inline, older := values.Merge(written), flux.Before(targetPathsWin)
+	var below, above []values.Layer
+	placed := 0
+	for i, t := range targets {
+		below, placed = append(below, files[placed:t.files]...), t.files
+		wins, later := !older, values.Merge(files[t.files:]...)
+		for _, leaf := range values.Merge(t.layer).Leaves() {
+			_, isInline := inline.Lookup(leaf.Path)
+			_, inLaterFile := later.Lookup(leaf.Path)
+			wins = wins || (flux.AtLeast(1) && changesInline(leaf.Path, inline, values.Merge(below...), i == 0))
+			switch {
+			case isInline && wins:
+				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value"+unlessOlder(flux, "this one"))
+			case isInline:
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since %s prefers %s", flux, leaf.Path.Under("spec.values")))
+			case inLaterFile && !wins:
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since a later file sets %s too; move it to the end", leaf.Path))
+			case inLaterFile && flux.Since(targetPathsWin) == fluxversion.Unknown:
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("a later file sets %s too%s; move this entry to the end", leaf.Path, unlessOlder(flux, "that value")))
+			}
+		}
+		if below = append(below, t.layer); wins {
+			above = append(above, t.layer)
+		}
+	}
+	if older {
+		l.list = slices.Concat(below, files[placed:], []values.Layer{written}, above)
+	}
+}
+
+func unlessOlder(flux fluxversion.Version, other string) string {
+	if flux.Since(targetPathsWin) != fluxversion.Unknown {
+		return ""
+	}
+	return "; helm-controller before 1.7 may take " + other + " instead"
+}
+
+// changesInline reports whether helm-controller 1.1 to 1.6 writes a target path into spec.values itself, which it merges last. It
+// shares their lists, and those of their maps that it has not merged with another: none after the first target path.
+func changesInline(path values.Path, inline, before values.Effective, first bool) bool {
+	for depth := 1; depth <= len(path); depth++ {
+		switch values.At(inline.Values(), path[:depth]...).(type) {
+		case []any:
+			return true
+		case map[string]any:
+			if _, merged := values.At(before.Values(), path[:depth]...).(map[string]any); first && !merged && depth < len(path) {
+				return true
+			}
+		default:
+			return false
+		}
+	}
+	return false
+}
