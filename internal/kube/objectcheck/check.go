@@ -95,17 +95,7 @@ func withoutLargeSchemas(u *unstructured.Unstructured) *unstructured.Unstructure
 	if !definition.IsCRD(u) || size(versions, maxSchema) <= maxSchema {
 		return u
 	}
-	content, spec, versions := maps.Clone(u.Object), maps.Clone(spec), slices.Clone(versions)
-	content["spec"], spec["versions"] = spec, versions
-	for i, item := range versions {
-		if version, ok := item.(map[string]any); ok && version["schema"] != nil {
-			version = maps.Clone(version)
-			version["schema"] = map[string]any{"openAPIV3Schema": map[string]any{"type": "object"}}
-			delete(version, "selectableFields")
-			versions[i] = version
-		}
-	}
-	return &unstructured.Unstructured{Object: content}
+	return apiserver.WithoutSchemas(u)
 }
 
 func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) Problem {

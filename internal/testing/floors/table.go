@@ -126,6 +126,7 @@ func table() []room {
 		{path: "internal/lint", floor: 7, nature: pure},
 
 		{path: "internal/gitlab/admit", floor: 8, nature: pure},
+		{path: "internal/lint/argocd", floor: 8, nature: pure},
 		{path: "internal/lint/config", floor: 8, nature: pure},
 		{path: "internal/lint/flux", floor: 8, nature: pure},
 		{path: "internal/lint/report", floor: 8, nature: pure},
