@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
@@ -81,12 +83,12 @@ func helmKeep(n *node) string { return annotated(n, object.AnnotationResourcePol
 // byHelmRelease has no recreates: upgrade.force replaces an object with a PUT, which is validated like any update.
 func byHelmRelease(owner, n *node) treatment {
 	kept := object.Kept(n) || owner.text("spec", "commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep"
-	mode := owner.text("spec", "upgrade", "serverSideApply")
-	installed, set := owner.value("spec", "install", "serverSideApply").(bool)
+	serverSide := gitops.UpgradesServerSide(owner.side.Options.Cluster(owner.entry.Cluster).Flux, owner.Unstructured) != fluxversion.No
+	crds := owner.text("spec", "upgrade", "crds") // With server-side apply, Create updates them too.
 	return treatment{
 		prunes: !kept, cascades: !kept && !owner.enabled("spec", "suspend"), keep: helmKeep(n),
-		frozen:     n.role == crdsFolder && owner.text("spec", "upgrade", "crds") != "CreateReplace",
-		serverSide: mode == "enabled" || mode != "disabled" && (installed || !set),
+		frozen:     n.role == crdsFolder && crds != "CreateReplace" && (crds == "Skip" || !serverSide),
+		serverSide: serverSide,
 	}
 }
 

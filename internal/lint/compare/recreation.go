@@ -18,31 +18,48 @@ type recreation struct {
 	annotation string
 }
 
-// reportUpgradeRecreations reports the data that Helm deletes in every upgrade.
+// reportUpgradeRecreations reports the data that Helm deletes in every upgrade, or when an install finds a hook that exists.
 func (c *Comparison) reportUpgradeRecreations(context.Context) {
 	for _, r := range c.head.releases {
-		if r.Applier != chartcheck.Flux || r.twin == nil || r.upgrade == nil && !r.upgradedByEveryCommit() {
+		if r.Applier != chartcheck.Flux || !r.resource.reconciles() {
 			continue
 		}
-		for _, n := range r.objects {
-			old := n.predecessor()
-			if old == nil {
-				continue
-			}
-			if how, ok := recreatedByHelm(old, n); ok {
-				c.reportRecreation(old, n, how, (&upgrade{before: r.twin, after: r}).trigger)
+		switch reinstall := reinstalledFor(r.twin); {
+		case r.twin == nil:
+			c.reportRecreations(r, recreatedByInstall, r.resource.whole)
+		case reinstall != "":
+			c.reportRecreations(r, recreatedByInstall, func() edit { return r.fieldEdit(reinstall) })
+		case r.upgrade != nil || r.upgradedByEveryCommit():
+			c.reportRecreations(r, recreatedByUpgrade, (&upgrade{before: r.twin, after: r}).trigger)
+		}
+	}
+}
+
+func (c *Comparison) reportRecreations(r *release, recreated func(old, n *node) (recreation, bool), at func() edit) {
+	for _, n := range r.objects {
+		if old := n.predecessor(); old != nil {
+			if how, ok := recreated(old, n); ok {
+				c.reportRecreation(old, n, how, at)
 			}
 		}
 	}
 }
 
+func recreatedByInstall(_, n *node) (recreation, bool) {
+	h := n.hook()
+	return recreation{
+		why:    "it is a hook that Helm deletes when it installs the release, which this change makes it do",
+		remedy: "give it the annotation helm.sh/hook-delete-policy: hook-failed, or another name",
+	}, h.OnInstall && (h.DeletedBefore || h.DeletedAfter) && !n.namedPerRender()
+}
+
 // upgradedByEveryCommit reports whether the version of a chart in this repository includes the commit.
 func (r *release) upgradedByEveryCommit() bool {
 	_, local := r.folder()
-	return local && r.resource.text("spec", "chart", "spec", "reconcileStrategy") == "Revision" && !r.resource.enabled("spec", "suspend")
+	return local && r.resource.text("spec", "chart", "spec", "reconcileStrategy") == "Revision"
 }
 
-func recreatedByHelm(old, n *node) (recreation, bool) {
+func recreatedByUpgrade(old, n *node) (recreation, bool) {
 	h := n.hook()
 	if h.Annotation == "" && n.namedPerRender() {
 		t := treat(n.owner, old)

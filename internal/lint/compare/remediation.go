@@ -19,7 +19,7 @@ func (c *Comparison) reportRemediations(context.Context) {
 		if u == nil || r.upgrade == nil || r.upgrade.err != nil || !gitops.UninstallsAfterFailure(r.resource.Unstructured) {
 			continue
 		}
-		failure, fails := failureOf(r.entry)
+		failure, fails := r.failure()
 		if !fails {
 			continue
 		}
@@ -37,10 +37,11 @@ func (c *Comparison) reportRemediations(context.Context) {
 	}
 }
 
-// failureOf returns the most certain finding that fails an upgrade while it is applied.
-func failureOf(e *lint.Entry) (lint.Finding, bool) {
-	failures := slices.DeleteFunc(slices.Clone(e.Findings), func(f lint.Finding) bool {
-		return f.Code != finding.UpdateRefused && (f.Code != finding.ObjectInvalid || f.Severity != finding.Error)
+// failure returns the most certain finding that fails an upgrade while it is applied. The crds folder is applied before that.
+func (r *release) failure() (lint.Finding, bool) {
+	failures := slices.DeleteFunc(slices.Clone(r.entry.Findings), func(f lint.Finding) bool {
+		refused := f.Code == finding.UpdateRefused || f.Code == finding.ObjectInvalid && f.Severity == finding.Error
+		return !refused || slices.ContainsFunc(r.objects, func(n *node) bool { return n.role == crdsFolder && n.isSubjectOf(f) })
 	})
 	if len(failures) == 0 {
 		return lint.Finding{}, false

@@ -108,7 +108,7 @@ func syncDoubt(old, n *node) string {
 	if app.id.kind != kindApplication {
 		return "another tool than Argo CD applies it"
 	}
-	if app.value("spec", "syncPolicy", "automated") == nil || app.value("spec", "syncPolicy", "automated", "enabled") == false {
+	if !app.reconciles() {
 		return "it is left out of every manual sync"
 	}
 	replaces := func(app *node) bool { return hazard.SyncOf(app.Unstructured, n.Unstructured, old.Unstructured).Replace }

@@ -8,6 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
@@ -25,8 +27,12 @@ func (c *Comparison) reportUpdates(ctx context.Context) {
 		if catalogs[n.cluster()] == nil {
 			catalogs[n.cluster()] = c.catalog(n.cluster())
 		}
-		for _, r := range n.refusals(ctx, catalogs[n.cluster()], t) {
+		refusals := n.refusals(ctx, catalogs[n.cluster()], t)
+		for _, r := range refusals {
 			c.reportRefusal(ctx, ch, t, r)
+		}
+		if len(refusals) == 0 && t.recreates {
+			c.reportForcedInvalid(ch)
 		}
 		if i := slices.IndexFunc(ch.fields, func(f diff.Field) bool { return f.Name == "spec.replicas" }); i >= 0 &&
 			hazard.ScalesVolumesAway(ch.before.Unstructured, n.Unstructured) {
@@ -140,6 +146,10 @@ func (n *node) alwaysServerSide() bool {
 	return certain(n) && certain(n.twin)
 }
 
+func (n *node) upgradedServerSide() bool {
+	return gitops.UpgradesServerSide(n.side.Options.Cluster(n.entry.Cluster).Flux, n.owner.Unstructured) == fluxversion.Yes
+}
+
 func (c *Comparison) catalog(cluster string) *definition.Catalog {
 	var crds []*unstructured.Unstructured
 	for _, n := range c.head.nodes {
@@ -163,25 +173,51 @@ func (c *Comparison) reportRefusal(ctx context.Context, ch *change, t treatment,
 	if r.ServerSideOnly && n.alwaysServerSide() {
 		r.Unless = ""
 	}
+	if n.role == crdsFolder && n.ownedBy(kindHelmRelease) && n.owner.text("spec", "upgrade", "crds") != "CreateReplace" && !n.upgradedServerSide() {
+		r.Unless = cmp.Or(r.Unless, "Flux upgrades the release client-side, which skips the crds folder")
+	}
 	if n.role == hook && !n.twin.hook().OnInstall {
 		r.Unless = cmp.Or(r.Unless, firstUpgrade)
 	}
 	if t.guessed {
 		r.Unless = cmp.Or(r.Unless, "the tool that applies it creates it again")
 	}
-	unless, data := cmp.Or(r.Unless, c.doubt(n, fields)), hazard.Data(n.Unstructured)
+	unless := cmp.Or(r.Unless, c.doubt(n, fields))
 	f := finding.Fault{
 		Code: finding.UpdateRefused, Message: r.Message(n.String()), Object: finding.Object{Field: r.Field},
 		Remedy: cmp.Or(r.Remedy, "revert the change, or "+hazard.Procedure(n.Unstructured, r)),
 	}
-	switch {
-	case r.Forbidden:
-	case t.recreates && data == "":
+	if t.recreates && !r.Forbidden {
+		c.reportForced(ch, f, unless, func() edit { return c.causes(ctx, ch, &fields[0])[0] })
 		return
-	case t.recreates:
-		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes it with "+data
-	case t.force != "" && n.id.kind == "Job.batch":
+	}
+	if t.force != "" && n.id.kind == "Job.batch" {
 		f.Remedy += ", or add " + t.force
 	}
 	c.reportHazard(n, c.causes(ctx, ch, &fields[0])[0], f, unless)
+}
+
+// reportForced reports the data that goes when a force setting deletes an object whose update is refused.
+func (c *Comparison) reportForced(ch *change, refusal finding.Fault, unless string, at func() edit) {
+	for _, victim := range lostWith(ch.before) {
+		f, subject, lost := refusal, ch.after, "it"
+		if victim != ch.before {
+			subject, lost = victim, "it, and so "+victim.String()
+		}
+		f.Code, f.Message = finding.DataLoss, f.Message+"; the force setting then deletes "+lost+" with "+hazard.Data(victim.Unstructured)
+		c.reportHazard(subject, at(), f, cmp.Or(unless, hazard.Unless(victim.Unstructured)))
+	}
+}
+
+// reportForcedInvalid warns that a force setting also deletes an object whose new manifest is invalid, and cannot create it again.
+func (c *Comparison) reportForcedInvalid(ch *change) {
+	n := ch.after
+	for _, f := range n.entry.Findings {
+		invalid := f.Code == finding.FieldInvalid || f.Code == finding.RuleViolated || f.Code == finding.ObjectInvalid
+		if invalid && f.Severity == finding.Error && n.isSubjectOf(f) {
+			c.reportForced(ch, finding.Fault{Message: n.String() + " is invalid", Remedy: "correct it"},
+				"the API server cannot even decode it", func() edit { return editAt(f.Position, false) })
+			return
+		}
+	}
 }

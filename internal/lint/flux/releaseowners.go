@@ -96,11 +96,14 @@ func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objec
 		Note: "they overwrite each other, and removing either can delete it; keep it in one of them",
 	}
 	labelled := written.GetAnnotations()["meta.helm.sh/release-name"] == release.Release.Key.Name
-	if values.At(release.Installer().Object, "spec", "install", "disableTakeOwnership") != true || labelled {
+	refuses := func(action string) bool {
+		return values.At(release.Installer().Object, "spec", action, "disableTakeOwnership") == true
+	}
+	if labelled || !refuses("install") && !refuses("upgrade") {
 		return p
 	}
-	p.Note = "with install.disableTakeOwnership the install fails if the object exists; keep it in one of them"
-	if len(release.Release.Missing) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
+	p.Note = "with disableTakeOwnership Helm fails if the object exists; keep it in one of them"
+	if refuses("install") && refuses("upgrade") && len(release.Release.Missing) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
 		p.Severity = finding.Error
 	}
 	return p
