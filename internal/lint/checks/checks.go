@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
 	"github.com/portcullis-operator/portcullis/internal/lint/flux"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
@@ -36,6 +37,7 @@ func All() []lint.Check {
 		flux.SkippedCRDs,
 		order,
 		projectLimits,
+		admissionpolicy.NewChecker().Check,
 		policyCoverage,
 	}
 }
