@@ -38,6 +38,8 @@ type application struct {
 	generated, assumed bool
 	// inferred says that some of its parameters are taken from the names of value files.
 	inferred bool
+	// partial says that the patch of its set may give it more fields.
+	partial bool
 	// built says that its Kustomize and directory sources are built with the repository.
 	built bool
 }
@@ -52,10 +54,13 @@ func (a application) hasMark(text string) bool { return a.generated && applicati
 // releases returns one for each source that is a chart, and findings for the other sources.
 func (a application) releases() (out []Release, faults []finding.Fault) {
 	a.sources = argosource.Of(a.resource.Object, a.facts.Repository)
+	faults = a.specFaults()
 	for _, source := range a.sources {
 		field := source.Field.Under(a.field)
 		source.Tree.Assumed = source.Tree.Assumed || a.assumed
-		if refused := refusals(source, field); len(refused) > 0 {
+		if lacking := a.incomplete(source, field); len(lacking) > 0 {
+			faults = append(faults, lacking...)
+		} else if refused := refusals(source, field); len(refused) > 0 {
 			faults = append(faults, refused...)
 		} else if from, ok := a.chart(source); ok {
 			out = append(out, a.release(source, field, from))
@@ -77,15 +82,25 @@ func refusals(source argosource.Source, field string) []finding.Fault {
 	switch {
 	case source.Conflict != "":
 		out.fault(finding.Error, finding.FieldInvalid, field+"."+string(source.Conflict), fmt.Sprintf("a source cannot have both %s and %s", source.Tool, source.Conflict))
+	case refusedPath(source) != "":
+		out.fault(finding.Error, finding.FieldInvalid, field+".path", refusedPath(source))
 	case errors.Is(source.Err, remote.ErrNoRevision):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".targetRevision", source.Err.Error())
 	case source.Tree.Files == nil || argosource.Undecided(source.Dir):
 	case source.Tree.Lacks(source.Dir):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".path", fmt.Sprintf("folder %q not found", source.Tree.Label(source.Dir)))
+	case isFile(source.Tree.Files, source.Dir) && !source.Tree.Assumed:
+		out.fault(finding.Error, finding.FieldInvalid, field+".path", fmt.Sprintf("%q is not a folder", source.Tree.Label(source.Dir)))
+		out.advise("name its folder, and the file under directory.include")
 	case source.Tool == argosource.Kustomize && !source.IsOverlay() && source.Tree.Lacks(path.Join(source.Dir, "kustomization.yaml")):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".path", fmt.Sprintf("folder %q has no kustomization.yaml", source.Tree.Label(source.Dir)))
 	}
 	return out.faults
+}
+
+func isFile(files fs.FS, name string) bool {
+	info, err := fs.Stat(files, name)
+	return err == nil && info.Mode().IsRegular()
 }
 
 // unchecked names a source that is no chart and is not built either.

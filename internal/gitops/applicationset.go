@@ -19,7 +19,7 @@ const kindApplicationSet = "ApplicationSet"
 
 // applicationSetReleases returns what the Applications of an ApplicationSet install, with the fields of its template.
 func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
-	expanded := applicationset.Expand(u.Object, facts.Repository)
+	expanded := Generated(u, facts)
 	var out []Release
 	var faults []finding.Fault
 	names := map[string]int{}
@@ -36,10 +36,20 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 		}
 		faults = append(faults, slices.DeleteFunc(found, func(f finding.Fault) bool { return slices.Contains(faults, f) })...)
 	}
+	for i, object := range expanded.Applications {
+		for _, p := range applicationset.Refusals(object) {
+			if p.Passes = expanded.Partial[i]; !slices.Contains(expanded.Problems, p) {
+				expanded.Problems = append(expanded.Problems, p)
+			}
+		}
+	}
 	for _, p := range expanded.Problems {
 		f := chartcheck.Fault(finding.Error, finding.ManifestInvalid, p.Field, p.Message)
 		if p.Passes {
 			f.Severity = finding.Warning
+		}
+		if p.Limit {
+			f.Code = finding.NotBuilt
 		}
 		if p.Remedy != "" {
 			f.Code, f.Unchecked, f.Remedy = finding.NotBuilt, remote.Cause, p.Remedy
@@ -55,7 +65,7 @@ func generatedApplications(expanded applicationset.Expansion, common application
 	var out, unlikely []application
 	for i, object := range expanded.Applications {
 		app := common
-		app.resource, app.assumed = &unstructured.Unstructured{Object: object}, expanded.Assumed[i]
+		app.resource, app.assumed, app.partial = &unstructured.Unstructured{Object: object}, expanded.Assumed[i], expanded.Partial[i]
 		if !app.assumed {
 			out = append(out, app)
 			continue

@@ -83,7 +83,10 @@ type filePattern struct {
 	name string
 }
 
-var errNoRef = errors.New("no source has ref")
+var (
+	errNoRef       = errors.New("no source has ref")
+	errOutsideRoot = errors.New("leads out of its repository or chart, which Argo CD refuses")
+)
 
 // resolve reads a path from the folder of the chart, from the root of the repository if it starts with a slash, or from the root of
 // another source if it starts with its reference.
@@ -93,11 +96,17 @@ func (v argoValues) resolve(name string) (filePattern, error) {
 		if i < 0 {
 			return filePattern{}, fmt.Errorf("%w %q", errNoRef, ref[1:])
 		}
+		if leavesRoot(v.expand(below)) {
+			return filePattern{}, errOutsideRoot
+		}
 		tree, err := v.sources[i].Repository(v.facts.Repository)
 		return filePattern{folderFiles{tree.Files}, tree, relative(v.expand(below))}, err
 	}
 	name = v.expand(name)
 	switch {
+	case argosource.Undecided(v.source.Dir) && !path.IsAbs(name) && v.from.Files == nil:
+	case path.IsAbs(name) && leavesRoot(name), !path.IsAbs(name) && leavesRoot(v.source.Dir, name):
+		return filePattern{}, errOutsideRoot
 	case v.from.Files != nil:
 		if !path.IsAbs(name) {
 			name = path.Join(v.from.Path, name)
@@ -125,7 +134,7 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 	switch {
 	case strings.Contains(name, "://"):
 		out.unreadFile(field, name, "value files are not read from URLs or through Helm plugins", "")
-	case errors.Is(err, errNoRef) || errors.Is(err, remote.ErrNoRevision):
+	case errors.Is(err, errNoRef) || errors.Is(err, errOutsideRoot) || errors.Is(err, remote.ErrNoRevision):
 		out.lacks("file " + name)
 		out.fault(finding.Error, finding.ReferenceMissing, field, err.Error())
 	case errors.Is(err, remote.ErrNoFiles) || errors.Is(err, argosource.ErrUndecided):

@@ -47,6 +47,8 @@ type Surroundings struct {
 	// Complete says that every part of the cluster was read and built.
 	Complete bool
 	Layout   Layout
+	// Repeats are its objects that Argo CD gets from an earlier document too.
+	Repeats []Repeat
 }
 
 // Object is one that a cluster gets, as a manifest or from a release.
@@ -155,6 +157,7 @@ func (c *Cluster) EachRendered(ctx context.Context, do func(*Entry)) error {
 // Each calls a function for each entry, on all cores. The error is that of the context.
 func Each(ctx context.Context, entries []*Entry, do func(*Entry)) error {
 	return onAllCores(ctx, len(entries), func(_ context.Context, i int) error {
+		defer recoverAt(entries[i])
 		do(entries[i])
 		return nil
 	})

@@ -79,9 +79,10 @@ func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
 	for _, d := range snapshot.Documents {
 		broken[d.Cluster] = broken[d.Cluster] || d.Problem != nil
 	}
+	repeats := repeatsOf(snapshot, r.documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{!broken[d.Cluster] && !broken[""], layout.seenFrom(d.Cluster)})
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{!broken[d.Cluster] && !broken[""], layout.seenFrom(d.Cluster), repeats[d.Cluster]})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}
@@ -166,7 +167,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	}
 	c.collect(r.options.CRDs)
 	for _, check := range r.options.Checks {
-		if err := check(ctx, &c.Cluster); err != nil {
+		if err := c.run(ctx, check); err != nil {
 			return err
 		}
 	}
@@ -185,5 +186,5 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 
 // Result returns the entries of the clusters that were surveyed or checked.
 func (r *Fleet) Result() *Result {
-	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(r.chartNotes()), Unread: r.unread}
+	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(append(r.chartNotes(), r.placeholderNotes()...)), Unread: r.unread}
 }

@@ -40,13 +40,8 @@ func (l Layout) Apart(d *repo.Document) bool {
 	return d.File != "" && len(l.releases) > 0 && !l.releases[path.Dir(d.File)]
 }
 
-// IsSampleFolder reports whether a folder of that name usually holds files that no cluster gets.
-func IsSampleFolder(name string) bool {
-	return slices.Contains([]string{"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack"}, name)
-}
-
 func isSample(file string) bool {
-	return slices.ContainsFunc(strings.Split(path.Dir(file), "/"), IsSampleFolder)
+	return slices.ContainsFunc(strings.Split(path.Dir(file), "/"), repo.IsSampleFolder)
 }
 
 // Applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other
@@ -56,7 +51,7 @@ func (l Layout) Applies(e *Entry) bool {
 	switch group := d.GroupVersionKind().Group; {
 	case e.Parent != nil, d.Problem != nil, d.ChartFolder != "", d.GetKind() == "", d.GetAPIVersion() == "", strings.HasSuffix(group, "config.k8s.io"),
 		annotations["config.kubernetes.io/local-config"] == "true", strings.EqualFold(annotations["kustomize.toolkit.fluxcd.io/ssa"], "ignore"),
-		annotations["argocd.argoproj.io/hook"] == "Skip":
+		annotations["argocd.argoproj.io/hook"] == "Skip", e.snapshot.Overridden(d):
 		return false
 	case d.Built != nil, d.AppliedBy() != nil, IsGitOps(&d.Unstructured):
 		return true

@@ -22,8 +22,11 @@ func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []
 	out := &Snapshot{
 		Location: r.Location, Files: r.Files, SecretVariables: r.SecretVariables, Secrets: r.Secrets,
 		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
+		built: built, argoCD: r.argoCD, controller: r.controller,
 	}
 	out.Documents = out.builtDocuments(built)
+	out.addRefused(built)
+	out.indexApplications()
 	out.index()
 	out.generators = r.generators
 	for name, c := range out.clusters {

@@ -76,27 +76,35 @@ func (r *Snapshot) findGroup(group string) []*Document {
 		return bytes.Contains(text, []byte(group)) && !bytes.Contains(text, []byte("\nkind: CustomResourceDefinition\n"))
 	}
 	var out []*Document
-	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return nil //nolint:nilerr // what cannot be read holds no source
-		case entry.IsDir() && name != "." && (strings.HasPrefix(entry.Name(), ".") || r.excludes(name)):
-			return fs.SkipDir
-		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml"}, path.Ext(name)):
-			return nil
-		}
-		text, err := fs.ReadFile(r.Files, name)
-		if err != nil || !bytes.Contains(build.UTF8(text), []byte(group)) {
-			return nil //nolint:nilerr // as above
+	r.eachYAML(func(name string, text []byte) {
+		if !bytes.Contains(build.UTF8(text), []byte(group)) {
+			return
 		}
 		for _, d := range documents(source{name: r.Display(name), text: text, wanted: wanted}) {
 			if GroupOf(d.GetAPIVersion()) == group {
 				out = append(out, d)
 			}
 		}
-		return nil
 	})
 	return out
+}
+
+// eachYAML visits the YAML files of the whole repository, except hidden and excluded folders and what cannot be read.
+func (r *Snapshot) eachYAML(visit func(name string, text []byte)) {
+	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return nil //nolint:nilerr // what cannot be read holds no resource
+		case entry.IsDir() && name != "." && (strings.HasPrefix(entry.Name(), ".") || r.excludes(name)):
+			return fs.SkipDir
+		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml"}, path.Ext(name)):
+			return nil
+		}
+		if text, err := fs.ReadFile(r.Files, name); err == nil {
+			visit(name, text)
+		}
+		return nil
+	})
 }
 
 // chartSource returns a source of charts, nil for none. A file may leave the namespace to an overlay.

@@ -14,6 +14,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -28,6 +30,8 @@ type Options struct {
 	Repositories *remote.Resolver
 	// Clusters are those that the user declared.
 	Clusters []build.Cluster
+	// ArgoCD is what the user declared about it.
+	ArgoCD argoinstall.Settings
 	// Exclude names the paths of the repository that are not checked by themselves; nil excludes none.
 	Exclude func(name string) bool
 	// Stdin is read for the path "-".
@@ -55,6 +59,13 @@ type Snapshot struct {
 	options  Options
 	built    *build.Result
 	clusters map[string]*Cluster
+	// argoCD is what the repository says about Argo CD, and controller what builds and checks expand ApplicationSets with.
+	argoCD     func() *argoinstall.Installation
+	controller func(scope, namespace string) applicationset.Controller
+	// manifests are the documents that each Application applies.
+	manifests map[applicationKey][]Use
+	// overridden are those that a later source of each of their Applications replaces.
+	overridden map[*Document]bool
 	// consumed are the files that builds have read.
 	consumed map[string]bool
 	// generators are the resources that a controller makes a Secret or ConfigMap from, by the name of that.
@@ -71,7 +82,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(groupSource) })
 	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(groupFluxKustomize) })
 	r.options.Repositories = r.resolver()
-	built, err := r.buildOverlays(ctx, paths)
+	built, err := r.buildWithArgoCD(ctx, paths)
 	if err != nil {
 		return nil, err
 	}
@@ -82,6 +93,8 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	}
 	r.Documents = append(r.parse(r.withoutBuilt(sources, built)), r.builtDocuments(built)...)
 	r.inspect(built)
+	r.addRefused(built)
+	r.indexApplications()
 	r.index()
 	r.keepSecrets(built.SecretVariables)
 	return r, nil

@@ -19,6 +19,7 @@ import (
 // the chart sources of any cluster.
 type Cluster struct {
 	snapshot *Snapshot
+	name     string
 	// own wins over shared.
 	own, shared store
 }
@@ -40,10 +41,10 @@ func (s store) add(d *Document) {
 func (r *Snapshot) index() {
 	all, shared := store{}, store{}
 	r.generators = map[string]*Document{}
-	r.clusters = map[string]*Cluster{"": {r, store{}, all}}
+	r.clusters = map[string]*Cluster{"": {r, "", store{}, all}}
 	for _, d := range r.Documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = &Cluster{r, store{}, shared}
+			r.clusters[d.Cluster] = &Cluster{r, d.Cluster, store{}, shared}
 		}
 		if name := d.generatedName(); name != "" {
 			r.generators[name] = d

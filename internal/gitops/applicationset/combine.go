@@ -1,10 +1,13 @@
 package applicationset
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // matrix returns every combination of what two generators give.
@@ -15,16 +18,18 @@ func (e *expansion) matrix(field string, of map[string]any, outer parameters) []
 		return nil
 	}
 	var out []parameters
-	for _, first := range e.generate(field+".generators[0]", table(generators[0]), outer) {
-		for _, second := range e.generate(field+".generators[1]", table(generators[1]), joined(first, outer)) {
-			if !e.goTemplate {
-				if key := contradiction(first.values, second.values); key != "" {
-					e.problem(field, fmt.Sprintf("both generators set %s, to different values", key))
-					return nil
-				}
+	for _, first := range e.child(field, generators, 0, outer) {
+		above, err := joined(outer, first)
+		if err != nil {
+			above = outer
+		}
+		for _, second := range e.child(field, generators, 1, above) {
+			p, err := e.combined(first, second)
+			if err != nil {
+				e.problem(field, err.Error())
+				return nil
 			}
-			out = append(out, joined(first, second))
-			if len(out) > maxApplications {
+			if out = append(out, p); len(out) > maxApplications {
 				return out
 			}
 		}
@@ -32,86 +37,151 @@ func (e *expansion) matrix(field string, of map[string]any, outer parameters) []
 	return out
 }
 
-// contradiction returns a parameter that two generators set to different values, empty for none.
-func contradiction(first, second map[string]any) string {
-	for _, key := range slices.Sorted(maps.Keys(first)) {
-		if other, both := second[key]; both && fmt.Sprint(other) != fmt.Sprint(first[key]) {
-			return key
-		}
+// child returns what a generator of a matrix or merge gives.
+func (e *expansion) child(field string, generators []any, i int, outer parameters) []parameters {
+	field = fmt.Sprintf("%s.generators[%d]", field, i)
+	if kinds := kindsOf(table(generators[i])); len(kinds) != 1 {
+		e.problem(field, fmt.Sprintf("must have 1 generator, not %d", len(kinds)))
+		return nil
 	}
-	return ""
+	return e.generate(field, table(generators[i]), outer)
 }
 
-// joined returns the parameters of two generators; those of the first win.
-func joined(first, second parameters) parameters {
-	return parameters{values: merged(second.values, first.values), open: first.open || second.open}
+// combined returns one combination of a matrix. Without Go templates every parameter becomes a text, and both must agree.
+func (e *expansion) combined(first, second parameters) (parameters, error) {
+	if e.goTemplate {
+		return joined(first, second)
+	}
+	first.values, second.values = printed(first.values), printed(second.values)
+	for _, key := range slices.Sorted(maps.Keys(first.values)) {
+		if other, both := second.values[key]; both && other != first.values[key] && !HasMark(fmt.Sprint(other, first.values[key])) {
+			return parameters{}, fmt.Errorf("both generators set %s, to different values", key)
+		}
+	}
+	return joined(first, second)
 }
 
-func merged(under, over map[string]any) map[string]any {
-	out := maps.Clone(under)
-	if out == nil {
-		out = map[string]any{}
-	}
-	for key, value := range over {
-		if above, below := table(value), table(out[key]); above != nil && below != nil {
-			value = merged(below, above)
-		}
-		out[key] = value
+func printed(tree map[string]any) map[string]any {
+	out := make(map[string]any, len(tree))
+	for key, value := range tree {
+		out[key] = fmt.Sprint(value)
 	}
 	return out
 }
 
 // merge returns what the first generator gives, changed by those of the others that have the same values of the merge keys.
 func (e *expansion) merge(field string, of map[string]any, outer parameters) []parameters {
-	keys := make([]string, len(list(of["mergeKeys"])))
+	generators, keys := list(of["generators"]), make([]string, len(list(of["mergeKeys"])))
 	for i, key := range list(of["mergeKeys"]) {
 		keys[i] = text(key)
 	}
+	switch {
+	case len(generators) < 2:
+		e.problem(field+".generators", fmt.Sprintf("must have at least 2 generators, not %d", len(generators)))
+		return nil
+	case len(keys) == 0:
+		e.problem(field+".mergeKeys", "must have at least 1 key")
+		return nil
+	}
 	var out []parameters
-	for i, generator := range list(of["generators"]) {
-		at := fmt.Sprintf("%s.generators[%d]", field, i)
-		found := e.generate(at, table(generator), outer)
-		for j, p := range found {
-			same := func(other parameters) bool { return identity(other, keys) == identity(p, keys) }
-			if !p.open && slices.ContainsFunc(found[:j], same) {
-				e.problem(at, "gives the same "+strings.Join(keys, ", ")+" twice, which is a merge key")
-				return nil
-			}
+	for i := range generators {
+		at, found := fmt.Sprintf("%s.generators[%d]", field, i), e.child(field, generators, i, outer)
+		if repeatsKeys(found, keys) {
+			e.problem(at, "gives the same "+strings.Join(keys, ", ")+" twice, which is a merge key")
+			return nil
 		}
 		if i == 0 {
 			out = found
 			continue
 		}
-		out = overriddenBy(out, found, keys)
+		var err error
+		if out, err = overriddenBy(out, found, keys); err != nil {
+			e.problem(at, err.Error())
+			return nil
+		}
 	}
 	return out
+}
+
+func repeatsKeys(found []parameters, keys []string) bool {
+	seen := map[string]bool{}
+	for _, p := range found {
+		if id, known := identity(p, keys); known && !p.assumed {
+			if seen[id] {
+				return true
+			}
+			seen[id] = true
+		}
+	}
+	return false
 }
 
 // overriddenBy applies one generator of a merge. A base whose keys only Argo CD knows may match each override, or none.
-func overriddenBy(bases, overrides []parameters, keys []string) []parameters {
-	open := slices.ContainsFunc(overrides, func(p parameters) bool { return p.open })
+func overriddenBy(bases, overrides []parameters, keys []string) ([]parameters, error) {
+	byKeys, uncertain := map[string]parameters{}, []parameters(nil)
+	var certain []parameters
+	for _, p := range overrides {
+		if id, known := identity(p, keys); known && !p.assumed {
+			byKeys[id], certain = p, append(certain, p)
+		} else {
+			uncertain = append(uncertain, p)
+		}
+	}
 	out := make([]parameters, 0, len(bases))
 	for _, base := range bases {
-		same := slices.IndexFunc(overrides, func(p parameters) bool { return identity(p, keys) == identity(base, keys) })
-		switch {
-		case open: // Any value may be changed.
-			base = parameters{values: map[string]any{}, open: true}
-		case base.open && slices.ContainsFunc(keys, func(key string) bool { return base.values[key] == nil }):
-			for _, override := range overrides[:max(0, min(len(overrides), maxApplications-len(out)))] {
-				out = append(out, joined(override, base))
-			}
-		case same >= 0:
-			base = joined(overrides[same], base)
+		id, known := identity(base, keys)
+		matching := certain[:max(0, min(len(certain), maxApplications-len(out)))]
+		override, matched := byKeys[id]
+		if known && matched {
+			matching = []parameters{override}
+		} else if known {
+			matching = nil
 		}
-		out = append(out, base)
+		for _, override := range matching {
+			p, err := joined(override, base)
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, mayBeChanged(p, uncertain, keys))
+		}
+		if !known || !matched {
+			base.open = base.open || len(matching) > 0 // The overrides may cover every base, and give what it lacks.
+			out = append(out, mayBeChanged(base, uncertain, keys))
+		}
 	}
-	return out
+	return out, nil
 }
 
-func identity(p parameters, keys []string) string {
-	parts := make([]string, len(keys))
-	for i, key := range keys {
-		parts[i] = fmt.Sprintf("%q", fmt.Sprint(p.values[key]))
+// mayBeChanged hides the parameters that some overrides set, of which only Argo CD knows whether they apply.
+func mayBeChanged(base parameters, overrides []parameters, keys []string) parameters {
+	for _, override := range overrides {
+		if override.open {
+			return anyParameters()
+		}
+		set := parameters{hidden: slices.Clone(override.hidden)}
+		for key, value := range override.values {
+			below, isTexts := value.(map[string]string)
+			for name := range below {
+				set.hidden = append(set.hidden, values.Path{key, name})
+			}
+			if !isTexts {
+				set.hidden = append(set.hidden, values.Path{key})
+			}
+		}
+		set.hidden = slices.DeleteFunc(set.hidden, func(p values.Path) bool { return slices.Contains(keys, strings.Join(p, ".")) })
+		base, _ = joined(set, base) // No values are merged.
 	}
-	return strings.Join(parts, " ")
+	return base
+}
+
+// identity returns the values of the merge keys, and whether they are known.
+func identity(p parameters, keys []string) (string, bool) {
+	parts := make([]any, len(keys))
+	for i, key := range keys {
+		if parts[i] = p.values[key]; p.unknownFlat(key, p.values) {
+			return "", false
+		}
+	}
+	data, err := json.Marshal(parts)
+	return string(data), err == nil
 }

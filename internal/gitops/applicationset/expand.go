@@ -1,15 +1,17 @@
 // Package applicationset tells which Applications an ApplicationSet of Argo CD generates.
 //
-// Lists and the files of known repositories are followed. What only Argo CD knows, such as its clusters, becomes one
+// Lists, known clusters and the files of known repositories are followed. What only Argo CD knows, such as pull requests, becomes one
 // Application with a mark in place of each parameter, so that all else of it can be checked.
 package applicationset
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/render/budget"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -29,6 +31,10 @@ type Expansion struct {
 	Applications []map[string]any
 	// Assumed says for each Application that only Argo CD knows whether it is generated.
 	Assumed []bool
+	// Partial says for each Application that its patch may set more, by a condition that only Argo CD can decide.
+	Partial []bool
+	// Unknown are the fields of the generators that gave placeholders.
+	Unknown []string
 	// Problems keep the controller from generating some or all of them.
 	Problems []Problem
 }
@@ -42,33 +48,69 @@ type Problem struct {
 	Message string
 	// Remedy is set if a Git repository is not available, and says how to provide it.
 	Remedy string
+	// Limit says that the expansion was given up, although Argo CD may finish it.
+	Limit bool
 }
 
 // expansion expands one ApplicationSet.
 type expansion struct {
 	renderer
-	files Files
-	out   Expansion
+	files      Files
+	controller Controller
+	out        Expansion
 	// tried counts the parameters of all generators, those that a selector leaves out as well.
 	tried int
+	// listings are the folders or files of each repository, which a matrix asks for many times.
+	listings map[listing][]string
+	noted    map[Problem]bool
 }
 
 // Expand returns the Applications that an ApplicationSet generates.
-func Expand(set map[string]any, files Files) Expansion {
+func Expand(set map[string]any, files Files, controller Controller) Expansion {
 	set = table(replaced(set, strings.NewReplacer(markStart, "[")))
 	spec := table(set["spec"])
-	e := &expansion{renderer: newRenderer(spec), files: files}
+	e := &expansion{
+		renderer: renderer{goTemplate: spec["goTemplate"] == true, budget: budget.New(maxOutput), parsed: map[string]parsedTemplate{}},
+		files:    files, controller: controller, listings: map[listing][]string{}, noted: map[Problem]bool{},
+	}
+	if !e.readOptions(list(spec["goTemplateOptions"])) {
+		return e.out
+	}
 	for i, generator := range list(values.DeepCopy(spec)["generators"]) { // The copy has float64 numbers, as Argo CD reads them.
-		field := fmt.Sprintf("spec.generators[%d]", i)
+		field, template := fmt.Sprintf("spec.generators[%d]", i), overridden(table(spec["template"]), templateOf(table(generator)))
 		for _, p := range e.generate(field, table(generator), parameters{}) {
 			if len(e.out.Applications) == maxApplications {
 				e.problem(field, fmt.Sprintf("generates more than %d Applications", maxApplications))
 				return e.out
 			}
-			e.add(set, overridden(table(spec["template"]), templateOf(table(generator))), p)
+			e.add(set, template, p)
 		}
 	}
+	slices.Sort(e.out.Unknown)
+	e.out.Unknown = slices.Compact(e.out.Unknown)
 	return e.out
+}
+
+// readOptions reports whether the options of Go templates are valid. A set without those never reads them.
+func (e *expansion) readOptions(options []any) bool {
+	for i, option := range options {
+		if e.missingKey = text(option); e.goTemplate && !slices.Contains(templateOptions(), e.missingKey) {
+			e.problem(fmt.Sprintf("spec.goTemplateOptions[%d]", i),
+				fmt.Sprintf("unknown option %q, so Argo CD generates nothing; use one of %s", e.missingKey, strings.Join(templateOptions(), ", ")))
+			return false
+		}
+	}
+	return true
+}
+
+// failed notes a text that cannot be rendered with some parameters.
+func (e *expansion) failed(field string, err error, p parameters) {
+	if errors.Is(err, budget.ErrLimit) {
+		e.note(Problem{Field: field, Passes: true, Limit: true, Message: fmt.Sprintf("its Applications are not checked: the templates produce more than %d MiB", maxOutput>>20)})
+		return
+	}
+	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
+	e.note(Problem{Field: field, Message: err.Error() + unlessLocalSecret(p), Passes: p.local})
 }
 
 func (e *expansion) problem(field, message string) { e.note(Problem{Field: field, Message: message}) }
@@ -79,24 +121,30 @@ func (e *expansion) doubt(field, message string) {
 }
 
 func (e *expansion) note(p Problem) {
-	if !slices.Contains(e.out.Problems, p) {
-		e.out.Problems = append(e.out.Problems, p)
+	if !e.noted[p] {
+		e.noted[p], e.out.Problems = true, append(e.out.Problems, p)
 	}
 }
 
-// add renders the template with one set of parameters.
+// add renders the template with one set of parameters. Without any, Argo CD takes the template as it is.
 func (e *expansion) add(set, template map[string]any, p parameters) {
-	application, field, err := e.renderTree(template, "spec.template", p)
-	if err != nil {
-		e.problem(field, err.Error())
+	application := maps.Clone(template)
+	if !p.isEmpty() {
+		rendered, field, err := e.renderTree(template, "spec.template", p)
+		if err != nil {
+			e.failed(field, err, p)
+			return
+		}
+		application = rendered
+	}
+	if missing := e.findMissing(application, p); missing && p.local {
 		return
 	}
-	if !p.open {
-		e.findMissing(application, "spec.template")
-	}
+	e.partial = false
 	if patch := text(table(set["spec"])["templatePatch"]); patch != "" {
+		var err error
 		if application, err = e.patched(application, patch, p); err != nil {
-			e.problem("spec.templatePatch", err.Error())
+			e.failed("spec.templatePatch", err, p)
 			return
 		}
 	}
@@ -106,25 +154,14 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 	}
 	metadata["namespace"] = table(set["metadata"])["namespace"]
 	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], "Application"
-	e.out.Applications, e.out.Assumed = append(e.out.Applications, application), append(e.out.Assumed, p.open)
-}
-
-// findMissing names the texts whose parameters no generator gives.
-func (e *expansion) findMissing(value any, parent string) {
-	for at, v := range values.All[string](value, nil) {
-		field := at.Under(parent)
-		if strings.Contains(v, "<no value>") {
-			e.doubt(field, "has a parameter that no generator gives")
-		} else if field == "spec.template.metadata.name" && strings.Contains(v, "{{") {
-			e.problem(field, "has a parameter that no generator gives: "+v)
-		}
-	}
+	e.out.Applications = append(e.out.Applications, application)
+	e.out.Assumed, e.out.Partial = append(e.out.Assumed, p.assumed), append(e.out.Partial, e.partial)
 }
 
 // templateOf returns the template of a generator, which is a part of its one type.
 func templateOf(generator map[string]any) map[string]any {
-	for _, of := range generator {
-		if template := table(table(of)["template"]); template != nil {
+	for _, kind := range kindsOf(generator) {
+		if template := table(table(generator[kind])["template"]); template != nil {
 			return template
 		}
 	}
@@ -142,7 +179,7 @@ func overridden(template, by map[string]any) map[string]any {
 		switch {
 		case isTable && key != "valuesObject":
 			out[key] = overridden(table(out[key]), below)
-		case value != nil && value != "":
+		case value != nil && value != "" && (list(value) == nil || len(list(value)) > 0):
 			out[key] = value
 		}
 	}

@@ -27,7 +27,7 @@ func TestAnApplicationSetGeneratesWhatArgoCDGenerates(t *testing.T) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			got := applicationset.Expand(read(t, filepath.Join(dir, "applicationset.yaml"))[0], func(string, string) (remote.Tree, error) {
 				return remote.Tree{Files: os.DirFS(filepath.Join(dir, "repository"))}, nil
-			})
+			}, applicationset.Controller{})
 			recorded := filepath.Join(dir, "applications.yaml")
 			// A mark stands for any text.
 			marked := cmp.FilterValues(func(a, b string) bool { return applicationset.HasMark(a) || applicationset.HasMark(b) }, cmp.Ignore())
@@ -84,7 +84,7 @@ func TestWhatOnlyArgoCDKnowsIsMarked(t *testing.T) {
 		"a cluster": {`{generators: [{clusters: {values: {tier: one}}}], template: {spec: {v: ['{{name}}.example.com', '{{values.tier}}', 'x']}}}`,
 			"[⟦name⟧.example.com one x]"},
 		"a cluster, with Go templates": {`{goTemplate: true, generators: [{clusters: {}}], template: {spec: {v: ['{{.name}}', '{{ index .metadata.labels "a" }}', '{{ "b" | upper }}']}}}`,
-			"[⟦name⟧ ⟦metadata.labels⟧ B]"},
+			"[⟦name⟧ ⟦metadata.labels.a⟧ B]"},
 		"what a condition decides": {`{goTemplate: true, generators: [{plugin: {}}], template: {spec: {v: ['a{{ if .x }}b{{ end }}', '{{ toJson . }}', '{{ $.y }}']}}}`,
 			"[a⟦x⟧ ⟦parameters⟧ ⟦y⟧]"},
 		"what a loop over known items takes from outside": {
@@ -101,7 +101,7 @@ func TestWhatOnlyArgoCDKnowsIsMarked(t *testing.T) {
 			if err := yaml.Unmarshal([]byte(c.spec), &spec); err != nil {
 				t.Fatal(err)
 			}
-			got := applicationset.Expand(map[string]any{"spec": spec}, func(string, string) (remote.Tree, error) { return remote.Tree{}, nil })
+			got := applicationset.Expand(map[string]any{"spec": spec}, func(string, string) (remote.Tree, error) { return remote.Tree{}, nil }, applicationset.Controller{})
 			if len(got.Applications) != 1 || len(got.Problems) > 0 {
 				t.Fatalf("%d Applications, %v", len(got.Applications), got.Problems)
 			}
@@ -121,7 +121,7 @@ func TestAnApplicationSetCannotGenerateWithoutEnd(t *testing.T) {
 	set := map[string]any{"spec": map[string]any{"generators": []any{
 		map[string]any{"matrix": map[string]any{"generators": []any{half, half}}},
 	}}}
-	if got := applicationset.Expand(set, nil); len(got.Problems) != 1 || len(got.Applications) > 5000 {
+	if got := applicationset.Expand(set, nil, applicationset.Controller{}); len(got.Problems) != 1 || len(got.Applications) > 5000 {
 		t.Errorf("%d Applications, %v", len(got.Applications), got.Problems)
 	}
 }
@@ -132,7 +132,7 @@ func TestANumberIsWrittenAsArgoCDWritesIt(t *testing.T) {
 		"generators": []any{map[string]any{"list": map[string]any{"elements": []any{map[string]any{"n": int64(10_000_000)}}}}},
 		"template":   map[string]any{"metadata": map[string]any{"name": "web-{{.n}}"}, "spec": map[string]any{"n": int64(10_000_000)}},
 	}}
-	got := applicationset.Expand(set, nil).Applications[0]
+	got := applicationset.Expand(set, nil, applicationset.Controller{}).Applications[0]
 	if name := got["metadata"].(map[string]any)["name"]; name != "web-1e+07" || got["spec"].(map[string]any)["n"] != int64(10_000_000) {
 		t.Errorf("got %v", got)
 	}

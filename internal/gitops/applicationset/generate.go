@@ -6,31 +6,28 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// parameters are what one Application is rendered with.
-type parameters struct {
-	values map[string]any
-	// open says that there are more, which only Argo CD knows.
-	open bool
-}
 
 // generate returns the parameters that a generator gives. Those of the first generator of a matrix can stand in the fields of the second.
 func (e *expansion) generate(field string, generator map[string]any, outer parameters) []parameters {
-	var out []parameters
-	for kind, of := range generator {
-		if kind == "selector" || table(of) == nil {
-			continue
-		}
-		out = append(out, e.generateOne(field+"."+kind, kind, table(of), outer)...)
+	selector := table(generator["selector"])
+	if e.tried > maxTried || !e.validSelector(field+".selector", selector, false) {
+		return nil
 	}
-	if e.tried += len(out); e.tried > maxTried {
+	var out []parameters
+	for _, kind := range kindsOf(generator) {
+		out = append(out, e.generateOne(field+"."+kind, kind, table(generator[kind]), outer)...)
+	}
+	if e.tried += max(1, len(out)); e.tried > maxTried {
 		e.problem("spec.generators", fmt.Sprintf("give more than %d combinations", maxTried))
 		return nil
 	}
-	return selected(out, table(generator["selector"]))
+	return selected(out, selector)
+}
+
+// kindsOf returns the types of a generator, which usually has one.
+func kindsOf(generator map[string]any) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(generator)), func(kind string) bool { return kind == "selector" || table(generator[kind]) == nil })
 }
 
 func (e *expansion) generateOne(field, kind string, of map[string]any, outer parameters) []parameters {
@@ -40,131 +37,157 @@ func (e *expansion) generateOne(field, kind string, of map[string]any, outer par
 	case "merge":
 		return e.merge(field, of, outer)
 	}
-	if outer.values != nil {
+	if !outer.isEmpty() {
 		written := maps.Clone(of)
 		for _, later := range []string{"template", "values"} { // They are rendered with what this generator gives.
 			delete(written, later)
 		}
 		rendered, at, err := e.renderTree(written, field, outer)
 		if err != nil {
-			e.problem(at, err.Error())
+			e.failed(at, err, outer)
 			return nil
 		}
 		rendered["values"] = of["values"]
 		of = rendered
 	}
+	p := anyParameters()
 	switch kind {
 	case "list":
 		return e.list(field, of)
 	case "git":
-		return e.git(field, of, outer)
-	case "clusters", "plugin", "pullRequest", "scmProvider", "clusterDecisionResource":
-		return []parameters{e.withValues(parameters{values: map[string]any{}, open: true}, of, outer)}
+		return e.withValues(field, e.git(field, of), of, outer)
+	case "clusters":
+		return e.clusters(field, of, outer)
+	case "pullRequest":
+		p = hiddenParameters("number", "title", "branch", "branch_slug", "target_branch", "target_branch_slug",
+			"head_sha", "head_short_sha", "head_short_sha_7", "author", "labels")
+	case "scmProvider":
+		p = hiddenParameters("organization", "repository", "repository_id", "url", "branch", "branchNormalized",
+			"sha", "short_sha", "short_sha_7", "labels")
+	case "plugin", "clusterDecisionResource":
+	default:
+		e.problem(field, "is not a generator; use list, git, clusters, matrix, merge, plugin, pullRequest, scmProvider or clusterDecisionResource")
+		return nil
 	}
-	e.problem(field, "is not a generator; use list, git, clusters, matrix, merge, plugin, pullRequest, scmProvider or clusterDecisionResource")
-	return nil
+	e.out.Unknown = append(e.out.Unknown, field)
+	return e.withValues(field, []parameters{p}, of, outer)
 }
 
-// list returns the elements of a list.
+// list returns the elements of a list. Those of elementsYaml are taken as they are, also without Go templates.
 func (e *expansion) list(field string, of map[string]any) []parameters {
-	elements := list(of["elements"])
-	if elements == nil && of["elementsYaml"] == nil {
+	if of["elements"] == nil && of["elementsYaml"] == nil {
 		e.doubt(field, "has neither elements nor elementsYaml, so nothing is generated")
 	}
-	if written := text(of["elementsYaml"]); written != "" {
-		if HasMark(written) {
-			return append(e.elements(field, elements), parameters{open: true})
-		}
-		more, err := readYAML([]byte(written))
-		if _, isList := more.([]any); err != nil || !isList {
-			e.problem(field+".elementsYaml", "must be a list of elements")
-			return nil
-		}
-		elements = append(slices.Clone(elements), list(more)...)
+	out := e.elements(field, list(of["elements"]))
+	written := text(of["elementsYaml"])
+	if HasMark(written) {
+		return append(out, anyParameters())
 	}
-	return e.elements(field, elements)
+	more, err := readYAML([]byte(written))
+	isNoMap := func(element any) bool { return element != nil && table(element) == nil }
+	if err != nil || more != nil && list(more) == nil || slices.ContainsFunc(list(more), isNoMap) {
+		e.problem(field+".elementsYaml", "must be a list of elements")
+		return nil
+	}
+	for _, element := range list(more) {
+		out = append(out, parameters{values: table(element)})
+	}
+	return out
 }
 
 func (e *expansion) elements(field string, elements []any) []parameters {
 	out := make([]parameters, 0, len(elements))
 	for i, element := range elements {
-		values := table(element)
-		if !e.goTemplate {
-			flat, err := flattenedElement(values)
-			if err != nil {
-				e.problem(fmt.Sprintf("%s.elements[%d]", field, i), err.Error())
-				continue
-			}
-			values = flat
+		values, err := table(element), error(nil)
+		if element != nil && values == nil {
+			err = errNoElement
+		} else if !e.goTemplate {
+			values, err = flattenedElement(values)
+		}
+		if err != nil {
+			e.problem(fmt.Sprintf("%s.elements[%d]", field, i), err.Error())
+			continue
 		}
 		out = append(out, parameters{values: values})
 	}
 	return out
 }
 
-// selected returns the parameters that a selector chooses. Those that are not known may be chosen.
-func selected(found []parameters, selector map[string]any) []parameters {
-	return slices.DeleteFunc(found, func(p parameters) bool { return !p.open && !matches(selector, flattened(p.values)) })
-}
-
-// matches reports whether a label selector chooses some parameters. They may hold what no label can, such as addresses.
-func matches(selector, flat map[string]any) bool {
-	for key, value := range table(selector["matchLabels"]) {
-		if found, ok := flat[key]; !ok || fmt.Sprint(found) != text(value) {
-			return false
-		}
-	}
-	for _, entry := range list(selector["matchExpressions"]) {
-		expression := table(entry)
-		found, there := flat[fmt.Sprint(expression["key"])]
-		among := slices.Contains(list(expression["values"]), any(fmt.Sprint(found)))
-		switch text(expression["operator"]) {
-		case "In":
-			there = there && among
-		case "NotIn":
-			there = !there || !among
-		case "DoesNotExist":
-			there = !there
-		}
-		if !there {
-			return false
-		}
-	}
-	return true
-}
-
-// errNotText is a value that a set without Go templates cannot have.
-var errNotText = errors.New("must be a string; set spec.goTemplate to use other types")
+var (
+	// errNotText is a value that a set without Go templates cannot have.
+	errNotText   = errors.New("must be a string; set spec.goTemplate to use other types")
+	errNoElement = errors.New("must be a map")
+)
 
 // flattenedElement returns an element of a list as parameters without Go templates.
 func flattenedElement(element map[string]any) (map[string]any, error) {
-	out := map[string]any{}
-	for key, value := range element {
-		switch v := value.(type) {
-		case string:
-			out[key] = v
-		case map[string]any:
-			if key != "values" {
-				return nil, fmt.Errorf("%s %w", key, errNotText)
-			}
-			for name, below := range v {
-				out["values."+name] = fmt.Sprint(below)
-			}
-		default:
+	out := maps.Clone(element)
+	if written, has := element["values"]; has {
+		if table(written) == nil {
+			return nil, fmt.Errorf("values %w", errNoElement)
+		}
+		delete(out, "values")
+		for name, value := range table(written) {
+			out["values."+name] = value
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(out)) {
+		if _, isText := out[key].(string); !isText {
 			return nil, fmt.Errorf("%s %w", key, errNotText)
 		}
 	}
 	return out, nil
 }
 
-// flattened returns nested values by names such as cluster.address, as texts.
-func flattened(tree map[string]any) map[string]any {
-	out := map[string]any{}
-	values.Any(tree, nil, func(at values.Path, value any) bool {
-		if values.IsScalar(value) {
-			out[strings.Join(at, ".")] = fmt.Sprint(value)
+// withValues adds what the field values of a generator says, in which other parameters can stand.
+func (e *expansion) withValues(field string, found []parameters, of map[string]any, outer parameters) []parameters {
+	written := table(of["values"])
+	if len(written) == 0 {
+		return found
+	}
+	out := make([]parameters, 0, len(found))
+	for _, p := range found {
+		added, key, err := e.renderValues(written, p, outer)
+		if err != nil {
+			p.local = p.local || outer.local
+			e.failed(field+".values."+key, err, p)
+			continue
 		}
-		return false
-	})
+		p.values = maps.Clone(p.values)
+		if e.goTemplate {
+			p.values["values"] = added
+		} else {
+			maps.Copy(p.values, flattened(map[string]any{"values": added}))
+		}
+		out = append(out, p)
+	}
 	return out
+}
+
+// renderValues renders each text with the parameters of the first generator of a matrix if those suffice, and then with its own.
+func (e *expansion) renderValues(written map[string]any, own, outer parameters) (out map[string]string, key string, err error) {
+	out = map[string]string{}
+	for _, key := range slices.Sorted(maps.Keys(written)) {
+		value := text(written[key])
+		if !outer.isEmpty() {
+			if value, err = e.renderOuter(value, outer); err != nil {
+				return nil, key, err
+			}
+		}
+		if out[key], err = e.render(value, own); err != nil {
+			return nil, key, err
+		}
+	}
+	return out, "", nil
+}
+
+func (e *expansion) renderOuter(value string, outer parameters) (string, error) {
+	if !e.goTemplate || !strings.Contains(value, "{{") {
+		return e.render(value, outer)
+	}
+	rendered, err := e.execute(value, outer, "missingkey=error")
+	if err != nil && (strings.Contains(err.Error(), "map has no entry for key") || strings.Contains(err.Error(), "can't evaluate field")) {
+		return value, nil
+	}
+	return rendered, err
 }

@@ -11,33 +11,41 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bmatcuk/doublestar/v4"
+
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
+// listing names the folders or the files of a revision.
+type listing struct {
+	url, ref string
+	folders  bool
+}
+
 // git returns parameters for folders or files of a repository.
-func (e *expansion) git(field string, of map[string]any, outer parameters) []parameters {
-	var files fs.FS
-	if url, ref := text(of["repoURL"]), text(of["revision"]); !HasMark(url) {
-		if HasMark(ref) {
-			ref = ""
-		}
-		tree, err := e.files(url, ref)
-		if files = tree.Files; err != nil {
-			e.note(Problem{Field: field + ".repoURL", Passes: true, Message: "its Applications are not checked: " + err.Error(), Remedy: remote.Remedy(err)})
-		}
+func (e *expansion) git(field string, of map[string]any) []parameters {
+	directories, prefix := list(of["directories"]), text(of["pathParamPrefix"])
+	if len(directories)+len(list(of["files"])) == 0 {
+		e.problem(field, "must have directories or files")
+		return nil
 	}
+	from := listing{text(of["repoURL"]), text(of["revision"]), len(directories) > 0}
+	if HasMark(from.ref) {
+		from.ref = ""
+	}
+	files := e.open(field, from)
 	if files == nil || HasMark(fmt.Sprint(of["directories"], of["files"])) {
-		return []parameters{e.withValues(parameters{values: map[string]any{}, open: true}, of, outer)}
+		return []parameters{anyParameters()}
 	}
 	var out []parameters
-	if directories := list(of["directories"]); len(directories) > 0 {
-		for _, dir := range chosen(foldersOf(files), directories, matchFolder) {
-			out = append(out, parameters{values: e.pathParameters(dir, "", text(of["pathParamPrefix"]))})
+	if from.folders {
+		for _, dir := range chosen(e.listed(from, files), directories, matchFolder) {
+			out = append(out, parameters{values: e.pathParameters(dir, "", prefix)})
 		}
 	} else {
-		for _, name := range chosen(filesOf(files), list(of["files"]), matchFile) {
-			found, err := e.fileParameters(files, name, text(of["pathParamPrefix"]))
+		for _, name := range chosen(e.listed(from, files), list(of["files"]), e.matchFile) {
+			found, err := e.fileParameters(files, name, prefix)
 			if err != nil {
 				e.problem(field+".files", err.Error())
 				return nil
@@ -48,10 +56,28 @@ func (e *expansion) git(field string, of map[string]any, outer parameters) []par
 	if len(out) == 0 {
 		e.doubt(field, "matches nothing in this repository, so nothing is generated")
 	}
-	for i := range out {
-		out[i] = e.withValues(out[i], of, outer)
-	}
 	return out
+}
+
+// open returns the files of a repository, nil if they are not available.
+func (e *expansion) open(field string, from listing) fs.FS {
+	if HasMark(from.url) {
+		return nil
+	}
+	tree, err := e.files(from.url, from.ref)
+	if err != nil {
+		e.note(Problem{Field: field + ".repoURL", Passes: true, Message: "its Applications are not checked: " + err.Error(), Remedy: remote.Remedy(err)})
+	}
+	return tree.Files
+}
+
+func (e *expansion) listed(from listing, files fs.FS) []string {
+	if _, known := e.listings[from]; !known && from.folders {
+		e.listings[from] = foldersOf(files)
+	} else if !known {
+		e.listings[from] = filesOf(files)
+	}
+	return slices.Clone(e.listings[from])
 }
 
 // foldersOf returns all folders but hidden ones and what is below those.
@@ -106,10 +132,13 @@ func matchFolder(pattern string) func(string) bool {
 	}
 }
 
-// matchFile matches as git ls-files does: a star stands for slashes too, and a folder for all that is in it.
-func matchFile(pattern string) func(string) bool {
-	quoted := regexp.QuoteMeta(path.Clean(strings.TrimPrefix(pattern, "/")))
-	expression := strings.NewReplacer(`\*`, `.*`, `\?`, `.`, `\[`, `[`, `\]`, `]`).Replace(quoted)
+// matchFile matches as git ls-files does, unless the new globbing is on: a star stands for slashes too, and a folder for all that is in it.
+func (e *expansion) matchFile(pattern string) func(string) bool {
+	if pattern = path.Clean(strings.TrimPrefix(pattern, "/")); e.controller.NewGlobbing {
+		return func(name string) bool { return doublestar.MatchUnvalidated(pattern, name) }
+	}
+	quoted := regexp.QuoteMeta(pattern)
+	expression := strings.NewReplacer(`\*`, `.*`, `\?`, `.`, `\[!`, `[^`, `\[\^`, `[^`, `\[`, `[`, `\]`, `]`).Replace(quoted)
 	matching, err := regexp.Compile("^" + expression + "(/.*)?$")
 	if err != nil {
 		return func(string) bool { return false }
@@ -125,7 +154,7 @@ func (e *expansion) pathParameters(dir, file, prefix string) map[string]any {
 	}
 	segments := strings.Split(dir, "/")
 	if e.goTemplate {
-		at["segments"] = anyOf(segments)
+		at["segments"] = segments
 		if prefix != "" {
 			return map[string]any{prefix: map[string]any{"path": at}}
 		}
@@ -141,14 +170,6 @@ func (e *expansion) pathParameters(dir, file, prefix string) map[string]any {
 	}
 	for i, segment := range segments {
 		out[fmt.Sprintf("%spath[%d]", prefix, i)] = segment
-	}
-	return out
-}
-
-func anyOf(texts []string) []any {
-	out := make([]any, len(texts))
-	for i, one := range texts {
-		out[i] = one
 	}
 	return out
 }
@@ -187,10 +208,10 @@ func (e *expansion) fileParameters(files fs.FS, name, prefix string) ([]paramete
 	}
 	var out []parameters
 	for _, item := range items {
-		if table(item) == nil {
+		if item != nil && table(item) == nil {
 			return nil, fmt.Errorf("%s %w", name, errContent)
 		}
-		values := maps.Clone(table(item))
+		values := table(copied(table(item)))
 		if !e.goTemplate {
 			values = flattened(values)
 		}
@@ -198,32 +219,4 @@ func (e *expansion) fileParameters(files fs.FS, name, prefix string) ([]paramete
 		out = append(out, parameters{values: values})
 	}
 	return out, nil
-}
-
-// withValues adds what the field values of a generator says, in which other parameters can stand.
-func (e *expansion) withValues(p parameters, of map[string]any, outer parameters) parameters {
-	written := table(of["values"])
-	if written == nil {
-		return p
-	}
-	added := map[string]any{}
-	for key, value := range written {
-		rendered, err := e.render(text(value), p)
-		if err == nil && (!e.goTemplate || rendered == "<no value>") { // Argo CD tries such a text again once it has all parameters.
-			rendered, err = e.render(text(value), joined(p, outer))
-		}
-		if err != nil {
-			rendered = mark("values." + key)
-		}
-		added[key] = rendered
-	}
-	p.values = maps.Clone(p.values)
-	if e.goTemplate {
-		p.values["values"] = added
-		return p
-	}
-	for key, value := range added {
-		p.values["values."+key] = value
-	}
-	return p
 }

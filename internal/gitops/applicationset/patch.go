@@ -9,13 +9,18 @@ import (
 	"strings"
 
 	jsonpatch "github.com/evanphx/json-patch/v5"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // patched applies the field templatePatch, which may set what is no text.
-func (r renderer) patched(application map[string]any, patch string, p parameters) (map[string]any, error) {
+func (r *renderer) patched(application map[string]any, patch string, p parameters) (map[string]any, error) {
 	rendered, err := r.render(patch, p)
 	if err != nil {
 		return nil, err
+	}
+	if r.partial && strings.Contains(patch, "destination") && values.StringAt(application, "spec", "destination", "namespace") == "" {
+		application = values.MergePatch(application, map[string]any{"spec": map[string]any{"destination": map[string]any{"namespace": mark("namespace")}}})
 	}
 	if strings.TrimSpace(rendered) == "" {
 		return application, nil
@@ -24,14 +29,23 @@ func (r renderer) patched(application map[string]any, patch string, p parameters
 	change := table(read)
 	switch {
 	case change == nil && HasMark(rendered): // What a condition decides is missing.
+		r.partial = true
+		return application, nil
+	case err == nil && read == nil: // It has only comments.
 		return application, nil
 	case err != nil || change == nil:
 		return nil, errNoMap // The cause may quote a secret.
 	}
+	if err := wrongType(change); err != nil && !r.partial {
+		return nil, err
+	}
 	if key := nestedInBoth(valuesObject(application), valuesObject(change)); key != "" {
 		return nil, fmt.Errorf("%w: %s", errValuesObject, key)
 	}
-	delete(table(change["spec"]), "project") // It is not patched.
+	delete(table(change["spec"]), "project")                                        // It is not patched.
+	if metadata := table(change["metadata"]); list(metadata["finalizers"]) != nil { // The only list that is merged.
+		metadata["finalizers"] = union(list(metadata["finalizers"]), list(table(application["metadata"])["finalizers"]))
+	}
 	before, err := json.Marshal(application)
 	if err != nil {
 		return nil, fmt.Errorf("write the Application: %w", err)
@@ -57,6 +71,15 @@ var (
 	// errValuesObject is what Argo CD says in words of its own.
 	errValuesObject = errors.New("cannot change a map or list of helm.valuesObject that the template has as well; set it in one of the two")
 )
+
+func union(first, second []any) []any {
+	for _, item := range second {
+		if !slices.ContainsFunc(first, func(other any) bool { return text(other) == text(item) }) {
+			first = append(first, item)
+		}
+	}
+	return first
+}
 
 func valuesObject(application map[string]any) map[string]any {
 	return table(table(table(table(application["spec"])["source"])["helm"])["valuesObject"])

@@ -106,6 +106,7 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportRemediations,
 		(*Comparison).reportTakeovers,
 		(*Comparison).reportDeletions,
+		(*Comparison).reportSelectors,
 		(*Comparison).reportEmptyVolumes,
 		(*Comparison).reportVolumeUse,
 		(*Comparison).reportUnlisted,
@@ -129,6 +130,8 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	markSame(c.base, c.head)
 	renderChanged(ctx, c.base, c.head)
 	pair(c.base, c.head)
+	c.base.markUnknownClusters()
+	c.head.markUnknownClusters()
 	for _, r := range c.head.releases {
 		if !r.same && r.Rendered != nil && r.twin != nil && r.twin.Rendered != nil {
 			c.upgrades[r] = &upgrade{before: r.twin, after: r}

@@ -71,6 +71,7 @@ func newSide(revision Revision, result *lint.Result) *side {
 	for _, e := range s.entries {
 		if n := written[e.Document]; n != nil && n.entry == e {
 			s.setOwner(n, e.Document.AppliedBy(), 0)
+			s.addFurtherUses(e)
 		}
 	}
 	return s

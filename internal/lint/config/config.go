@@ -31,6 +31,7 @@ type Config struct {
 	APIVersions  []string               `yaml:"apiVersions,omitempty" doc:"APIs that all clusters serve besides the built-in ones: group/version or group/version/Kind."`
 	FluxVersion  string                 `yaml:"fluxVersion,omitempty" doc:"Flux version of clusters that set none. Default: the one that the repository installs."`
 	Clusters     []Cluster              `yaml:"clusters,omitempty" doc:"Clusters and what they apply."`
+	ArgoCD       ArgoCD                 `yaml:"argocd,omitempty" doc:"What the repository does not say about Argo CD."`
 	Exclude      []string               `yaml:"exclude,omitempty" doc:"Paths or patterns that are checked only if something else uses them."`
 	Repositories []Repository           `yaml:"repositories,omitempty" doc:"Local checkouts of other Git repositories."`
 	Severity     map[finding.Code]Level `yaml:"severity,omitempty" doc:"Severity per finding code."`

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -107,6 +108,9 @@ func document(text []byte) (found *nodes.Node, err error) {
 	return nil, fmt.Errorf("invalid YAML: %w", err)
 }
 
+// mayBeEmpty matches the fields whose values may be empty strings.
+var mayBeEmpty = regexp.MustCompile(`\.(variables|labels|annotations)\b`)
+
 func isNull(n *nodes.Node) bool { return n.ShortTag() == "!!null" }
 
 type parser struct {
@@ -160,7 +164,7 @@ func (p *parser) walk(n *nodes.Node, t reflect.Type, field string) {
 		}
 	case n.Kind != nodes.ScalarNode:
 		p.problem(field, "must be a string")
-	case isNull(n) || strings.TrimSpace(n.Value) == "" && !strings.Contains(field, ".variables"):
+	case isNull(n) || strings.TrimSpace(n.Value) == "" && !mayBeEmpty.MatchString(field):
 		p.problem(field, "must not be empty")
 	default:
 		p.word(n.Value, t, field)

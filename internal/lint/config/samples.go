@@ -19,7 +19,7 @@ func sampleFolders(snapshot *repo.Snapshot, result *lint.Result) []string {
 			name = built.Inputs[0]
 		}
 		top, _, _ := strings.Cut(name, "/")
-		if !lint.IsSampleFolder(top) {
+		if !repo.IsSampleFolder(top) {
 			releases = releases || e.Release != nil || e.Document.AppliedBy() != nil
 			continue
 		}

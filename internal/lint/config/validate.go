@@ -13,6 +13,7 @@ import (
 func (p *parser) validate() {
 	p.target("", &p.KubeVersion, p.APIVersions)
 	p.fluxVersion("fluxVersion", p.FluxVersion)
+	p.argoCD()
 	names := map[string]bool{}
 	for i, cluster := range p.Clusters {
 		field := item("clusters", i)

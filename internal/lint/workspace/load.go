@@ -51,7 +51,7 @@ func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Option
 	}
 	return repo.Options{
 		Location: location, Repositories: w.repositories(location), Stdin: w.Stdin, Fetch: w.fetcher(ctx),
-		Clusters: w.config.Builds(w.loaded), Exclude: w.config.Excluded(), Cache: w.builds,
+		Clusters: w.config.Builds(w.loaded), Exclude: w.config.Excluded(), Cache: w.builds, ArgoCD: w.config.ArgoCD.Settings(),
 	}
 }
 

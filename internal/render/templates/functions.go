@@ -13,6 +13,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/common"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/render/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -41,7 +42,7 @@ func (r *run) allFunctions(e *Engine) template.FuncMap {
 		},
 	})
 	r.watchVolatile(all)
-	r.bound(all)
+	budget.Bound(all, r.reserve)
 	if r.options.Comparable {
 		makeComparable(all, e.yaml)
 	}

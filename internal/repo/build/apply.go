@@ -196,6 +196,12 @@ const maxNesting = 20
 
 // follow builds what a resource applies.
 func (r *run) follow(resource *Resource) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			at := resource.at()
+			r.problem(Problem{File: at.File, Line: at.Line, Name: resource.name(), Message: fmt.Sprintf("the build stopped unexpectedly: %v", cause)})
+		}
+	}()
 	depth := 0
 	for above := resource.AppliedBy; above != nil; above = above.AppliedBy {
 		depth++

@@ -2,13 +2,10 @@ package build
 
 import (
 	"cmp"
-	"io/fs"
-	"maps"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/bmatcuk/doublestar/v4"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/kustomize/api/types"
 
@@ -25,30 +22,41 @@ const (
 
 // buildApplicationSet follows the generated Applications. The checker of releases reports what is wrong with the set.
 func (r *run) buildApplicationSet(set *Resource) {
-	expanded := applicationset.Expand(set.Object, r.options.Repositories.Open)
+	var controller applicationset.Controller
+	if r.options.ArgoCD != nil {
+		controller = r.options.ArgoCD(set.Cluster, values.StringAt(set.Object, "metadata", "namespace"))
+	}
+	if r.result.Generated == nil {
+		r.result.Generated = map[string][]*Resource{}
+	}
+	expanded, name := applicationset.Expand(set.Object, r.options.Repositories.Open, controller), values.StringAt(set.Object, "metadata", "name")
 	for i, object := range expanded.Applications {
-		r.buildApplication(&Resource{
+		application := &Resource{
 			Object: object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,
 			assumed: expanded.Assumed[i], origins: set.origins.below("spec", "template"),
-		})
+		}
+		if r.buildApplication(application); !application.assumed {
+			r.result.Generated[name] = append(r.result.Generated[name], application)
+		}
 	}
 }
 
 // buildApplication builds the Kustomize and directory sources of an Application. The checker of releases takes the others, and reports
 // those that are not available.
 func (r *run) buildApplication(application *Resource) {
-	for _, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
+	for i, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
 		if source.Tool != argosource.Kustomize && source.Tool != argosource.Directory || source.Conflict != "" || !source.Has(".") {
 			continue
 		}
 		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), source.Ref()), source.Dir)
 		common := Resource{BuiltBy: application.name(), Cluster: r.destination(application), AppliedBy: application}
+		use := Use{By: application, Source: i, Uncertain: application.assumed || source.Tree.Assumed}
 		switch {
 		case r.options.Exclude(dir):
 		case source.Tool == argosource.Directory:
-			r.addDirectory(dir, source.Options(), common)
+			r.addDirectory(dir, source.Options(), common, use)
 		case r.repository.kustomizationFile(dir) != "":
-			r.addKustomized(dir, source, common)
+			r.addKustomized(dir, source, common, use)
 		}
 	}
 }
@@ -87,6 +95,8 @@ type kustomizeOptions struct {
 		Name  string             `json:"name"`
 		Count intstr.IntOrString `json:"count"`
 	} `json:"replicas"`
+	ForceCommonLabels         bool              `json:"forceCommonLabels"`
+	ForceCommonAnnotations    bool              `json:"forceCommonAnnotations"`
 	CommonLabels              map[string]string `json:"commonLabels"`
 	LabelWithoutSelector      bool              `json:"labelWithoutSelector"`
 	LabelIncludeTemplates     bool              `json:"labelIncludeTemplates"`
@@ -94,7 +104,7 @@ type kustomizeOptions struct {
 	CommonAnnotationsEnvsubst bool              `json:"commonAnnotationsEnvsubst"`
 }
 
-func (r *run) addKustomized(dir string, source argosource.Source, common Resource) {
+func (r *run) addKustomized(dir string, source argosource.Source, common Resource, use Use) {
 	application, field := common.AppliedBy, append(values.Path{"spec"}, source.Field...)
 	named := func() Position { return application.at(extend(field, "path")...) }
 	var options kustomizeOptions
@@ -103,6 +113,7 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 		return
 	}
 	options.expand(func(text string) string { return source.Expand(application.Object, text) })
+	r.refuseEdit(dir, options, application, field)
 	key, scope := dir, r.scope(dir)
 	if source.Options() != nil {
 		key, scope = keyOf(dir, options), scope+" ("+values.StringAt(application.Object, "metadata", "name")+")"
@@ -110,7 +121,9 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 	if common.Cluster == "" {
 		common.Cluster = r.uniqueScope(scope, key)
 	}
-	if r.reach(dir); !r.first(common.Cluster + " " + key) {
+	common.Build = common.Cluster + " " + key
+	r.use(common.Build, use)
+	if r.reach(dir); !r.first(common.Build) {
 		return
 	}
 	b := r.kustomized(key, func() *folder {
@@ -167,48 +180,4 @@ func (o *kustomizeOptions) images() []types.Image {
 		}
 	}
 	return out
-}
-
-func (o *kustomizeOptions) addTo(k *types.Kustomization) {
-	for _, replica := range o.Replicas {
-		k.Replicas = append(k.Replicas, types.Replica{Name: replica.Name, Count: int64(replica.Count.IntValue())})
-	}
-	if len(o.CommonLabels) > 0 {
-		k.Labels = append(k.Labels, types.Label{Pairs: o.CommonLabels, IncludeSelectors: !o.LabelWithoutSelector, IncludeTemplates: o.LabelIncludeTemplates})
-	}
-	if k.CommonAnnotations == nil {
-		k.CommonAnnotations = o.CommonAnnotations
-	}
-	maps.Copy(k.CommonAnnotations, o.CommonAnnotations)
-}
-
-// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with it, unless their cluster is declared.
-func (r *run) addDirectory(dir string, options map[string]any, common Resource) {
-	loose := common.Cluster == "" && r.wasAsked(dir)
-	common.Cluster = cmp.Or(common.Cluster, r.scope(dir))
-	// In these patterns a star matches slashes too.
-	matches := func(option, name string) bool {
-		flat := strings.NewReplacer("/", "\x00")
-		return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
-	}
-	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil || name == dir:
-			return err
-		case entry.IsDir() && options["recurse"] != true:
-			return fs.SkipDir
-		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || values.StringAt(options, "include") != "" && !matches("include", name):
-		case strings.HasSuffix(name, ".jsonnet"):
-			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
-		case !isYAML(name) && !strings.HasSuffix(name, ".json"):
-		case loose, slices.Contains(r.options.Files, name) && !r.wasAsked(name):
-			r.result.AppliedBy[name] = common.AppliedBy
-		default:
-			r.addFile(name, common)
-		}
-		return nil
-	})
-	if err != nil {
-		r.stopped(common.AppliedBy.at("spec"), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
-	}
 }

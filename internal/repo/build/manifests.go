@@ -15,6 +15,7 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -31,6 +32,8 @@ type Options struct {
 	Exclude func(name string) bool
 	// Files are named by themselves. Their ResourceSets and Applications are followed.
 	Files []string
+	// ArgoCD returns what the ApplicationSets of a cluster and namespace are expanded with. If it is nil, nothing is known.
+	ArgoCD func(cluster, namespace string) applicationset.Controller
 	// Cache may be nil.
 	Cache *Cache
 }
@@ -54,6 +57,12 @@ type Result struct {
 	Ignored map[string]bool
 	// AppliedBy holds the Application of each file that is applied as it is, and so is not among Resources.
 	AppliedBy map[string]*Resource
+	// Uses holds all sources of Applications that apply something, by the name of such a file or by Resource.Build.
+	Uses map[string][]Use
+	// Generated holds the Applications that certainly exist, by the name of their ApplicationSet.
+	Generated map[string][]*Resource
+	// Refused are the files that fail a directory source of Argo CD.
+	Refused []RefusedFile
 	// Skipped is what was not built, in the order of files and lines.
 	Skipped []Skipped
 	// Problems are faults that stop Flux, although the build went on here. They are in the order of files and lines.
@@ -100,6 +109,8 @@ type Resource struct {
 	Cluster string
 	// AppliedBy is the Flux Kustomization, ResourceSet or Application that applies it, nil if none is known.
 	AppliedBy *Resource
+	// Build is equal for the resources that the same sources of Applications apply, and empty for those of others.
+	Build string
 	// Substituted says that Flux replaces the variables of its build.
 	Substituted bool
 	// Settled says that the repository shows how its Flux Kustomization reaches the cluster, so that no unknown patch changes that.

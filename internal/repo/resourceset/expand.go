@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/render/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -66,13 +67,13 @@ type expansion struct {
 	Expansion
 
 	seen map[[4]string]bool
-	// budget is how many more bytes and list items the templates may produce.
-	budget int
+	// budget limits what all templates produce.
+	budget *budget.Budget
 }
 
 // Expand renders a ResourceSet. The providers are the ResourceSetInputProviders of its namespace.
 func Expand(object map[string]any, providers []map[string]any) Expansion {
-	e := &expansion{seen: map[[4]string]bool{}, budget: maxOutput}
+	e := &expansion{seen: map[[4]string]bool{}, budget: budget.New(maxOutput)}
 	var all []resource
 	data, err := json.Marshal(append([]map[string]any{object}, providers...))
 	if err == nil {

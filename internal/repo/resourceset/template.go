@@ -11,6 +11,7 @@ import (
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/render/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -27,14 +28,17 @@ func (e *expansion) render(text string, inputs []input) ([]map[string]any, error
 	if err != nil {
 		return nil, fmt.Errorf("invalid %w", err)
 	}
+	budget.CountSteps(parsed)
 	var out []map[string]any
 	separator := regexp.MustCompile(`(?m)^---.*$`)
 	for _, current = range inputs {
-		rendered := &boundedWriter{spend: e.spend}
-		if err := parsed.Execute(rendered, nil); err != nil {
+		rendered, err := e.budget.Execute(parsed, nil)
+		if errors.Is(err, budget.ErrLimit) {
+			return nil, fmt.Errorf("cannot render: %w", errLimit)
+		} else if err != nil {
 			return nil, fmt.Errorf("cannot render: %w", err)
 		}
-		for _, document := range separator.Split(string(rendered.text), -1) {
+		for _, document := range separator.Split(rendered, -1) {
 			var object map[string]any
 			data, err := values.YAMLToJSON([]byte(document))
 			if err != nil || jsonnumbers.Unmarshal(data, &object) != nil {
@@ -55,41 +59,7 @@ func (e *expansion) functions() template.FuncMap {
 		return string(text), err
 	}
 	out["slugify"], out["toYaml"], out["mustToYaml"] = slugify, toYAML, toYAML
-	until, _ := out["until"].(func(int) []int)
-	out["until"] = func(count int) ([]int, error) {
-		if err := e.spend(max(count, -count)); err != nil {
-			return nil, err
-		}
-		return until(count), nil
-	}
-	out["repeat"] = func(count int, text string) (string, error) {
-		if err := e.spend(min(count, maxOutput+1) * len(text)); err != nil {
-			return "", err
-		}
-		return strings.Repeat(text, count), nil
-	}
-	return out
-}
-
-func (e *expansion) spend(amount int) error {
-	if amount > e.budget {
-		return errLimit
-	}
-	e.budget -= max(amount, 0)
-	return nil
-}
-
-type boundedWriter struct {
-	text  []byte
-	spend func(int) error
-}
-
-func (w *boundedWriter) Write(p []byte) (int, error) {
-	if err := w.spend(len(p)); err != nil {
-		return 0, err
-	}
-	w.text = append(w.text, p...)
-	return len(p), nil
+	return e.budget.Bound(out)
 }
 
 // slugify makes a label value of a string. The operator also transliterates letters outside ASCII.

@@ -69,6 +69,7 @@ func table() []room {
 		{path: "internal/kube/readiness", floor: 1, nature: pure},
 		{path: "internal/kube/references", floor: 1, nature: pure},
 		{path: "internal/render/templates", floor: 1, nature: pure},
+		{path: "internal/render/budget", floor: 0, nature: pure},
 		{path: "internal/repo/gitfs", floor: 1, nature: effect},
 		{path: "internal/repo/resourceset", floor: 1, nature: pure},
 		{path: "internal/runtime/boundary", floor: 1, nature: pure},
@@ -89,6 +90,7 @@ func table() []room {
 		{path: "internal/lint/replay", floor: 2, nature: pure},
 		// The scheme knows the built-in kinds, and makes no client.
 		{path: "internal/render", floor: 2, nature: pure, also: []string{"k8s.io/client-go/kubernetes/scheme"}},
+		{path: "internal/repo/argoinstall", floor: 2, nature: pure},
 		{path: "internal/repo/argosource", floor: 2, nature: pure},
 		{path: "internal/repo/clone", floor: 2, nature: mixed},
 		{path: "internal/runtime/apply", floor: 2, nature: effect},

@@ -1,0 +1,105 @@
+package applicationset
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// The cluster that Argo CD runs in, as it is called without a Secret.
+const (
+	LocalName   = "in-cluster"
+	LocalServer = "https://kubernetes.default.svc"
+)
+
+// LabelSecretType has the value "cluster" on the Secret of a cluster.
+const LabelSecretType = "argocd.argoproj.io/secret-type"
+
+// Controller is what is known about the Argo CD that expands a set. The zero value knows nothing.
+type Controller struct {
+	// Clusters are those that have a Secret. Complete says that there are no others, and More that there are.
+	Clusters       []Cluster
+	Complete, More bool
+	// NewGlobbing says that a star in the path of a files generator does not match a slash.
+	NewGlobbing bool
+}
+
+// Cluster is one that is registered with Argo CD. A text that the repository does not tell is a Placeholder.
+type Cluster struct {
+	Name, Server, Project string
+	Labels, Annotations   map[string]string
+}
+
+// Placeholder returns what stands for a text that only Argo CD knows.
+func Placeholder(name string) string { return mark(name) }
+
+// clusters returns the parameters of the clusters that a generator selects. Where it selects none of the known ones and there may be
+// others, placeholders stand for those, so that the template is still checked.
+func (e *expansion) clusters(field string, of map[string]any, outer parameters) []parameters {
+	selector := table(of["selector"])
+	if !e.validSelector(field+".selector", selector, true) {
+		return nil
+	}
+	out := e.knownClusters(selector)
+	if len(out) == 0 && !e.controller.Complete || e.controller.More {
+		out = append(out, hiddenParameters("name", "nameNormalized", "server", "project", "metadata.labels", "metadata.annotations"))
+		e.out.Unknown = append(e.out.Unknown, field)
+	}
+	out = e.withValues(field, out, of, outer)
+	if of["flatList"] != true {
+		return out
+	}
+	all := make([]map[string]any, len(out))
+	for i, p := range out {
+		if all[i] = p.values; p.assumed {
+			return []parameters{hiddenParameters("clusters")}
+		}
+	}
+	return []parameters{{values: map[string]any{"clusters": all}, local: slices.ContainsFunc(out, func(p parameters) bool { return p.local })}}
+}
+
+func (e *expansion) knownClusters(selector map[string]any) []parameters {
+	if len(e.controller.Clusters) == 0 && !e.controller.Complete {
+		return nil
+	}
+	var out []parameters
+	hasLocal := false
+	for _, cluster := range e.controller.Clusters {
+		labels := map[string]any{}
+		for key, value := range cluster.labels() {
+			labels[key] = value
+		}
+		if matched, certain := matches(selector, parameters{values: labels}); matched {
+			out = append(out, parameters{values: e.clusterValues(cluster), assumed: !certain})
+			hasLocal = hasLocal || cluster.Server == LocalServer || HasMark(cluster.Server)
+		}
+	}
+	if !hasLocal && !e.controller.More && len(table(selector["matchLabels"]))+len(list(selector["matchExpressions"])) == 0 {
+		out = append(out, parameters{
+			values: map[string]any{"name": LocalName, "nameNormalized": LocalName, "server": LocalServer, "project": ""},
+			local:  !e.controller.Complete,
+		})
+	}
+	return out
+}
+
+func (c Cluster) labels() map[string]string {
+	out := map[string]string{LabelSecretType: "cluster"}
+	maps.Copy(out, c.Labels)
+	return out
+}
+
+func (e *expansion) clusterValues(c Cluster) map[string]any {
+	out := map[string]any{"name": c.Name, "nameNormalized": normalize(c.Name), "server": c.Server, "project": c.Project}
+	if HasMark(c.Name) {
+		out["nameNormalized"] = strings.Replace(c.Name, markStart, markStart+"normalized ", 1)
+	}
+	metadata := map[string]any{"labels": c.labels()}
+	if len(c.Annotations) > 0 {
+		metadata["annotations"] = maps.Clone(c.Annotations)
+	}
+	if out["metadata"] = metadata; !e.goTemplate {
+		return flattened(out)
+	}
+	return out
+}

@@ -1,0 +1,101 @@
+package gitops
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// specFaults returns what makes Argo CD refuse the spec as a whole, and the sync options that it ignores.
+func (a application) specFaults() []finding.Fault {
+	var out layers
+	destination := fields(a.resource.Object).sub("spec").sub("destination")
+	name, server := destination.text("name"), destination.text("server")
+	switch {
+	case name != "" && server != "" && !a.mayBeEmpty(name) && !a.mayBeEmpty(server):
+		out.fault(finding.Error, finding.FieldInvalid, a.field+".destination.name", "a destination cannot have both name and server")
+		out.advise("remove one of the two")
+	case name == "" && server == "" && a.isWhole():
+		out.fault(finding.Error, finding.FieldInvalid, a.field+".destination", "a destination needs server or name")
+	}
+	refs := map[string]bool{}
+	for _, source := range a.sources {
+		ref, field := fields(source.Spec).text("ref"), source.Field.Under(a.field)+".ref"
+		switch {
+		case ref == "" || argosource.Undecided(ref):
+		case !validRef.MatchString(ref):
+			out.fault(finding.Error, finding.FieldInvalid, field, `may only have letters, digits, "_" and "-"`)
+		case refs[ref]:
+			out.fault(finding.Error, finding.FieldInvalid, field, fmt.Sprintf("another source has ref %q", ref))
+		}
+		refs[ref] = true
+	}
+	for i, option := range fields(a.resource.Object).sub("spec").sub("syncPolicy").texts("syncOptions") {
+		if problem, remedy := IgnoredSyncOption(option, false); problem != "" {
+			out.fault(finding.Warning, finding.FieldUnknown, item(a.field+".syncPolicy.syncOptions", i), problem)
+			out.advise(remedy)
+		}
+	}
+	return out.faults
+}
+
+var validRef = regexp.MustCompile(`^[a-zA-Z0-9_-]+$`)
+
+// isWhole reports whether what the spec lacks is really missing. One without a project or destination is a patch, or its schema refuses it.
+func (a application) isWhole() bool {
+	spec := fields(a.resource.Object).sub("spec")
+	return !a.partial && spec["project"] != nil && spec["destination"] != nil
+}
+
+func (a application) mayBeEmpty(text string) bool { return a.partial || argosource.Undecided(text) }
+
+// incomplete returns what a source lacks.
+func (a application) incomplete(source argosource.Source, field string) []finding.Fault {
+	spec, several := fields(source.Spec), source.Field[0] == "sources"
+	if !a.isWhole() || source.Field[0] == "sourceHydrator" {
+		return nil
+	}
+	var out layers
+	switch {
+	case source.Spec == nil:
+		out.fault(finding.Error, finding.FieldInvalid, a.field, "an Application needs source or sources")
+	case spec["repoURL"] == "": // Its schema reports one that is absent.
+		out.fault(finding.Error, finding.FieldInvalid, field+".repoURL", "must not be empty")
+	case spec.text("path")+spec.text("chart") == "" && (!several || spec.text("ref") == ""):
+		needs := "path or chart"
+		if several {
+			needs = "path, chart or ref"
+		}
+		out.fault(finding.Error, finding.FieldInvalid, field, "a source needs "+needs)
+		out.advise(`the root of a repository is path: "."`)
+	case spec.text("chart") != "" && spec.text("targetRevision") == "":
+		out.fault(finding.Error, finding.FieldInvalid, field+".targetRevision", "must be set for a chart")
+		out.advise(`set its version, or "*" for the newest`)
+	}
+	return out.faults
+}
+
+// refusedPath returns why Argo CD does not open the folder of a source, empty if it does.
+func refusedPath(source argosource.Source) string {
+	written := values.StringAt(source.Spec, "path")
+	switch {
+	case source.Dir == "":
+		return ""
+	case path.IsAbs(written):
+		return fmt.Sprintf("must not be absolute; write %q", source.Dir)
+	case leavesRoot(written):
+		return "leads out of the repository"
+	}
+	return ""
+}
+
+// leavesRoot reports whether the parts of a path, joined below a root, lead above it.
+func leavesRoot(parts ...string) bool {
+	joined := path.Join(append([]string{"."}, parts...)...)
+	return joined == ".." || strings.HasPrefix(joined, "../")
+}

@@ -1,0 +1,96 @@
+package lint
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+func (f renderedFacts) ArgoCDController(namespace string) applicationset.Controller {
+	return gitops.ArgoCDOf(f.Facts).ArgoCDController(namespace)
+}
+
+func (f renderedFacts) ArgoCDHasHelm3() bool { return gitops.ArgoCDOf(f.Facts).ArgoCDHasHelm3() }
+
+func (f renderedFacts) ObjectsAfter(application map[string]any, source int) []*unstructured.Unstructured {
+	return gitops.ArgoCDOf(f.Facts).ObjectsAfter(application, source)
+}
+
+// Uses returns every source of an Application that applies the document of an entry.
+func (e *Entry) Uses() []repo.Use { return e.snapshot.Uses(e.Document) }
+
+// Generated returns the Applications of an entry whose resource is an ApplicationSet.
+func (e *Entry) Generated() applicationset.Expansion {
+	return gitops.Generated(e.writtenResource(), e.snapshot.Cluster(e.Cluster))
+}
+
+// ArgoCDController returns what the ApplicationSet of an entry is expanded with.
+func (e *Entry) ArgoCDController() applicationset.Controller {
+	return e.snapshot.Cluster(e.Cluster).ArgoCDController(e.writtenResource().GetNamespace())
+}
+
+func (e *Entry) writtenResource() *unstructured.Unstructured {
+	if e.Parent == nil {
+		return &e.Document.Unstructured
+	}
+	return e.Object
+}
+
+var placeholder = regexp.MustCompile(values.MarkStart + "[^" + values.MarkEnd + "]*" + values.MarkEnd)
+
+// placeholderNotes say which ApplicationSets of the checked clusters have placeholders, and which of their fields those hide.
+func (r *Fleet) placeholderNotes() []string {
+	sets, fields, ofClusters := map[string]bool{}, map[string]bool{}, false
+	seen := map[*unstructured.Unstructured]bool{}
+	for _, e := range slices.Concat(r.entries...) {
+		if e.surveyed || e.Object == nil || seen[e.Object] || ownerKindOf(e.Object) != KindApplicationSet || !applicationset.NeedsCluster(e.Object.Object) {
+			continue
+		}
+		seen[e.Object] = true
+		expanded := e.Generated()
+		for _, generator := range expanded.Unknown {
+			sets[e.Object.GetName()], ofClusters = true, ofClusters || strings.HasSuffix(generator, ".clusters")
+		}
+		for _, application := range expanded.Applications {
+			for at, text := range values.All[string](application["spec"], nil) {
+				if placeholder.MatchString(text) {
+					fields[hiddenField(at)] = true
+				}
+			}
+		}
+	}
+	if len(sets) == 0 {
+		return nil
+	}
+	const listed = 5
+	note := fmt.Sprintf("ApplicationSets with placeholders: %d (%s); not checked: which Applications exist", len(sets), finding.List(slices.Sorted(maps.Keys(sets)), listed))
+	if len(fields) > 0 {
+		note += ", and what depends on their " + finding.List(slices.Sorted(maps.Keys(fields)), 2*listed)
+	}
+	if ofClusters {
+		note += "; list the clusters under argocd.clusters in .portcullis.yaml"
+	}
+	return []string{note}
+}
+
+// hiddenField names a field of an Application's spec, the same for one source as for several.
+func hiddenField(at values.Path) string {
+	if len(at) > 2 && at[0] == "sources" {
+		at = append(values.Path{"source"}, at[2:]...)
+	}
+	depth := 2
+	if len(at) > 2 && (at[1] == "helm" || at[1] == "kustomize") {
+		depth = 3
+	}
+	return strings.Join(at[:min(len(at), depth)], ".")
+}

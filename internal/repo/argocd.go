@@ -1,0 +1,118 @@
+package repo
+
+import (
+	"bytes"
+	"context"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+)
+
+// argoFile is a file that says something about the installation of Argo CD.
+type argoFile struct {
+	name    string
+	objects []map[string]any
+	// unreadable is the text of a template, or of a file that cannot be parsed.
+	unreadable []byte
+}
+
+// argoFiles searches the whole repository, so that a run on one folder sees the same Argo CD as a run on all.
+func (r *Snapshot) argoFiles() []argoFile {
+	keywords := argoinstall.Keywords()
+	wanted := func(text []byte) bool {
+		return !bytes.Contains(text, []byte("\nkind: CustomResourceDefinition\n")) &&
+			slices.ContainsFunc(keywords, func(word string) bool { return bytes.Contains(text, []byte(word)) })
+	}
+	var out []argoFile
+	r.eachYAML(func(name string, text []byte) {
+		folders := strings.Split(path.Dir(name), "/")
+		if slices.ContainsFunc(folders, IsSampleFolder) || r.excludes(name) {
+			return
+		}
+		if i := slices.Index(folders, "templates"); i >= 0 && build.IsChart(r.Files, path.Join(folders[:i]...)) {
+			if bytes.Contains(text, []byte(applicationset.LabelSecretType)) {
+				out = append(out, argoFile{name: name, unreadable: text})
+			}
+			return
+		}
+		if !slices.ContainsFunc(keywords, func(word string) bool { return bytes.Contains(text, []byte(word)) }) {
+			return
+		}
+		file := argoFile{name: name}
+		for _, d := range documents(source{name: name, text: text, wanted: wanted}) {
+			if file.objects = append(file.objects, d.Object); d.Problem != nil {
+				file.unreadable = text
+			}
+		}
+		out = append(out, file)
+	})
+	return out
+}
+
+// IsSampleFolder reports whether a folder of that name usually holds files that no cluster gets.
+func IsSampleFolder(name string) bool {
+	return slices.Contains([]string{"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack"}, name)
+}
+
+// installation returns Argo CD as the files show it. Of the cluster Secrets that a build reads or leaves out, its result counts.
+func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinstall.Installation {
+	out := &argoinstall.Installation{Settings: r.options.ArgoCD}
+	for _, file := range files {
+		out.AddUnreadable(file.unreadable)
+		replaced := built.Consumed[file.name] || built.AppliedBy[file.name] == nil && built.Consumed[path.Join(path.Dir(file.name), "kustomization.yaml")]
+		for _, object := range file.objects {
+			if !replaced || !argoinstall.IsClusterSecret(object) {
+				out.Add("", object)
+			}
+		}
+	}
+	for _, resource := range built.Resources {
+		name := resource.Object["metadata"]
+		if metadata, _ := name.(map[string]any); metadata["name"] == "argocd-cmd-params-cm" || argoinstall.IsClusterSecret(resource.Object) {
+			if !slices.ContainsFunc(strings.Split(resource.Cluster, "/"), IsSampleFolder) {
+				out.Add(resource.Cluster, resource.Object)
+			}
+		}
+	}
+	return out
+}
+
+// buildWithArgoCD builds the paths, and does so again if the builds change the clusters or settings that an ApplicationSet has used.
+// Only a repository with an ApplicationSet, or with a chart that Argo CD renders, is searched for those.
+func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.Result, error) {
+	files := sync.OnceValue(r.argoFiles)
+	written := sync.OnceValue(func() *argoinstall.Installation { return r.installation(files(), &build.Result{}) })
+	used := map[[2]string]applicationset.Controller{}
+	r.controller = func(scope, namespace string) applicationset.Controller {
+		used[[2]string{scope, namespace}] = written().Controller(scope, namespace)
+		return used[[2]string{scope, namespace}]
+	}
+	built, err := r.buildOverlays(ctx, paths)
+	if err != nil {
+		return nil, err
+	}
+	r.argoCD = sync.OnceValue(func() *argoinstall.Installation { return r.installation(files(), built) })
+	r.controller = func(scope, namespace string) applicationset.Controller {
+		return r.argoCD().Controller(scope, namespace)
+	}
+	for key, controller := range used {
+		if !reflect.DeepEqual(controller, r.controller(key[0], key[1])) {
+			return r.buildOverlays(ctx, paths)
+		}
+	}
+	return built, nil
+}
+
+// ArgoCDController returns what the ApplicationSets of a namespace are expanded with.
+func (c *Cluster) ArgoCDController(namespace string) applicationset.Controller {
+	return c.snapshot.controller(c.name, namespace)
+}
+
+// ArgoCDHasHelm3 reports whether Argo CD is known to render charts with Helm 3.
+func (c *Cluster) ArgoCDHasHelm3() bool { return c.snapshot.argoCD().Helm3() }

@@ -1,0 +1,178 @@
+package build
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"iter"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+	streams "k8s.io/apimachinery/pkg/util/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// skipMarker makes Argo CD leave out the file that has it anywhere.
+const skipMarker = "+argocd:skip-file-rendering"
+
+// RefusedFile is one that fails a directory source.
+type RefusedFile struct {
+	Problem
+	// Uncertain says that only Argo CD knows whether the source exists as it is here.
+	Uncertain bool
+}
+
+// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with it, unless their cluster is declared.
+func (r *run) addDirectory(dir string, options map[string]any, common Resource, use Use) {
+	loose := common.Cluster == "" && r.wasAsked(dir)
+	common.Cluster = cmp.Or(common.Cluster, r.scope(dir))
+	// In these patterns a star matches slashes too.
+	matches := func(option, name string) bool {
+		flat := strings.NewReplacer("/", "\x00")
+		return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
+	}
+	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == dir:
+			return err
+		case entry.IsDir() && options["recurse"] != true:
+			return fs.SkipDir
+		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || values.StringAt(options, "include") != "" && !matches("include", name):
+		case strings.HasSuffix(name, ".jsonnet"):
+			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
+		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, common, use):
+		case loose && !r.hiddenFromCaller(dir, name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
+			r.result.AppliedBy[name] = r.use(name, use)
+		default:
+			common.Build = common.Cluster + " " + name
+			r.use(common.Build, use)
+			r.addFile(name, common)
+		}
+		return nil
+	})
+	if err != nil {
+		r.stopped(common.AppliedBy.at("spec"), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
+	}
+}
+
+// hiddenFromCaller reports whether a file lies in a folder that a search for manifests leaves out, although Argo CD reads it.
+func (r *run) hiddenFromCaller(dir, name string) bool {
+	for at := path.Dir(name); at != dir && at != "."; at = path.Dir(at) {
+		if strings.HasPrefix(path.Base(at), ".") || IsChart(r.repository.files, at) {
+			return true
+		}
+	}
+	return false
+}
+
+// takes reports whether Argo CD takes manifests from a file of a directory source, and notes a file that fails the whole source.
+func (r *run) takes(name string, common Resource, use Use) bool {
+	source, err := r.repository.file(name)
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrInvalid) // Argo CD skips a link that leads to no file.
+	}
+	text := UTF8(source.text)
+	if bytes.Contains(text, []byte(skipMarker)) {
+		r.result.Consumed[name] = true
+		return false
+	}
+	var found decoded
+	if r.repository.cache.Memo.Holds(memo.Sum("manifests of a directory", path.Ext(name), source.digest), func() bool {
+		found = decodeAsArgoCD(name, text)
+		return found.problem == ""
+	}) {
+		return true
+	}
+	if !found.ignored && r.first("refused "+name) {
+		r.result.Refused = append(r.result.Refused, RefusedFile{
+			Problem{File: source.label, Line: found.line, Name: common.BuiltBy, Message: found.problem}, use.Uncertain,
+		})
+	}
+	return false
+}
+
+// decoded is what keeps Argo CD from using a file.
+type decoded struct {
+	// problem is empty for a file of manifests. Ignored says that Argo CD takes the file for something else, and goes on.
+	problem string
+	line    int
+	ignored bool
+}
+
+func decodeAsArgoCD(name string, text []byte) decoded {
+	if strings.HasSuffix(name, ".json") {
+		var object map[string]any
+		if err := json.Unmarshal(text, &object); err != nil || object == nil {
+			return decoded{problem: "the file is not one JSON object", line: 1}
+		}
+		return decoded{problem: notManifest(object), line: 1}
+	}
+	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
+	ignored, rest := !has("apiVersion:") || !has("kind:") || !has("metadata:"), text
+	for document, err := range splitAsArgoCD(text) {
+		if at := bytes.Index(rest, bytes.TrimSpace(document)); at >= 0 {
+			rest = rest[at:]
+		}
+		line := 1 + bytes.Count(text[:len(text)-len(rest)], []byte("\n"))
+		var object map[string]any
+		if err == nil {
+			document, err = values.YAMLToJSON(document)
+		}
+		switch {
+		case err != nil:
+			return decoded{"the file is not valid YAML", line, ignored}
+		case json.Unmarshal(document, &object) != nil:
+			return decoded{"the document is not a map", line, ignored}
+		case object != nil && notManifest(object) != "":
+			return decoded{notManifest(object), line, ignored && values.StringAt(object, "kind") == ""}
+		}
+		ignored = ignored && object == nil
+	}
+	return decoded{}
+}
+
+// splitAsArgoCD yields the documents of a file, which is a stream of JSON objects or else YAML.
+func splitAsArgoCD(text []byte) iter.Seq2[[]byte, error] {
+	return func(yield func([]byte, error) bool) {
+		read := streams.NewYAMLReader(bufio.NewReader(bytes.NewReader(text))).Read
+		if decoder := json.NewDecoder(bytes.NewReader(text)); streams.IsJSONBuffer(text) && isJSONStream(text) {
+			read = func() (document []byte, err error) {
+				err = decoder.Decode((*json.RawMessage)(&document))
+				return document, err //nolint:wrapcheck // only its presence counts
+			}
+		}
+		for {
+			if document, err := read(); errors.Is(err, io.EOF) || !yield(document, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+func isJSONStream(text []byte) bool {
+	for decoder := json.NewDecoder(bytes.NewReader(text)); ; {
+		if err := decoder.Decode(new(json.RawMessage)); err != nil {
+			return errors.Is(err, io.EOF)
+		}
+	}
+}
+
+// notManifest says why an object cannot be applied, empty if it can.
+func notManifest(object map[string]any) string {
+	kind, apiVersion := values.StringAt(object, "kind"), values.StringAt(object, "apiVersion")
+	switch {
+	case kind == "":
+		return "the document has no kind"
+	case strings.HasPrefix(apiVersion, "kustomize.config.k8s.io/") || kind == "Kustomization" && apiVersion == "":
+		return "the kustomization file is taken for a manifest, since a directory source does not run Kustomize"
+	}
+	return ""
+}
