@@ -66,7 +66,12 @@ func (x *Index) Find(id ID) []Provided {
 func (p Provided) Pattern() bool { return strings.Contains(p.Name, "*") }
 
 // Namespace returns the identity of a Namespace.
-func Namespace(name string) ID { return ID{GroupKind: schema.GroupKind{Kind: "Namespace"}, Name: name} }
+func Namespace(name string) ID { return IDOfKind("Namespace", "", name) }
+
+// IDOfKind returns the identity of an object whose kind is given as Kind.group.
+func IDOfKind(kind, namespace, name string) ID {
+	return newID(schema.ParseGroupKind(kind), namespace, name)
+}
 
 // asPattern keeps what stands before the first placeholder.
 func asPattern(text string) string {

@@ -80,6 +80,7 @@ func needRows() []needRow {
 		{from: "VerticalPodAutoscaler.autoscaling.k8s.io", at: "spec.targetRef", to: deployment, typed: true, effect: NoEffect},
 		{from: "Rollout.argoproj.io", at: "spec.workloadRef", to: deployment, typed: true, effect: NotReady},
 		{from: monitors, at: "spec.endpoints[].basicAuth[]", to: secret, keys: "key", effect: NoEffect},
+		{from: monitors, at: "spec.endpoints[].bearerTokenSecret", to: secret, keys: "key", effect: NoEffect},
 		{from: monitors, at: "spec.endpoints[].authorization.credentials", to: secret, keys: "key", effect: NoEffect},
 
 		{from: certificate, at: "spec.issuerRef", to: "Issuer.cert-manager.io", typed: true, effect: NotReady},

@@ -23,6 +23,8 @@ func kubernetesRows() []Provider {
 		{Kind: configMap, Name: "coredns kube-proxy kubeadm-config extension-apiserver-authentication", Namespace: "kube-system"},
 		{Kind: service, Name: "kubernetes", Namespace: "default"},
 		{Kind: service, Name: "kube-dns", Namespace: "kube-system"},
+		{Kind: ingressClass, Name: "alb gce gce-internal openshift-default azure-application-gateway webapprouting.kubernetes.azure.com"},
+		{Kind: gatewayClass, Name: "gke-* istio istio-* cilium"},
 		{Kind: "PriorityClass.scheduling.k8s.io", Name: "system-cluster-critical system-node-critical"},
 		{Kind: "ClusterRole.rbac.authorization.k8s.io", Name: "cluster-admin admin edit view system:*"},
 		{Kind: "Role.rbac.authorization.k8s.io", Name: "extension-apiserver-authentication-reader system:*", Namespace: "kube-system"},

@@ -77,3 +77,16 @@ func clusterScoped(kind schema.GroupKind) bool {
 	}
 	return (strings.HasSuffix(kind.Kind, "Class") && kind.Kind != "SecretProviderClass") || (strings.HasPrefix(kind.Kind, "Cluster") && kind.Kind != "Cluster")
 }
+
+// Kinds returns those that a row names, as Kind.group and sorted.
+func Kinds() []string {
+	kinds := []string{"Namespace", "DaemonSet.apps", "Job.batch", "ClusterIssuer.cert-manager.io", "ClusterSecretStore.external-secrets.io"}
+	for _, row := range slices.Concat(podRows(), needRows()) {
+		kinds = append(kinds, strings.Fields(row.from+" "+row.to)...)
+	}
+	for _, row := range providerRows() {
+		kinds = append(kinds, strings.Fields(row.Kind)...)
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
