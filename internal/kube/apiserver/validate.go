@@ -78,7 +78,7 @@ func Validate(ctx context.Context, u *unstructured.Unstructured) (result Result)
 		_, obj = internal(u.GroupVersionKind(), typed)
 		result.Violations = withReach(errs, tolerated(ctx, s, obj))
 	}
-	result.Violations = append(result.Violations, nodePortViolations(obj)...)
+	result.Violations = slices.Concat(result.Violations, nodePortViolations(obj), podSecurityLabels(obj))
 	return result
 }
 
