@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
+	"github.com/portcullis-operator/portcullis/internal/lint/argocd"
 	"github.com/portcullis-operator/portcullis/internal/lint/flux"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
@@ -27,6 +28,12 @@ func All() []lint.Check {
 		crdSize,
 		unstableOutput,
 		ownerConflicts,
+		recreatedObjects,
+		argocd.SyncFailures,
+		flux.UnnamedObjects,
+		flux.SharedReleaseNames,
+		flux.RenderedAndApplied,
+		flux.UninstallRemediation,
 		dependencies,
 		flux.APIVersions,
 		flux.Settings,
