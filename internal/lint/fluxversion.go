@@ -11,9 +11,10 @@ func WithFlux(snapshot *repo.Snapshot, target func(cluster string) Target) func(
 	return func(cluster string) Target {
 		t := target(cluster)
 		found := installations.version(cluster)
-		if t.Flux.Gates = found.Gates; !t.Flux.Exact && t.Flux.Minor <= found.Minor {
-			t.Flux = found
+		if t.Flux.Exact || t.Flux.Minor > found.Minor {
+			found.Minor, found.Exact = t.Flux.Minor, t.Flux.Exact
 		}
+		t.Flux = found
 		return t
 	}
 }
@@ -40,9 +41,10 @@ func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
 }
 
 func (f *fluxInstallations) version(cluster string) fluxversion.Version {
-	evidence := f.ofCluster[cluster]
-	if evidence == nil || evidence.Empty() {
-		evidence = &f.unapplied
+	if evidence := f.ofCluster[cluster]; evidence != nil && !evidence.Empty() && cluster != "" {
+		return evidence.Version()
 	}
-	return evidence.Version()
+	found := f.unapplied.Version()
+	found.OwnNamespaceOnly = nil // The files may be those of another cluster.
+	return found
 }

@@ -92,6 +92,10 @@ func TestWhatFluxRefuses(t *testing.T) {
 		"archive left out":     {addedApps("", logo), "error ManifestInvalid", "a.zip"},
 		"defaults replaced":    {addedApps("", logo.With(Files{"docs/.sourceignore": "*.md"})), "", ""},
 
+		"source of another tenant": {release(Object("v1", "ConfigMap", "a", ""), "").With(Files{"clusters/prod/flux.yaml": Object(
+			"fluxcd.controlplane.io/v1", "FluxInstance", "flux, namespace: flux-system", "spec: {distribution: {version: 2.x}, cluster: {multitenant: true}}",
+		)}), invalid, "no-cross-namespace-refs"},
+
 		"install in 2.8":       {underFlux("2.8.x", "", release(unknownField, "")), "error ObjectInvalid", "colour"},
 		"install in 2.7":       {underFlux("2.7.x", "", release(unknownField, "")), "warning ObjectInvalid", "drops it"},
 		"defaults of Helm 3":   {underFlux("2.9.x", "UseHelm3Defaults=true", release(unknownField, "")), "warning ObjectInvalid", "drops it"},

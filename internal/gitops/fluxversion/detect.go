@@ -1,8 +1,10 @@
 package fluxversion
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,6 +21,8 @@ var (
 type Evidence struct {
 	versions []Version
 	gates    map[string]bool
+	// confined is as Version.OwnNamespaceOnly.
+	confined map[string]bool
 }
 
 // Add reads an object: a controller of gotk-components.yaml, a FluxInstance, the HelmRelease of the chart flux-instance, or the
@@ -45,10 +49,18 @@ func (e *Evidence) Add(object map[string]any) {
 
 func (e *Evidence) addController(deployment map[string]any) {
 	containers := values.MapsAt(deployment, "spec", "template", "spec", "containers")
+	kind := "Kustomization"
+	if values.StringAt(deployment, "metadata", "name") == "helm-controller" {
+		kind = "HelmRelease"
+	}
 	for _, container := range containers {
 		e.addGates(container["args"])
+		arguments, _ := container["args"].([]any)
+		if slices.Contains(arguments, "--no-cross-namespace-refs=true") || slices.Contains(arguments, "--no-cross-namespace-refs") {
+			e.confine(kind)
+		}
 	}
-	if values.StringAt(deployment, "metadata", "name") != "kustomize-controller" {
+	if kind == "HelmRelease" {
 		return
 	}
 	for _, container := range containers {
@@ -62,7 +74,19 @@ func (e *Evidence) addController(deployment map[string]any) {
 
 func (e *Evidence) addInstance(spec any) {
 	e.addVersion(values.StringAt(spec, "distribution", "version"))
-	e.addGates(values.At(spec, "kustomize", "patches"))
+	patches := values.At(spec, "kustomize", "patches")
+	e.addGates(patches)
+	if values.At(spec, "cluster", "multitenant") == true && !strings.Contains(fmt.Sprint(patches), "no-cross-namespace-refs") {
+		e.confine("Kustomization")
+		e.confine("HelmRelease")
+	}
+}
+
+func (e *Evidence) confine(kind string) {
+	if e.confined == nil {
+		e.confined = map[string]bool{}
+	}
+	e.confined[kind] = true
 }
 
 func (e *Evidence) addVersion(text string) {
@@ -91,7 +115,7 @@ func (e *Evidence) addGates(tree any) {
 }
 
 // Empty reports whether no object has said anything.
-func (e *Evidence) Empty() bool { return len(e.versions)+len(e.gates) == 0 }
+func (e *Evidence) Empty() bool { return len(e.versions)+len(e.gates)+len(e.confined) == 0 }
 
 // Version returns what all the objects agree on.
 func (e *Evidence) Version() Version {
@@ -103,6 +127,6 @@ func (e *Evidence) Version() Version {
 		out.Exact = out.Exact && v.Exact && v.Minor == out.Minor
 		out.Minor = min(out.Minor, v.Minor)
 	}
-	out.Gates = maps.Clone(e.gates)
+	out.Gates, out.OwnNamespaceOnly = maps.Clone(e.gates), maps.Clone(e.confined)
 	return out
 }

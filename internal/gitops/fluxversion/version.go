@@ -17,6 +17,8 @@ type Version struct {
 	Exact bool
 	// Gates are the feature gates that the arguments of the controllers set.
 	Gates map[string]bool
+	// OwnNamespaceOnly has the kinds whose controller refuses a source in another namespace.
+	OwnNamespaceOnly map[string]bool
 }
 
 // Parse reads a version such as 2.9 or v2.9.1, or a range. Of a range with an upper bound, the highest version counts.

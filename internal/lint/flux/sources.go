@@ -30,7 +30,9 @@ func Sources(_ context.Context, c *lint.Cluster) error {
 			if has == nil {
 				has = inventoryOf(site)
 			}
-			if p, missing := missingSource(c, has, o, field); missing {
+			if p, denied := deniedSource(c, o, field); denied && site.Name == "" {
+				o.Report(unlessSuspended(c.Owners.Declared(o), p))
+			} else if p, missing := missingSource(c, has, o, field); missing {
 				o.Report(p)
 			}
 		}
@@ -49,6 +51,16 @@ func sourceField(o lint.Object) values.Path {
 		}
 	}
 	return nil
+}
+
+// deniedSource reports a source in another namespace where the controller refuses those.
+func deniedSource(c *lint.Cluster, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
+	path := append(slices.Clip(field), "namespace")
+	namespace, own := values.StringAt(o.Object, path...), o.AppliedNamespace()
+	return objectcheck.Problem{
+		Code: finding.FieldInvalid, Path: path, Local: true, Remedy: "put a source into namespace " + own,
+		Rule: "names another namespace, which this cluster's Flux refuses because of --no-cross-namespace-refs",
+	}, c.Flux.OwnNamespaceOnly[o.GetKind()] && namespace != "" && namespace != own && !values.Unknown(namespace+own)
 }
 
 func missingSource(c *lint.Cluster, has *inventory, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
