@@ -31,6 +31,8 @@ type Release struct {
 	Fields Fields
 	// Applier is the program that applies the objects.
 	Applier Applier
+	// Helm3 says that it is an Argo CD before 3.5.
+	Helm3 bool
 	// Target says how it applies them.
 	Target objectcheck.Target
 	// PatchedLater are the keys named by patches that the applier adds and a render does not.
@@ -77,7 +79,8 @@ type Tools struct {
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
 func (r Release) Request() render.Request {
 	return render.Request{
-		Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities, Helm4: r.Applier != Operator,
+		Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities,
+		Helm4: r.Applier != Operator && !r.Helm3, ForArgoCD: r.Helm3,
 		Revision: r.Moment.Revision, Found: r.Moment.Live, ClockOffset: r.Moment.ClockOffset,
 	}
 }

@@ -44,6 +44,6 @@ func (c *command) version(ctx context.Context, _ []string) (int, error) {
 	printf(c.Stdout, "portcullis %s\n", c.Build.Version)
 	printf(c.Stdout, "built with %s, Helm %s, Kubernetes libraries %s\n", c.Build.Go, c.Build.Helm, c.Build.Kubernetes)
 	printf(c.Stdout, "supported kinds: %s\n", lint.JoinKinds(c.work.Checkers(ctx).Kinds()))
-	printf(c.Stdout, "renders Flux, Argo CD and Kustomize releases as Helm 4 does, and the GitLab kinds as Helm 3 does\n")
+	printf(c.Stdout, "renders Flux, Argo CD and Kustomize releases as Helm 4 does, and the GitLab kinds and Argo CD before 3.5 as Helm 3 does\n")
 	return ExitOK, nil
 }

@@ -55,7 +55,7 @@ func (a application) hasMark(text string) bool { return a.generated && applicati
 func (a application) releases() (out []Release, faults []finding.Fault) {
 	a.sources = argosource.Of(a.resource.Object, a.facts.Repository)
 	faults = a.specFaults()
-	for _, source := range a.sources {
+	for i, source := range a.sources {
 		field := source.Field.Under(a.field)
 		source.Tree.Assumed = source.Tree.Assumed || a.assumed
 		if lacking := a.incomplete(source, field); len(lacking) > 0 {
@@ -63,7 +63,11 @@ func (a application) releases() (out []Release, faults []finding.Fault) {
 		} else if refused := refusals(source, field); len(refused) > 0 {
 			faults = append(faults, refused...)
 		} else if from, ok := a.chart(source); ok {
-			out = append(out, a.release(source, field, from))
+			release := a.release(source, field, from)
+			if i+1 < len(a.sources) {
+				release.replaceWith(ArgoCDOf(a.facts).ObjectsAfter(a.resource.Object, i))
+			}
+			out = append(out, release)
 		} else if workTree(a.facts) != nil {
 			faults = append(faults, a.unchecked(source, field)...)
 		}
@@ -193,6 +197,7 @@ func (a application) release(source argosource.Source, field string, from Source
 		Chart:       from,
 		AsItIs:      helm == nil && from.Files != nil && from.Label == nil && len(from.subcharts()) > 0,
 		Applier:     chartcheck.ArgoCD,
+		Helm3:       ArgoCDOf(a.facts).ArgoCDHasHelm3(),
 		Resource:    a.resource,
 		KeepsLast:   true,
 		SkipsSchema: helm.is("skipSchemaValidation"),

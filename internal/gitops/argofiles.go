@@ -41,13 +41,13 @@ func (v argoValues) addFiles(out *layers) {
 				continue
 			}
 			added[file.name] = true
-			file.addTo(out, field)
+			file.addTo(out, field, ArgoCDOf(v.facts).ArgoCDHasHelm3())
 		}
 	}
 }
 
-func (f valueFile) addTo(out *layers, field string) {
-	tree, err := values.DecodeFile(f.text)
+func (f valueFile) addTo(out *layers, field string, helm3 bool) {
+	tree, err := decodeValues(f.text, helm3)
 	switch {
 	case err != nil:
 		out.invalidFile(field, f.name, err)
@@ -59,6 +59,14 @@ func (f valueFile) addTo(out *layers, field string) {
 		}
 		out.add(values.ReferenceTree(field, f.name, f.decrypted, tree))
 	}
+}
+
+// decodeValues reads a values file, of which Helm 3 takes only the first document.
+func decodeValues(text []byte, helm3 bool) (map[string]any, error) {
+	if helm3 {
+		return values.Decode(text)
+	}
+	return values.DecodeFile(text)
 }
 
 // secretsFile returns the file behind a URL of helm-secrets: secrets://FILE, or secrets+age-import://KEY?FILE and its relatives.

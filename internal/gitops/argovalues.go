@@ -60,7 +60,7 @@ func (v argoValues) addInline(out *layers) {
 		out.add(values.Tree(values.FreeForm, v.field+".valuesObject", v.helm.sub("valuesObject")))
 		return
 	}
-	tree, err := values.DecodeFile([]byte(text))
+	tree, err := decodeValues([]byte(text), ArgoCDOf(v.facts).ArgoCDHasHelm3())
 	if v.generated && (applicationset.HasGap(text) || err != nil && applicationset.HasMark(text)) {
 		out.lacks("what the generators know")
 	}

@@ -3,6 +3,7 @@ package gitops
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -37,7 +38,15 @@ func (c *Cache) CheckAll(ctx context.Context, u *unstructured.Unstructured, fact
 	}
 	releases, own := Releases(u, facts)
 	out := make([]Outcome, len(releases))
-	for i, release := range releases {
+	for i, release := range slices.Backward(releases) {
+		for _, later := range out[i+1:] {
+			if release.Applier != chartcheck.ArgoCD || later.Release.Resource != release.Resource {
+				break
+			}
+			if later.Rendered != nil {
+				release.replaceWith(later.Rendered.Objects)
+			}
+		}
 		var err error
 		if out[i], err = release.declared(u).outcome(ctx, c, charts, req, skip); err != nil {
 			return nil, nil, fmt.Errorf("check the values: %w", err)
@@ -48,6 +57,9 @@ func (c *Cache) CheckAll(ctx context.Context, u *unstructured.Unstructured, fact
 
 func (r Release) outcome(ctx context.Context, cache *Cache, charts Charts, req Request, skip func(Outcome) bool) (Outcome, error) {
 	out := Outcome{Release: r}
+	if r.Helm3 && req.Tools.Schemas != nil {
+		req.Tools.Schemas = req.Tools.Schemas.ForHelm3()
+	}
 	opened, err := charts.Open(ctx, r.Chart)
 	if err != nil {
 		out.Values = r.Values(nil)

@@ -34,6 +34,8 @@ type PostRender struct {
 	Partial bool
 	// Later are the keys named by the patches of other overlays, which are not applied here.
 	Later []string
+	// Replaced are the objects that Argo CD takes from a later source instead.
+	Replaced Replaced
 }
 
 // PostRenderStep is one run of Kustomize.
@@ -137,7 +139,7 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 	}
 	steps := p.steps
 	steps.SkipsHooks = steps.SkipsHooks || (len(steps.Steps) > 0 && sharesNames(rendered))
-	rendered, failure := steps.apply(rendered)
+	rendered, failure := steps.apply(steps.Replaced.drop(rendered))
 	for _, u := range rendered.Objects {
 		object.DropNulls(u)
 	}
@@ -167,7 +169,7 @@ func sharesNames(rendered render.Result) bool {
 // checkPostRendered is Check with the steps of PostRender.
 func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, error) {
 	renderer := &postRenderer{Renderer: req.Tools.Renderer, steps: r.PostRender}
-	if r.PostRender.changes() && !req.NoRender {
+	if (r.PostRender.changes() || len(r.PostRender.Replaced.Names) > 0) && !req.NoRender {
 		req.Tools.Renderer = renderer
 	}
 	out, err := r.Check(ctx, req)

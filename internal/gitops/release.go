@@ -27,6 +27,8 @@ type Release struct {
 	Chart Source
 	// Applier is the program that applies the objects.
 	Applier chartcheck.Applier
+	// Helm3 says that it is an Argo CD before 3.5.
+	Helm3 bool
 	// SkipsSchema says that the controller does not check the values against the schema of the chart.
 	SkipsSchema bool
 	// KeepsLast says that the controller applies the last of several objects with the same name, and warns.

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -126,4 +127,41 @@ func (r *repeats) placeOf(resource *build.Resource) argoPlace {
 	}
 	r.places[resource] = place
 	return place
+}
+
+// RenderedRepeat is an object that the chart of one Application renders and another Application has as a manifest.
+type RenderedRepeat struct {
+	Object Object
+	Other  repo.Use
+}
+
+// RenderedRepeats returns those whose manifest belongs to this cluster.
+func (c *Cluster) RenderedRepeats() []RenderedRepeat {
+	r, manifests := repeats{snapshot: c.snapshot, places: map[*build.Resource]argoPlace{}}, map[repeatKey]repo.Use{}
+	for _, e := range c.Entries {
+		for _, use := range e.Uses() {
+			if !use.Uncertain && isTracked(&e.Document.Unstructured) {
+				manifests[repeatKey{r.placeOf(use.By), use.Name()}] = use
+			}
+		}
+	}
+	if len(manifests) == 0 {
+		return nil
+	}
+	var out []RenderedRepeat
+	for _, e := range c.Releases() {
+		if e.Release.Applier != chartcheck.ArgoCD || e.Release.Rendered == nil || e.Parent != nil && documentSite(e) != "" {
+			continue
+		}
+		d, application := e.Document, e.Installer()
+		file, _ := c.snapshot.Inside(d.File)
+		place := r.placeOf(&build.Resource{Object: application.Object, AppliedBy: d.AppliedBy(), Cluster: d.Cluster, BuiltBy: file, Inputs: []string{file}})
+		for _, u := range e.Release.Rendered.Objects {
+			other, found := manifests[repeatKey{place, repo.NameIn(u, DestinationOf(application).Namespace)}]
+			if found && isTracked(u) && values.StringAt(other.By.Object, "metadata", "name") != application.GetName() && !values.Unknown(place.site) {
+				out = append(out, RenderedRepeat{Object{Unstructured: u, Entry: e, Rendered: true, Owner: application}, other})
+			}
+		}
+	}
+	return out
 }

@@ -66,7 +66,7 @@ func splitHooks(req Request, docs []document) (Result, error) {
 		if isHook && len(hook.Events) == 0 {
 			continue
 		}
-		if err := named(u, req.Helm4); err != nil {
+		if err := named(u, !req.forOperator()); err != nil {
 			return Result{}, &Error{Kind: Template, Template: doc.template, Text: err.Error()}
 		}
 		release.Templates[object.RefOf(u)] = doc.template

@@ -45,6 +45,9 @@ func (p *Prepared) execute(ctx context.Context, req Request) (output, error) {
 		return output{}, err
 	}
 	out, err := p.runTemplates(ctx, req, templates.Helm3(c, values), c)
+	if !req.forOperator() {
+		return out, err
+	}
 	out.LookedUp = nil // The operator answers lookups, so nothing depends on a guess about them.
 	if err == nil && len(out.lookups) > req.Limits.Lookups {
 		return output{}, &Error{Kind: Limit, Text: fmt.Sprintf("the templates look up %d objects, and at most %d are allowed", len(out.lookups), req.Limits.Lookups)}

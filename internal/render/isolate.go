@@ -14,9 +14,12 @@ func isolate(req Request) Request {
 	for key, live := range req.Found {
 		found[key] = runtime.DeepCopyJSON(live)
 	}
-	if req.Helm4 && req.Limits.Size <= 0 {
+	if !req.forOperator() && req.Limits.Size <= 0 {
 		req.Limits.Size = 256 << 20 // The default protects the operator, and charts full of CRDs exceed it.
 	}
 	req.Values, req.Found, req.Limits = values.DeepCopy(req.Values), found, req.Limits.withDefaults()
 	return req
 }
+
+// forOperator reports whether the operator applies the objects.
+func (req Request) forOperator() bool { return !req.Helm4 && !req.ForArgoCD }

@@ -28,6 +28,8 @@ type Request struct {
 	Limits Limits
 	// Helm4 renders as Flux, Argo CD and Kustomize do. The operator's own releases use Helm 3, and so does package sandbox.
 	Helm4 bool
+	// ForArgoCD says that Helm 3 renders for Argo CD, so that the limits and lookups are not those of the operator.
+	ForArgoCD bool
 	// KeepNulls leaves the nulls in objects and hooks, for a post-renderer that patches them. Package sandbox ignores it.
 	KeepNulls bool
 	// Revision is .Release.Revision, for Helm 4 only. Above 1 the templates see an upgrade; zero is an install.

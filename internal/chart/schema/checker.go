@@ -28,6 +28,7 @@ type Checker struct {
 	Helm4 bool
 
 	mu      sync.Mutex
+	helm3   *Checker
 	plans   map[string]func() (*plan, error)
 	schemas map[string]func() *compiled
 }
@@ -35,6 +36,17 @@ type Checker struct {
 // NewChecker returns a Checker that knows no chart yet.
 func NewChecker() *Checker {
 	return &Checker{plans: map[string]func() (*plan, error){}, schemas: map[string]func() *compiled{}}
+}
+
+// ForHelm3 returns the Checker that has the same settings and keeps null defaults.
+func (k *Checker) ForHelm3() *Checker {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.helm3 == nil {
+		k.helm3 = NewChecker()
+		k.helm3.Fetch, k.helm3.FetchAdvice = k.Fetch, k.FetchAdvice
+	}
+	return k.helm3
 }
 
 // Warm does everything ahead that a check of the chart needs, the compiling of all its schemas above all. It fails only

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
@@ -27,6 +28,16 @@ func RepeatedObjects(_ context.Context, c *lint.Cluster) error {
 		if e := c.DocumentOf(r); e != nil {
 			e.Skipped = false
 			e.Add(repeatFault(r, first, second))
+		}
+	}
+	for _, r := range c.RenderedRepeats() {
+		pair := [2]object.Ref{object.RefOf(&unstructured.Unstructured{Object: r.Other.By.Object}), object.RefOf(r.Object.Owner)}
+		if !reported[pair] {
+			reported[pair] = true
+			r.Object.Report(objectcheck.Problem{
+				Severity: finding.Warning, Code: finding.OwnerConflict, Rule: pair[0].String() + " applies too",
+				Note: "they take it from each other, and removing either can delete it",
+			})
 		}
 	}
 	return nil

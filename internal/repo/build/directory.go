@@ -48,7 +48,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource, 
 		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || values.StringAt(options, "include") != "" && !matches("include", name):
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
-		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, common, use):
+		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common, use):
 		case loose && !r.hiddenFromCaller(dir, name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
 			r.result.AppliedBy[name] = r.use(name, use)
 		default:
@@ -74,10 +74,16 @@ func (r *run) hiddenFromCaller(dir, name string) bool {
 }
 
 // takes reports whether Argo CD takes manifests from a file of a directory source, and notes a file that fails the whole source.
-func (r *run) takes(name string, common Resource, use Use) bool {
+func (r *run) takes(name string, isLink bool, common Resource, use Use) bool {
 	source, err := r.repository.file(name)
-	if err != nil {
-		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrInvalid) // Argo CD skips a link that leads to no file.
+	switch {
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrInvalid): // Argo CD skips a link that leads to no file.
+		return false
+	case err != nil && isLink && !errors.Is(err, errTooLarge):
+		r.refuse(source, decoded{problem: "the link leads out of the repository or to itself", line: 1}, common, use)
+		return false
+	case err != nil:
+		return true
 	}
 	text := UTF8(source.text)
 	if bytes.Contains(text, []byte(skipMarker)) {
@@ -91,12 +97,16 @@ func (r *run) takes(name string, common Resource, use Use) bool {
 	}) {
 		return true
 	}
-	if !found.ignored && r.first("refused "+name) {
+	r.refuse(source, found, common, use)
+	return false
+}
+
+func (r *run) refuse(source *file, found decoded, common Resource, use Use) {
+	if !found.ignored && r.first("refused "+source.name) {
 		r.result.Refused = append(r.result.Refused, RefusedFile{
 			Problem{File: source.label, Line: found.line, Name: common.BuiltBy, Message: found.problem}, use.Uncertain,
 		})
 	}
-	return false
 }
 
 // decoded is what keeps Argo CD from using a file.
