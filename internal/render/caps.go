@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"io"
+	"math"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -11,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
@@ -59,16 +62,19 @@ func (c Capabilities) helm() (*chartutil.Capabilities, error) {
 	}, nil
 }
 
-// BuiltIn returns the capabilities of a plain cluster of the given version: every stable API of Kubernetes itself and
-// nothing else. The set is that of the Kubernetes libraries this program was built with, whatever the version says,
-// so the same call always gives the same bytes.
+// BuiltIn returns the capabilities of a plain cluster of the given version: the APIs that Kubernetes itself serves by default
+// and nothing else. A version after that of the linked libraries gets theirs.
 func BuiltIn(kubeVersion string) Capabilities {
 	apis := sets.New(
 		"apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1/CustomResourceDefinition",
 		"apiregistration.k8s.io/v1", "apiregistration.k8s.io/v1/APIService",
 	)
-	for gvk := range scheme.Scheme.AllKnownTypes() {
-		if served(gvk) {
+	minor := math.MaxInt32
+	if v, err := utilversion.ParseGeneric(kubeVersion); err == nil {
+		minor = int(min(v.Minor(), math.MaxInt32))
+	}
+	for gvk, goType := range scheme.Scheme.AllKnownTypes() {
+		if isResource(gvk) && servedIn(minor, gvk, reflect.New(goType).Interface()) {
 			apis.Insert(gvk.GroupVersion().String(), gvk.GroupVersion().String()+"/"+gvk.Kind)
 		}
 	}
@@ -94,14 +100,29 @@ func builtInClusterScoped() []string {
 	}
 }
 
-// served reports whether a plain cluster serves a type of the client library as a resource: it is stable, and there is
-// a list of it or it is a review.
-func served(gvk schema.GroupVersionKind) bool {
-	if gvk.Version == runtime.APIVersionInternal || strings.Contains(gvk.Version, "alpha") || strings.Contains(gvk.Version, "beta") {
+// servedIn reports whether a minor version serves a kind by default, going by what its Go type says about itself.
+func servedIn(minor int, gvk schema.GroupVersionKind, typed any) bool {
+	const betasOffSince = 24 // Later beta APIs are off by default, unless their group had one before.
+	var introduced, removed int
+	if t, ok := typed.(interface{ APILifecycleIntroduced() (int, int) }); ok {
+		_, introduced = t.APILifecycleIntroduced()
+	}
+	if t, ok := typed.(interface{ APILifecycleRemoved() (int, int) }); ok {
+		_, removed = t.APILifecycleRemoved()
+	}
+	if strings.Contains(gvk.Version, "beta") {
+		return (introduced < betasOffSince || gvk.Group == "flowcontrol.apiserver.k8s.io") && introduced <= minor && minor < removed
+	}
+	return introduced <= minor && !strings.Contains(gvk.Version, "alpha")
+}
+
+// isResource reports whether a type of the client library is a resource: there is a list of it, or it is a review.
+func isResource(gvk schema.GroupVersionKind) bool {
+	if gvk.Version == runtime.APIVersionInternal {
 		return false
 	}
 	if strings.HasSuffix(gvk.Kind, "Review") {
-		return true
+		return strings.HasPrefix(gvk.Group, "auth")
 	}
-	return gvk.Kind != "RangeAllocation" && scheme.Scheme.Recognizes(gvk.GroupVersion().WithKind(gvk.Kind+"List"))
+	return gvk.Kind != "RangeAllocation" && gvk.Kind != "APIGroup" && scheme.Scheme.Recognizes(gvk.GroupVersion().WithKind(gvk.Kind+"List"))
 }

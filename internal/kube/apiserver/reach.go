@@ -28,6 +28,8 @@ const (
 	ByVersion
 	// ByConfiguration is a rule that a feature gate or a flag of the API server changes.
 	ByConfiguration
+	// OnlyInPods is a rule that an older version enforces on the pods and claims of a workload, but not on the workload.
+	OnlyInPods
 )
 
 // tolerated returns the errors of a create that a stored object may keep. Kubernetes makes that exception for each rule that it

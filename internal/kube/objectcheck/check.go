@@ -35,7 +35,7 @@ const maxViolations = 100
 // Check returns what can be said without a CRD: everything about a built-in object, and the metadata of any other.
 func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Problem {
 	t, u = t.of(u), t.asSent(u)
-	result := validate(ctx, u)
+	result, out := t.validate(ctx, u)
 	if len(result.Violations) > maxViolations {
 		slices.SortFunc(result.Violations, func(a, b apiserver.Violation) int {
 			first, _ := a.Err.BadValue.(string)
@@ -44,7 +44,6 @@ func Check(ctx context.Context, u *unstructured.Unstructured, t Target) []Proble
 		})
 		result.Violations = result.Violations[:maxViolations]
 	}
-	var out []Problem
 	for _, m := range result.Malformed {
 		out = append(out, t.malformed(u, m))
 	}
@@ -141,6 +140,8 @@ func (t Target) underServerSide(p Problem, otherwise string) Problem {
 
 func (t Target) byReach(p Problem, v apiserver.Violation) Problem {
 	switch {
+	case v.Reach == apiserver.OnlyInPods:
+		return p.Warn(fmt.Sprintf("Kubernetes 1.%d stores the object, but cannot create its pods", t.minor()))
 	case v.Reach == apiserver.ByConfiguration:
 		return p.Warn("this depends on the version and configuration of the API server")
 	case v.Reach == apiserver.ByVersion && (t.VersionAssumed || t.minor() != builtin.Release),

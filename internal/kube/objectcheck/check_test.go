@@ -93,7 +93,7 @@ func TestCheck(t *testing.T) {
 		"removed":          {manifest("batch/v1beta1", "CronJob", ""), target{}, "error apiVersion batch/v1beta1 was removed in Kubernetes 1.25; use batch/v1$"},
 		"perhaps removed":  {manifest("policy/v1beta1", "PodSecurityPolicy", ""), target{VersionAssumed: true}, "warning apiVersion"},
 		"deprecated":       {manifest("autoscaling/v2beta2", "HorizontalPodAutoscaler", ""), target{KubeVersion: "v1.24.1-eks"}, "warning apiVersion autoscaling/v2beta2 is deprecated, and is removed in Kubernetes 1.26; use autoscaling/v2$"},
-		"too new":          {manifest("policy/v1", "PodDisruptionBudget", ""), target{KubeVersion: "1.20.0"}, "warning apiVersion policy/v1 needs Kubernetes 1.21"},
+		"too new":          {manifest("policy/v1", "PodDisruptionBudget", ""), target{KubeVersion: "1.20.0"}, "error apiVersion policy/v1 needs Kubernetes 1.21"},
 		"wrong group":      {manifest("v1", "deployment", ""), target{}, `error apiVersion "v1" has no kind deployment; use apiVersion apps/v1 and kind Deployment`},
 		"namesake":         {manifest("serving.knative.dev/v1", "Service", "spec: 5"), target{}, ""},
 	} {

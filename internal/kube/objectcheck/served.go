@@ -33,7 +33,6 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		p.Severity, p.Code = finding.Warning, finding.APIDeprecated
 		p.Rule = fmt.Sprintf("%s is deprecated, and is removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
 	case minor < life.Introduced:
-		p.Severity = finding.Warning // A chart may have chosen it from the offline capabilities, which list every stable API.
 		p.Rule = fmt.Sprintf("%s needs Kubernetes 1.%d for this kind", u.GetAPIVersion(), life.Introduced)
 	default:
 		return nil

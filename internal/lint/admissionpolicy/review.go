@@ -77,6 +77,7 @@ func (r review) ask(ctx context.Context, b binding, request validating.Request, 
 		r.gap(b, "its namespace is not known")
 		return nil
 	}
+	written := request
 	var defaulted bool
 	request.OldObject, _ = r.withDefaults(request.OldObject)
 	request.Object, defaulted = r.withDefaults(request.Object)
@@ -90,6 +91,9 @@ func (r review) ask(ctx context.Context, b binding, request validating.Request, 
 	var out []objectcheck.Problem
 	for _, param := range params {
 		verdict := b.Policy.Evaluate(ctx, request, param)
+		verdict.Denials = slices.DeleteFunc(verdict.Denials, func(d validating.Denial) bool {
+			return len(d.Fields) > 0 && !slices.ContainsFunc(d.Fields, func(at values.Path) bool { return !keepsOldDefault(written, request, at) })
+		})
 		switch {
 		case match == validating.Converted && subject.GetKind() == "HorizontalPodAutoscaler":
 			r.gap(b, "it reads another API version")
@@ -101,6 +105,15 @@ func (r review) ask(ctx context.Context, b binding, request validating.Request, 
 		}
 	}
 	return out
+}
+
+// keepsOldDefault reports whether an update leaves a field at the default of the creation, although a new object would get another.
+func keepsOldDefault(written, defaulted validating.Request, at values.Path) bool {
+	if written.OldObject == nil || values.At(written.Object.Object, at...) != nil || values.At(written.OldObject.Object, at...) != nil {
+		return false
+	}
+	old := values.At(defaulted.OldObject.Object, at...)
+	return old != nil && values.IsScalar(old) && old != values.At(defaulted.Object.Object, at...)
 }
 
 func problemsOf(b binding, denials []validating.Denial, verb, doubt string) []objectcheck.Problem {
