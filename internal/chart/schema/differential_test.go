@@ -188,8 +188,6 @@ func TestVerdictEqualsHelmsOnRandomChartsWithSchemas(t *testing.T) {
 	var valid, invalid int
 	for seed := range uint64(60) {
 		r := source(seed)
-		// No schema here says anything about the global as a whole, which Helm puts into every subchart: that it is
-		// never a fault is an intended difference with a test of its own.
 		c := randomChart(r, func() string {
 			if r.IntN(2) == 0 {
 				return ""

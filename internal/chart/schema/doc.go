@@ -7,6 +7,6 @@
 // before, and asks the library Helm uses about what changed. Differential tests hold values and verdict to Helm's.
 //
 // The intended differences: no network and no files (a reference to the public Kubernetes _definitions.json is answered
-// by a copy built in, any other outside reference counts as unknown and warns), a part of a schema that cannot be used
-// warns instead of refusing every value, and the global that Helm puts into a subchart is never a person's fault.
+// by a copy built in, any other outside reference counts as unknown and warns), and a part of a schema that cannot be used
+// warns instead of refusing every value.
 package schema

@@ -173,17 +173,20 @@ func TestWhatTheOperatorSetsIsNotThePersons(t *testing.T) {
 	}
 }
 
-func TestAnInjectedGlobalIsNobodysFault(t *testing.T) {
+func TestASubchartThatRefusesGlobalFailsAsInHelm(t *testing.T) {
 	m := gitlab()
 	m.values["edition"] = "ee"
 	m.charts[1].schema = `{"additionalProperties": false, "properties": {"installCRDs": {}, "install": {}}}`
 	c := m.chart(t)
 	if _, err := helmValues(t, c, map[string]any{"certmanager": map[string]any{"install": true}}); err == nil {
-		t.Fatal("Helm no longer refuses the global it injects: this is no intended difference any more")
+		t.Fatal("Helm no longer refuses the global that it adds")
 	}
 	got := check(t, NewChecker(), c, freeFormValues(map[string]any{"certmanager": map[string]any{"install": true}}))
-	if len(got) != 0 {
-		t.Errorf("unexpected: %v", lines(got))
+	if len(got) != 1 || !strings.HasPrefix(lines(got)[0], `error: Helm adds "global" to the values of subchart certmanager, whose schema refuses it`) {
+		t.Errorf("the global that Helm adds: %v", lines(got))
+	}
+	if got = check(t, NewChecker(), c, freeFormValues(map[string]any{"certmanager": map[string]any{"install": false}})); len(got) != 0 {
+		t.Errorf("a disabled subchart: %v", lines(got))
 	}
 	got = check(t, NewChecker(), c, freeFormValues(decode(t, "certmanager: {install: true, global: {x: 1}}")))
 	want := []string{`error: spec.chart.values.certmanager.global: unknown key; known keys: install, installCRDs (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`}

@@ -59,6 +59,7 @@ func complete(faults []pendingFault) []finding.Fault {
 func (r *reporter) report(f violation, given map[string]any, at []string) {
 	path, ours := r.path(f, at)
 	if !ours {
+		r.refuseGlobal(f, at)
 		return
 	}
 	origin := r.effective.Origin(path)
@@ -93,8 +94,17 @@ func (r *reporter) report(f violation, given map[string]any, at []string) {
 	r.faults = append(r.faults, pendingFault{Fault: fault, hint: f.hint, rest: after.Message + " " + r.source(at, f.where)})
 }
 
+// refuseGlobal reports a subchart whose schema does not take the global that Helm adds to its values. No value can correct that.
+func (r *reporter) refuseGlobal(f violation, at []string) {
+	fault := finding.Fault{
+		Code: finding.ChartFault, Value: values.Digest(map[string]any{"": values.Path(at).String()}),
+		Message: fmt.Sprintf(`Helm adds "global" to the values of subchart %s, whose schema refuses it`, values.Path(at)),
+	}.Advise(`allow "global" in that schema, disable the subchart, or skip the schema validation`)
+	r.faults = append(r.faults, pendingFault{Fault: fault, rest: " " + r.source(at, f.where)})
+}
+
 // path returns where a finding lies in the values of the release. A global of a subchart was put there by Helm unless
-// the person wrote it below the subchart: then it lies where it came from, and that it is there at all is nobody's fault.
+// the person wrote it below the subchart: then it lies where it came from, and that it is there at all is the chart's fault.
 func (r *reporter) path(f violation, at []string) (values.Path, bool) {
 	path := values.Path(join(at, f.at...))
 	if len(at) == 0 || len(f.at) == 0 || f.at[0] != chartutil.GlobalKey {
