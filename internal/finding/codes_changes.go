@@ -20,6 +20,8 @@ const (
 	ChartDowngrade Code = "ChartDowngrade"
 	// ChartNotDeployed is an edit of a chart in Git that Flux does not package, because its version stays the same.
 	ChartNotDeployed Code = "ChartNotDeployed"
+	// SpecNotApplied is a change to a resource that applies itself, and whose old spec cannot build the commit.
+	SpecNotApplied Code = "SpecNotApplied"
 	// NotCompared is a changed release whose objects are unknown in one of the two revisions.
 	NotCompared Code = "NotCompared"
 )

@@ -18,6 +18,8 @@ const (
 	AdmissionDenied Code = "AdmissionDenied"
 	// OwnerConflict is an object that two releases of one cluster render.
 	OwnerConflict Code = "OwnerConflict"
+	// NamespaceRenamed is a Namespace that the targetNamespace of a Flux Kustomization gives another name.
+	NamespaceRenamed Code = "NamespaceRenamed"
 	// DependencyCycle is a dependsOn entry that leads back to its own resource.
 	DependencyCycle Code = "DependencyCycle"
 	// DependencyMissing is a dependsOn entry that names no resource of the cluster.

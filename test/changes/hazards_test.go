@@ -96,7 +96,7 @@ func TestHazards(t *testing.T) {
 		"CRD of an unchanged release": {Flux(CRD("example.com", ""), "").With(Files{
 			"apps/disk.yaml": Object("example.com/v1", "Disk", "d, namespace: web", "spec: {zone: <<a|b>>}"),
 		}), refused, "zone is immutable"},
-		"cluster folder renamed": {Chart(claim).With(Files{"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>"), "clusters/<<a|b>>/web.yaml": HelmRelease("web", "")}), "", ""},
+		"cluster folder renamed": {Chart(claim).With(Files{"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>"), "clusters/<<a|b>>/web.yaml": HelmRelease("web", "")}), "warning SpecNotApplied", ""},
 
 		"Argo prunes":            {argo(configMap("")+removed(claim), "web", prune), loss, "Prune=false"},
 		"Argo prunes by hand":    {argo(removed(claim), "web", ""), mayLose, ""},

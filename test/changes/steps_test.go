@@ -23,7 +23,7 @@ func runStepCases(t *testing.T, cases map[string]stepCase) {
 		t.Run(name, func(t *testing.T) {
 			out, _ := Run(t, c.files.Write(t), "validate")
 			var got []string
-			for _, found := range regexp.MustCompile(`(?m): (error|warning): .* \[(DataLoss|ChartNotDeployed|SchemaViolation)\]$`).FindAllStringSubmatch(out, -1) {
+			for _, found := range regexp.MustCompile(`(?m): (error|warning): .* \[(DataLoss|ChartNotDeployed|SpecNotApplied|SchemaViolation)\]$`).FindAllStringSubmatch(out, -1) {
 				got = append(got, found[1]+" "+found[2])
 			}
 			if strings.Join(got, ", ") != c.want || !regexp.MustCompile(c.text).MatchString(out) {
@@ -75,6 +75,10 @@ func TestFluxOldSpec(t *testing.T) {
 		"root applies itself": {Files{
 			"clusters/prod/sync.yaml": strings.Replace(Cluster("prod"), "prune: true", "prune: <<true|false>>", 1), "clusters/prod/data.yaml": removed(claim),
 		}, lost, "flux-system/flux-system"},
+		"root moves its own folder": {Files{"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>")}, "warning SpecNotApplied", "spec.path"},
+		"release name in a patch": {Flux(claim, "<<releaseName: shop|>>").With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps",
+			"prune: true"+added(", patches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/releaseName, value: shop}'}]")),
+		}), lost, "uninstalls the release"},
 		"old path is gone": {fluxApps("", "").With(Files{
 			"clusters/prod/apps.yaml": Kustomization("apps", "./<<a|b>>", "prune: true"), "<<a|b>>/all.yaml": claim,
 		}), "", ""},
@@ -157,10 +161,28 @@ func TestArgoSteps(t *testing.T) {
 	move := func(receiver string) Files {
 		return child(application("web", "web", prune)+receiver, removed(claim)).With(Files{"db/all.yaml": filler("db") + added(claim)})
 	}
+	rendered := func(applications, manifests string) Files {
+		return child("", manifests).With(Files{
+			"root.yaml": application("root", "charts/root", prune), "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
+			"charts/root/templates/all.yaml": filler("root") + applications,
+		})
+	}
+	set := func(spec, manifests string) Files {
+		return child(Object("argoproj.io/v1alpha1", "ApplicationSet", "all, namespace: argocd", "spec: {generators: [{list: {elements: [{id: web}, {id: db}]}}], "+
+			"template: {metadata: {name: '{{id}}'}, spec: "+applicationSpec("'{{id}}'", prune)+"}, "+spec+"}"), "").With(Files{
+			"web/all.yaml": manifests, "web/README.md": "web", "db/all.yaml": filler("db"),
+		})
+	}
 	runStepCases(t, map[string]stepCase{
-		"prune off":       {child(pruneOff, removed(claim)), lost, "spec.syncPolicy.automated first"},
-		"no auto-sync":    {child(application("web", "web", "<<|syncPolicy: {syncOptions: [Prune=false]}>>"), removed(claim)), "", ""},
-		"applied by hand": {Files{"app.yaml": pruneOff, "web/all.yaml": filler("web") + removed(claim)}, atRisk, ""},
+		"folder of a rendered one, prune off": {rendered(pruneOff, removed(claim)), lost, "templates/all.yaml"},
+		"folder of a rendered one, pruned":    {rendered(application("web", "web", prune), removed(claim)), lost, "web/all.yaml"},
+		"folder of a rendered one, cascade":   {rendered(removed(application("web"+finalizer, "web", prune)), claim), lost, "no longer renders Application"},
+		"folder of a rendered one, moved":     {rendered(application("web", "<<a|b>>", prune), "").With(Files{"<<a|b>>/all.yaml": filler("a") + claim}), "", ""},
+		"generated one becomes empty":         {set("", removed(claim)), atRisk, "allowEmpty"},
+		"create-only still prunes":            {set("syncPolicy: {applicationsSync: create-only}", filler("web")+removed(claim)), lost, ""},
+		"prune off":                           {child(pruneOff, removed(claim)), lost, "spec.syncPolicy.automated first"},
+		"no auto-sync":                        {child(application("web", "web", "<<|syncPolicy: {syncOptions: [Prune=false]}>>"), removed(claim)), "", ""},
+		"applied by hand":                     {Files{"app.yaml": pruneOff, "web/all.yaml": filler("web") + removed(claim)}, atRisk, ""},
 		"last object": {child(application("web", "<<web|db>>", prune), "").With(Files{
 			"web/all.yaml": removed(claim), "web/README.md": "moved", "db/all.yaml": added(claim),
 		}), "", ""},

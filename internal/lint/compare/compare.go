@@ -106,6 +106,7 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportRemediations,
 		(*Comparison).reportTakeovers,
 		(*Comparison).reportDeletions,
+		(*Comparison).reportSelfUpdates,
 		(*Comparison).reportSelectors,
 		(*Comparison).reportEmptyVolumes,
 		(*Comparison).reportVolumeUse,
@@ -132,6 +133,9 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	pair(c.base, c.head)
 	c.base.markUnknownClusters()
 	c.head.markUnknownClusters()
+	addPlainSources(ctx, c.base, c.head)
+	c.base.pairEmptyApplications()
+	c.head.pairEmptyApplications()
 	for _, r := range c.head.releases {
 		if !r.same && r.Rendered != nil && r.twin != nil && r.twin.Rendered != nil {
 			c.upgrades[r] = &upgrade{before: r.twin, after: r}

@@ -38,11 +38,11 @@ func deletionOf(n *node) *deletion {
 	if d := cascade(n); d != nil {
 		return d
 	}
-	if field, t := reinstalledFor(n.release), treat(n.owner, n); field != "" && t.prunes {
-		return &deletion{trigger: n.owner, reinstall: field, keep: t.keep, unless: n.owner.twin.suspension()}
-	}
 	if n.owner.twin == nil || n.owner.neverUpdated() {
 		return nil
+	}
+	if field, t := reinstalledFor(n.release), treat(n.owner, n); field != "" && t.prunes {
+		return &deletion{trigger: n.owner, reinstall: field, keep: t.keep, unless: n.owner.twin.suspension()}
 	}
 	return pruning(n, n.owner.twin)
 }
@@ -135,31 +135,54 @@ func (n *node) successor() *node {
 }
 
 func (c *Comparison) reportDeletions(ctx context.Context) {
-	for _, n := range c.base.nodes {
-		data := hazard.Data(n.Unstructured)
-		if data == "" || n.id.kind == "Namespace" && isSystemNamespace(n.id.name) || !n.known() {
-			continue
+	// The source of a rendered Application is known twice: with its owner, and as files that stand for themselves.
+	judged := map[writtenObject]bool{}
+	for _, n := range c.base.sourced {
+		if n.holdsData() && n.known() {
+			judged[n.asWritten()] = c.reportDeletion(ctx, n) || judged[n.asWritten()]
 		}
-		d := deletionOf(n)
-		if d == nil || d.unless != "" {
-			if loss := lossInSteps(ctx, n, d); loss != nil && (d == nil || loss.unless == "") {
-				c.reportStepLoss(ctx, n, loss)
-				continue
-			}
-		}
-		if d == nil {
-			continue
-		}
-		at, why := c.explain(ctx, n, d)
-		f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " is deleted with " + data + ": " + why, Remedy: "to keep it, first deploy " + d.keep}
-		if h, moves := handoverOf(d.trigger); moves {
-			f.Remedy = "to move it, first deploy " + cmp.Or(treat(d.trigger.owner, d.trigger).keep, d.keep) + " in a commit of its own"
-			if obstacle := h.obstacle(); obstacle != "" {
-				f.Message += "; " + obstacle
-			}
-		}
-		c.reportHazard(n, at, f, cmp.Or(d.unless, retained(n), c.doubt(d.trigger, nil)))
 	}
+	for _, n := range c.base.nodes {
+		if !n.holdsData() {
+			continue
+		}
+		if reported, known := judged[n.asWritten()]; !reported && (!known || n.owner != nil) {
+			c.reportDeletion(ctx, n)
+		}
+	}
+}
+
+func (n *node) holdsData() bool {
+	return n.role == regular && hazard.Data(n.Unstructured) != "" && (n.id.kind != "Namespace" || !isSystemNamespace(n.id.name))
+}
+
+// reportDeletion reports the most certain way in which an object of the base is lost, and returns false if there is none.
+func (c *Comparison) reportDeletion(ctx context.Context, n *node) bool {
+	if !n.known() {
+		return false
+	}
+	d := deletionOf(n)
+	if d == nil || d.unless != "" {
+		if loss := lossInSteps(ctx, n, d); loss != nil && (d == nil || loss.unless == "") {
+			c.reportStepLoss(ctx, n, loss)
+			return true
+		}
+	}
+	if d == nil {
+		return false
+	}
+	at, why := c.explain(ctx, n, d)
+	f := finding.Fault{
+		Code: finding.DataLoss, Message: n.String() + " is deleted with " + hazard.Data(n.Unstructured) + ": " + why, Remedy: "to keep it, first deploy " + d.keep,
+	}
+	if h, moves := handoverOf(d.trigger); moves {
+		f.Remedy = "to move it, first deploy " + cmp.Or(treat(d.trigger.owner, d.trigger).keep, d.keep) + " in a commit of its own"
+		if obstacle := h.obstacle(); obstacle != "" {
+			f.Message += "; " + obstacle
+		}
+	}
+	c.reportHazard(n, at, f, cmp.Or(d.unless, retained(n), c.doubt(d.trigger, nil)))
+	return true
 }
 
 // isSystemNamespace reports whether every cluster has a namespace. The API server refuses to delete those.
@@ -210,48 +233,4 @@ func retained(n *node) string {
 		}
 	}
 	return ""
-}
-
-// reportEmptyVolumes finds the StatefulSets that continue under another name, and so with other claims.
-func (c *Comparison) reportEmptyVolumes(ctx context.Context) {
-	var added, removed []*node
-	for _, ch := range c.changes {
-		switch n := cmp.Or(ch.after, ch.before); {
-		case n.twin != nil || n.role != regular || !hazard.HasVolumes(n.Unstructured):
-		case ch.before == nil:
-			added = append(added, n)
-		default:
-			removed = append(removed, n)
-		}
-	}
-	for _, old := range removed {
-		i := slices.IndexFunc(added, func(n *node) bool {
-			return continues(old, n) && hazard.EmptyVolumes(old.Unstructured, n.Unstructured) != ""
-		})
-		if i < 0 {
-			continue
-		}
-		n, unless := added[i], ""
-		if treat(n.owner, n).guessed {
-			unless = "it is not deployed"
-		}
-		c.reportHazard(n, c.causes(ctx, &change{after: n}, nil)[0], finding.Fault{
-			Code: finding.DataLoss, Message: hazard.EmptyVolumes(old.Unstructured, n.Unstructured),
-			Remedy: "keep the old name and namespace, or first copy the data to the new claims",
-		}, cmp.Or(unless, c.doubt(n, nil)))
-		added = slices.Delete(added, i, i+1)
-	}
-}
-
-// continues reports whether an added object belongs to the same application as a removed one, going by their owners.
-func continues(old, n *node) bool {
-	switch {
-	case old.scope() != n.scope() || old.destination() != n.destination():
-		return false
-	case old.release != nil && old.release.twin != nil:
-		return old.release.twin == n.release
-	case old.release != nil && n.release != nil && old.owner.successor() == n.owner:
-		return true
-	}
-	return old.id.namespace == n.id.namespace || old.id.name == n.id.name
 }

@@ -30,7 +30,7 @@ func (c *Comparison) reportHazard(n *node, at edit, f finding.Fault, unless stri
 	}
 	f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.id.namespace, Name: c.masker().Known(n.id.name), Field: f.Object.Field}
 	c.report(e, at, f)
-	if n.release == nil && !n.implied && e.Object.GetNamespace() == "" && n.id.namespace != "" {
+	if n.release == nil && e.Object.GetKind() == n.GetKind() && e.Object.GetNamespace() == "" && n.id.namespace != "" {
 		e.Resource.Namespace = n.id.namespace // Its Application puts it there.
 	}
 }

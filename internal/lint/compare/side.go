@@ -24,6 +24,8 @@ type side struct {
 	entries  []*lint.Entry
 	nodes    []*node
 	releases []*release
+	// sourced are the objects in the Kustomize and directory sources of rendered Applications. They are not among the nodes.
+	sourced []*node
 	// named has the nodes of all clusters by identity.
 	named map[identity][]*node
 	// renamed maps clusters of the base to their new names.

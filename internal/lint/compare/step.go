@@ -5,13 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // step is a state between the two revisions: one resource has the spec of one revision, and reads the files of the other.
@@ -50,7 +46,7 @@ func (s *step) build(ctx context.Context, withChecks bool) error {
 	}
 	s.change.dropExisting(ctx)
 	s.before, s.checked = make(map[string]*node, len(s.change.base.nodes)), withChecks
-	for _, n := range s.change.base.nodes {
+	for _, n := range s.change.base.withSourced() {
 		s.before[n.pathBelow(s.applier.id)] = n
 	}
 	return nil
@@ -149,15 +145,16 @@ func (s *step) destroys(ctx context.Context, n *node) *stepLoss {
 	if loss == nil || !s.checked && s.build(ctx, true) != nil {
 		return nil
 	}
-	owner := s.find(loss.trigger.owner)
-	if owner == nil || owner.twin == nil {
-		return loss
-	}
-	if s.fails(ctx, owner.twin) {
-		return nil
-	}
-	if namespace := n.side.undeclaredNamespace(owner.twin); namespace != "" && loss.unless == "" {
-		loss.unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
+	for owner := range s.find(loss.trigger.owner).chain() {
+		if owner.twin == nil {
+			continue
+		}
+		if owner.twin.failsBeforePruning(ctx) {
+			return nil
+		}
+		if namespace := n.side.undeclaredNamespace(owner.twin); namespace != "" && loss.unless == "" {
+			loss.unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
+		}
 	}
 	return loss
 }
@@ -175,7 +172,9 @@ func (s *step) uncheckedLoss(ctx context.Context, n *node) *stepLoss {
 		for at := found; at != d.trigger; at = at.owner {
 			loss.trigger = loss.trigger.owner
 		}
-		if loss.trigger != n {
+		if d.reinstall != "" {
+			loss.effect = "changes " + d.reinstall + " of " + loss.trigger.String() + ", which uninstalls the release"
+		} else if loss.trigger != n {
 			loss.effect = "deletes " + loss.trigger.String()
 		}
 		return loss
@@ -199,65 +198,6 @@ func refusedField(ctx context.Context, n *node) string {
 	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.twin.Unstructured, t.serverSide) {
 		if r.Unless == "" && !t.frozen {
 			return r.Field
-		}
-	}
-	return ""
-}
-
-// fails reports whether a resource of the step stops before it prunes. Flux applies nothing if it cannot apply everything.
-func (s *step) fails(ctx context.Context, owner *node) bool {
-	if r := owner.onlyRelease(); r != nil && r.upgrade != nil && r.upgrade.err != nil {
-		return true
-	}
-	for _, e := range owner.checks {
-		if e.Release != nil && e.Release.Rendered == nil || e.Release == nil && owner.id.kind != kindKustomization && e.Refused() {
-			return true
-		}
-	}
-	if owner.id.kind != kindKustomization {
-		return false
-	}
-	return slices.ContainsFunc(owner.children(), func(n *node) bool {
-		if n.twin != nil && !treat(owner, n).recreates && len(changeOf(n).fields) > 0 && refusedField(ctx, n.twin) != "" {
-			return true
-		}
-		return n.lacksNamespace() || n.invalid()
-	})
-}
-
-func (n *node) lacksNamespace() bool {
-	known := apiserver.Knows(n.GroupVersionKind()) || n.id.kind == kindHelmRelease || n.id.kind == kindKustomization
-	return known && n.id.namespace == "" && !object.LooksClusterScoped(n.Unstructured)
-}
-
-// invalid reports whether the API server refuses a written object.
-func (n *node) invalid() bool {
-	if n.entry.Literal() && values.HasVariable(n.id.namespace+n.id.name) {
-		return true
-	}
-	for _, e := range n.checks {
-		for _, f := range e.Findings {
-			refused := f.Code == finding.ObjectInvalid || f.Code == finding.ManifestInvalid || f.Code == finding.KindUnknown
-			if refused && f.Severity == finding.Error && (e.Release == nil || f.Object.Kind == n.GetKind()) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// undeclaredNamespace returns a namespace that a Kustomization of a step applies to, and that neither it nor this side shows to exist.
-func (s *side) undeclaredNamespace(owner *node) string {
-	if owner.id.kind != kindKustomization {
-		return ""
-	}
-	for _, n := range owner.children() {
-		name, id := n.id.namespace, identity{kind: "Namespace", name: n.id.namespace}
-		if n.twin != nil || name == "" || isSystemNamespace(name) || len(s.named[id])+len(owner.side.named[id]) > 0 {
-			continue
-		}
-		if !slices.ContainsFunc(s.nodes, func(other *node) bool { return other.id.namespace == name }) {
-			return name
 		}
 	}
 	return ""

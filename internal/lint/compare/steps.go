@@ -5,7 +5,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -14,8 +13,9 @@ import (
 // that receive some. A controller reads a commit as soon as it arrives, and gets its own new spec from that commit only later.
 func (c *Comparison) buildSteps(ctx context.Context) {
 	concerned := map[*node]bool{}
-	for _, n := range c.base.nodes {
-		if hazard.Data(n.Unstructured) == "" || n.role != regular {
+	nodes := c.base.withSourced()
+	for _, n := range nodes {
+		if !n.holdsData() {
 			continue
 		}
 		for at := range n.chain() {
@@ -25,8 +25,8 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 			}
 		}
 	}
-	for _, n := range c.base.nodes {
-		if !concerned[n] || !n.known() || n.entry.Guessed() {
+	for _, n := range nodes {
+		if !concerned[n] && !n.appliesItself() || !n.known() || n.entry.Guessed() {
 			continue
 		}
 		for _, s := range []*step{oldSpecStep(n), newValuesStep(n)} {
@@ -78,10 +78,9 @@ func oldSpecStep(n *node) *step {
 
 // updatedFirst returns a condition for a resource that may well get its new spec before it reads the commit.
 func (n *node) updatedFirst() string {
-	appliedByItself := n.owner == nil && n.entry.Document.AppliedBy() != nil
 	switch {
 	case n.neverUpdated():
-	case n.owner == nil && !appliedByItself:
+	case n.owner == nil && (n.implied || n.entry.Document.AppliedBy() == nil):
 		return n.String() + " is updated before the merge"
 	case n.delayed() && !n.doneBefore(n.owner):
 		return n.String() + " is updated while it waits for its dependencies"
@@ -157,7 +156,7 @@ func (n *node) unchanged() bool { return n.twin != nil && reflect.DeepEqual(n.Ob
 
 // neverUpdated reports whether a resource of the base keeps its spec, whatever the new revision says.
 func (n *node) neverUpdated() bool {
-	return n.twin != nil && n.twin.owner != nil && treat(n.twin.owner, n.twin).frozen
+	return n.twin != nil && n.twin.owner != nil && treat(n.twin.owner, n.twin).frozen && n.specChanged()
 }
 
 // referenced returns the written ConfigMaps and Secrets that a list of a Flux resource names.

@@ -23,6 +23,7 @@ func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[stri
 		return nil, err
 	}
 	out := again.result
+	out.run = again
 	out.Resources = slices.DeleteFunc(out.Resources, func(found Resource) bool { return found.updates(&resource) })
 	out.Resources = slices.Insert(out.Resources, 0, resource)
 	out.sort()
