@@ -113,6 +113,7 @@ func table() []room {
 		{path: "internal/chartcheck", floor: 4, nature: pure},
 		{path: "internal/harbor/importer", floor: 4, nature: mixed},
 		{path: "internal/harbor/lifecycle", floor: 4, nature: mixed},
+		{path: "internal/policy/validating", floor: 4, nature: pure},
 		{path: "internal/repo", floor: 4, nature: pure},
 
 		{path: "internal/harbor/kind", floor: 5, nature: mixed},
@@ -129,6 +130,7 @@ func table() []room {
 
 		{path: "internal/gitlab/admit", floor: 8, nature: pure},
 		{path: "internal/lint/argocd", floor: 8, nature: pure},
+		{path: "internal/lint/admissionpolicy", floor: 8, nature: pure},
 		{path: "internal/lint/config", floor: 8, nature: pure},
 		{path: "internal/lint/flux", floor: 8, nature: pure},
 		{path: "internal/lint/report", floor: 8, nature: pure},
