@@ -10,8 +10,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -26,7 +28,7 @@ func (f *Focus) standsAlone() bool {
 		if !environment && d.Data == nil && !repo.IsOperatorGroup(d.GroupVersionKind().Group) {
 			return false // The CRDs, namespaces and releases of other files decide about it too.
 		}
-		if d.Built != nil || d.Cluster != "" || !f.named(f.name(d.File)) {
+		if d.Built != nil || d.Cluster != "" || !f.named(f.name(d.File)) || argoinstall.IsClusterSecret(d.Object) {
 			return false
 		}
 		files[f.name(d.File)] = true
@@ -88,8 +90,10 @@ func generatesFrom(d *repo.Document, names []string) bool {
 // addDependents adds what refers to a selected document or reads a path, and what a selected resource applies.
 func (f *Focus) addDependents() {
 	names, appliers := f.referable(), map[object.Ref][]*repo.Document{}
+	clusters := slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool { return f.documents[d] && argoinstall.IsClusterSecret(d.Object) })
 	for _, d := range f.snapshot.Documents {
-		if f.documents[d] = f.documents[d] || refersTo(d, names) || generatesFrom(d, f.data); f.documents[d] {
+		selectsClusters := clusters && d.GetKind() == "ApplicationSet" && applicationset.NeedsCluster(d.Object)
+		if f.documents[d] = f.documents[d] || refersTo(d, names) || generatesFrom(d, f.data) || selectsClusters; f.documents[d] {
 			ref := object.RefOf(&d.Unstructured)
 			appliers[ref] = append(appliers[ref], d)
 		}

@@ -1,11 +1,6 @@
 package templates
 
-import (
-	"reflect"
-	"strings"
-
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
-)
+import "strings"
 
 // reserve fails if the render is canceled, or has no room for more bytes. The size is a float so that no product overflows.
 func (r *run) reserve(size float64) error {
@@ -30,5 +25,3 @@ func (b *buffer) Write(data []byte) (int, error) {
 	b.text.Write(data)
 	return len(data), nil
 }
-
-func preceded(function any, first func([]reflect.Value)) any { return budget.Preceded(function, first) }
