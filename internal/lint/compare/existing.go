@@ -30,6 +30,7 @@ func (s *side) findings() map[subject][]finding.Fault {
 
 // dropExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
 func (c *Comparison) dropExisting(context.Context) {
+	c.allowForInstallMethod() // The severity is part of what makes two findings equal.
 	old, existed := c.base.findings(), map[subject][]bool{}
 	for of, found := range c.head.findings() {
 		existed[of] = finding.Existing(old[of], found)

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"context"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -11,7 +10,7 @@ import (
 
 // allowForInstallMethod turns into warnings what only server-side apply refuses in a release that exists. Flux upgrades a release the
 // way it was installed, which the repository does not show.
-func (c *Comparison) allowForInstallMethod(context.Context) {
+func (c *Comparison) allowForInstallMethod() {
 	for _, r := range c.head.releases {
 		if r.twin == nil {
 			continue
