@@ -79,7 +79,7 @@ type Tools struct {
 // Request returns what is rendered, so that it can be rendered again with live objects for lookup.
 func (r Release) Request() render.Request {
 	return render.Request{
-		Release: r.Key, Chart: r.Chart, Values: r.Effective.Values(), Capabilities: r.Capabilities,
+		Release: r.Key, Chart: r.Chart, Values: r.Moment.withReused(r.Effective.Values()), Capabilities: r.Capabilities,
 		Helm4: r.Applier != Operator && !r.Helm3, ForArgoCD: r.Helm3,
 		Revision: r.Moment.Revision, Found: r.Moment.Live, ClockOffset: r.Moment.ClockOffset,
 	}

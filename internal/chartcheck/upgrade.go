@@ -17,6 +17,15 @@ type Moment struct {
 	// Live are the objects that lookup finds.
 	Live        map[render.LookupKey]map[string]any
 	ClockOffset time.Duration
+	// Reused are the values of the previous revision, if they lie below the new ones as with helm upgrade --reuse-values.
+	Reused map[string]any
+}
+
+func (m Moment) withReused(own map[string]any) map[string]any {
+	if m.Reused == nil {
+		return own
+	}
+	return values.Merge(values.Tree(values.FreeForm, "", m.Reused), values.Tree(values.FreeForm, "", own)).Values()
 }
 
 // Next returns the moment of a later render. Every part of the date and time differs, and so does the revision of an upgrade.

@@ -42,6 +42,7 @@ func (c *Comparison) reportUpdates(ctx context.Context) {
 			}, "the remaining replicas hold the same data")
 		}
 	}
+	c.reportForcedUpgrades()
 }
 
 // updates returns the objects that get other content. An upgrade also changes what is random, or differs from the install.

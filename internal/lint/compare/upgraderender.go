@@ -46,9 +46,12 @@ func renderChanged(ctx context.Context, base, head *side) {
 		func(r *release) string { return r.resource.keyWithOwner() },
 		func(r *release) string { return r.resource.key() })
 	parallel(upgrades, func(u *upgrade) {
-		live := u.before.liveObjects()
-		if u.after.renderAsUpgrade(ctx, live) {
-			u.before.renderAsUpgrade(ctx, live)
+		moment := chartcheck.Moment{Revision: 2, Live: u.before.liveObjects()}
+		if u.after.resource.enabled("spec", "upgrade", "preserveValues") {
+			moment.Reused = asValues(u.before.defaults(), u.before.Effective.Values()).Values()
+		}
+		if u.after.renderAsUpgrade(ctx, moment) {
+			u.before.renderAsUpgrade(ctx, moment)
 		}
 	})
 	parallel(slices.Concat(base.releases, head.releases), func(r *release) {
@@ -87,13 +90,13 @@ func changedSetting(before, after *release) string {
 }
 
 // renderAsUpgrade replaces the objects of a release with those of its upgrade, and reports whether that worked.
-func (r *release) renderAsUpgrade(ctx context.Context, live map[render.LookupKey]map[string]any) bool {
+func (r *release) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment) bool {
 	if why := r.obstacle(); r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
 		return false
 	}
 	r.upgrade = &helmUpgrade{installed: r.Rendered}
 	next := *r.Release // The entry keeps its own.
-	next.Check.Moment = chartcheck.Moment{Revision: 2, Live: live}
+	next.Check.Moment = moment
 	if next.Rendered, r.upgrade.err = next.Rerender(ctx, r.Chart, r.Effective); r.upgrade.err != nil {
 		return false
 	}
