@@ -7,6 +7,7 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -17,6 +18,8 @@ type Target struct {
 	Assumed, KubeVersionAssumed bool
 	// Flux is the release of the controllers that apply to it.
 	Flux fluxversion.Version
+	// Providers are what the configuration says it has besides the objects of the files.
+	Providers []references.Provider
 }
 
 // NewTarget returns a cluster that serves APIs besides the built-in ones. Only when apiVersions lists kinds, and no bare

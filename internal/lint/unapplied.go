@@ -12,6 +12,8 @@ import (
 type Layout struct {
 	// Managed says that some document has a known applier.
 	Managed bool
+	// KustomizeCharts are those of the whole repository. Any cluster may get their objects.
+	KustomizeCharts []KustomizeChart
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
 }
@@ -20,6 +22,7 @@ func layoutOf(documents []*repo.Document) Layout {
 	l := Layout{releases: map[string]bool{}}
 	for _, d := range documents {
 		l.Managed = l.Managed || d.AppliedBy() != nil
+		l.KustomizeCharts = append(l.KustomizeCharts, kustomizeCharts(d)...)
 		if d.ChartFolder != "" || IsGitOps(&d.Unstructured) {
 			l.releases[path.Dir(d.File)] = true
 		}

@@ -112,7 +112,7 @@ func (p *Plan) render(ctx context.Context, tools chartcheck.Tools) []finding.Fau
 		return faults
 	}
 	p.Rendered = rendered
-	return append(faults, releaseFaults(p)...)
+	return slices.Concat(faults, releaseFaults(p), p.Check().CrossCheckAlone(ctx, tools, *rendered))
 }
 
 func (p *Plan) refused() bool { return finding.Refused(p.Faults) }

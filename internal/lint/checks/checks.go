@@ -46,6 +46,7 @@ func All() []lint.Check {
 		argocd.ObjectsWithoutNamespace,
 		argocd.RepeatedObjects,
 		argocd.IgnoredOptions,
+		objectsFit,
 		projectLimits,
 		admissionpolicy.NewChecker().Check,
 		policyCoverage,

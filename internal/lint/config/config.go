@@ -34,6 +34,7 @@ type Config struct {
 	ArgoCD       ArgoCD                 `yaml:"argocd,omitempty" doc:"What the repository does not say about Argo CD."`
 	Exclude      []string               `yaml:"exclude,omitempty" doc:"Paths or patterns that are checked only if something else uses them."`
 	Repositories []Repository           `yaml:"repositories,omitempty" doc:"Local checkouts of other Git repositories."`
+	Providers    []Provider             `yaml:"providers,omitempty" doc:"Objects that all clusters have and no manifest holds."`
 	Severity     map[finding.Code]Level `yaml:"severity,omitempty" doc:"Severity per finding code."`
 	Ignores      []Ignore               `yaml:"ignores,omitempty" doc:"Accepted findings. All fields of an entry must match."`
 
@@ -50,6 +51,7 @@ type Cluster struct {
 	APIVersions []string          `yaml:"apiVersions,omitempty" doc:"Further APIs that this cluster serves."`
 	FluxVersion string            `yaml:"fluxVersion,omitempty" doc:"Flux version."`
 	Variables   map[string]string `yaml:"variables,omitempty" doc:"Flux postBuild variables that are not in the repository."`
+	Providers   []Provider        `yaml:"providers,omitempty" doc:"Further objects that this cluster has and no manifest holds."`
 	RootCharts  []RootChart       `yaml:"rootCharts,omitempty" doc:"Charts that are installed from outside the repository, such as an app of apps."`
 }
 

@@ -14,6 +14,7 @@ func (p *parser) validate() {
 	p.target("", &p.KubeVersion, p.APIVersions)
 	p.fluxVersion("fluxVersion", p.FluxVersion)
 	p.argoCD()
+	p.providers("providers", p.Providers)
 	names := map[string]bool{}
 	for i, cluster := range p.Clusters {
 		field := item("clusters", i)
@@ -26,6 +27,7 @@ func (p *parser) validate() {
 		}
 		p.target(field+".", &p.Clusters[i].KubeVersion, cluster.APIVersions)
 		p.fluxVersion(field+".fluxVersion", cluster.FluxVersion)
+		p.providers(field+".providers", cluster.Providers)
 		for j, name := range cluster.Paths {
 			p.exists(item(field+".paths", j), name)
 		}

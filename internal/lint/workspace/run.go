@@ -110,5 +110,6 @@ func (w *Workspace) Target(cluster string) lint.Target {
 	target := lint.NewTarget(cmp.Or(kubeVersion, w.KubeVersion), apiVersions)
 	target.KubeVersionAssumed = kubeVersion == ""
 	target.Flux = cmp.Or(w.config, &config.Config{}).Flux(cluster)
+	target.Providers = cmp.Or(w.config, &config.Config{}).ProvidersOf(cluster)
 	return target
 }

@@ -85,6 +85,7 @@ func table() []room {
 		{path: "internal/gitlab/tables", floor: 2, nature: mixed},
 		{path: "internal/gitlab/upgrade", floor: 2, nature: pure},
 		{path: "internal/harbor/connection", floor: 2, nature: mixed},
+		{path: "internal/kube/crosscheck", floor: 2, nature: pure},
 		{path: "internal/kube/definition", floor: 2, nature: pure},
 		{path: "internal/kube/hazard", floor: 2, nature: pure},
 		{path: "internal/lint/replay", floor: 2, nature: pure},

@@ -1,0 +1,145 @@
+package chartcheck
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// maxMisfits is how many problems between the objects of one release and its cluster are traced and reported.
+const maxMisfits = 50
+
+// AsWarning returns a problem between objects as one of the object that has it.
+func AsWarning(p crosscheck.Problem) objectcheck.Problem {
+	return objectcheck.Problem{Severity: finding.Warning, Code: p.Code, Path: p.Path, Rule: strings.TrimSuffix(p.Rule+"; "+p.Remedy, "; "), Remedy: p.Remedy}
+}
+
+// CrossCheckAlone is CrossCheck for a release of whose cluster nothing else is known.
+func (r Release) CrossCheckAlone(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
+	input := crosscheck.Input{Table: references.NewTable()}
+	for _, u := range rendered.WithHooks() {
+		input.Objects = append(input.Objects, crosscheck.Object{Unstructured: u, Namespace: r.Key.Namespace})
+	}
+	return r.CrossCheck(ctx, tools, rendered, crosscheck.New(input))
+}
+
+// CrossCheck returns where the rendered objects do not fit each other or the rest of a cluster, which holds them. Each finding stands
+// at the written value that causes it, and one value gives one finding of a code.
+func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Result, cluster *crosscheck.Cluster) []finding.Fault {
+	problems := r.withoutNullKeys(ctx, tools, r.misfits(ctx, rendered, cluster))
+	var out []finding.Fault
+	var others []int
+	seen := map[string]int{}
+	for i, cause := range r.Locate(ctx, tools, r.misfitSymptoms(rendered, cluster, problems)) {
+		p := problems[i]
+		if p.Unproven {
+			// To switch a Secret off is how one says that it is created elsewhere.
+			written, _ := r.Effective.Lookup(cause)
+			if cause == nil || (p.Missing.Kind == "Secret" && written == false) {
+				continue
+			}
+			p.Remedy = "the chart renders it without this value"
+		}
+		origin, key := values.Origin{Field: r.Fields.Spec}, fmt.Sprint(p.Code, p.Subject, p.Rule)
+		if cause != nil {
+			origin, key = r.Effective.Origin(cause), fmt.Sprint(p.Code, cause)
+		}
+		if first, repeated := seen[key]; repeated {
+			others[first]++
+			continue
+		}
+		seen[key] = len(out)
+		out, others = append(out, r.FaultOf(p.Object, AsWarning(p), rendered).At(origin)), append(others, 0)
+	}
+	for i, n := range others {
+		if n > 0 {
+			out[i].Message += fmt.Sprintf(" and %d more like it", n)
+		}
+	}
+	return append(out, r.printedCollections(ctx, rendered)...)
+}
+
+func (r Release) misfits(ctx context.Context, rendered render.Result, cluster *crosscheck.Cluster) []crosscheck.Problem {
+	var out []crosscheck.Problem
+	for _, u := range r.Applied(rendered) {
+		if ctx.Err() != nil || len(out) >= maxMisfits {
+			break
+		}
+		for _, p := range cluster.Check(u) {
+			if !r.mayBePatched(p.Path) && (!p.Unproven || r.mayBeSwitchedOff(p.Missing)) {
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+// withoutNullKeys removes the problems about keys that a template prints without a value. A render drops those, and Helm sends them.
+func (r Release) withoutNullKeys(ctx context.Context, tools Tools, problems []crosscheck.Problem) []crosscheck.Problem {
+	if r.Applier == Operator || !slices.ContainsFunc(problems, func(p crosscheck.Problem) bool { return p.Key != "" }) {
+		return problems
+	}
+	request := r.Request()
+	request.KeepNulls = true
+	sent, err := tools.Renderer.Render(ctx, request)
+	if err != nil {
+		return problems
+	}
+	return slices.DeleteFunc(problems, func(p crosscheck.Problem) bool {
+		return p.Key != "" && p.Other != nil && slices.ContainsFunc(sent.WithHooks(), func(u *unstructured.Unstructured) bool {
+			_, inData := values.Lookup(u.Object, values.Path{"data", p.Key})
+			_, inText := values.Lookup(u.Object, values.Path{"stringData", p.Key})
+			return (inData || inText) && object.RefOf(u) == object.RefOf(p.Other)
+		})
+	})
+}
+
+// mayBeSwitchedOff reports whether a missing object may be one of the chart's own. A name that the values spell out is that of an existing one.
+func (r Release) mayBeSwitchedOff(missing references.ID) bool {
+	spelled := values.Any(r.Effective.Values(), nil, func(_ values.Path, value any) bool { return value == any(missing.Name) })
+	return !spelled && missing.Namespace == r.Key.Namespace
+}
+
+func (r Release) misfitSymptoms(rendered render.Result, cluster *crosscheck.Cluster, problems []crosscheck.Problem) []Symptom {
+	// All symptoms ask about one trial before the next is made.
+	var last []*unstructured.Unstructured
+	var changed *crosscheck.Cluster
+	with := func(other render.Result) *crosscheck.Cluster {
+		if objects := other.WithHooks(); changed == nil || !slices.Equal(objects, last) {
+			last, changed = objects, cluster.Replacing(problems, rendered.WithHooks(), objects, r.Key.Namespace)
+		}
+		return changed
+	}
+	out := make([]Symptom, len(problems))
+	for i, p := range problems {
+		out[i] = Symptom{Object: p.Object, Field: p.Path, Hint: p.Rule + " " + p.Remedy, Persists: func(other render.Result) bool {
+			if p.Unproven {
+				return !with(other).Has(p.Missing)
+			}
+			return slices.ContainsFunc(counterparts(p.Object, other), func(u *unstructured.Unstructured) bool {
+				return slices.ContainsFunc(with(other).Check(u), func(again crosscheck.Problem) bool {
+					// Values that change the names of all objects leave the problem at its field.
+					return again.Code == p.Code && (again.Subject == p.Subject || (u.GetName() != p.Object.GetName() && slices.Equal(again.Path, p.Path)))
+				})
+			})
+		}}
+		switch {
+		case p.Code == finding.NamespaceMissing:
+			out[i].Persists, out[i].Quick = nil, true
+		case p.Unproven:
+			out[i].Field = nil // No value resembles the name.
+		}
+	}
+	return out
+}

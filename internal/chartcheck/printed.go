@@ -1,0 +1,105 @@
+package chartcheck
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// renderedText is a string of a rendered object.
+type renderedText struct {
+	object *unstructured.Unstructured
+	path   values.Path
+	text   string
+}
+
+// maxCollections is how many written maps and lists are looked for in the rendered strings.
+const maxCollections = 2000
+
+// printedCollections warns of a written map or list that a template prints as Go does, map[a:b] or [a b], where it expects a string.
+func (r Release) printedCollections(ctx context.Context, rendered render.Result) []finding.Fault {
+	texts := bracketedTexts(r.Applied(rendered))
+	withMaps := slices.DeleteFunc(slices.Clone(texts), func(t renderedText) bool { return !strings.Contains(t.text, "map[") })
+	var out []finding.Fault
+	var reported values.Path
+	searched := 0
+	for _, w := range writtenValues(r.Effective) {
+		forms, among := printedForms(w.value), texts
+		if _, isMap := w.value.(map[string]any); isMap {
+			among = withMaps
+		}
+		if len(forms) == 0 || len(among) == 0 || (reported != nil && w.path.Within(reported)) {
+			continue
+		}
+		if searched++; searched > maxCollections || ctx.Err() != nil {
+			break
+		}
+		i := slices.IndexFunc(among, func(t renderedText) bool {
+			return slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(t.text, form) })
+		})
+		if i < 0 || values.AnyString(r.Effective.Values(), func(text string) bool { return strings.Contains(text, forms[0]) }) {
+			continue
+		}
+		shown := "[…]"
+		if _, isMap := w.value.(map[string]any); isMap {
+			shown = "map[…]"
+		}
+		const remedy = "write a string"
+		reported = w.path
+		out = append(out, r.FaultOf(among[i].object, objectcheck.Problem{
+			Severity: finding.Warning, Code: finding.ValueMisread, Path: among[i].path, Remedy: remedy,
+			Rule: fmt.Sprintf("holds this value as the text %s, because the template prints it and it is %s; %s", shown, values.TypeName(w.value), remedy),
+		}, rendered).At(r.Effective.Origin(w.path)))
+	}
+	return out
+}
+
+// printedForms returns the texts that a printed collection leaves. A map may have got further keys from the chart's defaults.
+// A list of one item looks the same in YAML.
+func printedForms(value any) []string {
+	switch v := value.(type) {
+	case []any:
+		if len(v) > 1 || (len(v) == 1 && !values.IsScalar(v[0])) {
+			return []string{fmt.Sprint(v)}
+		}
+	case map[string]any:
+		if len(v) > 0 {
+			first := slices.Min(slices.Collect(maps.Keys(v)))
+			entry := fmt.Sprintf("%s:%v", first, v[first])
+			return []string{"map[" + entry + "]", "map[" + entry + " "}
+		}
+	}
+	return nil
+}
+
+// bracketedTexts returns the strings with a bracket, also those in the data of Secrets, in a fixed order.
+func bracketedTexts(objects []*unstructured.Unstructured) []renderedText {
+	var out []renderedText
+	for _, u := range objects {
+		if u.GetKind() == "CustomResourceDefinition" {
+			continue
+		}
+		first := len(out)
+		for path, text := range values.All[string](u.Object, nil) {
+			if u.GetKind() == "Secret" && path[0] == "data" {
+				decoded, _ := base64.StdEncoding.DecodeString(text) // The check of the object reports what is not base64.
+				text = string(decoded)
+			}
+			if strings.Contains(text, "[") {
+				out = append(out, renderedText{u, slices.Clone(path), text})
+			}
+		}
+		slices.SortFunc(out[first:], func(a, b renderedText) int { return slices.Compare(a.path, b.path) })
+	}
+	return out
+}

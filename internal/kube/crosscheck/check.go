@@ -1,0 +1,124 @@
+package crosscheck
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Problem is a field of an object that does not fit the rest of the cluster.
+type Problem struct {
+	Object *unstructured.Unstructured
+	Code   finding.Code
+	// Path leads to the field, which may be missing.
+	Path values.Path
+	// Rule says what is wrong, as a predicate of the field, and Remedy what to do.
+	Rule, Remedy string
+	// Subject tells it from the other problems of its object. It holds no position in a list, and no name of the object itself.
+	Subject string
+	// Other is the object that it does not fit, or the one that was probably meant. It may be nil.
+	Other *unstructured.Unstructured
+	// Missing is the object that nothing provides, if that is the problem.
+	Missing references.ID
+	// Key is the key that Other does not have, if that is the problem.
+	Key string
+	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own.
+	Unproven bool
+}
+
+// maxProblems is how many problems of one object are returned, and maxListed how many names a message lists.
+const (
+	maxProblems = 20
+	maxListed   = 5
+)
+
+// Check returns the problems of an object of the cluster, one for each subject.
+func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
+	n := c.nodes[u]
+	if n == nil || unknown(n.id.Namespace) {
+		return nil
+	}
+	var out []Problem
+	for _, check := range []func(*node) []Problem{
+		c.missingNamespace, c.references, c.subPaths, c.runsAsRoot, c.singleWriter, c.limitRanges, c.quotas, c.quotaTotals,
+		c.service, c.parents, c.grants, c.monitor, c.budget,
+	} {
+		for _, p := range check(n) {
+			repeated := slices.ContainsFunc(out, func(old Problem) bool { return old.Code == p.Code && old.Subject == p.Subject })
+			if p.Object = u; !repeated && len(out) < maxProblems {
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+// is reports whether the object has a kind, given as Kind.group.
+func (n *node) is(kind string) bool {
+	name, group, _ := strings.Cut(kind, ".")
+	return n.id.Kind == name && n.id.Group == group
+}
+
+func (n *node) at(path ...string) any { return values.At(n.Object.Object, path...) }
+
+// String returns `Kind "name"`.
+func (n *node) String() string { return fmt.Sprintf("%s %q", n.id.Kind, n.id.Name) }
+
+// item is a map in a list.
+type item struct {
+	path   values.Path
+	fields map[string]any
+}
+
+func (i item) text(path ...string) string { return references.Text(values.At(i.fields, path...)) }
+
+func (i item) at(field ...string) values.Path { return slices.Concat(i.path, field) }
+
+// items returns the maps of the list at a path of the object.
+func (n *node) items(path ...string) []item {
+	list, _ := n.at(path...).([]any)
+	out := make([]item, 0, len(list))
+	for i, value := range list {
+		if fields, ok := value.(map[string]any); ok {
+			out = append(out, item{append(slices.Clip(path), strconv.Itoa(i)), fields})
+		}
+	}
+	return out
+}
+
+// unknown reports whether a text has a placeholder, also one of a tool that the repository does not describe.
+func unknown(text string) bool { return references.HasPlaceholder(text) }
+
+func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
+
+// quoted lists some names, sorted and each once.
+func quoted(names []string) string {
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	for i, name := range names {
+		if !isNumber(name) {
+			names[i] = strconv.Quote(name)
+		}
+	}
+	return finding.List(names, maxListed)
+}
+
+// choose returns the remedy for a name that is not among some others.
+func choose(wrong string, names []string, otherwise string) string {
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	for most := 1; most <= min(maxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
+		if i := slices.IndexFunc(names, func(name string) bool { return edits(wrong, name) <= most }); i >= 0 {
+			return finding.DidYouMean(names[i])
+		}
+	}
+	if len(names) == 0 {
+		return otherwise
+	}
+	return "it has " + quoted(names)
+}

@@ -1,0 +1,125 @@
+package crosscheck
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// service reports a Service that selects no pods, or sends traffic to a port that they do not have.
+func (c *Cluster) service(n *node) []Problem {
+	if !n.is("Service") || n.at("spec", "type") == "ExternalName" {
+		return nil
+	}
+	s, known := readSelector(n.Object.Object, false, "spec", "selector")
+	if !known || len(s.labels) == 0 {
+		return nil
+	}
+	in := c.in(n.id.Namespace)
+	pods := in.pods.find(s)
+	if len(pods) == 0 {
+		return c.unmatched(n, s, in.pods.all, "pod", "the Service has no endpoints")
+	}
+	names, numbers := containerPorts(pods)
+	if slices.ContainsFunc(slices.Concat(names, numbers), unknown) || mayBeReleased(s, in) || onlyJobs(pods) {
+		return nil
+	}
+	var out []Problem
+	for _, port := range n.items("spec", "ports") {
+		target, field := cmp.Or(port.text("targetPort"), port.text("port")), "targetPort"
+		if port.text(field) == "" {
+			field = "port"
+		}
+		p := Problem{Code: finding.ReferenceMissing, Path: port.at(field), Subject: "port " + target, Other: pods[0].Unstructured}
+		switch numeric := isNumber(target); {
+		case unknown(target) || ofSidecar(target) || len(out) >= maxProblems:
+		case !numeric && !slices.Contains(names, target):
+			p.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints", target, pods[0])
+			p.Remedy = choose(target, names, "name a port of the container, or use its number")
+			out = append(out, p)
+		case numeric && !slices.Contains(numbers, target):
+			if free := in.untargeted(n, pods, target); len(free) > 0 {
+				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
+				p.Remedy = "set targetPort to " + strings.Repeat("one of ", min(1, len(free)-1)) + quoted(free) + ", or correct containerPort"
+				out = append(out, p)
+			}
+		}
+	}
+	return out
+}
+
+func onlyJobs(pods []*node) bool {
+	return !slices.ContainsFunc(pods, func(n *node) bool { return n.id.Group != "batch" })
+}
+
+// ofSidecar reports whether a port belongs to a container that a service mesh injects.
+func ofSidecar(port string) bool {
+	return strings.HasPrefix(port, "linkerd-") || strings.Contains(port, "envoy") || port == "15020" || port == "15090" || port == "15021"
+}
+
+func containerPorts(pods []*node) (names, numbers []string) {
+	for _, n := range pods {
+		for _, container := range n.pod.Containers() {
+			for _, port := range n.items(append(container.Path, "ports")...) {
+				if numbers = append(numbers, port.text("containerPort")); port.text("name") != "" {
+					names = append(names, port.text("name"))
+				}
+			}
+		}
+	}
+	return names, numbers
+}
+
+// untargeted returns the declared ports of some pods that a Service sends nothing to. A container may listen on a port without
+// declaring it, so there are none if the pods mention the target anywhere, or if a container declares no ports at all.
+func (s *space) untargeted(service *node, pods []*node, target string) []string {
+	if service.at("spec", "clusterIP") == "None" { // Clients of a headless Service choose the port themselves.
+		return nil
+	}
+	var free []string
+	for _, n := range pods {
+		mentions := func(_ values.Path, value any) bool { return hasNumber(references.Text(value), target) }
+		if values.Any(n.pod.Spec, nil, mentions) {
+			return nil
+		}
+		for _, container := range n.pod.Containers() {
+			ports := n.items(append(container.Path, "ports")...)
+			if len(ports) == 0 && !container.Init {
+				return nil
+			}
+			for _, port := range ports {
+				if !s.targeted()[n.id.String()+" "+port.text("containerPort")] && !s.targeted()[n.id.String()+" "+port.text("name")] {
+					free = append(free, port.text("containerPort"))
+				}
+			}
+		}
+	}
+	return slices.Compact(free)
+}
+
+func hasNumber(text, number string) bool {
+	return strings.Contains(text, number) && slices.Contains(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), number)
+}
+
+// findTargeted returns each workload with each port that a Service sends traffic to.
+func (s *space) findTargeted() map[string]bool {
+	out := map[string]bool{}
+	for _, service := range s.services.all {
+		chosen, known := readSelector(service.Object.Object, false, "spec", "selector")
+		if !known || len(chosen.labels) == 0 || service.at("spec", "clusterIP") == "None" {
+			continue
+		}
+		pods := s.pods.find(chosen)
+		for _, port := range service.items("spec", "ports") {
+			for _, n := range pods[:min(len(pods), maxListed)] {
+				out[n.id.String()+" "+cmp.Or(port.text("targetPort"), port.text("port"))] = true
+			}
+		}
+	}
+	return out
+}
