@@ -40,6 +40,7 @@ func All() []lint.Check {
 		flux.AppliedObjects,
 		flux.Variables,
 		flux.Sources,
+		flux.RenamedNamespaces,
 		flux.HealthCheckTargets,
 		flux.SkippedCRDs,
 		order,
