@@ -96,6 +96,7 @@ func changeChecks() []func(*Comparison, context.Context) {
 	return []func(*Comparison, context.Context){
 		(*Comparison).buildSteps,
 		(*Comparison).reportVersions,
+		(*Comparison).reviewAsUpdates,
 		(*Comparison).dropExisting,
 		(*Comparison).reportGaps,
 		(*Comparison).reportBumps,
