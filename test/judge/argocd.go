@@ -1,0 +1,178 @@
+package judge
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/test/flux"
+)
+
+const (
+	argoVersion        = "argoproj.io/v1alpha1"
+	applicationKind    = "Application"
+	applicationSetKind = "ApplicationSet"
+)
+
+// ArgoCD is the programs that package argocd starts.
+type ArgoCD struct{}
+
+func (ArgoCD) prepare(context.Context, client.Client) error { return nil }
+
+// argoRoots returns the Applications and ApplicationSets that no other one applies, so that a person has to.
+func argoRoots(files flux.Files) []document {
+	all := slices.DeleteFunc(documents(files), func(d document) bool {
+		return d.text("apiVersion") != argoVersion || d.kind() != applicationKind && d.kind() != applicationSetKind
+	})
+	return slices.DeleteFunc(slices.Clone(all), func(d document) bool {
+		return slices.ContainsFunc(all, func(other document) bool { return other.id() != d.id() && within(d.file, argoFolders(other.object)) })
+	})
+}
+
+func argoFolders(o object) []string {
+	var folders []string
+	for _, source := range append(o.list("spec", "sources"), o.part("spec", "source")) {
+		if path := source.text("path"); path != "" {
+			folders = append(folders, path)
+		}
+	}
+	return folders
+}
+
+func (a ArgoCD) install(ctx context.Context, t *trial) error {
+	roots := argoRoots(t.old)
+	if len(roots) == 0 {
+		return errNoRoot
+	}
+	err := errors.Join(t.push(ctx, t.old), t.registerClusters(ctx, t.old))
+	for _, root := range roots {
+		err = errors.Join(err, apply(ctx, t.cluster, root.object, "kubectl"))
+	}
+	if err != nil {
+		return err
+	}
+	return (&argoRun{trial: t, seen: map[string]string{}}).finish(ctx)
+}
+
+// change refreshes the Applications and ApplicationSets in the most harmful order. The roots are applied last, as a parent would.
+func (a ArgoCD) change(ctx context.Context, t *trial) error {
+	live, err := readArgo(ctx, t.cluster, t)
+	if err != nil {
+		return err
+	}
+	run := &argoRun{trial: t, seen: map[string]string{}}
+	var appliers []applier
+	for _, o := range live {
+		run.seen[o.id()] = progress(o)
+		appliers = append(appliers, applier{o, argoParent(o), argoFolders(o)})
+	}
+	if err := t.push(ctx, t.new); err != nil {
+		return err
+	}
+	for _, round := range t.rounds(appliers) {
+		for _, o := range round {
+			delete(run.seen, o.id())
+		}
+		if err := run.converge(ctx); err != nil {
+			return err
+		}
+	}
+	err = t.registerClusters(ctx, t.new)
+	oldRoots := argoRoots(t.old)
+	for _, root := range argoRoots(t.new) {
+		if !slices.ContainsFunc(oldRoots, func(old document) bool { return fmt.Sprint(old) == fmt.Sprint(root) }) {
+			err = errors.Join(err, apply(ctx, t.cluster, root.object, "kubectl"))
+		}
+	}
+	for _, root := range oldRoots {
+		if !slices.ContainsFunc(documents(t.new), func(d document) bool { return d.id() == root.id() }) {
+			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, root.reference())))
+		}
+	}
+	if err := errors.Join(err, run.converge(ctx)); err != nil {
+		return err
+	}
+	// The next poll lets an owner take what another one gave up.
+	clear(run.seen)
+	return run.finish(ctx)
+}
+
+// argoParent returns the id of the ApplicationSet that generated an object, or of the Application that applied it.
+func argoParent(o object) string {
+	for _, owner := range o.list("metadata", "ownerReferences") {
+		return identity(owner.kind(), o.namespace(), owner.text("name"))
+	}
+	instance, _, _ := strings.Cut(o.annotation("argocd.argoproj.io/tracking-id"), ":")
+	if namespace, name, ok := strings.Cut(instance, "_"); ok && name != o.name() {
+		return identity(applicationKind, namespace, name)
+	}
+	return ""
+}
+
+func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
+	live, err := readArgo(ctx, t.cluster, t)
+	if err != nil {
+		return State{}, err
+	}
+	state := State{Applied: map[string]map[string]any{}}
+	synced := true
+	for _, o := range live {
+		if message := argoFailure(o); message != "" {
+			state.Failures = append(state.Failures, o.id()+": "+message)
+		}
+		// What a set does not update or delete stays as an earlier revision made it.
+		synced = synced && o.at("spec", "syncPolicy", "applicationsSync") == nil
+		for _, resource := range o.list("status", "resources") {
+			if resource.at("requiresPruning") == true || resource.at("hook") == true {
+				continue
+			}
+			version := schema.GroupVersion{Group: resource.text("group"), Version: resource.text("version")}
+			applied, err := t.get(ctx, reference(version.String(), resource.kind(), resource.text("namespace"), resource.text("name")).Object)
+			if err == nil && applied != nil && o.kind() == applicationKind {
+				state.Applied[applied.id()], err = sent(applied, "argocd-controller")
+			}
+			if err != nil {
+				return state, fmt.Errorf("read the resources of %s: %w", o.id(), err)
+			}
+		}
+	}
+	if len(state.Failures) > 0 || !synced {
+		state.Applied = nil
+	}
+	return state, nil
+}
+
+// argoFailure returns why an Application or ApplicationSet fails. The refusal to prune everything is a guard, and no failure.
+func argoFailure(o object) string {
+	if c := o.condition("ErrorOccurred"); c.text("status") == "True" {
+		return c.text("message")
+	}
+	if syncFailed(o) {
+		return o.text("status", "operationState", "message")
+	}
+	return cmp.Or(o.condition("InvalidSpecError").text("message"), o.condition("ComparisonError").text("message"), o.condition("DeletionError").text("message"))
+}
+
+func syncFailed(o object) bool {
+	phase := o.text("status", "operationState", "phase")
+	return phase == "Failed" || phase == "Error"
+}
+
+func (ArgoCD) retire(ctx context.Context, t *trial) error {
+	live, err := readArgo(ctx, t.cluster, t)
+	for _, o := range live {
+		if o.kind() == applicationSetKind {
+			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, o.reference(), client.PropagationPolicy("Orphan"))))
+		}
+	}
+	for _, o := range live {
+		err = errors.Join(err, annotate(ctx, t.cluster, o, "argocd.argoproj.io/skip-reconcile", "true"))
+	}
+	return errors.Join(err, t.registerClusters(ctx, nil))
+}

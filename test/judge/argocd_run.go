@@ -1,0 +1,125 @@
+package judge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+var errRestless = errors.New("the Applications keep changing")
+
+func refreshAnnotation(o object) string {
+	if o.kind() == applicationSetKind {
+		return "argocd.argoproj.io/application-set-refresh"
+	}
+	return "argocd.argoproj.io/refresh"
+}
+
+func readArgo(ctx context.Context, reader client.Reader, t *trial) ([]object, error) {
+	sets, err := list(ctx, reader, argoVersion, applicationSetKind, t.namespaces)
+	if err != nil {
+		return nil, err
+	}
+	applications, err := list(ctx, reader, argoVersion, applicationKind, t.namespaces)
+	return append(sets, applications...), err
+}
+
+// argoRun follows one commit. Argo CD has no observedGeneration, so the run asks for a refresh, as a Git webhook does: Argo CD
+// removes that annotation only after it has compared the spec with Git and has started the sync that is due.
+type argoRun struct {
+	*trial
+	// seen has the progress of each object when it was refreshed last.
+	seen map[string]string
+}
+
+// progress changes when an object gets another spec or has synced.
+func progress(o object) string {
+	return fmt.Sprint(o.at("metadata", "uid"), o.at("spec"), o.at("status", "operationState", "startedAt"), o.at("status", "operationState", "syncResult"))
+}
+
+// converge refreshes what is new or has changed, until nothing has.
+func (r *argoRun) converge(ctx context.Context) error {
+	for range 30 {
+		if err := r.settle(ctx, r.pending); err != nil {
+			return err
+		}
+		live, err := readArgo(ctx, r.cluster, r.trial)
+		refreshed := false
+		for _, o := range live {
+			if r.seen[o.id()] != progress(o) {
+				r.seen[o.id()], refreshed = progress(o), true
+				request := map[string]string{applicationKind: "normal", applicationSetKind: "true"}[o.kind()]
+				err = errors.Join(err, annotate(ctx, r.cluster, o, refreshAnnotation(o), request))
+			}
+		}
+		if err != nil || !refreshed {
+			return err
+		}
+	}
+	return errRestless
+}
+
+// pending names an object on which a controller works. It ends a sync that waits for its next retry, which takes minutes and
+// holds a new spec back; finish makes up for the retries.
+func (r *argoRun) pending(ctx context.Context, reader client.Reader) (string, error) {
+	live, err := readArgo(ctx, reader, r.trial)
+	if err != nil {
+		return "", err
+	}
+	waiting := ""
+	for _, o := range live {
+		state := o.part("status", "operationState")
+		switch {
+		case o.at("operation") != nil:
+			waiting = o.id() + " syncs: " + state.text("message")
+			if state.text("phase") == "Running" && strings.Contains(state.text("message"), "Retrying attempt") {
+				err = errors.Join(err, r.terminate(ctx, o))
+			}
+		case o.deleting() && o.condition("DeletionError") == nil:
+			waiting = o.id() + " is being deleted"
+		case o.annotation(refreshAnnotation(o)) != "" && o.condition("ErrorOccurred").text("status") != "True":
+			waiting = o.id() + " refreshes"
+		}
+	}
+	return waiting, err
+}
+
+func (r *argoRun) terminate(ctx context.Context, o object) error {
+	err := patch(ctx, r.cluster, o, object{
+		"metadata": object{"resourceVersion": o.at("metadata", "resourceVersion")},
+		"status":   object{"operationState": object{"phase": "Terminating"}},
+	})
+	if apierrors.IsConflict(err) {
+		return nil
+	}
+	return err
+}
+
+// finish syncs what failed once more, and presses Sync, without Prune, for what is not automated.
+func (r *argoRun) finish(ctx context.Context) error {
+	synced := map[string]bool{}
+	for {
+		if err := r.converge(ctx); err != nil {
+			return err
+		}
+		live, err := readArgo(ctx, r.cluster, r.trial)
+		before := len(synced)
+		for _, o := range live {
+			manual := o.at("spec", "syncPolicy", "automated") == nil && o.text("status", "sync", "status") == "OutOfSync"
+			if o.kind() != applicationKind || synced[o.id()] || !manual && !syncFailed(o) {
+				continue
+			}
+			synced[o.id()] = true
+			sync := object{"prune": o.at("spec", "syncPolicy", "automated", "prune"), "syncOptions": o.at("spec", "syncPolicy", "syncOptions")}
+			// Argo CD's own API clears the last state too, since the controller merges the new one into it.
+			err = errors.Join(err, patch(ctx, r.cluster, o, object{"operation": object{"sync": sync}, "status": object{"operationState": nil}}))
+		}
+		if err != nil || len(synced) == before {
+			return err
+		}
+	}
+}

@@ -1,0 +1,111 @@
+package judge
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"sync"
+
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/test/flux"
+)
+
+// Controller is Flux or Argo CD.
+type Controller interface {
+	// prepare sets up what all scenarios share.
+	prepare(ctx context.Context, cluster client.Client) error
+	// install pushes the old revision, and change the new one. Both return when the controller has settled.
+	install(ctx context.Context, t *trial) error
+	change(ctx context.Context, t *trial) error
+	inspect(ctx context.Context, t *trial) (State, error)
+	// retire makes the controller spend no more time on a scenario.
+	retire(ctx context.Context, t *trial) error
+}
+
+// Bench runs scenarios side by side in one cluster. It leaves their objects behind, so the cluster is one to throw away.
+type Bench struct {
+	controller Controller
+	cluster    client.Client
+	cache      client.Reader
+	server     *flux.Server
+	folder     string
+	config     *rest.Config
+	// remotes is held by a scenario that registers clusters, which the generators of all scenarios see.
+	remotes sync.Mutex
+}
+
+// surroundings make the cluster an ordinary one: its default class can expand volumes, and it has an operator's kind.
+const surroundings = `
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: simulated}, allowVolumeExpansion: true}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: kafkas.kafka.strimzi.io}
+spec:
+  group: kafka.strimzi.io
+  scope: Namespaced
+  names: {kind: Kafka, plural: kafkas}
+  versions: [{name: v1beta2, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+`
+
+// NewBench starts the Git server in a folder, and watches the cluster until the context ends.
+func NewBench(ctx context.Context, controller Controller, config *rest.Config, folder string) (*Bench, error) {
+	config = rest.CopyConfig(config)
+	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
+	cluster, err := client.New(config, client.Options{})
+	if err != nil {
+		return nil, fmt.Errorf("connect to the cluster: %w", err)
+	}
+	if err := applyText(ctx, cluster, surroundings); err != nil {
+		return nil, err
+	}
+	if err := controller.prepare(ctx, cluster); err != nil {
+		return nil, err
+	}
+	watched, err := cache.New(config, cache.Options{DefaultTransform: cache.TransformStripManagedFields(), DefaultUnsafeDisableDeepCopy: new(true)})
+	if err != nil {
+		return nil, fmt.Errorf("watch the cluster: %w", err)
+	}
+	go func() { _ = watched.Start(ctx) }()
+	watched.WaitForCacheSync(ctx)
+	server, err := flux.NewServer(cluster, folder)
+	if err != nil {
+		return nil, err
+	}
+	return &Bench{controller: controller, cluster: cluster, cache: watched, server: server, folder: folder, config: config}, nil
+}
+
+// Close stops the Git server.
+func (b *Bench) Close() { b.server.Close() }
+
+// Observe pushes the old revision and then the new one.
+func (b *Bench) Observe(ctx context.Context, s Scenario) (*Outcome, error) {
+	if len(s.remoteClusters()) > 0 {
+		b.remotes.Lock()
+		defer b.remotes.Unlock()
+	}
+	t := &trial{Bench: b, isolation: isolate(s, "q"+strings.ToLower(rand.Text()[:6]))}
+	defer t.close()
+	if err := t.serve(ctx, s); err != nil {
+		return nil, err
+	}
+	outcome, err := t.run(ctx)
+	if retired := b.controller.retire(context.WithoutCancel(ctx), t); err == nil {
+		err = retired
+	}
+	if err != nil {
+		return nil, fmt.Errorf("in the namespaces %v: %w", t.namespaces, err)
+	}
+	outcome.Digest = s.digest()
+	text, err := json.Marshal(outcome)
+	if err != nil {
+		return nil, err
+	}
+	var restored Outcome
+	return &restored, json.Unmarshal([]byte(t.restore.Replace(string(text))), &restored)
+}

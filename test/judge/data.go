@@ -1,0 +1,92 @@
+package judge
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+const claimKind = "PersistentVolumeClaim"
+
+// unboundClaim names a claim that is still to be created or bound. A change meets bound claims in a real cluster.
+func (t *trial) unboundClaim(ctx context.Context, reader client.Reader) (string, error) {
+	sets, err := list(ctx, reader, "apps/v1", "StatefulSet", t.namespaces)
+	if err != nil {
+		return "", err
+	}
+	for _, set := range sets {
+		if set.number("status", "readyReplicas") < set.number("spec", "replicas") {
+			return set.id(), nil
+		}
+	}
+	claims, err := list(ctx, reader, "v1", claimKind, t.namespaces)
+	for _, claim := range claims {
+		if claim.text("status", "phase") != "Bound" {
+			return claim.id(), nil
+		}
+	}
+	return "", err
+}
+
+// data returns the UIDs of the claims, Namespaces and CRDs that are not on their way to deletion.
+func (t *trial) data(ctx context.Context) (map[string]string, error) {
+	uids, leaving := map[string]string{}, map[string]bool{}
+	for _, o := range t.global {
+		live, err := t.get(ctx, o)
+		if err != nil {
+			return nil, err
+		}
+		if live != nil && !live.deleting() {
+			uids[live.id()] = live.text("metadata", "uid")
+		}
+		leaving[o.id()] = live.deleting()
+	}
+	claims, err := list(ctx, t.cluster, "v1", claimKind, t.namespaces)
+	if err != nil {
+		return nil, err
+	}
+	for _, claim := range claims {
+		orphaned, err := t.ownerGone(ctx, claim)
+		if err != nil {
+			return nil, err
+		}
+		if !claim.deleting() && !orphaned && !leaving["Namespace "+claim.namespace()] {
+			uids[claim.id()] = claim.text("metadata", "uid")
+		}
+	}
+	return uids, nil
+}
+
+// ownerGone says whether the garbage collector is about to delete an object.
+func (t *trial) ownerGone(ctx context.Context, o object) (bool, error) {
+	owners := o.list("metadata", "ownerReferences")
+	for _, owner := range owners {
+		live, err := t.get(ctx, reference(owner.text("apiVersion"), owner.kind(), o.namespace(), owner.text("name")).Object)
+		if err != nil || live.text("metadata", "uid") == owner.text("uid") && !live.deleting() {
+			return false, err
+		}
+	}
+	return len(owners) > 0, nil
+}
+
+// get returns the live state of an object, or nil.
+func (t *trial) get(ctx context.Context, o object) (object, error) {
+	live := o.reference()
+	if err := t.cluster.Get(ctx, client.ObjectKeyFromObject(live), live); err != nil {
+		return nil, client.IgnoreNotFound(err)
+	}
+	return live.Object, nil
+}
+
+func survivors(before, after map[string]string) (kept, lost []string) {
+	for _, id := range slices.Sorted(maps.Keys(before)) {
+		if after[id] == before[id] {
+			kept = append(kept, id)
+		} else {
+			lost = append(lost, id)
+		}
+	}
+	return kept, lost
+}

@@ -1,0 +1,108 @@
+package judge
+
+import (
+	"encoding/base64"
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/test/flux"
+)
+
+var (
+	// serverDefault matches the fields that the API server fills into what an applier owns as a whole.
+	serverDefault = regexp.MustCompile(`\.volumeClaimTemplates\[\d+\]\.(apiVersion|kind|status\.phase|spec\.volumeMode)$|\.ports\[\d+\]\.(protocol|targetPort)$|` +
+		`\.fieldRef\.apiVersion$|^\.spec\.versions\[\d+\]\.subresources`)
+	// unowned matches the identity of an object, which no manager owns, and Argo CD's mark, which the isolation changes.
+	unowned = regexp.MustCompile(`^\.(apiVersion|kind|metadata\.(name|namespace|annotations\.argocd\.argoproj\.io/tracking-id))$`)
+	// history matches templates whose output depends on more than the files. A build renders them as a first install.
+	history = regexp.MustCompile(`\{\{[^}]*(\.Release\.(Revision|IsInstall|IsUpgrade)|\bnow\b|\brand[A-Z]|\buuidv4\b|\blookup\b)`)
+)
+
+// Differences lists how built objects differ from those that were applied.
+func Differences(built []map[string]any, applied map[string]map[string]any) []string {
+	var found []string
+	seen := map[string]bool{}
+	for _, fields := range built {
+		o := object(fields)
+		seen[o.id()] = true
+		if theirs, ok := applied[o.id()]; ok {
+			found = append(found, fieldDifferences(o.id(), leaves(o), leaves(theirs))...)
+		} else {
+			found = append(found, o.id()+" is built, but was not applied")
+		}
+	}
+	for id := range applied {
+		if !seen[id] {
+			found = append(found, id+" was applied, but is not built")
+		}
+	}
+	slices.Sort(found)
+	return found
+}
+
+func fieldDifferences(id string, ours, theirs map[string]string) []string {
+	var found []string
+	both := maps.Clone(ours)
+	maps.Copy(both, theirs)
+	for field := range both {
+		if ours[field] != theirs[field] && !unowned.MatchString(field) && (ours[field] != "" || !serverDefault.MatchString(field)) {
+			found = append(found, fmt.Sprintf("%s: %s is built as [%s], and was applied as [%s]", id, field, ours[field], theirs[field]))
+		}
+	}
+	return found
+}
+
+// leaves returns the scalars of an object by their paths. The stringData of a Secret counts as its data.
+func leaves(o object) map[string]string {
+	found := map[string]string{}
+	var walk func(at string, value any)
+	walk = func(at string, value any) {
+		switch value := value.(type) {
+		case map[string]any:
+			for key, child := range value {
+				walk(at+"."+key, child)
+			}
+		case []any:
+			for i, child := range value {
+				walk(fmt.Sprintf("%s[%d]", at, i), child)
+			}
+		case string:
+			if key, ok := strings.CutPrefix(at, ".stringData."); ok {
+				at, value = ".data."+key, base64.StdEncoding.EncodeToString([]byte(value))
+			}
+			found[at] = fmt.Sprintf("%q", value)
+		case nil:
+		default:
+			found[at] = fmt.Sprint(value)
+		}
+	}
+	walk("", map[string]any(o))
+	return found
+}
+
+// DependsOnHistory says whether a new cluster would get other objects than one that ran the old revision: a template reads
+// the revision or the clock, or a chart in Git changes without a new version.
+func (s Scenario) DependsOnHistory() bool {
+	for _, files := range []flux.Files{s.Old, s.New, s.Published} {
+		if slices.ContainsFunc(slices.Collect(maps.Values(files)), history.MatchString) {
+			return true
+		}
+	}
+	for name, text := range s.New {
+		if path.Base(name) != "Chart.yaml" || s.Old[name] != text {
+			continue
+		}
+		outside := func(file, _ string) bool { return !within(file, []string{path.Dir(name)}) }
+		before, after := maps.Clone(s.Old), maps.Clone(s.New)
+		maps.DeleteFunc(before, outside)
+		maps.DeleteFunc(after, outside)
+		if !maps.Equal(before, after) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,199 @@
+package judge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+const (
+	requestedAt = "reconcile.fluxcd.io/requestedAt"
+	// held on a HelmChart keeps it from publishing an artifact, as a long queue of the source controller would.
+	// Suspending it would change its generation, and with it whether and as which version the chart is packaged.
+	held = "portcullis.dev/held"
+
+	holdPolicy = `
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: held-charts}
+spec:
+  matchConstraints:
+    resourceRules: [{apiGroups: [source.toolkit.fluxcd.io], apiVersions: ["*"], operations: [UPDATE], resources: [helmcharts/status]}]
+  validations: [{expression: "!has(oldObject.metadata.annotations) || !('` + held + `' in oldObject.metadata.annotations)"}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: held-charts}
+spec: {policyName: held-charts, validationActions: [Deny]}
+`
+)
+
+var errNoRoot = errors.New("the old revision has no Kustomization or Application to start from")
+
+// Flux is the source, kustomize and helm controllers of test/cluster.
+type Flux struct{}
+
+func (Flux) prepare(ctx context.Context, cluster client.Client) error {
+	return applyText(ctx, cluster, holdPolicy)
+}
+
+// install does what flux bootstrap does: it applies, with its source, each Kustomization that applies itself.
+func (f Flux) install(ctx context.Context, t *trial) error {
+	if err := t.push(ctx, t.old); err != nil {
+		return err
+	}
+	all := slices.DeleteFunc(documents(t.old), func(d document) bool { return !strings.Contains(d.text("apiVersion"), ".toolkit.fluxcd.io/") })
+	roots := slices.DeleteFunc(slices.Clone(all), func(d document) bool {
+		return d.kind() != "Kustomization" || !within(d.file, []string{d.text("spec", "path")})
+	})
+	if len(roots) == 0 {
+		return errNoRoot
+	}
+	for _, root := range roots {
+		for _, d := range all {
+			if d.id() != identity("GitRepository", root.namespace(), root.text("spec", "sourceRef", "name")) {
+				continue
+			}
+			if err := apply(ctx, t.cluster, d.object, "kustomize-controller"); err != nil {
+				return err
+			}
+		}
+		if err := f.settle(ctx, t); err != nil {
+			return err
+		}
+		if err := apply(ctx, t.cluster, root.object, "kustomize-controller"); err != nil {
+			return err
+		}
+	}
+	if err := f.settle(ctx, t); err != nil {
+		return err
+	}
+	return f.retry(ctx, t)
+}
+
+// change holds all Kustomizations and Git charts, pushes, and releases them in the most harmful order, the charts last.
+func (f Flux) change(ctx context.Context, t *trial) error {
+	live, err := readFlux(ctx, t.cluster, t)
+	if err != nil {
+		return err
+	}
+	var appliers []applier
+	for _, k := range slices.DeleteFunc(live.of("Kustomization"), suspended) {
+		parent := identity("Kustomization", k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/namespace"), k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/name"))
+		appliers = append(appliers, applier{k, parent, []string{k.text("spec", "path")}})
+		err = errors.Join(err, patch(ctx, t.cluster, k, object{"spec": object{"suspend": true}}))
+	}
+	charts := slices.DeleteFunc(live.of("HelmChart"), func(c object) bool { return c.text("spec", "sourceRef", "kind") != "GitRepository" })
+	for _, chart := range charts {
+		err = errors.Join(err, annotate(ctx, t.cluster, chart, held, "true"))
+	}
+	if err := errors.Join(err, t.push(ctx, t.new), f.reconcile(ctx, t, live.of("GitRepository"))); err != nil {
+		return err
+	}
+	for _, round := range t.rounds(appliers) {
+		for _, k := range round {
+			err = errors.Join(err, patch(ctx, t.cluster, k, object{"spec": object{"suspend": nil}}))
+		}
+		if err := errors.Join(err, f.settle(ctx, t)); err != nil {
+			return err
+		}
+	}
+	for _, chart := range charts {
+		err = errors.Join(err, annotate(ctx, t.cluster, chart, held, nil))
+	}
+	if err := errors.Join(err, f.reconcile(ctx, t, charts)); err != nil {
+		return err
+	}
+	// The next interval brings back what another owner pruned, and reads changed variables and values.
+	if live, err = readFlux(ctx, t.cluster, t); err != nil {
+		return err
+	}
+	if err := f.reconcile(ctx, t, append(live.of("Kustomization"), live.of("HelmRelease")...)); err != nil {
+		return err
+	}
+	return f.retry(ctx, t)
+}
+
+// retry reconciles what fails until the same objects fail twice, so that no failure counts which time would cure.
+func (f Flux) retry(ctx context.Context, t *trial) error {
+	var before []string
+	for range 5 {
+		live, err := readFlux(ctx, t.cluster, t)
+		if err != nil {
+			return err
+		}
+		var ids []string
+		for _, o := range live.failing() {
+			ids = append(ids, o.id())
+		}
+		if slices.Equal(ids, before) {
+			break
+		}
+		before = ids
+		if err := f.reconcile(ctx, t, live.failing()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f Flux) reconcile(ctx context.Context, t *trial, objects []object) error {
+	for _, o := range objects {
+		if err := annotate(ctx, t.cluster, o, requestedAt, time.Now().Format(time.RFC3339Nano)); err != nil {
+			return err
+		}
+	}
+	return f.settle(ctx, t)
+}
+
+func (Flux) settle(ctx context.Context, t *trial) error {
+	return t.settle(ctx, func(ctx context.Context, reader client.Reader) (string, error) {
+		live, err := readFlux(ctx, reader, t)
+		return live.pending(), err
+	})
+}
+
+func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
+	live, err := readFlux(ctx, t.cluster, t)
+	if err != nil {
+		return State{}, err
+	}
+	state := State{Applied: map[string]map[string]any{}}
+	for _, o := range live.failing() {
+		state.Failures = append(state.Failures, o.id()+": "+o.condition("Ready").text("message"))
+	}
+	if len(state.Failures) > 0 {
+		return state, nil
+	}
+	for _, owner := range append(live.of("Kustomization"), live.of("HelmRelease")...) {
+		for _, entry := range owner.list("status", "inventory", "entries") {
+			// The id is namespace_name_group_kind, with two underscores for a colon in the name.
+			parts := strings.Split(entry.text("id"), "_")
+			last := len(parts) - 1
+			version := schema.GroupVersion{Group: parts[last-1], Version: entry.text("v")}
+			name := strings.ReplaceAll(strings.Join(parts[1:last-1], "_"), "__", ":")
+			o, err := t.get(ctx, reference(version.String(), parts[last], parts[0], name).Object)
+			if err == nil && o != nil {
+				state.Applied[o.id()], err = sent(o, "kustomize-controller", "helm-controller")
+			}
+			if err != nil {
+				return state, fmt.Errorf("read %s: %w", entry.text("id"), err)
+			}
+		}
+	}
+	return state, nil
+}
+
+func (Flux) retire(ctx context.Context, t *trial) error {
+	live, err := readFlux(ctx, t.cluster, t)
+	for _, o := range live.objects {
+		err = errors.Join(err, patch(ctx, t.cluster, o, object{"spec": object{"suspend": true}}))
+	}
+	return err
+}

@@ -1,0 +1,105 @@
+package judge
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"github.com/portcullis-operator/portcullis/test/flux"
+)
+
+// Subject is the resource or the rendered object of a finding.
+type Subject struct{ Kind, Namespace, Name string }
+
+// Finding is a result of portcullis validate.
+type Finding struct {
+	Severity, Code, Message, File string
+	Line                          int
+	Resource, Object              Subject
+}
+
+func (f Finding) String() string {
+	return fmt.Sprintf("%s:%d: %s: %s %s: %s [%s]", f.File, f.Line, f.Severity, f.Resource.Kind, f.Resource.Name, f.Message, f.Code)
+}
+
+// configuration names the release of Flux that test/cluster runs, as a real repository does in gotk-components.yaml.
+const configuration = "version: 1\nfluxVersion: \"2.9\"\n"
+
+// Command runs portcullis on a copy of a scenario.
+type Command struct {
+	program, folder string
+	flags           []string
+}
+
+// NewCommand writes a scenario into a Git repository in a folder.
+func NewCommand(ctx context.Context, program string, s Scenario, folder string) (Command, error) {
+	c := Command{program: program, folder: folder}
+	if len(s.Published) > 0 {
+		c.flags = []string{"--charts", "published"}
+	}
+	if err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json"))); err != nil {
+		return c, err
+	}
+	for _, revision := range []string{".", "old", "new"} {
+		if _, configured := s.New[".portcullis.yaml"]; !configured {
+			if err := writeFiles(filepath.Join(folder, revision), flux.Files{".portcullis.yaml": configuration}); err != nil {
+				return c, err
+			}
+		}
+	}
+	for _, args := range [][]string{{"init", "--template=", "--initial-branch", "main"}, {"remote", "add", "origin", s.origin()}} {
+		if out, err := exec.CommandContext(ctx, "git", append([]string{"-C", folder}, args...)...).CombinedOutput(); err != nil {
+			return c, fmt.Errorf("git %s: %w: %s", args[0], err, out)
+		}
+	}
+	return c, nil
+}
+
+// run returns the standard output. Findings and unchecked parts are no error here.
+func (c Command) run(ctx context.Context, args ...string) ([]byte, error) {
+	var problems bytes.Buffer
+	cmd := exec.CommandContext(ctx, c.program, append(args, c.flags...)...)
+	cmd.Dir, cmd.Stderr, cmd.Env = c.folder, &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
+	out, err := cmd.Output()
+	if err != nil && len(out) == 0 {
+		return nil, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &problems)
+	}
+	return out, nil
+}
+
+// Validate returns the findings on the change.
+func (c Command) Validate(ctx context.Context) ([]Finding, error) {
+	out, err := c.run(ctx, "validate", "-o", "json", "--base", "old", "new")
+	if err != nil {
+		return nil, err
+	}
+	var report struct{ Results []Finding }
+	if err := json.Unmarshal(out, &report); err != nil {
+		return nil, fmt.Errorf("read the report: %w", err)
+	}
+	return report.Results, nil
+}
+
+// Build returns the objects of the revision "old" or "new". Hooks belong to no inventory, and are left out.
+func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, error) {
+	out, err := c.run(ctx, "build", "-o", "json", "--show-secrets", revision)
+	if err != nil {
+		return nil, err
+	}
+	var built struct{ Objects []object }
+	if err := json.Unmarshal(out, &built); err != nil {
+		return nil, fmt.Errorf("read the built objects: %w", err)
+	}
+	var objects []map[string]any
+	for _, entry := range built.Objects {
+		if fields, ok := entry["object"].(map[string]any); ok && entry["hook"] == nil {
+			objects = append(objects, fields)
+		}
+	}
+	return objects, nil
+}

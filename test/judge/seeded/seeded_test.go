@@ -1,0 +1,30 @@
+package seeded_test
+
+import (
+	"maps"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/test/judge"
+	"github.com/portcullis-operator/portcullis/test/judge/seeded"
+)
+
+// Kept outcomes are found by the digest of a scenario, so a seed has to give the same files every time.
+func TestASeedGivesOneChange(t *testing.T) {
+	for name, scenario := range map[string]func(int) judge.Scenario{"Flux": seeded.Flux, "Argo CD": seeded.ArgoCD} {
+		var edits strings.Builder
+		for seed := range 60 {
+			s := scenario(seed)
+			if maps.Equal(s.Old, s.New) || !reflect.DeepEqual(s, scenario(seed)) {
+				t.Errorf("%s: seed %d changes nothing, or differs between two calls: %s", name, seed, s.Why)
+			}
+			edits.WriteString(s.Why)
+		}
+		for _, edit := range []string{"rename", "move", "remove", "bump", "patch"} {
+			if !strings.Contains(edits.String(), edit) {
+				t.Errorf("%s: no seed has the edit %q", name, edit)
+			}
+		}
+	}
+}

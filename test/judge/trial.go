@@ -1,0 +1,171 @@
+package judge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"helm.sh/helm/v3/pkg/chart/loader"
+	"helm.sh/helm/v3/pkg/chartutil"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/test/flux"
+)
+
+// trial is one scenario on a bench.
+type trial struct {
+	*Bench
+	isolation
+	remote   *flux.Remote
+	old, new flux.Files
+	// proxies stand for the other clusters of the scenario.
+	proxies []*httptest.Server
+	// commit is the hash that was pushed last.
+	commit string
+	// stuck says what the controller was waiting for when nothing moved any more. It is empty if it settled.
+	stuck string
+	// restore undoes the isolation in a text.
+	restore *strings.Replacer
+}
+
+var (
+	sourceURL       = regexp.MustCompile(`(?m)\b(?:url|repoURL): ["']?(\w+://[^/\s"']+)`)
+	errOtherSources = errors.New("only the scenario's own repository and " + chartsURL + " are served")
+)
+
+// serve starts what the scenario's URLs stand for, and isolates its revisions.
+func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
+	if t.remote, err = t.server.NewRemote(ctx, t.tag); err != nil {
+		return err
+	}
+	charts, err := t.publish(t.files(s.Published, strings.NewReplacer()))
+	if err != nil {
+		return fmt.Errorf("publish the charts: %w", err)
+	}
+	var there, back []string
+	stands := func(written, served string) {
+		there, back = append(there, t.tagged(written), served), append(back, served, written)
+	}
+	stands(s.origin(), t.remote.URL)
+	stands(chartsURL, charts)
+	for _, address := range s.remoteClusters() {
+		server, err := proxy(t.config)
+		if err != nil {
+			return fmt.Errorf("serve %s: %w", address, err)
+		}
+		t.proxies = append(t.proxies, server)
+		stands(address, server.URL)
+	}
+	t.old, t.new = t.files(s.Old, strings.NewReplacer(there...)), t.files(s.New, strings.NewReplacer(there...))
+	t.restore = strings.NewReplacer(append(back, t.tag, "")...)
+	for _, match := range sourceURL.FindAllStringSubmatch(fmt.Sprint(t.old, t.new), -1) {
+		if !strings.HasPrefix(match[1], "http://127.0.0.1:") {
+			return fmt.Errorf("%s: %w", match[1], errOtherSources)
+		}
+	}
+	for _, name := range t.assumed {
+		if err := t.cluster.Create(ctx, reference("v1", "Namespace", "", name)); err != nil {
+			return fmt.Errorf("create namespace %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func (t *trial) close() {
+	for _, server := range t.proxies {
+		// Close would wait for Argo CD's watches.
+		_ = server.Config.Close()
+	}
+}
+
+// publish packages a chart from each folder, and returns the URL of their repository.
+func (t *trial) publish(published flux.Files) (string, error) {
+	folder := filepath.Join(t.folder, t.tag+"-charts")
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return "", err
+	}
+	charts := map[string][]*loader.BufferedFile{}
+	for name, text := range published {
+		chart, file, _ := strings.Cut(name, "/")
+		charts[chart] = append(charts[chart], &loader.BufferedFile{Name: file, Data: []byte(text)})
+	}
+	for _, files := range charts {
+		chart, err := loader.LoadFiles(files)
+		if err != nil {
+			return "", err
+		}
+		if _, err := chartutil.Save(chart, folder); err != nil {
+			return "", err
+		}
+	}
+	return t.server.ServeCharts(t.tag, folder)
+}
+
+func (t *trial) run(ctx context.Context) (*Outcome, error) {
+	var o Outcome
+	var err error
+	if o.Old, err = t.step(ctx, t.controller.install); err != nil || len(o.Old.Failures) > 0 {
+		return &o, err
+	}
+	if err := t.settle(ctx, t.unboundClaim); err != nil {
+		return nil, err
+	}
+	before, err := t.data(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if o.New, err = t.step(ctx, t.controller.change); err != nil {
+		return nil, err
+	}
+	after, err := t.data(ctx)
+	o.Kept, o.Lost = survivors(before, after)
+	return &o, err
+}
+
+func (t *trial) step(ctx context.Context, push func(context.Context, *trial) error) (State, error) {
+	if err := push(ctx, t); err != nil {
+		return State{}, err
+	}
+	state, err := t.controller.inspect(ctx, t)
+	if t.stuck != "" {
+		state.Failures = append(state.Failures, "stuck: "+t.stuck)
+	}
+	return state, err
+}
+
+func (t *trial) push(ctx context.Context, files flux.Files) (err error) {
+	t.commit, err = t.remote.Push(ctx, files)
+	return err
+}
+
+// patience is how long a controller may wait for one thing before it counts as stuck.
+const patience = 100 * time.Second
+
+// settle waits until pending names nothing. It polls the watches, which costs no request, and confirms with the API server.
+func (t *trial) settle(ctx context.Context, pending func(context.Context, client.Reader) (string, error)) error {
+	last, since := "", time.Now()
+	for {
+		waiting, err := pending(ctx, t.cache)
+		if err == nil && waiting == "" {
+			waiting, err = pending(ctx, t.cluster)
+		}
+		if waiting != last {
+			last, since = waiting, time.Now()
+		}
+		if err != nil || waiting == "" || waiting == t.stuck || time.Since(since) > patience {
+			t.stuck = waiting
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("wait for %s: %w", waiting, ctx.Err())
+		case <-time.After(200 * time.Millisecond):
+		}
+	}
+}
