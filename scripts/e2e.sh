@@ -23,12 +23,15 @@ operator_specs() {
   go run ./scripts/release -manager bin/manager -charts "$charts" -to "$own/release"
   export HELM=$root/bin/helm IMAGE=$own/release/images/portcullis-gitlab
   go test -tags bridge,e2e -count=1 -p 1 -timeout 30m ./internal/controller/... ./test/e2e/... -skip '^TestManager$'
-  go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter='!flux'
+  go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter='!flux && !argocd'
 }
 
 flux_specs() {
   cluster up --flux >/dev/null
   go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=flux
+  # A sample of the differential suite: a step between two revisions, an upgrade, a failure, a harmless change, and some seeds.
+  JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=8 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-claim|dependency-pruned|upgrade-render-revision|seed-.*)$' \
+    go test -tags bridge,e2e -count=1 -timeout 15m ./test/judge -run '^TestFlux$'
 }
 
 trap 'cluster down --purge >&2' EXIT
