@@ -23,7 +23,7 @@ func runStepCases(t *testing.T, cases map[string]stepCase) {
 		t.Run(name, func(t *testing.T) {
 			out, _ := Run(t, c.files.Write(t), "validate")
 			var got []string
-			for _, found := range regexp.MustCompile(`(?m): (error|warning): .* \[(DataLoss|ChartNotDeployed|SpecNotApplied|SchemaViolation)\]$`).FindAllStringSubmatch(out, -1) {
+			for _, found := range regexp.MustCompile(`(?m): (error|warning): .* \[(DataLoss|UpdateRefused|ChartNotDeployed|SpecNotApplied|SchemaViolation)\]$`).FindAllStringSubmatch(out, -1) {
 				got = append(got, found[1]+" "+found[2])
 			}
 			if strings.Join(got, ", ") != c.want || !regexp.MustCompile(c.text).MatchString(out) {
@@ -79,6 +79,11 @@ func TestFluxOldSpec(t *testing.T) {
 		"release name in a patch": {Flux(claim, "<<releaseName: shop|>>").With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps",
 			"prune: true"+added(", patches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/releaseName, value: shop}'}]")),
 		}), lost, "uninstalls the release"},
+		"created with a default": {fluxApps("prune: true, postBuild: {substitute: {A: b<<|, CLASS: fast>>}}",
+			added(Claim("data, namespace: web", "1Gi", "storageClassName: '${CLASS:=slow}'"))), "warning UpdateRefused", "spec.postBuild.substitute first"},
+		"release of a suspended owner": {Flux(filler("web")+"{{ if .Values.data }}\n"+claim+"{{ end }}", "values: {data: <<true|false>>}").With(Files{
+			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, suspend: true"),
+		}), atRisk, "stays suspended"},
 		"old path is gone": {fluxApps("", "").With(Files{
 			"clusters/prod/apps.yaml": Kustomization("apps", "./<<a|b>>", "prune: true"), "<<a|b>>/all.yaml": claim,
 		}), "", ""},

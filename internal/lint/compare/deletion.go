@@ -42,7 +42,7 @@ func deletionOf(n *node) *deletion {
 		return nil
 	}
 	if field, t := reinstalledFor(n.release), treat(n.owner, n); field != "" && t.prunes {
-		return &deletion{trigger: n.owner, reinstall: field, keep: t.keep, unless: n.owner.twin.suspension()}
+		return &deletion{trigger: n.owner, reinstall: field, keep: t.keep, unless: cmp.Or(n.owner.twin.suspension(), n.owner.twin.heldBack())}
 	}
 	return pruning(n, n.owner.twin)
 }
@@ -91,6 +91,9 @@ func pruning(n, next *node) *deletion {
 		}
 		d.unless = cmp.Or(d.unless, heir.owner.String()+" takes it over first")
 	}
+	if !n.owner.oldSpec().drops(n) {
+		d.unless = cmp.Or(d.unless, next.heldBack())
+	}
 	if s := n.owner.oldSpec(); s.drops(n) && n.ownedBy(kindKustomization) && !treat(n.owner, n).prunes {
 		d.unless = cmp.Or(d.unless, n.owner.String()+" first applies this commit with its old spec, which does not prune")
 	}
@@ -104,6 +107,16 @@ func pruning(n, next *node) *deletion {
 func (n *node) suspension() string {
 	if n != nil && (n.id.kind == kindKustomization || n.id.kind == kindHelmRelease) && !n.reconciles() {
 		return n.String() + " stays suspended"
+	}
+	return ""
+}
+
+// heldBack returns a condition for a resource whose new spec waits in a suspended owner. The node may be nil.
+func (n *node) heldBack() string {
+	for at := n; at != nil && at.owner != nil && at.specChanged(); at = at.owner {
+		if unless := at.owner.suspension(); unless != "" && at.owner.twin.suspension() != "" {
+			return unless
+		}
 	}
 	return ""
 }

@@ -110,6 +110,11 @@ func (s *step) safeOrder(ctx context.Context, n *node, what string) string {
 	if other.build(ctx, false) != nil || other.destroys(ctx, n) != nil {
 		return ""
 	}
+	return s.otherOrder(what)
+}
+
+// otherOrder says how to split the change so that the cluster does not pass through the step.
+func (s *step) otherOrder(what string) string {
 	switch {
 	case s.applier.id.kind != kindHelmRelease:
 		return "commit the change to " + what + " first, and the rest once that is applied"

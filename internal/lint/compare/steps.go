@@ -9,8 +9,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// buildSteps builds the states that a cluster passes on its way to the new revision, for the resources that have data to lose or
-// that receive some. A controller reads a commit as soon as it arrives, and gets its own new spec from that commit only later.
+// buildSteps builds the states that a cluster passes on its way to the new revision, for the resources that have or receive data,
+// or whose files change. A controller reads a commit as soon as it arrives, and gets its own new spec from that commit only later.
 func (c *Comparison) buildSteps(ctx context.Context) {
 	concerned := map[*node]bool{}
 	nodes := c.base.withSourced()
@@ -25,6 +25,12 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 			}
 		}
 	}
+	files := &fileChanges{base: c.base.Snapshot.Files, head: c.head.Snapshot.Files}
+	for _, ch := range c.changes {
+		if n := ch.after; n != nil && n.owner != nil && !concerned[n.owner.twin] {
+			concerned[n.owner.twin] = n.hasChangedFiles(files)
+		}
+	}
 	for _, n := range nodes {
 		if !concerned[n] && !n.appliesItself() || !n.known() || n.entry.Guessed() {
 			continue
@@ -35,6 +41,18 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 			}
 		}
 	}
+}
+
+// hasChangedFiles reports whether an object of the new revision may differ for its files, and not only for the spec of its owner.
+func (n *node) hasChangedFiles(files *fileChanges) bool {
+	if r := n.release; r != nil {
+		_, inGit := r.folder()
+		return inGit && r.twin != nil && r.twin.Chart != nil && r.Chart.Digest != r.twin.Chart.Digest || slices.ContainsFunc(r.Effective.Files(), files.changed)
+	}
+	if built := n.entry.Document.Built; built != nil {
+		return slices.ContainsFunc(built.Inputs, files.changed)
+	}
+	return files.changed(n.asWritten().file)
 }
 
 // oldSpec returns the step in which a resource of the base reads the new files, or nil.
