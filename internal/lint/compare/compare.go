@@ -108,6 +108,7 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportTakeovers,
 		(*Comparison).reportDeletions,
 		(*Comparison).reportSelfUpdates,
+		(*Comparison).reportStepRefusals,
 		(*Comparison).reportSelectors,
 		(*Comparison).reportEmptyVolumes,
 		(*Comparison).reportVolumeUse,
