@@ -95,6 +95,9 @@ func (c *command) printsBuild(cmd *cobra.Command, write printer) {
 		for _, gap := range summary.NotChecked {
 			c.logf("incomplete (%s): %s; %s", gap.Cause, strings.Join(gap.Names, ", "), gap.Remedy)
 		}
+		for _, note := range summary.Notes {
+			c.logf("%s", note)
+		}
 		return c.exitCode(summary), nil
 	})
 }

@@ -29,6 +29,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		fleet   *Fleet
 		lock    sync.Mutex
 		objects = map[string][]Applied{}
+		further = map[string][]Applied{}
 		known   = map[string]bool{}
 		related = map[*Entry]bool{}
 	)
@@ -39,7 +40,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		}
 		lock.Lock()
 		defer lock.Unlock()
-		objects[c.Name] = slices.DeleteFunc(applied, func(a Applied) bool { return !wanted(a.Destination) })
+		objects[c.Name], further[c.Name] = applied, c.furtherUses(applied)
 		for _, e := range c.Entries {
 			for _, name := range c.Destinations(e) {
 				name = cmp.Or(name, fleet.clusterAround(e))
@@ -55,16 +56,23 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		return nil, err
 	}
 	for name := range fleet.clusters {
-		known[name] = true
+		if name != "" { // Its files may all lie in the folders of other clusters.
+			known[name] = true
+		}
 	}
+	built := &Built{Result: fleet.Result()}
+	var uses []Applied
+	for _, name := range slices.Sorted(maps.Keys(objects)) {
+		built.Objects, uses = append(built.Objects, objects[name]...), append(uses, further[name]...)
+	}
+	built.Objects = slices.DeleteFunc(withFurtherUses(built.Objects, uses), func(a Applied) bool {
+		known[a.Destination] = true
+		return !wanted(a.Destination)
+	})
 	for _, name := range destinations {
 		if !known[name] {
 			return nil, fmt.Errorf("cluster %q not found; available: %q", name, slices.Sorted(maps.Keys(known)))
 		}
-	}
-	built := &Built{Result: fleet.Result()}
-	for _, name := range slices.Sorted(maps.Keys(objects)) {
-		built.Objects = append(built.Objects, objects[name]...)
 	}
 	slices.SortStableFunc(built.Objects, func(a, b Applied) int { return cmp.Compare(a.Destination, b.Destination) })
 	built.Result.Entries = slices.DeleteFunc(built.Result.Entries, func(e *Entry) bool { return !related[e] })

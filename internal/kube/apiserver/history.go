@@ -152,16 +152,25 @@ func hasItem(list any, key, value string) bool {
 // leftToPods reports whether a version stores a StatefulSet without this rule, and enforces it only on its pods and claims.
 func leftToPods(kind string, e *field.Error, minor int) bool {
 	ofPod := strings.HasPrefix(e.Field, "spec.template.spec.") && e.Field != "spec.template.spec.restartPolicy"
-	return kind == "StatefulSet" && (ofPod && minor < 34 || strings.HasPrefix(e.Field, "spec.volumeClaimTemplates") && minor < 35)
+	return kind == "StatefulSet" && minor < 34 && (ofPod || strings.HasPrefix(e.Field, "spec.volumeClaimTemplates"))
 }
 
 // addedIn returns the version from which on a rule of the linked version is enforced, and zero if the tables do not say.
 func addedIn(e *field.Error) int {
+	const oldest = 30
 	for _, rule := range []struct {
 		field, detail string
 		since         int
 	}{
+		{"securityContext", "CAP_SYS_ADMIN", oldest},
+		{"spec.dataSource", "RFC 1123", oldest},
+		{"spec.timeZone", "time", oldest},
+		{"ipBlock", "must be a valid CIDR", oldest},
+		{"projected.sources", "more than 1 volume type per source", oldest},
 		{"spec.serviceName", "", 33},
+		{"nodeAffinity.required", "a valid label must be", 33},
+		{"scaleTargetRef.apiVersion", "", 34},
+		{"describedObject.apiVersion", "", 34},
 	} {
 		if strings.Contains(e.Field, rule.field) && strings.Contains(e.Detail, rule.detail) {
 			return rule.since

@@ -97,6 +97,9 @@ func (n *node) updatedInPlace(synced bool) bool {
 func (n *node) refusals(ctx context.Context, catalog *definition.Catalog, t treatment) []hazard.Refusal {
 	between := func(before, after *unstructured.Unstructured) []hazard.Refusal {
 		out := hazard.Refusals(ctx, before, after, t.serverSide)
+		if len(out) == 0 && (n.id.kind == "StatefulSet.apps" || n.id.kind == "Job.batch") {
+			out = hazard.OlderRefusals(before, after, n.side.Options.Cluster(n.entry.Cluster).Capabilities.KubeVersion)
+		}
 		for _, f := range catalog.Transitions(ctx, before, after) {
 			out = append(out, hazard.Refusal{Field: f.Field, Detail: f.Message, Changed: hazard.Changed(before, after, f.Field)})
 		}
