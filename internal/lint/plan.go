@@ -27,7 +27,7 @@ type Plan struct {
 
 // Stage is a set of objects that are applied together, after the previous stage.
 type Stage struct {
-	// Name is a noun phrase, such as "wave 1".
+	// Name says when or how its objects are applied, such as "in wave 1".
 	Name    string
 	Objects []Object
 	// Resolved are the objects, of any stage, whose kinds the API server must know before this one starts.

@@ -24,7 +24,7 @@ type wave struct{ phase, number int }
 func phases() []string { return []string{"PreSync", "Sync", "PostSync"} }
 
 func (w wave) String() string {
-	return fmt.Sprintf("wave %d of the %s phase", w.number, phases()[w.phase])
+	return fmt.Sprintf("in wave %d of the %s phase", w.number, phases()[w.phase])
 }
 
 // waveOf returns the first wave in which a successful sync applies an object, and false if there is none.
@@ -57,7 +57,7 @@ func Plan(o *lint.Owner, customHealth map[string]bool) lint.Plan {
 		plan.Namespaces = []string{lint.DestinationOf(o.Object.Unstructured).Namespace}
 	}
 	const skipDryRun = "SkipDryRunOnMissingResource=true"
-	definitions, resolution := lint.Stage{Name: "the CRDs and Namespaces"}, lint.Stage{Name: "the dry run"}
+	definitions, resolution := lint.Stage{Name: "with the CRDs and Namespaces"}, lint.Stage{Name: "in the dry run"}
 	waves := map[wave][]lint.Object{}
 	for _, applied := range o.Objects {
 		annotation := func(key string) string { return values.StringAt(applied.Object, "metadata", "annotations", key) }

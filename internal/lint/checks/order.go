@@ -31,42 +31,36 @@ func order(_ context.Context, c *lint.Cluster) error {
 }
 
 func (s *startup) problem(r *requirement) objectcheck.Problem {
-	waiter, provider, own := r.blocks.owner, r.providers[0], s.stepOf(r.by)
+	reason, remedy := s.explain(r)
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path,
-		Note: "this works only while that exists already, and fails on a new cluster", Remedy: "apply it separately and earlier",
-	}
-	steps, how := s.owners[waiter], ""
-	switch {
-	case r.mutual:
-		how = fmt.Sprintf("%s applies that, and needs something of %s first", provider.owner, waiter)
-	case provider.owner == waiter && r.blocks == steps.start:
-		how = waiter.String() + " applies that itself, and cannot start without it"
-	case provider.owner == waiter && own != nil && own.owner == waiter && provider.stage != nil:
-		how, p.Remedy = withinOwner(r, own, provider), steps.plan.Remedy
-	case r.blocks == steps.ready:
-		how = fmt.Sprintf("%s applies that only after %s is ready, which waits for this", provider.owner, waiter)
-	case provider.owner.Below(waiter):
-		how = fmt.Sprintf("that comes from %s, which %s does not apply until this works", provider.owner, waiter)
-	default:
-		how = fmt.Sprintf("that comes from %s, which waits for %s", provider.owner, waiter)
+		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path, Remedy: remedy,
+		Rule: fmt.Sprintf("needs %s, which comes too late: %s", r.what, reason), Note: "a cluster that has it already works, but a new cluster fails",
 	}
 	if r.binds {
-		p.Note, p.Remedy = "this works only while the claim is bound already, and fails on a new cluster", "apply the claim together with its pod"
-		p.Rule = fmt.Sprintf("leaves %s pending until a pod mounts it, but %s", r.what, how)
-	} else {
-		p.Rule = fmt.Sprintf("needs %s, but %s", r.what, how)
+		p.Rule = fmt.Sprintf("leaves %s pending until its pod comes, which is too late: %s", r.what, reason)
+		p.Note, p.Remedy = "a cluster in which the claim is bound works, but a new cluster fails", "apply the claim together with its pod"
 	}
 	return p
 }
 
-// withinOwner explains why one owner applies two of its objects in the wrong order.
-func withinOwner(r *requirement, own, provider *step) string {
+// explain says why the provider of a requirement comes after it, and what to do.
+func (s *startup) explain(r *requirement) (reason, remedy string) {
+	const earlier = "apply it separately and earlier"
+	waiter, provider, own := r.blocks.owner, r.providers[0], s.stepOf(r.by)
+	steps := s.owners[waiter]
 	switch {
-	case r.path[0] == "kind" && r.blocks != own && len(r.blocks.stage.Objects) == 0:
-		return own.owner.String() + " resolves the kinds of " + r.blocks.stage.Name + " before it applies that"
+	case r.mutual:
+		return fmt.Sprintf("it comes from %s, which in turn needs something of %s", provider.owner, waiter), earlier
+	case provider.owner != waiter && provider.owner.Below(waiter) && r.blocks != steps.ready:
+		return fmt.Sprintf("it comes from %s, which %s does not create until this object works", provider.owner, waiter), earlier
+	case provider.owner != waiter:
+		return fmt.Sprintf("it comes from %s, which waits for %s", provider.owner, waiter), earlier
+	case r.blocks == steps.start || own == nil || provider.stage == nil:
+		return waiter.String() + " applies it itself, and cannot start without it", earlier
+	case r.blocks.stage != nil && len(r.blocks.stage.Objects) == 0:
+		return waiter.String() + " looks up the kinds of its objects before it applies the CRD", "apply the CRD separately and earlier, or from a chart's crds folder"
 	case own.stage.Name == provider.stage.Name:
-		return "each is " + own.stage.Name + ", and this one comes first by its name"
+		return fmt.Sprintf("both are applied %s, and this object comes first by its name", own.stage.Name), steps.plan.Remedy
 	}
-	return fmt.Sprintf("that is applied with %s, and this before it with %s", provider.stage.Name, own.stage.Name)
+	return fmt.Sprintf("it is applied %s, and this object before it, %s", provider.stage.Name, own.stage.Name), steps.plan.Remedy
 }

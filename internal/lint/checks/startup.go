@@ -111,7 +111,7 @@ func (s *startup) addOwner(o *lint.Owner, plan lint.Plan) *ownerSteps {
 		out.stages = append(out.stages, add(&plan.Stages[i]))
 	}
 	out.ready = add(nil)
-	out.later = add(&lint.Stage{Name: "a hook that does not run the first time", Objects: plan.Later})
+	out.later = add(&lint.Stage{Name: "as a hook that the first run leaves out", Objects: plan.Later})
 	return out
 }
 

@@ -20,7 +20,7 @@ import (
 
 // KustomizationPlan returns the plan of a Kustomization or a ResourceSet. Each stage is tried as a whole before any of it is applied.
 func KustomizationPlan(o *lint.Owner) lint.Plan {
-	stages := []lint.Stage{{Name: "the CRDs and Namespaces"}, {Name: "the classes"}, {Name: "the other objects"}}
+	stages := []lint.Stage{{Name: "with the CRDs and Namespaces"}, {Name: "with the classes"}, {Name: "with the other objects"}}
 	for _, applied := range o.Objects {
 		stage := &stages[2]
 		switch kind := applied.GetKind(); {
@@ -100,7 +100,7 @@ func HelmReleasePlan(o *lint.Owner) lint.Plan {
 	if r.Rendered == nil {
 		return plan
 	}
-	crds, templates := lint.Stage{Name: "the crds folder"}, lint.Stage{Name: "the templates that are not hooks"}
+	crds, templates := lint.Stage{Name: "from the crds folder"}, lint.Stage{Name: "as a regular template"}
 	hooks := map[*unstructured.Unstructured]lint.Object{}
 	for _, h := range r.Rendered.Hooks {
 		hooks[h.Object] = lint.Object{}
@@ -140,7 +140,7 @@ func HelmReleasePlan(o *lint.Owner) lint.Plan {
 // hookStage holds one hook: Helm runs them one by one, and waits only for Jobs and Pods.
 func hookStage(event string, h render.Hook, applied lint.Object) lint.Stage {
 	objects := []lint.Object{applied}
-	return lint.Stage{Name: fmt.Sprintf("a %s hook of weight %d", event, h.Weight), Objects: objects, Resolved: objects, Atomic: true, Awaits: runsToCompletion}
+	return lint.Stage{Name: fmt.Sprintf("as a %s hook of weight %d", event, h.Weight), Objects: objects, Resolved: objects, Atomic: true, Awaits: runsToCompletion}
 }
 
 func runsToCompletion(u *unstructured.Unstructured) bool {
