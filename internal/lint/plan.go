@@ -21,6 +21,8 @@ type Plan struct {
 	Later []Object
 	// Checked are the objects that must be healthy before the owner is ready, whoever applies them.
 	Checked []references.Need
+	// AwaitsChildren says that each stage waits until the owners that it applies are ready.
+	AwaitsChildren bool
 	// Remedy says how to apply one of its objects earlier.
 	Remedy string
 }

@@ -16,10 +16,12 @@ type Layout struct {
 	KustomizeCharts []KustomizeChart
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
+	// undefined are the dependencies that no document defines.
+	undefined map[dependencyName]bool
 }
 
 func layoutOf(documents []*repo.Document) Layout {
-	l := Layout{releases: map[string]bool{}}
+	l := Layout{releases: map[string]bool{}, undefined: undefinedDependencies(documents)}
 	for _, d := range documents {
 		l.Managed = l.Managed || d.AppliedBy() != nil
 		l.KustomizeCharts = append(l.KustomizeCharts, kustomizeCharts(d)...)
@@ -34,6 +36,13 @@ func layoutOf(documents []*repo.Document) Layout {
 func (l Layout) seenFrom(cluster string) Layout {
 	if cluster != "" {
 		l.releases = nil
+	}
+	all := l.undefined
+	l.undefined = map[dependencyName]bool{}
+	for name := range all {
+		if name.cluster == cluster {
+			l.undefined[name] = true
+		}
 	}
 	return l
 }

@@ -48,11 +48,23 @@ func waveOf(u *unstructured.Unstructured) (wave, bool) {
 	return wave{phase, number}, phase >= 0
 }
 
+func compareWaves(a, b wave) int {
+	return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.number, b.number))
+}
+
+// SyncedBefore reports whether a sync waits for one object of an Application before it applies another.
+func SyncedBefore(first, second *unstructured.Unstructured) bool {
+	a, syncsFirst := waveOf(first)
+	b, syncsSecond := waveOf(second)
+	return syncsFirst && syncsSecond && compareWaves(a, b) < 0
+}
+
 // Plan returns the first sync of an Application. Argo CD resolves all kinds before it applies anything, moves Namespaces and CRDs in
-// front of their users, and waits for each wave but the last to be healthy. It does not wait for the kinds in customHealth.
+// front of their users, and waits for each wave but the last to be healthy. What the checks in customHealth wait for is not
+// known, except that one for Applications makes a wave wait for them.
 func Plan(o *lint.Owner, customHealth map[string]bool) lint.Plan {
 	options, _ := o.Spec("syncPolicy", "syncOptions").([]any)
-	plan := lint.Plan{Remedy: "give it an earlier phase or a lower " + AnnotationWave}
+	plan := lint.Plan{Remedy: "give it an earlier phase or a lower " + AnnotationWave, AwaitsChildren: customHealth["Application"]}
 	if slices.Contains(options, "CreateNamespace=true") {
 		plan.Namespaces = []string{lint.DestinationOf(o.Object.Unstructured).Namespace}
 	}
@@ -75,7 +87,7 @@ func Plan(o *lint.Owner, customHealth map[string]bool) lint.Plan {
 	}
 	plan.Stages = []lint.Stage{definitions, resolution}
 	awaits := func(u *unstructured.Unstructured) bool { return !customHealth[u.GetKind()] }
-	for _, w := range slices.SortedFunc(maps.Keys(waves), func(a, b wave) int { return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.number, b.number)) }) {
+	for _, w := range slices.SortedFunc(maps.Keys(waves), compareWaves) {
 		plan.Stages = append(plan.Stages, lint.Stage{Name: w.String(), Objects: waves[w], Awaits: awaits})
 	}
 	return plan
@@ -90,6 +102,9 @@ func CustomHealth(c *lint.Cluster) map[string]bool {
 				continue
 			}
 			data, _ := o.Object["data"].(map[string]any)
+			if strings.Contains(values.StringAt(data, "resource.customizations"), "argoproj.io/Application:") {
+				kinds["Application"] = true
+			}
 			for key := range data {
 				if kind, found := strings.CutPrefix(key, "resource.customizations.health."); found {
 					kinds[kind[strings.LastIndex(kind, "_")+1:]] = true

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -87,19 +88,24 @@ func cycle(way []lint.Milestone) objectcheck.Problem {
 	return p
 }
 
-// missingDependency reports a missing name only in a complete cluster, or where a namesake shows what was meant.
+// missingDependency reports a missing name only if the cluster or the whole repository is known, or where a namesake shows what was meant.
 func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) objectcheck.Problem {
 	if d.Kind != o.Kind || o.Kind == lint.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
 		return objectcheck.Problem{}
 	}
-	kind, complete := o.Object.GetKind(), c.Complete && o.Object.Entry.Applier() != nil
+	kind, complete := o.Object.GetKind(), c.Complete && o.Object.Entry.Applier() != nil || c.Undefined(o, d)
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.DependencyMissing,
 		Rule: fmt.Sprintf("waits for %s %s/%s, which this cluster does not define", kind, d.Namespace, d.Name),
 	}
+	var names []string
 	for _, other := range c.Owners.All {
 		switch {
-		case other.Name != d.Name || other == o || !other.Beside(o):
+		case other == o || !other.Beside(o):
+		case other.Name != d.Name:
+			if other.Kind == d.Kind && other.Namespace == d.Namespace {
+				names = append(names, other.Name)
+			}
 		case other.Kind == d.Kind:
 			p.Note = max(p.Note, "there is one in namespace "+other.Namespace)
 		case complete && (other.Kind == lint.KindHelmRelease || other.Kind == lint.KindKustomization):
@@ -108,6 +114,9 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	}
 	if !complete && p.Note == "" {
 		return objectcheck.Problem{}
+	}
+	if p.Note == "" {
+		p.Note = finding.DidYouMean(definition.Suggest(d.Name, names))
 	}
 	return p
 }

@@ -3,14 +3,21 @@ package checks
 import (
 	"context"
 	"fmt"
+	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // order reports what can only arrive after the object that needs it. A running cluster may have it already, so each is a warning.
-func order(_ context.Context, c *lint.Cluster) error {
+func order(ctx context.Context, c *lint.Cluster) error {
 	if len(c.Owners.All) == 0 {
 		return nil
 	}
@@ -24,10 +31,32 @@ func order(_ context.Context, c *lint.Cluster) error {
 	for _, r := range s.deadlocks() {
 		if key := (subject{r.blocks.owner, r.what}); !reported[key] {
 			reported[key] = true
-			r.by.Report(s.problem(r))
+			reportAtCause(ctx, r.by, s.problem(r))
 		}
 	}
 	return nil
+}
+
+// reportAtCause puts the finding of a rendered object at the value without which its template does not give that field.
+func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem) {
+	if !o.Rendered {
+		o.Report(p)
+		return
+	}
+	r := o.Entry.Release
+	template := r.Rendered.Templates[object.RefOf(o.Unstructured)]
+	persists := func(other render.Result) bool {
+		return slices.ContainsFunc(other.WithHooks(), func(u *unstructured.Unstructured) bool {
+			_, depth := values.Nearest(u.Object, p.Path)
+			_, written := values.Nearest(o.Object, p.Path)
+			return u.GetKind() == o.GetKind() && other.Templates[object.RefOf(u)] == template && depth == written
+		})
+	}
+	f := r.Check.FaultOf(o.Unstructured, p, *r.Rendered)
+	if cause := r.Check.Locate(ctx, r.Tools, []chartcheck.Symptom{{Object: o.Unstructured, Field: p.Path, Persists: persists}})[0]; cause != nil {
+		f = f.At(r.Effective.Origin(cause))
+	}
+	o.Entry.AddRendered(f)
 }
 
 func (s *startup) problem(r *requirement) objectcheck.Problem {

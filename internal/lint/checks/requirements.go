@@ -48,7 +48,7 @@ type requirementFinder struct {
 }
 
 func addRequirements(c *lint.Cluster, s *startup) {
-	f := &requirementFinder{startup: s, cluster: c, table: references.NewTable(), supplies: map[*lint.Site]*supply{}}
+	f := &requirementFinder{startup: s, cluster: c, table: c.References(), supplies: map[*lint.Site]*supply{}}
 	for _, at := range c.Sites {
 		f.supplies[at] = f.supplyOf(at)
 	}

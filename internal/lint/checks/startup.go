@@ -88,7 +88,22 @@ func newStartup(c *lint.Cluster) *startup {
 			}
 		}
 	}
+	for _, o := range c.Owners.All {
+		s.awaitChildren(o)
+	}
 	return s
+}
+
+func (s *startup) awaitChildren(o *lint.Owner) {
+	steps := s.owners[o]
+	if !steps.plan.AwaitsChildren {
+		return
+	}
+	for _, child := range o.Children {
+		if stage := slices.Index(steps.stages, s.stepOf(child.Object)); stage >= 0 && child.Kind == o.Kind && !child.Shared {
+			steps.next(stage).after = append(steps.next(stage).after, s.owners[child].ready)
+		}
+	}
 }
 
 func (s *startup) addOwner(o *lint.Owner, plan lint.Plan) *ownerSteps {

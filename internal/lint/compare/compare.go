@@ -113,6 +113,8 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportEmptyVolumes,
 		(*Comparison).reportVolumeUse,
 		(*Comparison).reportUnlisted,
+		(*Comparison).reportBrokenReferences,
+		(*Comparison).reportEarlyNeeds,
 	}
 }
 

@@ -48,7 +48,7 @@ type healthTargets struct {
 }
 
 func healthTargetsOf(c *lint.Cluster, site *lint.Site) *healthTargets {
-	t := &healthTargets{complete: c.Complete, index: references.NewTable().NewIndex(), named: map[string][]references.ID{}, unrendered: map[string]bool{}}
+	t := &healthTargets{complete: c.Complete, index: c.References().NewIndex(), named: map[string][]references.ID{}, unrendered: map[string]bool{}}
 	for _, o := range site.Objects {
 		id := references.IDOf(o.Unstructured, o.AppliedNamespace())
 		if namespaced, _ := c.Namespaced(o.Unstructured, site); !namespaced {

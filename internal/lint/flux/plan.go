@@ -48,16 +48,18 @@ func HealthChecks(o *lint.Owner) []references.Need {
 	refs := values.MapsAt(o.Spec(), "healthChecks")
 	out := make([]references.Need, len(refs))
 	for i, ref := range refs {
-		kind := (&unstructured.Unstructured{Object: ref}).GroupVersionKind().GroupKind()
-		out[i] = references.Need{
-			ID:   references.ID{GroupKind: kind, Namespace: values.StringAt(ref, "namespace"), Name: values.StringAt(ref, "name")},
-			Path: values.Path{"spec", "healthChecks", strconv.Itoa(i), "name"}, Effect: references.NotReady,
-		}
+		out[i] = references.Need{ID: idOf(ref), Path: values.Path{"spec", "healthChecks", strconv.Itoa(i), "name"}, Effect: references.NotReady}
 	}
 	return out
 }
 
-// Inputs returns the objects without which a Kustomization or a HelmRelease applies nothing. The key for decryption is left out,
+// idOf reads a reference with an apiVersion. Flux gives it no default namespace.
+func idOf(ref map[string]any) references.ID {
+	kind := (&unstructured.Unstructured{Object: ref}).GroupVersionKind().GroupKind()
+	return references.ID{GroupKind: kind, Namespace: values.StringAt(ref, "namespace"), Name: values.StringAt(ref, "name")}
+}
+
+// Inputs returns the objects without which a resource of Flux applies nothing. The key for decryption is left out,
 // because it cannot come from the repository.
 func Inputs(o *lint.Owner) []references.Need {
 	var out []references.Need
@@ -80,6 +82,11 @@ func Inputs(o *lint.Owner) []references.Need {
 		}
 	}
 	add("", "Secret", "kubeConfig", "secretRef")
+	for i, d := range o.DependsOn {
+		if ref, _ := o.Spec("dependsOn", strconv.Itoa(i)).(map[string]any); o.Kind == lint.KindResourceSet && d.Kind == "" {
+			out = append(out, references.Need{ID: idOf(ref), Path: values.Path{"spec", "dependsOn", strconv.Itoa(i), "name"}, Effect: references.NotReady})
+		}
+	}
 	if o.Parent == nil {
 		// What applies it by hand can apply its inputs too. Only flux bootstrap is known to bring no variables.
 		return slices.DeleteFunc(out, func(need references.Need) bool { return need.Kind != "ConfigMap" || o.Name != remote.Bootstrap })
@@ -98,6 +105,9 @@ func HelmReleasePlan(o *lint.Owner) lint.Plan {
 		plan.Namespaces = []string{r.Key.Namespace}
 	}
 	if r.Rendered == nil {
+		if plan.Namespaces == nil && o.Spec("targetNamespace") != nil && o.Spec("kubeConfig") == nil {
+			plan.Inputs = append(plan.Inputs, references.Need{ID: references.Namespace(r.Key.Namespace), Path: values.Path{"spec", "targetNamespace"}})
+		}
 		return plan
 	}
 	crds, templates := lint.Stage{Name: "from the crds folder"}, lint.Stage{Name: "as a regular template"}
