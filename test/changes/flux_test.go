@@ -62,6 +62,9 @@ func TestWhatFluxRefuses(t *testing.T) {
 		},
 
 		"encrypted ConfigMap": {addedApps("", settings("data: {a: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: a}")), "warning ManifestInvalid", "decrypt"},
+		"key of an encrypted Secret": {addedApps("decryption: {provider: sops}", Files{
+			"apps/a.yaml": Object("v1", "Secret", "a, namespace: default", strings.Replace(sops, "{a:", "{a b:", 1)),
+		}), invalid, "a b"},
 		"decryption disabled": {manifest(Object("v1", "Secret", "a, namespace: default, annotations: {kustomize.toolkit.fluxcd.io/decrypt: disabled}", sops)), "", ""},
 
 		"undefined, unknown Flux": {undefined, "warning ManifestInvalid", "fluxVersion"},

@@ -167,7 +167,7 @@ func echoes(p Problem, e *field.Error, result apiserver.Result) bool {
 func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Problem {
 	unresolved := func(p Problem) bool {
 		value, depth := values.Nearest(u.Object, p.Path)
-		if p.Code == finding.FieldUnknown || depth < len(p.Path) {
+		if p.Code == finding.FieldUnknown || p.OfKey || depth < len(p.Path) {
 			value = nil
 		}
 		return t.Unresolved(value) || t.Unresolved(strings.Join(p.Path, "."))

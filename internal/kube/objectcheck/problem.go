@@ -27,6 +27,8 @@ type Problem struct {
 	Found, Note string
 	// Local says that the value is wrong whatever the other fields are.
 	Local bool
+	// OfKey says that the last key of Path is wrong, whatever its value is.
+	OfKey bool
 	// Missing says that the field is absent, or empty and required.
 	Missing bool
 	// Unchecked is set if the check itself failed.
@@ -104,7 +106,7 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 		p.Rule = strings.TrimSuffix(verdict+": "+p.Rule, ": ")
 	}
 	if len(p.Path) > 0 && e.BadValue == any(p.Path[len(p.Path)-1]) {
-		p.Found = "" // The key is at fault, not its value.
+		p.Found, p.OfKey = "", true
 	}
 	return p
 }

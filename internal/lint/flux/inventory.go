@@ -23,8 +23,8 @@ type inventory struct {
 	hints map[references.ID]string
 }
 
-func inventoryOf(site *lint.Site) *inventory {
-	table := references.NewTable()
+func inventoryOf(c *lint.Cluster, site *lint.Site) *inventory {
+	table := c.References()
 	v := &inventory{
 		index: table.NewIndex(), objects: map[references.ID]lint.Object{}, ofKind: map[schema.GroupKind][]references.ID{}, hints: map[references.ID]string{},
 	}

@@ -28,7 +28,7 @@ func Sources(_ context.Context, c *lint.Cluster) error {
 				continue
 			}
 			if has == nil {
-				has = inventoryOf(site)
+				has = inventoryOf(c, site)
 			}
 			if p, denied := deniedSource(c, o, field); denied && site.Name == "" {
 				o.Report(unlessSuspended(c.Owners.Declared(o), p))

@@ -58,7 +58,7 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 	for i, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
 		site := siteOf(v.cluster, k.Object)
 		if v.inventories[site] == nil {
-			v.inventories[site] = inventoryOf(site)
+			v.inventories[site] = inventoryOf(v.cluster, site)
 		}
 		has := v.inventories[site]
 		id := references.ID{GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")}, Namespace: k.Namespace, Name: values.StringAt(ref, "name")}
@@ -96,6 +96,9 @@ func (v *variableCheck) names(k *lint.Owner, holder lint.Object, field values.Pa
 		p := objectcheck.Problem{
 			Code: finding.FieldInvalid, Path: append(slices.Clip(field), name),
 			Rule: fmt.Sprintf("is not a valid name of a variable, so %s applies nothing", k), Remedy: "use only letters, digits and _, and no digit first",
+		}
+		if slices.ContainsFunc(holder.Entry.Findings, func(f lint.Finding) bool { return f.Severity == finding.Error && f.Field == p.Path.String() }) {
+			continue // It is not a valid key either.
 		}
 		if i < 0 {
 			p = p.Warn("this holds if its path has a manifest")
