@@ -32,6 +32,8 @@ if [[ ${2:-} != isolated ]]; then
   exit
 fi
 
+# The servers then spend memory instead of processor time.
+export GOGC=${GOGC:-400}
 ip link set lo up
 # The API server does not start without an address to advertise, which it takes from the default route.
 ip address add 192.0.2.1/32 dev lo

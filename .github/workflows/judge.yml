@@ -33,10 +33,11 @@ jobs:
           mkdir "$RUNNER_TEMP/argocd"
           cd "$RUNNER_TEMP/argocd"
           release=https://github.com/argoproj/argo-cd/releases/download/$ARGOCD_VERSION
+          sources=https://raw.githubusercontent.com/argoproj/argo-cd/$ARGOCD_VERSION
           curl --fail --silent --show-error --location --remote-name-all "$release/argocd-linux-amd64" "$release/cli_checksums.txt" \
-            "https://raw.githubusercontent.com/argoproj/argo-cd/$ARGOCD_VERSION/manifests/crds/"{application,applicationset,appproject}-crd.yaml
+            "$sources/hack/git-verify-wrapper.sh" "$sources/manifests/crds/"{application,applicationset,appproject}-crd.yaml
           sha256sum --check --ignore-missing cli_checksums.txt
-          chmod +x argocd-linux-amd64
+          chmod +x argocd-linux-amd64 git-verify-wrapper.sh
           GOBIN=$PWD go install helm.sh/helm/v4/cmd/helm@v4.2.1
           GOBIN=$PWD go install sigs.k8s.io/kustomize/kustomize/v5@v5.8.1
           sudo apt-get update -qq

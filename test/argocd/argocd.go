@@ -53,7 +53,8 @@ spec:
   clusterResourceWhitelist: [{group: "*", kind: "*"}]
 `
 
-// Installation says where Argo CD is. The PATH must have kubectl, redis-server, git, helm and kustomize.
+// Installation says where Argo CD is. The PATH must have kubectl, redis-server, git, helm, kustomize and the
+// git-verify-wrapper.sh of Argo CD.
 type Installation struct {
 	// Program is the argocd of a release, which holds all of its servers.
 	Program string
@@ -69,6 +70,10 @@ type Installation struct {
 func (i Installation) Start(ctx context.Context) (func(), error) {
 	if err := isolated(); err != nil {
 		return nil, err
+	}
+	// Without it, the repo server answers every request with "permission denied".
+	if _, err := exec.LookPath("git-verify-wrapper.sh"); err != nil {
+		return nil, fmt.Errorf("start Argo CD: %w", err)
 	}
 	if err := i.install(ctx); err != nil {
 		return nil, err

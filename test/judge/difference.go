@@ -13,9 +13,11 @@ import (
 )
 
 var (
-	// serverDefault matches the fields that the API server fills into what an applier owns as a whole.
-	serverDefault = regexp.MustCompile(`\.volumeClaimTemplates\[\d+\]\.(apiVersion|kind|status\.phase|spec\.volumeMode)$|\.ports\[\d+\]\.(protocol|targetPort)$|` +
-		`\.fieldRef\.apiVersion$|^\.spec\.versions\[\d+\]\.subresources`)
+	// serverDefault matches a field and the value that the API server fills in, where an applier owns its parent as a whole.
+	// Flux sends the empty structs of built-in kinds, and so owns more than it was given.
+	serverDefault = regexp.MustCompile(`\.volumeClaimTemplates\[\d+\]\.(apiVersion="v1"|kind=.*|status\.phase="Pending"|spec\.volumeMode="Filesystem")$|` +
+		`^\.spec\.(strategy|updateStrategy)\.(type="RollingUpdate"|rollingUpdate\.\w+=("25%"|0|1))$|^\.spec\.(serviceName=""|finalizers\[0\]="kubernetes")$|` +
+		`\.ports\[\d+\]\.(protocol="TCP"|targetPort=\d+)$|\.fieldRef\.apiVersion="v1"$|\.substituteFrom\[\d+\]\.optional=false$`)
 	// unowned matches the identity of an object, which no manager owns, and Argo CD's mark, which the isolation changes.
 	unowned = regexp.MustCompile(`^\.(apiVersion|kind|metadata\.(name|namespace|annotations\.argocd\.argoproj\.io/tracking-id))$`)
 	// history matches templates whose output depends on more than the files. A build renders them as a first install.
@@ -29,10 +31,10 @@ func Differences(built []map[string]any, applied map[string]map[string]any) []st
 	for _, fields := range built {
 		o := object(fields)
 		seen[o.id()] = true
-		if theirs, ok := applied[o.id()]; ok {
-			found = append(found, fieldDifferences(o.id(), leaves(o), leaves(theirs))...)
-		} else {
+		if theirs, ok := applied[o.id()]; !ok {
 			found = append(found, o.id()+" is built, but was not applied")
+		} else if theirs != nil {
+			found = append(found, fieldDifferences(o.id(), leaves(o), leaves(theirs))...)
 		}
 	}
 	for id := range applied {
@@ -49,7 +51,7 @@ func fieldDifferences(id string, ours, theirs map[string]string) []string {
 	both := maps.Clone(ours)
 	maps.Copy(both, theirs)
 	for field := range both {
-		if ours[field] != theirs[field] && !unowned.MatchString(field) && (ours[field] != "" || !serverDefault.MatchString(field)) {
+		if ours[field] != theirs[field] && !unowned.MatchString(field) && (ours[field] != "" || !serverDefault.MatchString(field+"="+theirs[field])) {
 			found = append(found, fmt.Sprintf("%s: %s is built as [%s], and was applied as [%s]", id, field, ours[field], theirs[field]))
 		}
 	}

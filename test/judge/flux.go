@@ -110,11 +110,16 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 	if err := errors.Join(err, f.reconcile(ctx, t, charts)); err != nil {
 		return err
 	}
-	// The next interval brings back what another owner pruned, and reads changed variables and values.
-	if live, err = readFlux(ctx, t.cluster, t); err != nil {
+	// The next interval reads changed variables and values, and gives a new owner back what the old one pruned.
+	now, err := readFlux(ctx, t.cluster, t)
+	if err != nil {
 		return err
 	}
-	if err := f.reconcile(ctx, t, append(live.of("Kustomization"), live.of("HelmRelease")...)); err != nil {
+	due := slices.DeleteFunc(append(now.of("Kustomization"), now.of("HelmRelease")...), func(o object) bool {
+		return o.at("spec", "postBuild", "substituteFrom") == nil && o.at("spec", "valuesFrom") == nil &&
+			live.find(o.id()).text("metadata", "uid") == o.text("metadata", "uid")
+	})
+	if err := f.reconcile(ctx, t, due); err != nil {
 		return err
 	}
 	return f.retry(ctx, t)
@@ -144,6 +149,9 @@ func (f Flux) retry(ctx context.Context, t *trial) error {
 }
 
 func (f Flux) reconcile(ctx context.Context, t *trial, objects []object) error {
+	if len(objects) == 0 {
+		return nil
+	}
 	for _, o := range objects {
 		if err := annotate(ctx, t.cluster, o, requestedAt, time.Now().Format(time.RFC3339Nano)); err != nil {
 			return err
@@ -178,9 +186,11 @@ func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 			last := len(parts) - 1
 			version := schema.GroupVersion{Group: parts[last-1], Version: entry.text("v")}
 			name := strings.ReplaceAll(strings.Join(parts[1:last-1], "_"), "__", ":")
+			id := identity(parts[last], parts[0], name)
+			state.Applied[id] = nil
 			o, err := t.get(ctx, reference(version.String(), parts[last], parts[0], name).Object)
 			if err == nil && o != nil {
-				state.Applied[o.id()], err = sent(o, "kustomize-controller", "helm-controller")
+				state.Applied[id], err = sent(o, "kustomize-controller", "helm-controller")
 			}
 			if err != nil {
 				return state, fmt.Errorf("read %s: %w", entry.text("id"), err)

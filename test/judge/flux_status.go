@@ -25,6 +25,9 @@ func readFlux(ctx context.Context, reader client.Reader, t *trial) (fluxObjects,
 		{"kustomize.toolkit.fluxcd.io/v1", "Kustomization"}, {"source.toolkit.fluxcd.io/v1", "GitRepository"},
 		{"source.toolkit.fluxcd.io/v1", "HelmRepository"}, {"helm.toolkit.fluxcd.io/v2", "HelmRelease"}, {"source.toolkit.fluxcd.io/v1", "HelmChart"},
 	} {
+		if !t.namesHelm && strings.HasPrefix(kind[1], "Helm") {
+			continue
+		}
 		found, err := list(ctx, reader, kind[0], kind[1], t.namespaces)
 		if err != nil {
 			return f, err

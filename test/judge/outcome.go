@@ -25,7 +25,7 @@ type Outcome struct {
 type State struct {
 	// Failures has a message for each Kustomization, HelmRelease, Application or ApplicationSet that fails.
 	Failures []string `json:"failures"`
-	// Applied has the fields that the appliers sent, by object.
+	// Applied has the fields that the appliers sent, by object. They are nil if another applier has deleted it since.
 	Applied map[string]map[string]any `json:"applied,omitempty"`
 }
 

@@ -32,39 +32,37 @@ const configuration = "version: 1\nfluxVersion: \"2.9\"\n"
 
 // Command runs portcullis on a copy of a scenario.
 type Command struct {
-	program, folder string
-	flags           []string
+	program, folder, origin string
+	flags                   []string
 }
 
-// NewCommand writes a scenario into a Git repository in a folder.
-func NewCommand(ctx context.Context, program string, s Scenario, folder string) (Command, error) {
-	c := Command{program: program, folder: folder}
+// NewCommand writes a scenario into a folder, for either Validate or Build.
+func NewCommand(program string, s Scenario, folder string) (Command, error) {
+	c := Command{program: program, folder: folder, origin: s.origin()}
 	if len(s.Published) > 0 {
-		c.flags = []string{"--charts", "published"}
+		c.flags = []string{"--charts", filepath.Join(folder, "published")}
 	}
-	if err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json"))); err != nil {
-		return c, err
-	}
-	for _, revision := range []string{".", "old", "new"} {
-		if _, configured := s.New[".portcullis.yaml"]; !configured {
-			if err := writeFiles(filepath.Join(folder, revision), flux.Files{".portcullis.yaml": configuration}); err != nil {
-				return c, err
-			}
+	err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json")))
+	if _, configured := s.New[".portcullis.yaml"]; !configured {
+		for _, revision := range []string{".", "old", "new"} {
+			err = errors.Join(err, writeFiles(filepath.Join(folder, revision), flux.Files{".portcullis.yaml": configuration}))
 		}
 	}
-	for _, args := range [][]string{{"init", "--template=", "--initial-branch", "main"}, {"remote", "add", "origin", s.origin()}} {
-		if out, err := exec.CommandContext(ctx, "git", append([]string{"-C", folder}, args...)...).CombinedOutput(); err != nil {
-			return c, fmt.Errorf("git %s: %w: %s", args[0], err, out)
-		}
-	}
-	return c, nil
+	return c, err
 }
 
-// run returns the standard output. Findings and unchecked parts are no error here.
-func (c Command) run(ctx context.Context, args ...string) ([]byte, error) {
+// run makes a folder the root of a Git repository, runs the command there, and returns its standard output. Findings and
+// unchecked parts are no error here.
+func (c Command) run(ctx context.Context, root string, args ...string) ([]byte, error) {
+	root = filepath.Join(c.folder, root)
+	for _, args := range [][]string{{"init", "--template=", "--initial-branch", "main"}, {"remote", "add", "origin", c.origin}} {
+		if out, err := exec.CommandContext(ctx, "git", append([]string{"-C", root}, args...)...).CombinedOutput(); err != nil {
+			return nil, fmt.Errorf("git %s: %w: %s", args[0], err, out)
+		}
+	}
 	var problems bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.program, append(args, c.flags...)...)
-	cmd.Dir, cmd.Stderr, cmd.Env = c.folder, &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
+	cmd.Dir, cmd.Stderr, cmd.Env = root, &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
 	out, err := cmd.Output()
 	if err != nil && len(out) == 0 {
 		return nil, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &problems)
@@ -74,7 +72,7 @@ func (c Command) run(ctx context.Context, args ...string) ([]byte, error) {
 
 // Validate returns the findings on the change.
 func (c Command) Validate(ctx context.Context) ([]Finding, error) {
-	out, err := c.run(ctx, "validate", "-o", "json", "--base", "old", "new")
+	out, err := c.run(ctx, ".", "validate", "-o", "json", "--base", "old", "new")
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +85,7 @@ func (c Command) Validate(ctx context.Context) ([]Finding, error) {
 
 // Build returns the objects of the revision "old" or "new". Hooks belong to no inventory, and are left out.
 func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, error) {
-	out, err := c.run(ctx, "build", "-o", "json", "--show-secrets", revision)
+	out, err := c.run(ctx, revision, "build", "-o", "json", "--show-secrets", ".")
 	if err != nil {
 		return nil, err
 	}

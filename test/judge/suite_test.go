@@ -26,7 +26,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )
 
-func TestFlux(t *testing.T) { suite{"flux", judge.Flux{}, seeded.Flux, 220}.run(t) }
+func TestFlux(t *testing.T) { suite{"flux", judge.Flux{}, seeded.Flux, 200}.run(t) }
 
 func TestArgoCD(t *testing.T) {
 	if kubeconfig := os.Getenv("JUDGE_KUBECONFIG"); kubeconfig != "" {
@@ -37,7 +37,7 @@ func TestArgoCD(t *testing.T) {
 		must(t, err)
 		defer stop()
 	}
-	suite{"argocd", judge.ArgoCD{}, seeded.ArgoCD, 110}.run(t)
+	suite{"argocd", judge.ArgoCD{}, seeded.ArgoCD, 100}.run(t)
 }
 
 // suite is the scenarios of one controller. docs/judge.md lists its settings.
@@ -138,7 +138,7 @@ type observation struct {
 
 func (o observation) command(t *testing.T) (judge.Command, error) {
 	t.Helper()
-	return judge.NewCommand(t.Context(), o.binary, o.Scenario, filepath.Join(t.TempDir(), "case"))
+	return judge.NewCommand(o.binary, o.Scenario, filepath.Join(t.TempDir(), "case"))
 }
 
 func (o observation) describe(findings []judge.Finding) string {

@@ -26,6 +26,8 @@ type trial struct {
 	old, new flux.Files
 	// proxies stand for the other clusters of the scenario.
 	proxies []*httptest.Server
+	// namesHelm is false if the scenario has no kind of the helm controller, which saves most requests.
+	namesHelm bool
 	// commit is the hash that was pushed last.
 	commit string
 	// stuck says what the controller was waiting for when nothing moved any more. It is empty if it settled.
@@ -63,6 +65,7 @@ func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
 		stands(address, server.URL)
 	}
 	t.old, t.new = t.files(s.Old, strings.NewReplacer(there...)), t.files(s.New, strings.NewReplacer(there...))
+	t.namesHelm = strings.Contains(fmt.Sprint(s.Old, s.New, s.Published), "kind: Helm")
 	t.restore = strings.NewReplacer(append(back, t.tag, "")...)
 	for _, match := range sourceURL.FindAllStringSubmatch(fmt.Sprint(t.old, t.new), -1) {
 		if !strings.HasPrefix(match[1], "http://127.0.0.1:") {
@@ -151,6 +154,12 @@ const patience = 100 * time.Second
 func (t *trial) settle(ctx context.Context, pending func(context.Context, client.Reader) (string, error)) error {
 	last, since := "", time.Now()
 	for {
+		// Pausing first lets the watches see the caller's last write.
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("wait for %s: %w", last, ctx.Err())
+		case <-time.After(400 * time.Millisecond):
+		}
 		waiting, err := pending(ctx, t.cache)
 		if err == nil && waiting == "" {
 			waiting, err = pending(ctx, t.cluster)
@@ -161,11 +170,6 @@ func (t *trial) settle(ctx context.Context, pending func(context.Context, client
 		if err != nil || waiting == "" || waiting == t.stuck || time.Since(since) > patience {
 			t.stuck = waiting
 			return err
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("wait for %s: %w", waiting, ctx.Err())
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 }

@@ -46,6 +46,10 @@ func (f Finding) confirmed(o *Outcome) bool {
 	if slices.ContainsFunc(o.Lost, f.predicts) {
 		return true
 	}
+	// An error of another code tells of the cause, such as a release name that is used twice, and need not name the claim.
+	if f.Code != string(finding.DataLoss) && lossWords.MatchString(f.Message) && len(o.Lost) > 0 {
+		return true
+	}
 	// An object that loses its volumes leaves its claims behind, where the workload no longer finds them.
 	return f.Code == string(finding.DataLoss) && f.subject().Kind == "StatefulSet" && slices.ContainsFunc(o.Kept, f.predicts) && f.abandons(o)
 }

@@ -39,7 +39,7 @@ func Start(s program.Spec, dir, logPath string) (*Started, error) {
 	cmd.Dir = dir
 	// The user's environment stays out: cloud credentials, proxies and home-folder settings of
 	// kubectl and kwok must not change what the cluster does.
-	cmd.Env = append([]string{"HOME=" + dir, "PATH=" + os.Getenv("PATH"), "TMPDIR=" + os.TempDir()}, s.Env...)
+	cmd.Env = append([]string{"HOME=" + dir, "PATH=" + os.Getenv("PATH"), "TMPDIR=" + os.TempDir(), "GOGC=" + os.Getenv("GOGC")}, s.Env...)
 	cmd.Stdout, cmd.Stderr = logFile, logFile
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
