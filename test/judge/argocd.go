@@ -126,8 +126,10 @@ func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
 		if message := argoFailure(o); message != "" {
 			state.Failures = append(state.Failures, o.id()+": "+message)
 		}
-		// What a set does not update or delete stays as an earlier revision made it.
-		synced = synced && o.at("spec", "syncPolicy", "applicationsSync") == nil
+		synced = synced && t.follows(o, live)
+		if created := "Namespace " + o.text("spec", "destination", "namespace"); state.Applied[created] == nil && strings.Contains(fmt.Sprint(o.at("spec", "syncPolicy")), "CreateNamespace=true") {
+			state.Applied[created] = nil
+		}
 		for _, resource := range o.list("status", "resources") {
 			if resource.at("requiresPruning") == true || resource.at("hook") == true {
 				continue
@@ -146,6 +148,17 @@ func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
 		state.Applied = nil
 	}
 	return state, nil
+}
+
+// follows says whether an Application or ApplicationSet has the objects of the last commit. One that was left behind does not,
+// nor one that Argo CD leaves out of sync, nor a set that does not update or delete.
+func (t *trial) follows(o object, live []object) bool {
+	owned := slices.ContainsFunc(live, func(parent object) bool { return parent.id() == argoParent(o) }) ||
+		slices.ContainsFunc(argoRoots(t.pushed), func(root document) bool { return root.id() == o.id() })
+	behind := o.kind() == applicationKind && slices.ContainsFunc(o.list("status", "resources"), func(resource object) bool {
+		return resource.text("status") == "OutOfSync" && (resource.at("requiresPruning") != true || resource.kind() == applicationKind)
+	})
+	return owned && !behind && !o.deleting() && o.at("spec", "syncPolicy", "applicationsSync") == nil
 }
 
 // argoFailure returns why an Application or ApplicationSet fails. The refusal to prune everything is a guard, and no failure.

@@ -4,13 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-var errRestless = errors.New("the Applications keep changing")
+var (
+	errRestless  = errors.New("the Applications keep changing")
+	ownFinalizer = regexp.MustCompile(`argoproj\.io|foregroundDeletion|orphan`)
+)
 
 func refreshAnnotation(o object) string {
 	if o.kind() == applicationSetKind {
@@ -79,8 +83,11 @@ func (r *argoRun) pending(ctx context.Context, reader client.Reader) (string, er
 			if state.text("phase") == "Running" && strings.Contains(state.text("message"), "Retrying attempt") {
 				err = errors.Join(err, r.terminate(ctx, o))
 			}
-		case o.deleting() && o.condition("DeletionError") == nil:
-			waiting = o.id() + " is being deleted"
+		case o.deleting():
+			// No controller of this cluster removes the finalizer of a third party.
+			if o.condition("DeletionError") == nil && ownFinalizer.MatchString(fmt.Sprint(o.at("metadata", "finalizers"))) {
+				waiting = o.id() + " is being deleted"
+			}
 		case o.annotation(refreshAnnotation(o)) != "" && o.condition("ErrorOccurred").text("status") != "True":
 			waiting = o.id() + " refreshes"
 		}

@@ -33,17 +33,24 @@ func Differences(built []map[string]any, applied map[string]map[string]any) []st
 		seen[o.id()] = true
 		if theirs, ok := applied[o.id()]; !ok {
 			found = append(found, o.id()+" is built, but was not applied")
-		} else if theirs != nil {
+		} else if len(theirs) > 0 {
 			found = append(found, fieldDifferences(o.id(), leaves(o), leaves(theirs))...)
 		}
 	}
-	for id := range applied {
-		if !seen[id] {
+	for id, fields := range applied {
+		if !seen[id] && fields != nil {
 			found = append(found, id+" was applied, but is not built")
 		}
 	}
 	slices.Sort(found)
 	return found
+}
+
+// AppliedByHand says whether an object is a root Application or ApplicationSet of a revision, which no controller applies.
+func AppliedByHand(built map[string]any, state State, revision flux.Files) bool {
+	id := object(built).id()
+	_, applied := state.Applied[id]
+	return !applied && slices.ContainsFunc(argoRoots(revision), func(root document) bool { return root.id() == id })
 }
 
 func fieldDifferences(id string, ours, theirs map[string]string) []string {

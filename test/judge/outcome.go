@@ -25,7 +25,8 @@ type Outcome struct {
 type State struct {
 	// Failures has a message for each Kustomization, HelmRelease, Application or ApplicationSet that fails.
 	Failures []string `json:"failures"`
-	// Applied has the fields that the appliers sent, by object. They are nil if another applier has deleted it since.
+	// Applied has the fields that the appliers sent, by object. They are empty if it has been deleted since, or if Argo CD
+	// replaced it, which leaves no record of what was sent.
 	Applied map[string]map[string]any `json:"applied,omitempty"`
 }
 

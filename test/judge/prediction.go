@@ -83,6 +83,10 @@ func (c Command) Validate(ctx context.Context) ([]Finding, error) {
 	return report.Results, nil
 }
 
+func hook(o object) bool {
+	return o.annotation("argocd.argoproj.io/hook") != "" || o.annotation("helm.sh/hook") != ""
+}
+
 // Build returns the objects of the revision "old" or "new". Hooks belong to no inventory, and are left out.
 func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, error) {
 	out, err := c.run(ctx, revision, "build", "-o", "json", "--show-secrets", ".")
@@ -95,7 +99,7 @@ func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, 
 	}
 	var objects []map[string]any
 	for _, entry := range built.Objects {
-		if fields, ok := entry["object"].(map[string]any); ok && entry["hook"] == nil {
+		if fields, ok := entry["object"].(map[string]any); ok && entry["hook"] == nil && !hook(fields) {
 			objects = append(objects, fields)
 		}
 	}

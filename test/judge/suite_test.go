@@ -22,6 +22,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/test/argocd"
+	"github.com/portcullis-operator/portcullis/test/flux"
 	"github.com/portcullis-operator/portcullis/test/judge"
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )
@@ -202,6 +203,9 @@ func compareObjects(t *testing.T, observed []observation) {
 				t.Errorf("%s/%s: %v", o.folder, revision, err)
 				continue
 			}
+			built = slices.DeleteFunc(built, func(object map[string]any) bool {
+				return judge.AppliedByHand(object, state, map[string]flux.Files{"old": o.Scenario.Old, "new": o.Scenario.New}[revision])
+			})
 			differences := judge.Differences(built, state.Applied)
 			if len(differences) > 0 {
 				t.Errorf("other objects: %s/%s\n  %s", o.folder, revision, strings.Join(differences, "\n  "))

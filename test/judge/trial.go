@@ -28,7 +28,8 @@ type trial struct {
 	proxies []*httptest.Server
 	// namesHelm is false if the scenario has no kind of the helm controller, which saves most requests.
 	namesHelm bool
-	// commit is the hash that was pushed last.
+	// pushed is the revision that was pushed last, and commit its hash.
+	pushed flux.Files
 	commit string
 	// stuck says what the controller was waiting for when nothing moved any more. It is empty if it settled.
 	stuck string
@@ -143,6 +144,7 @@ func (t *trial) step(ctx context.Context, push func(context.Context, *trial) err
 }
 
 func (t *trial) push(ctx context.Context, files flux.Files) (err error) {
+	t.pushed = files
 	t.commit, err = t.remote.Push(ctx, files)
 	return err
 }

@@ -46,6 +46,10 @@ func (f Finding) confirmed(o *Outcome) bool {
 	if slices.ContainsFunc(o.Lost, f.predicts) {
 		return true
 	}
+	// In a kinder order the claim would have stayed, and its update would have been refused.
+	if s := f.subject(); f.Code == string(finding.UpdateRefused) && s.Kind == claimKind {
+		return slices.ContainsFunc(o.Lost, func(id string) bool { return strings.HasSuffix(id, "/"+s.Name) })
+	}
 	// An error of another code tells of the cause, such as a release name that is used twice, and need not name the claim.
 	if f.Code != string(finding.DataLoss) && lossWords.MatchString(f.Message) && len(o.Lost) > 0 {
 		return true
