@@ -42,7 +42,7 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 		out.orderTargets(files, out.list[len(files)], targets, fluxOf(facts))
 	}
 	if spec.sub("upgrade").is("preserveValues") {
-		out.lacks("the values of the release before")
+		out.lacks("the previous release")
 	}
 	return out
 }
