@@ -23,6 +23,8 @@ type Outcome struct {
 	Inputs memo.Digest
 	// Skipped says that the caller left the release out. It has its chart and values, and no findings.
 	Skipped bool
+	// Resume does the check that was left out. It is nil unless Skipped is set.
+	Resume func(context.Context) (Checked, error)
 }
 
 // CheckAll resolves the releases of a resource, opens their charts and checks them. It also returns the findings of the resource
@@ -75,6 +77,8 @@ func (r Release) outcome(ctx context.Context, cache *Cache, charts Charts, req R
 	}
 	if skip != nil && skip(out) {
 		out.Skipped, out.Faults = true, nil
+		merged, inputs := out.Values, out.Inputs
+		out.Resume = func(ctx context.Context) (Checked, error) { return cache.check(ctx, r, req, merged, inputs) }
 		return out, nil
 	}
 	if out.Checked, err = cache.check(ctx, r, req, out.Values, out.Inputs); err == nil && r.Chart.Unresolved != "" {

@@ -53,7 +53,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 func releaseOf(o gitops.Outcome) *Release {
 	return &Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
-		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
+		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs, resume: o.Resume,
 	}
 }
 

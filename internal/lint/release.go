@@ -33,6 +33,17 @@ type Release struct {
 	// Check and Tools are what it was rendered with.
 	Check chartcheck.Release
 	Tools chartcheck.Tools
+
+	resume func(context.Context) (gitops.Checked, error)
+}
+
+// RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one that does not render.
+func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
+	if r.resume == nil {
+		return nil
+	}
+	checked, _ := r.resume(ctx) // A check of its cluster reports the error.
+	return checked.Rendered
 }
 
 // Rerender renders the release with another chart or other values.

@@ -111,12 +111,12 @@ func (s *side) nodesAt(places map[place]*placeChange) map[place][]*node {
 
 // skippedNodes renders an unchanged release whose cluster the change does not reach. Each object is its own twin.
 func (r *release) skippedNodes(ctx context.Context) []*node {
-	if r.Chart == nil || r.Tools.Renderer == nil || r.entry.Unrendered || r.entry.Guessed() {
+	if r.entry.Guessed() || r.Applier == chartcheck.Kustomize {
 		return nil
 	}
-	rendered, err := r.Rerender(ctx, r.Chart, r.Effective)
-	if err != nil {
-		return nil // A run without a base reports it.
+	rendered := r.RenderSkipped(ctx)
+	if rendered == nil {
+		return nil
 	}
 	nodes := r.nodesOf(rendered)
 	for _, n := range nodes {

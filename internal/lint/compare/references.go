@@ -43,7 +43,7 @@ func (c *Comparison) reportBrokenReferences(ctx context.Context) {
 		for _, n := range p.nodes {
 			for _, b := range slices.Concat(p.misfits(n), p.lostInputs(n), p.lostPods(n)) {
 				key := topic{b.cause, b.Code, b.Subject}
-				if b.keptOnPurpose() || !b.replacesFinding() || slices.ContainsFunc(found[key], func(other breakage) bool { return other.user == n }) {
+				if !b.replacesFinding() || b.keptOnPurpose() || slices.ContainsFunc(found[key], func(other breakage) bool { return other.user == n }) {
 					continue
 				}
 				if found[key] == nil {
@@ -203,7 +203,20 @@ func (c *Comparison) reportBreakages(ctx context.Context, all []breakage) {
 	} else if strings.HasPrefix(f.Remedy, "did you mean") {
 		f.Remedy = "change the reference too: " + f.Remedy
 	}
-	c.reportHazard(cmp.Or(b.cause.after, n), at, f, unless)
+	c.reportHazard(cmp.Or(b.cause.after, n), c.atReplacement(at), f, unless)
+}
+
+// atReplacement moves an edit that removes a line of a chart in the repository to the line that takes its place, if there is one.
+func (c *Comparison) atReplacement(at edit) edit {
+	if !at.inChart || !at.cause.Removed {
+		return at
+	}
+	name, _ := c.base.Snapshot.Inside(at.cause.File)
+	if lines := c.head.editedLines(c.head.Snapshot.Display(name)); len(lines) > 0 {
+		distance := func(line editedLine) int { return max(line.Line-at.cause.Line, at.cause.Line-line.Line) }
+		at.position = slices.MinFunc(lines, func(a, b editedLine) int { return distance(a) - distance(b) }).Position
+	}
+	return at
 }
 
 // unknownAddition names a part of the new revision that is not known, and so may apply an object that seems to go.

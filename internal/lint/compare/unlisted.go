@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -31,7 +32,7 @@ func (c *Comparison) reportUnlisted(context.Context) {
 			continue
 		}
 		seen[name] = true
-		if _, err := fs.Stat(c.base.Snapshot.Files, name); err == nil {
+		if c.base.has(cmp.Or(kustomizationIn(c.head.Snapshot.Files, name), name)) {
 			continue
 		}
 		if file, entry := omittedBy(c.head.Snapshot.Files, name); file != "" {

@@ -37,7 +37,7 @@ func KustomizationPlan(o *lint.Owner) lint.Plan {
 	if o.Spec("wait") == true {
 		stages[2].Awaits = func(u *unstructured.Unstructured) bool { return !o.HasHealthExpression(u.GetKind()) }
 	}
-	return lint.Plan{Inputs: Inputs(o), Stages: stages, Checked: HealthChecks(o), Remedy: "move it to a Kustomization that comes earlier"}
+	return lint.Plan{Inputs: awaitedInputs(o), Stages: stages, Checked: HealthChecks(o), Remedy: "move it to a Kustomization that comes earlier"}
 }
 
 // HealthChecks returns the objects that spec.healthChecks names. With wait, Flux ignores that list.
@@ -87,16 +87,21 @@ func Inputs(o *lint.Owner) []references.Need {
 			out = append(out, references.Need{ID: idOf(ref), Path: values.Path{"spec", "dependsOn", strconv.Itoa(i), "name"}, Effect: references.NotReady})
 		}
 	}
-	if o.Parent == nil {
-		// What applies it by hand can apply its inputs too. Only flux bootstrap is known to bring no variables.
-		return slices.DeleteFunc(out, func(need references.Need) bool { return need.Kind != "ConfigMap" || o.Name != remote.Bootstrap })
-	}
 	return out
+}
+
+// awaitedInputs leaves out those of a resource that is applied by hand, which can be applied with it. Only flux bootstrap is known to
+// bring no variables.
+func awaitedInputs(o *lint.Owner) []references.Need {
+	if o.Parent != nil {
+		return Inputs(o)
+	}
+	return slices.DeleteFunc(Inputs(o), func(need references.Need) bool { return need.Kind != "ConfigMap" || o.Name != remote.Bootstrap })
 }
 
 // HelmReleasePlan returns the plan of an install. Helm resolves the kinds of all templates before it runs a hook or creates anything.
 func HelmReleasePlan(o *lint.Owner) lint.Plan {
-	plan := lint.Plan{Inputs: Inputs(o), Remedy: "make it a hook that runs earlier, or apply it outside the chart"}
+	plan := lint.Plan{Inputs: awaitedInputs(o), Remedy: "make it a hook that runs earlier, or apply it outside the chart"}
 	if len(o.Releases) == 0 {
 		return plan
 	}
