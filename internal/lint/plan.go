@@ -40,6 +40,12 @@ type Stage struct {
 	Awaits func(*unstructured.Unstructured) bool
 }
 
+// IsNamespaceOrCRD reports whether an object is a Namespace or a CRD. Other API groups have kinds of those names too.
+func IsNamespaceOrCRD(u *unstructured.Unstructured) bool {
+	kind := u.GroupVersionKind().GroupKind().String()
+	return kind == "Namespace" || kind == "CustomResourceDefinition.apiextensions.k8s.io"
+}
+
 // RunsPods reports whether an object is healthy only once its pods have started.
 func RunsPods(u *unstructured.Unstructured) bool {
 	switch u.GroupVersionKind().GroupKind().String() {

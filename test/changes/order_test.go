@@ -89,6 +89,7 @@ func TestOrder(t *testing.T) {
 	}
 	expectOfFiles(t, map[string]expectation{
 		"CRD beside its resource":      {layers("", "", disk+crd, ""), "", ""},
+		"Namespace of another group":   {layers("", "", shop+Object("servicebus.azure.com/v1", "Namespace", "bus, namespace: shop", ""), ""), "", ""},
 		"CRD without an order":         {layers("", "", disk, crd), "", ""},
 		"CRD later and earlier":        {layers("", afterA, disk+crd, crd), "", ""},
 		"only the wrong need of two":   {layers("", afterA, inShop+crd, shop+disk), late, `a/all.yaml.*Namespace shop`},

@@ -74,7 +74,7 @@ func Plan(o *lint.Owner, customHealth map[string]bool) lint.Plan {
 	for _, applied := range o.Objects {
 		annotation := func(key string) string { return values.StringAt(applied.Object, "metadata", "annotations", key) }
 		switch w, synced := waveOf(applied.Unstructured); {
-		case values.Unknown(annotation(AnnotationWave)), synced && (object.IsDefinition(applied.GroupVersionKind()) || applied.GetKind() == "Namespace"):
+		case values.Unknown(annotation(AnnotationWave)), synced && lint.IsNamespaceOrCRD(applied.Unstructured):
 			definitions.Objects = append(definitions.Objects, applied)
 		case !synced:
 			plan.Later = append(plan.Later, applied)

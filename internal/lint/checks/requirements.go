@@ -109,14 +109,15 @@ func definedKind(u *unstructured.Unstructured) (schema.GroupKind, bool) {
 
 func (has *supply) providers(id references.ID) []*step {
 	var out []*step
-	if id.Kind == "Namespace" {
+	isNamespace := id == references.Namespace(id.Name)
+	if isNamespace {
 		out = slices.Clone(has.namespaces[id.Name])
 	}
 	for _, p := range has.index.Find(id) {
 		switch {
 		case p.By == nil:
 			return nil
-		case id.Kind == "Namespace" && !p.Itself && lint.IsGitOps(p.By) && len(has.namespaces[id.Name]) > 0: // The owner does it when it starts.
+		case isNamespace && !p.Itself && lint.IsGitOps(p.By) && len(has.namespaces[id.Name]) > 0: // The owner does it when it starts.
 		default:
 			out = append(out, has.steps[p.By]...)
 		}

@@ -24,7 +24,7 @@ func KustomizationPlan(o *lint.Owner) lint.Plan {
 	for _, applied := range o.Objects {
 		stage := &stages[2]
 		switch kind := applied.GetKind(); {
-		case kind == "CustomResourceDefinition", kind == "Namespace", kind == "ClusterRole":
+		case lint.IsNamespaceOrCRD(applied.Unstructured), kind == "ClusterRole" && object.IsRBAC(applied.GroupVersionKind()):
 			stage = &stages[0]
 		case strings.HasSuffix(kind, "Class"):
 			stage = &stages[1]
