@@ -34,25 +34,22 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 	var reported values.Path
 	searched := 0
 	for _, w := range writtenValues(r.Effective) {
-		forms, among := printedForms(w.value), texts
+		among, shown := texts, "[…]"
 		if _, isMap := w.value.(map[string]any); isMap {
-			among = withMaps
+			among, shown = withMaps, "map[…]"
 		}
-		if len(forms) == 0 || len(among) == 0 || (reported != nil && w.path.Within(reported)) {
+		if entries(w.value) == 0 || len(among) == 0 || (reported != nil && w.path.Within(reported)) {
 			continue
 		}
 		if searched++; searched > maxCollections || ctx.Err() != nil {
 			break
 		}
+		forms := printedForms(w.value)
 		i := slices.IndexFunc(among, func(t renderedText) bool {
 			return slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(t.text, form) })
 		})
 		if i < 0 || values.AnyString(r.Effective.Values(), func(text string) bool { return strings.Contains(text, forms[0]) }) {
 			continue
-		}
-		shown := "[…]"
-		if _, isMap := w.value.(map[string]any); isMap {
-			shown = "map[…]"
 		}
 		const remedy = "write a string"
 		reported = w.path

@@ -207,7 +207,8 @@ func (a absence) closer(c, than *candidate) bool {
 	return len(c.words) < len(than.words)
 }
 
-// leftOver finds the only unused object of the kind that is written with the reference, or the class that the cluster installs.
+// leftOver finds an unused object that is written with the reference and has its port, or is the only one of its kind. A class or a
+// Gateway may be used by others.
 func (a absence) leftOver() *candidate {
 	if !a.closed(a.need.Namespace) || strings.HasSuffix(a.need.Kind, "Role") {
 		return nil
@@ -217,8 +218,14 @@ func (a absence) leftOver() *candidate {
 	}
 	var found *candidate
 	for _, c := range a.beside {
+		if c.Kind == "Gateway" && a.input.Whole && len(a.beside) == 1 {
+			return c
+		}
 		if c.by == a.from || c.by.Group != a.from.Group || !a.couldServe(c) || a.needed[c.ID] {
 			continue
+		}
+		if _, numbers := references.Ports([]references.Provided{c.Provided}); slices.Contains(numbers, a.need.Port.Value) && a.input.Whole {
+			return c
 		}
 		if isData := c.Kind == "Secret" || c.Kind == "ConfigMap"; isData && !a.unused(c) {
 			continue

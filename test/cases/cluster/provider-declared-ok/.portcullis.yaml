@@ -1,0 +1,3 @@
+version: 1
+providers:
+  - {kind: ConfigMap, name: "till-*", namespace: shop}

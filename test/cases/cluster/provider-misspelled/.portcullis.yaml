@@ -1,0 +1,3 @@
+version: 1
+providers:
+  - {kind: Configmap, name: till-config}

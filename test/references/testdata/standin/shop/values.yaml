@@ -1,0 +1,3 @@
+account: default
+database: {secret: "", key: password}
+targetPort: 8080
