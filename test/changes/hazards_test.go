@@ -60,7 +60,7 @@ func TestHazards(t *testing.T) {
 		"release unlisted": {Flux(claim, "").With(Files{
 			"apps/ns.yaml": namespace, "apps/kustomization.yaml": "resources:\n- ns.yaml\n<<|# >>- web.yaml\n",
 		}), loss, "apps/kustomization.yaml:3"},
-		"release listed":          {Flux(claim, "").With(Files{"apps/ns.yaml": namespace, "apps/kustomization.yaml": "resources:\n- ns.yaml\n<<# |>>- web.yaml\n"}), "", ""},
+		"release listed":          {Flux(claim, "").With(Files{"apps/ns.yaml": Object("v1", "Namespace", "web", ""), "apps/kustomization.yaml": "resources:\n- ns.yaml\n<<# |>>- web.yaml\n"}), "", ""},
 		"storage namespace":       {Flux(claim, "<<|storageNamespace: other>>"), loss, "apps/web.yaml:7"},
 		"chart renamed":           {Flux(claim, "").With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: <<web|shop>>\nversion: 1.0.0\n"}), loss, "uninstalls"},
 		"keep comes too late":     {Flux(Claim("data<<|"+keep+">>", "1Gi", ""), "<<|releaseName: shop>>"), loss, "first deploy the annotation helm.sh/resource-policy"},
