@@ -30,7 +30,7 @@ flux_specs() {
   cluster up --flux >/dev/null
   go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=flux
   # A sample of the differential suite: a step between two revisions, an upgrade, a failure, a harmless change, and some seeds.
-  JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=8 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-claim|dependency-pruned|upgrade-render-revision|seed-.*)$' \
+  JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=8 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-claim|upgrade-render-fails|upgrade-render-revision|seed-.*)$' \
     go test -tags bridge,e2e -count=1 -timeout 15m ./test/judge -run '^TestFlux$'
 }
 

@@ -60,7 +60,7 @@ func (a ArgoCD) install(ctx context.Context, t *trial) error {
 	return (&argoRun{trial: t, seen: map[string]string{}}).finish(ctx)
 }
 
-// change refreshes the Applications and ApplicationSets in the most harmful order. The roots are applied last, as a parent would.
+// change refreshes the Applications and ApplicationSets in the order of the trial.
 func (a ArgoCD) change(ctx context.Context, t *trial) error {
 	live, err := readArgo(ctx, t.cluster, t)
 	if err != nil {
@@ -75,6 +75,11 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 	if err := t.push(ctx, t.new); err != nil {
 		return err
 	}
+	if t.order == ParentsFirst {
+		if err := errors.Join(applyRoots(ctx, t), run.converge(ctx)); err != nil {
+			return err
+		}
+	}
 	for _, round := range t.rounds(appliers) {
 		for _, o := range round {
 			delete(run.seen, o.id())
@@ -83,7 +88,19 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 			return err
 		}
 	}
-	err = t.registerClusters(ctx, t.new)
+	if t.order == ChildrenFirst {
+		if err := errors.Join(applyRoots(ctx, t), run.converge(ctx)); err != nil {
+			return err
+		}
+	}
+	// The next poll lets an owner take what another one gave up.
+	clear(run.seen)
+	return run.finish(ctx)
+}
+
+// applyRoots does by hand what no Application does: it changes the clusters and the roots.
+func applyRoots(ctx context.Context, t *trial) error {
+	err := t.registerClusters(ctx, t.new)
 	oldRoots := argoRoots(t.old)
 	for _, root := range argoRoots(t.new) {
 		if !slices.ContainsFunc(oldRoots, func(old document) bool { return fmt.Sprint(old) == fmt.Sprint(root) }) {
@@ -95,12 +112,7 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, root.reference())))
 		}
 	}
-	if err := errors.Join(err, run.converge(ctx)); err != nil {
-		return err
-	}
-	// The next poll lets an owner take what another one gave up.
-	clear(run.seen)
-	return run.finish(ctx)
+	return err
 }
 
 // argoParent returns the id of the ApplicationSet that generated an object, or of the Application that applied it.

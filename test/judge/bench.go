@@ -84,12 +84,12 @@ func NewBench(ctx context.Context, controller Controller, config *rest.Config, f
 func (b *Bench) Close() { b.server.Close() }
 
 // Observe pushes the old revision and then the new one.
-func (b *Bench) Observe(ctx context.Context, s Scenario) (*Outcome, error) {
+func (b *Bench) Observe(ctx context.Context, s Scenario, order Order) (*Outcome, error) {
 	if len(s.remoteClusters()) > 0 {
 		b.remotes.Lock()
 		defer b.remotes.Unlock()
 	}
-	t := &trial{Bench: b, isolation: isolate(s, "q"+strings.ToLower(rand.Text()[:6]))}
+	t := &trial{Bench: b, order: order, isolation: isolate(s, "q"+strings.ToLower(rand.Text()[:6]))}
 	defer t.close()
 	if err := t.serve(ctx, s); err != nil {
 		return nil, err

@@ -30,7 +30,7 @@ func (t *trial) unboundClaim(ctx context.Context, reader client.Reader) (string,
 	return "", err
 }
 
-// data returns the UIDs of the claims, Namespaces and CRDs that are not on their way to deletion.
+// data returns the UIDs of the claims, StatefulSets, Namespaces and CRDs that are not on their way to deletion.
 func (t *trial) data(ctx context.Context) (map[string]string, error) {
 	uids, leaving := map[string]string{}, map[string]bool{}
 	for _, o := range t.global {
@@ -47,13 +47,17 @@ func (t *trial) data(ctx context.Context) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, claim := range claims {
-		orphaned, err := t.ownerGone(ctx, claim)
+	sets, err := list(ctx, t.cluster, "apps/v1", "StatefulSet", t.namespaces)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range append(claims, sets...) {
+		orphaned, err := t.ownerGone(ctx, o)
 		if err != nil {
 			return nil, err
 		}
-		if !claim.deleting() && !orphaned && !leaving["Namespace "+claim.namespace()] {
-			uids[claim.id()] = claim.text("metadata", "uid")
+		if !o.deleting() && !orphaned && !leaving["Namespace "+o.namespace()] {
+			uids[o.id()] = o.text("metadata", "uid")
 		}
 	}
 	return uids, nil

@@ -14,23 +14,24 @@ import (
 
 const (
 	requestedAt = "reconcile.fluxcd.io/requestedAt"
-	// held on a HelmChart keeps it from publishing an artifact, as a long queue of the source controller would.
-	// Suspending it would change its generation, and with it whether and as which version the chart is packaged.
+	// held refuses every update of a status, and so stops an object as a long queue of its controller would.
+	// Suspending a HelmChart would change its generation, and with it whether and as which version the chart is packaged.
 	held = "portcullis.dev/held"
 
 	holdPolicy = `
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
-metadata: {name: held-charts}
+metadata: {name: held}
 spec:
   matchConstraints:
-    resourceRules: [{apiGroups: [source.toolkit.fluxcd.io], apiVersions: ["*"], operations: [UPDATE], resources: [helmcharts/status]}]
+    resourceRules: [{apiGroups: [source.toolkit.fluxcd.io], apiVersions: ["*"], operations: [UPDATE], resources: [helmcharts/status]},
+      {apiGroups: [kustomize.toolkit.fluxcd.io], apiVersions: ["*"], operations: [UPDATE], resources: [kustomizations/status]}]
   validations: [{expression: "!has(oldObject.metadata.annotations) || !('` + held + `' in oldObject.metadata.annotations)"}]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
-metadata: {name: held-charts}
-spec: {policyName: held-charts, validationActions: [Deny]}
+metadata: {name: held}
+spec: {policyName: held, validationActions: [Deny]}
 `
 )
 
@@ -77,7 +78,7 @@ func (f Flux) install(ctx context.Context, t *trial) error {
 	return f.retry(ctx, t)
 }
 
-// change holds all Kustomizations and Git charts, pushes, and releases them in the most harmful order, the charts last.
+// change holds all Kustomizations and Git charts, pushes, and releases them in the order of the trial, the charts last.
 func (f Flux) change(ctx context.Context, t *trial) error {
 	live, err := readFlux(ctx, t.cluster, t)
 	if err != nil {
@@ -87,7 +88,7 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 	for _, k := range slices.DeleteFunc(live.of("Kustomization"), suspended) {
 		parent := identity("Kustomization", k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/namespace"), k.text("metadata", "labels", "kustomize.toolkit.fluxcd.io/name"))
 		appliers = append(appliers, applier{k, parent, []string{k.text("spec", "path")}})
-		err = errors.Join(err, patch(ctx, t.cluster, k, object{"spec": object{"suspend": true}}))
+		err = errors.Join(err, f.hold(ctx, t, k))
 	}
 	charts := slices.DeleteFunc(live.of("HelmChart"), func(c object) bool { return c.text("spec", "sourceRef", "kind") != "GitRepository" })
 	for _, chart := range charts {
@@ -98,7 +99,7 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 	}
 	for _, round := range t.rounds(appliers) {
 		for _, k := range round {
-			err = errors.Join(err, patch(ctx, t.cluster, k, object{"spec": object{"suspend": nil}}))
+			err = errors.Join(err, f.release(ctx, t, k))
 		}
 		if err := errors.Join(err, f.settle(ctx, t)); err != nil {
 			return err
@@ -123,6 +124,21 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 		return err
 	}
 	return f.retry(ctx, t)
+}
+
+// hold keeps a Kustomization from applying. One that its parent may delete first is not suspended, since it would then prune nothing.
+func (Flux) hold(ctx context.Context, t *trial, k object) error {
+	if t.order == ParentsFirst {
+		return annotate(ctx, t.cluster, k, held, "true")
+	}
+	return patch(ctx, t.cluster, k, object{"spec": object{"suspend": true}})
+}
+
+func (Flux) release(ctx context.Context, t *trial, k object) error {
+	if t.order == ParentsFirst {
+		return patch(ctx, t.cluster, k, object{"metadata": object{"annotations": object{held: nil, requestedAt: time.Now().Format(time.RFC3339Nano)}}})
+	}
+	return patch(ctx, t.cluster, k, object{"spec": object{"suspend": nil}})
 }
 
 // retry reconciles what fails until the same objects fail twice, so that no failure counts which time would cure.

@@ -112,7 +112,7 @@ func (f fluxObjects) source(o object, field ...string) object {
 func (f fluxObjects) blocked(o object) bool {
 	return slices.ContainsFunc(o.list("spec", "dependsOn"), func(ref object) bool {
 		dependency := f.find(identity(o.kind(), cmp.Or(ref.text("namespace"), o.namespace()), ref.text("name")))
-		return !ready(dependency) || suspended(dependency)
+		return !ready(dependency) || suspended(dependency) || dependency.annotation(held) != ""
 	})
 }
 

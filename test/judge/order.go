@@ -10,6 +10,16 @@ import (
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
 
+// Order says who learns of a commit first.
+type Order int
+
+const (
+	// ChildrenFirst is the most harmful order for nearly every change.
+	ChildrenFirst Order = iota
+	// ParentsFirst is its reverse. It harms a change that protects an object and also deletes its owner.
+	ParentsFirst
+)
+
 // applier is a Kustomization, an Application or an ApplicationSet.
 type applier struct {
 	object
@@ -18,7 +28,7 @@ type applier struct {
 	folders []string
 }
 
-// rounds returns the order in which the appliers learn of a commit. It is the most harmful of those that can happen: children
+// rounds returns the order in which the appliers learn of a commit. With ChildrenFirst, children
 // come before their parents, so with their old spec, and of siblings those whose folders shrink come first, so that an object
 // which moves is pruned before its new owner takes it.
 func (t *trial) rounds(appliers []applier) [][]object {
@@ -41,6 +51,9 @@ func (t *trial) rounds(appliers []applier) [][]object {
 	var rounds [][]object
 	for _, rank := range slices.SortedFunc(maps.Keys(byRank), func(a, b int) int { return cmp.Compare(b, a) }) {
 		rounds = append(rounds, byRank[rank])
+	}
+	if t.order == ParentsFirst {
+		slices.Reverse(rounds)
 	}
 	return rounds
 }

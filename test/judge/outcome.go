@@ -16,6 +16,10 @@ type Outcome struct {
 	// "PersistentVolumeClaim shop/data". Kept are the others.
 	Lost []string `json:"lost"`
 	Kept []string `json:"kept"`
+	// GoneSets are the StatefulSets of the old revision whose UID is gone.
+	GoneSets []string `json:"goneSets,omitempty"`
+	// ParentsFirst is the outcome of that order, if it was needed to decide on an error.
+	ParentsFirst *Outcome `json:"parentsFirst,omitempty"`
 	// Old and New are the states in which the controller settled.
 	New State `json:"new"`
 	Old State `json:"old"`

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
@@ -44,25 +45,34 @@ func NewCommand(program string, s Scenario, folder string) (Command, error) {
 	}
 	err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json")))
 	if _, configured := s.New[".portcullis.yaml"]; !configured {
-		for _, revision := range []string{".", "old", "new"} {
+		for _, revision := range []string{"old", "new"} {
 			err = errors.Join(err, writeFiles(filepath.Join(folder, revision), flux.Files{".portcullis.yaml": configuration}))
 		}
 	}
 	return c, err
 }
 
-// run makes a folder the root of a Git repository, runs the command there, and returns its standard output. Findings and
-// unchecked parts are no error here.
-func (c Command) run(ctx context.Context, root string, args ...string) ([]byte, error) {
-	root = filepath.Join(c.folder, root)
-	for _, args := range [][]string{{"init", "--template=", "--initial-branch", "main"}, {"remote", "add", "origin", c.origin}} {
-		if out, err := exec.CommandContext(ctx, "git", append([]string{"-C", root}, args...)...).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("git %s: %w: %s", args[0], err, out)
+// git runs commands in the folder of a revision, without the settings of the user.
+func (c Command) git(ctx context.Context, revision string, commands ...string) error {
+	for _, command := range commands {
+		cmd := exec.CommandContext(ctx, "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, strings.Fields(command)...)...)
+		cmd.Dir, cmd.Env = filepath.Join(c.folder, revision), []string{"GIT_CONFIG_NOSYSTEM=1"}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("git %s: %w: %s", command, err, out)
 		}
+	}
+	return nil
+}
+
+// run makes a revision a checkout of the scenario's repository, prepares it with Git commands, and returns the standard output
+// of portcullis there. Findings and unchecked parts are no error here.
+func (c Command) run(ctx context.Context, revision string, prepare []string, args ...string) ([]byte, error) {
+	if err := c.git(ctx, revision, append([]string{"init --template= --initial-branch main", "remote add origin " + c.origin}, prepare...)...); err != nil {
+		return nil, err
 	}
 	var problems bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.program, append(args, c.flags...)...)
-	cmd.Dir, cmd.Stderr, cmd.Env = root, &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
+	cmd.Dir, cmd.Stderr, cmd.Env = filepath.Join(c.folder, revision), &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
 	out, err := cmd.Output()
 	if err != nil && len(out) == 0 {
 		return nil, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &problems)
@@ -72,7 +82,8 @@ func (c Command) run(ctx context.Context, root string, args ...string) ([]byte, 
 
 // Validate returns the findings on the change.
 func (c Command) Validate(ctx context.Context) ([]Finding, error) {
-	out, err := c.run(ctx, ".", "validate", "-o", "json", "--base", "old", "new")
+	commits := []string{"--work-tree ../old add --all", "commit --message old", "read-tree --empty", "add --all", "commit --allow-empty --message new"}
+	out, err := c.run(ctx, "new", commits, "validate", "-o", "json", "--base", "HEAD~1", ".")
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +100,7 @@ func hook(o object) bool {
 
 // Build returns the objects of the revision "old" or "new". Hooks belong to no inventory, and are left out.
 func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, error) {
-	out, err := c.run(ctx, revision, "build", "-o", "json", "--show-secrets", ".")
+	out, err := c.run(ctx, revision, nil, "build", "-o", "json", "--show-secrets", ".")
 	if err != nil {
 		return nil, err
 	}

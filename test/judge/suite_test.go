@@ -50,14 +50,22 @@ type suite struct {
 }
 
 func (s suite) run(t *testing.T) {
+	t.Helper()
 	kubeconfig, outcomes := os.Getenv("JUDGE_KUBECONFIG"), os.Getenv("JUDGE_OUTCOMES")
 	if kubeconfig == "" && outcomes == "" {
 		t.Skip("needs a cluster or kept outcomes (bash scripts/judge.sh)")
 	}
 	outcomes = filepath.Join(cmp.Or(outcomes, t.TempDir()), s.name)
 	scenarios := s.scenarios(t)
+	var bench *judge.Bench
 	if kubeconfig != "" {
-		t.Run("observe", func(t *testing.T) { s.observe(t, kubeconfig, scenarios, outcomes) })
+		log.SetLogger(logr.Discard())
+		config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+		must(t, err)
+		bench, err = judge.NewBench(t.Context(), s.controller, config, t.TempDir())
+		must(t, err)
+		defer bench.Close()
+		t.Run("observe", func(t *testing.T) { observe(t, bench, scenarios, outcomes) })
 	}
 	binary := program.Command(t)
 	var observed []observation
@@ -72,7 +80,7 @@ func (s suite) run(t *testing.T) {
 	if len(observed) < len(scenarios) {
 		t.Errorf("%d of %d scenarios have no outcome", len(scenarios)-len(observed), len(scenarios))
 	}
-	t.Run("verdicts", func(t *testing.T) { compareVerdicts(t, observed) })
+	t.Run("verdicts", func(t *testing.T) { compareVerdicts(t, bench, observed) })
 	t.Run("objects", func(t *testing.T) { compareObjects(t, observed) })
 }
 
@@ -101,13 +109,8 @@ func (s suite) scenarios(t *testing.T) []judge.Scenario {
 }
 
 // observe runs the scenarios that have no outcome yet.
-func (s suite) observe(t *testing.T, kubeconfig string, scenarios []judge.Scenario, outcomes string) {
-	log.SetLogger(logr.Discard())
-	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
-	must(t, err)
-	bench, err := judge.NewBench(t.Context(), s.controller, config, t.TempDir())
-	must(t, err)
-	defer bench.Close()
+func observe(t *testing.T, bench *judge.Bench, scenarios []judge.Scenario, outcomes string) {
+	t.Helper()
 	each(scenarios, number(t, "JUDGE_PARALLEL", 12), func(scenario judge.Scenario) {
 		folder := filepath.Join(outcomes, scenario.Name)
 		if kept, err := judge.KeptOutcome(scenario, folder); err == nil && kept != nil && len(kept.Old.Failures) == 0 {
@@ -116,7 +119,7 @@ func (s suite) observe(t *testing.T, kubeconfig string, scenarios []judge.Scenar
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
 		start := time.Now()
-		outcome, err := bench.Observe(ctx, scenario)
+		outcome, err := bench.Observe(ctx, scenario, judge.ChildrenFirst)
 		if err == nil {
 			err = cmp.Or(scenario.Write(folder), outcome.Keep(folder))
 		}
@@ -151,7 +154,9 @@ func (o observation) describe(findings []judge.Finding) string {
 	return text.String()
 }
 
-func compareVerdicts(t *testing.T, observed []observation) {
+// compareVerdicts tries the other order before it calls an error false, if it has a bench.
+func compareVerdicts(t *testing.T, bench *judge.Bench, observed []observation) {
+	t.Helper()
 	var counts tally
 	each(observed, 2, func(o observation) {
 		command, err := o.command(t)
@@ -164,6 +169,13 @@ func compareVerdicts(t *testing.T, observed []observation) {
 			return
 		}
 		v := judge.Judge(findings, o.Outcome)
+		if len(v.FalseErrors) > 0 && o.ParentsFirst == nil && bench != nil {
+			o.ParentsFirst, err = bench.Observe(t.Context(), o.Scenario, judge.ParentsFirst)
+			if err := cmp.Or(err, o.Keep(o.folder)); err != nil {
+				t.Errorf("%s: %v", o.folder, err)
+			}
+			v = judge.Judge(findings, o.Outcome)
+		}
 		if len(v.FalseErrors) > 0 {
 			t.Errorf("false error: %s", o.describe(v.FalseErrors))
 		}
@@ -177,7 +189,7 @@ func compareVerdicts(t *testing.T, observed []observation) {
 		counts.add(map[string]bool{
 			"false errors": len(v.FalseErrors) > 0, "losses": len(o.Lost) > 0, "silent losses": len(v.SilentLosses) > 0,
 			"failures": v.Failed, "failures reported": v.Reported, "failures reported as errors": v.Blocked,
-			"harmless": harmless, "harmless with findings": harmless && len(findings) > 0,
+			"run in both orders": o.ParentsFirst != nil, "harmless": harmless, "harmless with findings": harmless && len(findings) > 0,
 		})
 	})
 	t.Logf("%d scenarios: %v", len(observed), counts.of)
@@ -187,6 +199,7 @@ func compareVerdicts(t *testing.T, observed []observation) {
 }
 
 func compareObjects(t *testing.T, observed []observation) {
+	t.Helper()
 	var counts tally
 	each(observed, 2, func(o observation) {
 		command, err := o.command(t)

@@ -22,6 +22,7 @@ import (
 type trial struct {
 	*Bench
 	isolation
+	order    Order
 	remote   *flux.Remote
 	old, new flux.Files
 	// proxies stand for the other clusters of the scenario.
@@ -128,7 +129,15 @@ func (t *trial) run(ctx context.Context) (*Outcome, error) {
 		return nil, err
 	}
 	after, err := t.data(ctx)
-	o.Kept, o.Lost = survivors(before, after)
+	kept, gone := survivors(before, after)
+	o.Kept = kept
+	for _, id := range gone {
+		if strings.HasPrefix(id, "StatefulSet ") {
+			o.GoneSets = append(o.GoneSets, id)
+		} else {
+			o.Lost = append(o.Lost, id)
+		}
+	}
 	return &o, err
 }
 

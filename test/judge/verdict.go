@@ -27,7 +27,7 @@ func Judge(findings []Finding, o *Outcome) Verdict {
 			v.Reported, v.Blocked = true, v.Blocked || isError
 		}
 		// A failure stops the controller before later steps, so it can hide a second failure or put off a loss.
-		if isError && !v.Failed && !f.confirmed(o) {
+		if isError && !v.Failed && !f.confirmed(o) && (o.ParentsFirst == nil || !f.confirmed(o.ParentsFirst)) {
 			v.FalseErrors = append(v.FalseErrors, f)
 		}
 	}
@@ -54,15 +54,8 @@ func (f Finding) confirmed(o *Outcome) bool {
 	if f.Code != string(finding.DataLoss) && lossWords.MatchString(f.Message) && len(o.Lost) > 0 {
 		return true
 	}
-	// An object that loses its volumes leaves its claims behind, where the workload no longer finds them.
-	return f.Code == string(finding.DataLoss) && f.subject().Kind == "StatefulSet" && slices.ContainsFunc(o.Kept, f.predicts) && f.abandons(o)
-}
-
-// abandons says whether the StatefulSet of the finding is gone.
-func (f Finding) abandons(o *Outcome) bool {
-	s := f.subject()
-	_, applied := o.New.Applied[identity(s.Kind, s.Namespace, s.Name)]
-	return !applied
+	// A StatefulSet that is gone leaves its claims behind, where its successor does not find them.
+	return f.subject().Kind == "StatefulSet" && len(o.GoneSets) > 0 && slices.ContainsFunc(o.Kept, f.predicts)
 }
 
 func (f Finding) subject() Subject {
@@ -91,5 +84,8 @@ func (f Finding) predicts(id string) bool {
 		return s.Name == name
 	}
 	words := strings.FieldsFunc(f.Message, func(r rune) bool { return strings.ContainsRune(` /,;:"()`, r) })
-	return s.Name == name || slices.Contains(words, name) || slices.Contains(words, name+".")
+	return s.Name == name || slices.ContainsFunc(words, func(word string) bool {
+		prefix, pattern := strings.CutSuffix(word, "-*")
+		return strings.TrimSuffix(word, ".") == name || pattern && strings.HasPrefix(name, prefix+"-")
+	})
 }
