@@ -35,6 +35,8 @@ type upgrade struct {
 func upgrades() []upgrade {
 	const keep, clientSide = ", annotations: {helm.sh/resource-policy: keep}", "--server-side=false"
 	claim, recreate := c.Claim("data", "1Gi", ""), c.Workload("Deployment", "web", "a", "a", "<<|strategy: {type: Recreate}>>")
+	const staying = ", annotations: {helm.sh/hook: 'pre-install,pre-upgrade', helm.sh/hook-delete-policy: hook-failed}"
+	edited := c.Object("v1", "ConfigMap", "edited", "data: {a: <<b|c>>}")
 	return []upgrade{
 		{name: "selector", template: c.Workload("Deployment", "web", "<<a|b>>", "a", ""), want: refused},
 		{name: "image", template: c.Workload("Deployment", "web", "a", "a:<<1|2>>", "")},
@@ -63,6 +65,18 @@ func upgrades() []upgrade {
 		{name: "CRD moved to crds", template: "<<" + c.CRD("d.test", "") + "|>>", crds: "<<|" + c.CRD("d.test", "") + ">>", want: lost},
 		{name: "CRD removed from crds", crds: "<<" + c.CRD("e.test", "") + "|>>"},
 		{name: "CRD changed in crds", crds: c.CRD("f.test", "<<|added: {type: string}>>"), want: stale},
+		{name: "CRD scope", template: strings.Replace(c.CRD("g.test", ""), "Namespaced", "<<Namespaced|Cluster>>", 1), want: refused},
+		{name: "CRD storage version", template: strings.Replace(c.CRD("h.test", ""), "name: v1,", "name: <<v1|v2>>,", 1), want: refused},
+		{name: "claim at install", template: edited + "{{ if .Release.IsInstall }}\n" + claim + "{{ end }}", want: lost},
+		{name: "claim unless it exists", template: edited + `{{ if not (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "data") }}` + "\n" + claim + "{{ end }}", want: lost},
+		{name: "claim named by revision", template: edited + c.Claim("'data-{{ .Release.Revision }}'", "1Gi", ""), want: lost},
+		{name: "Job named by revision", template: c.Job("'j-{{ .Release.Revision }}'", "")},
+		{name: "revision in a Job", template: edited + strings.Replace(c.Job("j", ""), "<<1|2>>", "{{ .Release.Revision }}", 1), want: refused},
+		{name: "hook that stays", template: c.Object("v1", "ConfigMap", "h"+staying, "immutable: true\ndata: {a: <<b|c>>}"), want: refused},
+		{
+			name: "unchanged Job with force", template: edited + strings.Replace(c.Job("j", ""), "<<1|2>>", "1", 1), want: refused,
+			spec: "upgrade: {force: true, serverSideApply: disabled}", flags: clientSide + " --force-replace",
+		},
 		{name: "StatefulSet renamed", template: c.Database("<<a|b>>", "pg", "1Gi", ""), want: lost},
 		{name: "Deployment renamed", template: claim + c.Workload("Deployment", "<<a|b>>", "a", "a", "")},
 	}
