@@ -84,6 +84,13 @@ func TestFluxOldSpec(t *testing.T) {
 		"release of a suspended owner": {Flux(filler("web")+"{{ if .Values.data }}\n"+claim+"{{ end }}", "values: {data: <<true|false>>}").With(Files{
 			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, suspend: true"),
 		}), atRisk, "stays suspended"},
+		"removed beside a part that is not built": {fluxApps("", claim).With(Files{
+			"clusters/prod/apps.yaml": removed(Kustomization("apps", "./apps", "prune: true")),
+			"clusters/prod/blog.yaml": Kustomization("blog", "./blog", "prune: true"), "<<blog|moved>>/all.yaml": filler("blog"),
+		}), lost, ""},
+		"StatefulSet renamed without pruning": {fluxApps("prune: false", Database("db, namespace: web", "pg", "1Gi", "")).With(Files{
+			"apps/kustomization.yaml": "resources: [all.yaml]\n" + added("namePrefix: prod-"),
+		}), atRisk, "kustomization.yaml:2"},
 		"old path is gone": {fluxApps("", "").With(Files{
 			"clusters/prod/apps.yaml": Kustomization("apps", "./<<a|b>>", "prune: true"), "<<a|b>>/all.yaml": claim,
 		}), "", ""},
@@ -183,11 +190,14 @@ func TestArgoSteps(t *testing.T) {
 		"folder of a rendered one, pruned":    {rendered(application("web", "web", prune), removed(claim)), lost, "web/all.yaml"},
 		"folder of a rendered one, cascade":   {rendered(removed(application("web"+finalizer, "web", prune)), claim), lost, "no longer renders Application"},
 		"folder of a rendered one, moved":     {rendered(application("web", "<<a|b>>", prune), "").With(Files{"<<a|b>>/all.yaml": filler("a") + claim}), "", ""},
-		"generated one becomes empty":         {set("", removed(claim)), atRisk, "allowEmpty"},
-		"create-only still prunes":            {set("syncPolicy: {applicationsSync: create-only}", filler("web")+removed(claim)), lost, ""},
-		"prune off":                           {child(pruneOff, removed(claim)), lost, "spec.syncPolicy.automated first"},
-		"no auto-sync":                        {child(application("web", "web", "<<|syncPolicy: {syncOptions: [Prune=false]}>>"), removed(claim)), "", ""},
-		"applied by hand":                     {Files{"app.yaml": pruneOff, "web/all.yaml": filler("web") + removed(claim)}, atRisk, ""},
+		"left behind without its folder": {child(removed(application("team", "team", prune)), "").With(Files{
+			"<<team|a>>/all.yaml": removed(application("db", "db", prune)), "<<db|b>>/all.yaml": removed(filler("db")),
+		}), "warning SpecNotApplied, warning SpecNotApplied", "argocd/db is removed from the repository"},
+		"generated one becomes empty": {set("", removed(claim)), atRisk, "allowEmpty"},
+		"create-only still prunes":    {set("syncPolicy: {applicationsSync: create-only}", filler("web")+removed(claim)), lost, ""},
+		"prune off":                   {child(pruneOff, removed(claim)), lost, "spec.syncPolicy.automated first"},
+		"no auto-sync":                {child(application("web", "web", "<<|syncPolicy: {syncOptions: [Prune=false]}>>"), removed(claim)), "", ""},
+		"applied by hand":             {Files{"app.yaml": pruneOff, "web/all.yaml": filler("web") + removed(claim)}, atRisk, ""},
 		"last object": {child(application("web", "<<web|db>>", prune), "").With(Files{
 			"web/all.yaml": removed(claim), "web/README.md": "moved", "db/all.yaml": added(claim),
 		}), "", ""},

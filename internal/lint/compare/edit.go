@@ -175,6 +175,9 @@ func (n *node) whole() edit {
 		head = head.other
 	}
 	hints := []string{path.Base(name.File), n.id.name, path.Base(path.Dir(name.File)), ""}
+	if n.side == head { // An object whose own lines stay is often added by getting another name.
+		hints = slices.Insert(hints, 1, "namePrefix", "nameSuffix")
+	}
 	if found, ok := head.search(append(n.inputs(), name.File), hints...); ok {
 		return found
 	}

@@ -31,6 +31,8 @@ func (c *Comparison) reportEmptyVolumes(ctx context.Context) {
 		n, unless := added[i], ""
 		if treat(n.owner, n).guessed {
 			unless = "it is not deployed"
+		} else if d := deletionOf(old); d == nil || d.byHand() {
+			unless = "it is meant to run beside " + old.String() + ", which is not pruned"
 		}
 		c.reportHazard(n, c.causes(ctx, &change{after: n}, nil)[0], finding.Fault{
 			Code: finding.DataLoss, Message: hazard.EmptyVolumes(old.Unstructured, n.Unstructured),

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -172,11 +173,30 @@ func (s *side) ownProblems() []*repo.Document {
 // hiddenBy reports whether a problem of the other revision concerns the file or build of a written object.
 func (n *node) hiddenBy(failed *repo.Document) bool {
 	d, problem := n.entry.Document, failed.Problem
+	if n.owner != nil && n.apartFrom(failed.FailedBuild) {
+		return false
+	}
 	if n.owner != nil && n.owner.twin != nil && n.owner.twin.entry.Document.Position("").File == problem.File {
 		return true
 	}
 	name, _ := n.side.Snapshot.Inside(problem.File)
 	return d.File == problem.File || d.Built != nil && (slices.Contains(d.Built.Inputs, name) || failed.FailedBuild == d.Built.BuiltBy)
+}
+
+// apartFrom reports whether a build is that of a resource which is none of the object's owners. Its problem stands at that resource,
+// in a file that the build of the object may read too.
+func (n *node) apartFrom(build string) bool {
+	kind, name, _ := strings.Cut(build, " ")
+	if !slices.Contains([]string{"Kustomization", "ResourceSet", "Application", "ApplicationSet"}, kind) {
+		return false
+	}
+	for at := range n.chain() {
+		if at.GetKind() == kind && at.id.name == path.Base(name) {
+			return false
+		}
+	}
+	built := n.entry.Document.Built
+	return built == nil || built.BuiltBy != build
 }
 
 // builds returns the names of the builds and the files that they read.

@@ -18,10 +18,23 @@ func (n *node) appliesItself() bool {
 	return id.kind == n.id.kind && id.name == n.id.name && (id.namespace == n.id.namespace || id.namespace == "")
 }
 
-// reportSelfUpdates reports a resource that applies itself and cannot build the commit with its old spec. It never gets the new one.
+// leftBehind reports whether a resource of the base is removed from the repository, and nothing deletes it from the cluster.
+func (n *node) leftBehind() bool {
+	applies := n.id.kind == kindKustomization || n.id.kind == kindApplication
+	return applies && n.twin == nil && n.owner != nil && n.heir() == nil && n.known() && deletionOf(n) == nil
+}
+
+// reportSelfUpdates reports the resources that cannot build the commit with their old spec, and never get another: those that apply
+// themselves, and those that are left behind.
 func (c *Comparison) reportSelfUpdates(ctx context.Context) {
 	for _, n := range c.base.nodes {
 		s := n.oldSpec()
+		if s != nil && n.leftBehind() && s.buildsNothing() {
+			c.reportHazard(n, c.causes(ctx, &change{before: n}, nil)[0], finding.Fault{
+				Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted",
+				Message: n.String() + " is removed from the repository and stays in the cluster, where its old spec can no longer build its source",
+			}, "it is deleted by hand")
+		}
 		if s == nil || n.twin == nil || !n.appliesItself() || !n.specChanged() || !n.twin.appliesItself() || !s.buildsNothing() {
 			continue
 		}

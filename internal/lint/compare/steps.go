@@ -32,7 +32,7 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 		}
 	}
 	for _, n := range nodes {
-		if !concerned[n] && !n.appliesItself() || !n.known() || n.entry.Guessed() {
+		if !concerned[n] && !n.appliesItself() && !n.leftBehind() || !n.known() || n.entry.Guessed() {
 			continue
 		}
 		for _, s := range []*step{oldSpecStep(n), newValuesStep(n)} {
