@@ -197,7 +197,6 @@ func (a application) release(source argosource.Source, field string, from Source
 		Chart:       from,
 		AsItIs:      helm == nil && from.Files != nil && from.Label == nil && len(from.subcharts()) > 0,
 		Applier:     chartcheck.ArgoCD,
-		Helm3:       ArgoCDOf(a.facts).ArgoCDHasHelm3(),
 		Resource:    a.resource,
 		KeepsLast:   true,
 		SkipsSchema: helm.is("skipSchemaValidation"),

@@ -11,6 +11,8 @@ import (
 type ArgoCDFacts interface {
 	// ArgoCDController returns what the ApplicationSets of a namespace are expanded with.
 	ArgoCDController(namespace string) applicationset.Controller
+	// DeclaredClusters returns all clusters of Argo CD if the user has listed them, and nil otherwise.
+	DeclaredClusters() []applicationset.Cluster
 	// ArgoCDHasHelm3 reports whether Argo CD is known to render charts with Helm 3.
 	ArgoCDHasHelm3() bool
 	// ObjectsAfter returns the manifests that an Application takes from the sources after one, given by its index.
@@ -30,6 +32,7 @@ type unknownArgoCD struct{}
 func (unknownArgoCD) ArgoCDController(string) applicationset.Controller {
 	return applicationset.Controller{}
 }
+func (unknownArgoCD) DeclaredClusters() []applicationset.Cluster                    { return nil }
 func (unknownArgoCD) ArgoCDHasHelm3() bool                                          { return false }
 func (unknownArgoCD) ObjectsAfter(map[string]any, int) []*unstructured.Unstructured { return nil }
 

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -22,6 +24,9 @@ func (a application) specFaults() []finding.Fault {
 		out.advise("remove one of the two")
 	case name == "" && server == "" && a.isWhole():
 		out.fault(finding.Error, finding.FieldInvalid, a.field+".destination", "a destination needs server or name")
+	case !a.assumed && !mayBeAmong(ArgoCDOf(a.facts).DeclaredClusters(), name, server):
+		out.fault(finding.Error, finding.ReferenceMissing, a.field+".destination", fmt.Sprintf("cluster %q is not registered with Argo CD", name+server))
+		out.advise("correct it, or add it to argocd.clusters in .portcullis.yaml")
 	}
 	refs := map[string]bool{}
 	for _, source := range a.sources {
@@ -42,6 +47,17 @@ func (a application) specFaults() []finding.Fault {
 		}
 	}
 	return out.faults
+}
+
+// mayBeAmong reports whether a destination may be Argo CD's own cluster or one of a complete list, which is nil if it is not known.
+func mayBeAmong(clusters []applicationset.Cluster, name, server string) bool {
+	if clusters == nil || name+server == "" || argosource.Undecided(name+server) {
+		return true
+	}
+	local := applicationset.Cluster{Name: applicationset.LocalName, Server: applicationset.LocalServer}
+	return slices.ContainsFunc(append(slices.Clip(clusters), local), func(c applicationset.Cluster) bool {
+		return c.Name == name || server != "" && (applicationset.HasMark(c.Server) || strings.TrimRight(c.Server, "/") == strings.TrimRight(server, "/"))
+	})
 }
 
 var validRef = regexp.MustCompile(`^[a-zA-Z0-9_-]+$`)

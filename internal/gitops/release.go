@@ -27,7 +27,7 @@ type Release struct {
 	Chart Source
 	// Applier is the program that applies the objects.
 	Applier chartcheck.Applier
-	// Helm3 says that it is an Argo CD before 3.5.
+	// Helm3 says that an Argo CD before 3.5 renders it.
 	Helm3 bool
 	// SkipsSchema says that the controller does not check the values against the schema of the chart.
 	SkipsSchema bool
@@ -182,6 +182,8 @@ func FileKinds() []schema.GroupVersionKind {
 func Releases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
 	releases, faults := releasesOfKind(u, facts)
 	for i := range releases {
+		// In a repository of Argo CD, its Helm also renders the charts of kustomization files and the chart folders.
+		releases[i].Helm3 = releases[i].Applier != chartcheck.Flux && ArgoCDOf(facts).ArgoCDHasHelm3()
 		releases[i].written = sync.OnceValue(releases[i].Chart.written)
 	}
 	return releases, faults

@@ -20,6 +20,10 @@ func (f renderedFacts) ArgoCDController(namespace string) applicationset.Control
 	return gitops.ArgoCDOf(f.Facts).ArgoCDController(namespace)
 }
 
+func (f renderedFacts) DeclaredClusters() []applicationset.Cluster {
+	return gitops.ArgoCDOf(f.Facts).DeclaredClusters()
+}
+
 func (f renderedFacts) ArgoCDHasHelm3() bool { return gitops.ArgoCDOf(f.Facts).ArgoCDHasHelm3() }
 
 func (f renderedFacts) ObjectsAfter(application map[string]any, source int) []*unstructured.Unstructured {

@@ -114,5 +114,10 @@ func (c *Cluster) ArgoCDController(namespace string) applicationset.Controller {
 	return c.snapshot.controller(c.name, namespace)
 }
 
+// DeclaredClusters returns all clusters of Argo CD if the user has listed them, and nil otherwise.
+func (c *Cluster) DeclaredClusters() []applicationset.Cluster {
+	return c.snapshot.options.ArgoCD.Clusters
+}
+
 // ArgoCDHasHelm3 reports whether Argo CD is known to render charts with Helm 3.
 func (c *Cluster) ArgoCDHasHelm3() bool { return c.snapshot.argoCD().Helm3() }

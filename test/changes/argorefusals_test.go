@@ -37,10 +37,11 @@ func TestWhatArgoCDRefuses(t *testing.T) {
 		"app.yaml": application("web", "charts/web, helm: {valueFiles: [prod.yaml]}", ""), "charts/web/prod.yaml": "b: false\n<<|---\nb: true\n>>",
 	})
 	for name, v := range map[string]verdict{
-		"name and server":         {edited("name: in-cluster", "name: in-cluster, server: https://kubernetes.default.svc"), 1, "error: .*both name and server", ""},
-		"neither name nor server": {edited("name: in-cluster,", ""), 1, "error: .*needs server or name", ""},
-		"a path above the root":   {edited("path: apps/web", "path: ../apps/web"), 1, "error: .*out of the repository", ""},
-		"a path that is a file":   {edited("path: apps/web", "path: apps/web/settings.yaml"), 1, "error: .*not a folder", ""},
+		"name and server":              {edited("name: in-cluster", "name: in-cluster, server: https://kubernetes.default.svc"), 1, "error: .*both name and server", ""},
+		"a cluster that is not listed": {edited("in-cluster", "us").With(Files{".portcullis.yaml": "{version: 1, argocd: {clusters: [{name: eu}]}}"}), 1, `error: .*"us" is not registered`, ""},
+		"neither name nor server":      {edited("name: in-cluster,", ""), 1, "error: .*needs server or name", ""},
+		"a path above the root":        {edited("path: apps/web", "path: ../apps/web"), 1, "error: .*out of the repository", ""},
+		"a path that is a file":        {edited("path: apps/web", "path: apps/web/settings.yaml"), 1, "error: .*not a folder", ""},
 		"a chart without a namespace": {Chart(configMap("")).With(Files{
 			"app.yaml": strings.Replace(application("web", "charts/web", ""), ", namespace: web", "<<, namespace: web|>>", 1),
 		}), 1, "error: .*spec.destination.namespace", ""},
