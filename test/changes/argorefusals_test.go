@@ -51,6 +51,7 @@ func TestWhatArgoCDRefuses(t *testing.T) {
 		"an option of an object":      {with("data.yaml", Claim("data"+syncOptions("Delete=false, Prune=False"), "1Gi", "")), 0, `warning: .*did you mean "Prune=false"`, "Delete"},
 		"a document without kind":     {with("more.yaml", Object("v1", "ConfigMap", "a", "")+"---\ndata: {}\n"), 1, `more.yaml:7:1: error: .*no kind`, ""},
 		"JSON without kind":           {with("renovate.json", `{"extends": []}`), 1, `renovate.json:1:1: error: .*no kind`, ""},
+		"an empty kustomization":      {with("kustomization.yaml", "# nothing yet"), 1, "error: .*is empty", "NotBuilt"},
 		"a values file":               {with("values.yaml", "replicas: 2"), 0, "", anyFinding},
 		"a file that is no manifest":  {with("notes.yaml", "a: [b"), 0, "", anyFinding},
 		"a marked file":               {with("draft.yaml", "# +argocd:skip-file-rendering\napiVersion: v1\nkind: A\nmetadata: [a"), 0, "", anyFinding},

@@ -134,7 +134,18 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 		}
 		return f
 	})
+	if file := r.repository.kustomizationFile(dir); b.err != nil && source.Options() == nil && !use.Uncertain && r.isEmpty(file) {
+		r.consume(b)
+		r.problem(Problem{File: r.repository.files.label(file), Line: 1, Name: common.BuiltBy, Message: "the kustomization file is empty, which Kustomize refuses"})
+		return
+	}
 	r.addOverlay(b, common, named)
+}
+
+func (r *run) isEmpty(name string) bool {
+	source, _ := r.repository.file(name) // Its documents have the error too.
+	roots, err := source.documents()
+	return err == nil && len(roots) == 0
 }
 
 // uniqueScope keeps the builds of equally named Applications apart.

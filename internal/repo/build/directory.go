@@ -80,7 +80,7 @@ func (r *run) takes(name string, isLink bool, common Resource, use Use) bool {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrInvalid): // Argo CD skips a link that leads to no file.
 		return false
 	case err != nil && isLink && !errors.Is(err, errTooLarge):
-		r.refuse(source, decoded{problem: "the link leads out of the repository or to itself", line: 1}, common, use)
+		r.refuse(source, decoded{problem: "the link leads out of the repository", line: 1}, common, use)
 		return false
 	case err != nil:
 		return true
