@@ -5,6 +5,7 @@ import (
 	"path"
 	"reflect"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -45,6 +46,7 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 	}
 	for _, p := range expanded.Problems {
 		f := chartcheck.Fault(finding.Error, finding.ManifestInvalid, p.Field, p.Message)
+		f.Lacking = strings.HasPrefix(p.Field, "spec.generators") || p.Field == "spec.template.metadata.name" // Values of a chart often fill these.
 		if p.Passes {
 			f.Severity = finding.Warning
 		}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
@@ -23,7 +24,7 @@ func (a application) specFaults() []finding.Fault {
 		out.fault(finding.Error, finding.FieldInvalid, a.field+".destination.name", "a destination cannot have both name and server")
 		out.advise("remove one of the two")
 	case name == "" && server == "" && a.isWhole():
-		out.fault(finding.Error, finding.FieldInvalid, a.field+".destination", "a destination needs server or name")
+		out.faults = lacking(chartcheck.Fault(finding.Error, finding.FieldInvalid, a.field+".destination", "a destination needs server or name"))
 	case !a.assumed && !mayBeAmong(ArgoCDOf(a.facts).DeclaredClusters(), name, server):
 		out.fault(finding.Error, finding.ReferenceMissing, a.field+".destination", fmt.Sprintf("cluster %q is not registered with Argo CD", name+server))
 		out.advise("correct it, or add it to argocd.clusters in .portcullis.yaml")
@@ -93,7 +94,15 @@ func (a application) incomplete(source argosource.Source, field string) []findin
 		out.fault(finding.Error, finding.FieldInvalid, field+".targetRevision", "must be set for a chart")
 		out.advise(`set its version, or "*" for the newest`)
 	}
-	return out.faults
+	return lacking(out.faults...)
+}
+
+// lacking marks faults that further values of a chart which renders the resource could resolve.
+func lacking(faults ...finding.Fault) []finding.Fault {
+	for i := range faults {
+		faults[i].Lacking = true
+	}
+	return faults
 }
 
 // refusedPath returns why Argo CD does not open the folder of a source, empty if it does.
