@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"path"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -174,14 +175,32 @@ func (n *node) whole() edit {
 	if head.isBase {
 		head = head.other
 	}
-	hints := []string{path.Base(name.File), n.id.name, path.Base(path.Dir(name.File)), ""}
+	hints := append(n.side.variablesAt(name), path.Base(name.File), n.id.name, path.Base(path.Dir(name.File)), "")
 	if n.side == head { // An object whose own lines stay is often added by getting another name.
-		hints = slices.Insert(hints, 1, "namePrefix", "nameSuffix")
+		hints = slices.Insert(hints, len(hints)-3, "namePrefix", "nameSuffix")
 	}
 	if found, ok := head.search(append(n.inputs(), name.File), hints...); ok {
 		return found
 	}
 	return editAt(name, n.side.isBase)
+}
+
+var variableName = regexp.MustCompile(`\$\{(\w+)`)
+
+// variablesAt returns the variables of Flux in a line, each as the key that sets it.
+func (s *side) variablesAt(p repo.Position) []string {
+	name, _ := s.Snapshot.Inside(p.File)
+	text, _ := fs.ReadFile(s.Snapshot.Files, name) // A missing file has no lines.
+	lines := strings.Split(string(text), "\n")
+	if p.Line < 1 || p.Line > len(lines) {
+		return nil
+	}
+	found := variableName.FindAllStringSubmatch(lines[p.Line-1], -1)
+	keys := make([]string, len(found))
+	for i, match := range found {
+		keys[i] = match[1] + ":"
+	}
+	return keys
 }
 
 // generatorEdit returns the edit of the ApplicationSet that adds or removes an Application.

@@ -53,5 +53,7 @@ func (s *step) buildsNothing() bool {
 	if len(before.nodes) < 2 || len(after.nodes) != 1 {
 		return false
 	}
-	return slices.ContainsFunc(after.entries, func(e *lint.Entry) bool { return e.Refused() || e.Document.Problem != nil })
+	return slices.ContainsFunc(after.entries, func(e *lint.Entry) bool {
+		return e.Refused() || e.Document.Problem != nil || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt })
+	})
 }
