@@ -192,7 +192,7 @@ func TestArgoSteps(t *testing.T) {
 		"folder of a rendered one, moved":     {rendered(application("web", "<<a|b>>", prune), "").With(Files{"<<a|b>>/all.yaml": filler("a") + claim}), "", ""},
 		"left behind without its folder": {child(removed(application("team", "team", prune)), "").With(Files{
 			"<<team|a>>/all.yaml": removed(application("db", "db", prune)), "<<db|b>>/all.yaml": removed(filler("db")),
-		}), "warning SpecNotApplied, warning SpecNotApplied", "argocd/db is removed from the repository"},
+		}), "warning SpecNotApplied", "argocd/db is removed from the repository"},
 		"generated one becomes empty": {set("", removed(claim)), atRisk, "allowEmpty"},
 		"create-only still prunes":    {set("syncPolicy: {applicationsSync: create-only}", filler("web")+removed(claim)), lost, ""},
 		"prune off":                   {child(pruneOff, removed(claim)), lost, "spec.syncPolicy.automated first"},
