@@ -88,8 +88,10 @@ func TestOrder(t *testing.T) {
 			application("operator"+inWave("1"), "charts/web", prune) + Object("v1", "ConfigMap", "argocd-cm, namespace: argocd", "data: {"+settings+"}")})
 	}
 	expectOfFiles(t, map[string]expectation{
-		"CRD beside its resource":      {layers("", "", disk+crd, ""), "", ""},
-		"Namespace of another group":   {layers("", "", shop+Object("servicebus.azure.com/v1", "Namespace", "bus, namespace: shop", ""), ""), "", ""},
+		"CRD beside its resource":    {layers("", "", disk+crd, ""), "", ""},
+		"Namespace of another group": {layers("", "", shop+Object("servicebus.azure.com/v1", "Namespace", "bus, namespace: shop", ""), ""), "", ""},
+		"each needs the other": {layers("", "", disk+Kustomization("c", "./c", "prune: true"), inShop+Kustomization("d", "./d", "prune: true")).
+			With(Files{"c/all.yaml": shop, "d/all.yaml": crd}), late + ", " + late, `in turn`},
 		"CRD without an order":         {layers("", "", disk, crd), "", ""},
 		"CRD later and earlier":        {layers("", afterA, disk+crd, crd), "", ""},
 		"only the wrong need of two":   {layers("", afterA, inShop+crd, shop+disk), late, `a/all.yaml.*Namespace shop`},

@@ -93,7 +93,7 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	if d.Kind != o.Kind || o.Kind == lint.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
 		return objectcheck.Problem{}
 	}
-	kind, complete := o.Object.GetKind(), c.Complete && o.Object.Entry.Applier() != nil || c.Undefined(o, d)
+	kind, complete := o.Object.GetKind(), (c.Complete && o.Object.Entry.Applier() != nil) || c.Undefined(o, d)
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.DependencyMissing,
 		Rule: fmt.Sprintf("waits for %s %s/%s, which this cluster does not define", kind, d.Namespace, d.Name),
