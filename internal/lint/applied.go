@@ -24,7 +24,7 @@ type Applied struct {
 	By *unstructured.Unstructured
 	// Destination names the cluster that gets it.
 	Destination string
-	// Hook says when a Helm hook runs, such as "pre-install hook, weight -5".
+	// Hook says when a hook runs, such as "pre-install hook, weight -5" or "PreSync hook".
 	Hook string
 	// Implied says that no file or chart has this Namespace: the applier creates it on request.
 	Implied bool
@@ -63,7 +63,7 @@ func (c *Cluster) AppliedAt(at *Site) []Applied {
 			namespaces[namespace.GetName()] = true
 			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
 		}
-		a := Applied{Source: o, By: by, Destination: destination, Hook: part.hook, part: part, tracking: tracking}
+		a := Applied{Source: o, By: by, Destination: destination, Hook: cmp.Or(argoHook(o, by), part.hook), part: part, tracking: tracking}
 		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
 	}
 	return out
@@ -92,6 +92,18 @@ func partsOf(r *Release) map[*unstructured.Unstructured]releasePart {
 		parts[h.Object] = releasePart{hook: fmt.Sprintf("%s hook, weight %d", strings.Join(h.Events, ", "), h.Weight)}
 	}
 	return parts
+}
+
+// argoHook describes a hook of Argo CD, which also takes Helm's annotation on a plain manifest for one.
+func argoHook(o Object, by *unstructured.Unstructured) string {
+	phases := values.StringAt(o.Object, "metadata", "annotations", "argocd.argoproj.io/hook")
+	if !o.Rendered {
+		phases = cmp.Or(phases, values.StringAt(o.Object, "metadata", "annotations", "helm.sh/hook"))
+	}
+	if phases == "" || !isApplication(by) {
+		return ""
+	}
+	return phases + " hook"
 }
 
 // applierOf looks through a kustomization file that renders a chart, to what applies that file.

@@ -108,19 +108,19 @@ func relaxedRules() map[string]relaxedRule {
 	notDomain := func(in ruleInput) bool {
 		return len(validation.IsDNS1123Subdomain(strings.TrimSuffix(in.value, "."))) > 0
 	}
-	notSidecar := func(in ruleInput) bool { return in.value != "Always" || !slices.Contains(in.path, "initContainers") }
 	variable := relaxedRule{until: 32, refuses: not(validation.IsEnvVarName), detail: "must consist of letters, digits, '_', '-' and '.', and must not start with a digit"}
 	service := relaxedRule{until: 36, refuses: not(validation.IsDNS1035Label), detail: "must be a DNS label that starts with a letter"}
 	quotaScope := relaxedRule{until: 33, refuses: oneOf("VolumeAttributesClass"), detail: "is not a scope"}
 	return map[string]relaxedRule{
-		"Container.restartPolicy":                     {until: 35, refuses: notSidecar, detail: "may only be Always, and only in an init container"},
+		"Container.restartPolicy":                     {until: 34, refuses: notSidecar, detail: "may only be Always, and only in an init container"},
 		"EnvFromSource.prefix":                        variable,
 		"EnvVar.name":                                 variable,
 		"IngressServiceBackend.name":                  service,
 		"PodDNSConfig.searches":                       {until: 33, refuses: notDomain, detail: "must be a DNS subdomain without '_'"},
+		"PodSecurityContext.seLinuxChangePolicy":      {until: 37, refuses: oneOf("MountOption"), detail: "must be Recursive"},
 		"ResourceQuotaSpec.scopes":                    quotaScope,
 		"ScopedResourceSelectorRequirement.scopeName": quotaScope,
-		"ServiceSpec.type":                            {until: 31, refuses: exposesKubelet, detail: "may not expose port 10250, which the kubelet uses,"},
+		"ServiceSpec.type":                            {until: 33, refuses: exposesKubelet, detail: "may not expose port 10250, which the kubelet uses,"},
 		"TopologySpreadConstraint.matchLabelKeys":     {until: 34, refuses: isSelected, detail: "may not also be a key of labelSelector"},
 		"Service":                         service,
 		"ServiceSpec.trafficDistribution": {until: 34, refuses: oneOf("PreferSameZone", "PreferSameNode"), detail: "must be PreferClose"},
@@ -128,6 +128,18 @@ func relaxedRules() map[string]relaxedRule {
 		// Clusters do enable the gate HPAScaleToZero, which was alpha from 1.16 on.
 		"HorizontalPodAutoscalerSpec.minReplicas": {until: 37, reach: ByConfiguration, refuses: oneOf("0"), detail: "must be at least 1"},
 	}
+}
+
+func notSidecar(in ruleInput) bool {
+	return in.value != "Always" || !slices.Contains(in.path, "initContainers")
+}
+
+// historyOf returns the history of a field with a value. Kubernetes 1.34 drops the restart policies that earlier versions refuse.
+func (w *olderWalk) historyOf(name string, value any, path []string) fieldHistory {
+	if name == "Container.restartPolicy" && w.minor == 34 && notSidecar(ruleInput{value: fmt.Sprint(value), path: path}) {
+		return fieldHistory{kept: 35}
+	}
+	return w.histories[name]
 }
 
 func exposesKubelet(in ruleInput) bool {

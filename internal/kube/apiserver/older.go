@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -37,8 +38,9 @@ func ValidateOlder(ctx context.Context, u *unstructured.Unstructured, minor int)
 	if len(result.Violations) > 0 && slices.ContainsFunc(w.newer, func(f NewerField) bool { return f.Dropped }) {
 		whole := Validate(ctx, u).Violations
 		for i, v := range result.Violations {
-			if !slices.ContainsFunc(whole, func(other Violation) bool { return sameRule(v.Err, other.Err) }) {
-				result.Violations[i].Reach = ByConfiguration // It follows from a dropped field.
+			followsFromDrop := !slices.ContainsFunc(whole, func(other Violation) bool { return sameRule(v.Err, other.Err) })
+			if followsFromDrop || w.inDroppedVolume(v.Err) {
+				result.Violations[i].Reach = ByConfiguration
 			}
 		}
 	}
@@ -96,7 +98,7 @@ func (w *olderWalk) walkStruct(table map[string]any, t reflect.Type, path []stri
 	out, fields := maps.Clone(table), fieldsOf(t)
 	for _, key := range slices.Sorted(maps.Keys(table)) {
 		name, at, value := t.Name()+"."+key, append(slices.Clip(path), key), table[key]
-		history := w.histories[name]
+		history := w.historyOf(name, value, at)
 		switch {
 		case value == nil, history.removed > 0 && (w.minor < history.declared || w.minor >= history.removed):
 			continue
@@ -122,6 +124,14 @@ func (w *olderWalk) walkStruct(table map[string]any, t reflect.Type, path []stri
 		}
 	}
 	return out
+}
+
+// inDroppedVolume reports whether an error is about an image volume, which the server drops as a whole.
+func (w *olderWalk) inDroppedVolume(e *field.Error) bool {
+	return slices.ContainsFunc(w.newer, func(f NewerField) bool {
+		last := len(f.Path) - 1
+		return f.Dropped && f.Path[last] == "image" && strings.HasPrefix(e.Field, fieldPath(f.Path[:last]).String())
+	})
 }
 
 // apply runs the relaxed rule of a field, if it has one, on its value or on each of its items.

@@ -23,7 +23,7 @@ func ValidateOlderUpdate(old, updated *unstructured.Unstructured, minor int) fie
 	switch before := before.(type) {
 	case *appsv1.StatefulSet:
 		if after, ok := after.(*appsv1.StatefulSet); ok {
-			immutable(31, field.NewPath("spec", "revisionHistoryLimit"), before.Spec.RevisionHistoryLimit, after.Spec.RevisionHistoryLimit)
+			immutable(33, field.NewPath("spec", "revisionHistoryLimit"), before.Spec.RevisionHistoryLimit, after.Spec.RevisionHistoryLimit)
 		}
 	case *batchv1.Job:
 		after, ok := after.(*batchv1.Job)

@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -31,7 +30,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/openapi"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/charts"
-	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 var (
@@ -66,9 +64,7 @@ type trial struct {
 
 func TestAgreementWithDryRun(t *testing.T) {
 	log.SetOutput(io.Discard) // Helm logs each value of an unexpected type.
-	// These plugins refuse an object for what the cluster lacks, which no file tells.
-	server := world.StartWith(t, map[string]string{"disable-admission-plugins": "NamespaceLifecycle,ServiceAccount,Priority,RuntimeClass"}, world.Routing(t))
-	server.Config.WarningHandler = rest.NoWarnings{}
+	server, version := startPlain(t)
 	crds := &openapi.CRDs{Client: discovery.NewDiscoveryClientForConfigOrDie(server.Config).RESTClient()}
 	tools := chartcheck.Tools{Schemas: schema.NewChecker(), Renderer: render.NewInProcess(), CRDs: crds.Current}
 	var total tally
@@ -80,7 +76,7 @@ func TestAgreementWithDryRun(t *testing.T) {
 				base: values.Tree(values.FreeForm, "values", must(values.Decode(text))),
 				release: chartcheck.Release{
 					Key: object.ReleaseKey{Name: "shop", Namespace: "default"}, Chart: c, Applier: chartcheck.Flux,
-					Capabilities: render.BuiltIn("v1.37.2"), Fields: chartcheck.Fields{Spec: "spec"},
+					Capabilities: render.BuiltIn(version), Fields: chartcheck.Fields{Spec: "spec"},
 				},
 			}.run()
 		})
