@@ -93,7 +93,7 @@ func refusals(source argosource.Source, field string) []finding.Fault {
 	case source.Tree.Files == nil || argosource.Undecided(source.Dir):
 	case source.Tree.Lacks(source.Dir):
 		out.fault(finding.Error, finding.ReferenceMissing, field+".path", fmt.Sprintf("folder %q not found", source.Tree.Label(source.Dir)))
-	case isFile(source.Tree.Files, source.Dir) && !source.Tree.Assumed:
+	case isFile(source.Tree.Files, source.Dir):
 		out.fault(finding.Error, finding.FieldInvalid, field+".path", fmt.Sprintf("%q is not a folder", source.Tree.Label(source.Dir)))
 		out.advise("name its folder, and the file under directory.include")
 	case source.Tool == argosource.Kustomize && !source.IsOverlay() && source.Tree.Lacks(path.Join(source.Dir, "kustomization.yaml")):

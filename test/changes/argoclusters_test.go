@@ -73,7 +73,7 @@ func TestClustersOfAnApplicationSet(t *testing.T) {
 			"a/secret.yaml": clusterSecret("eu", "env: prod, tier: a"), "b/secret.yaml": clusterSecret("eu", "env: <<prod|dev>>"),
 		}), 0, "placeholders", ": error: "},
 		"the local cluster has no labels": {fleet("", clusterSecret("eu", "env: shop")).With(Files{
-			"argocd/set.yaml": fleetSet("{clusters: {}}", `'apps/<<shop|{{ index .metadata.labels "env" }}>>'`, ""),
+			"argocd/set.yaml": fleetSet("{clusters: {values: {<<|env: '{{ index .metadata.labels \"env\" }}'>>}}}", "apps/shop", ""),
 		}), 0, "warning: .*in-cluster has a Secret outside", ": error: "},
 	} {
 		t.Run(name, v.check)

@@ -41,7 +41,7 @@ func TestWhatArgoCDRefuses(t *testing.T) {
 		"a cluster that is not listed": {edited("in-cluster", "us").With(Files{".portcullis.yaml": "{version: 1, argocd: {clusters: [{name: eu}]}}"}), 1, `error: .*"us" is not registered`, ""},
 		"neither name nor server":      {edited("name: in-cluster,", ""), 1, "error: .*needs server or name", ""},
 		"a version that a root chart may get": {Chart("<<|" + Object("argoproj.io/v1alpha1", "Application", "a", "spec:\n  project: default\n  destination: {name: in-cluster, namespace: a}\n"+
-			"  source:\n    repoURL: https://charts.example.com\n    chart: a\n    targetRevision: {{ .Values.version }}") + ">>"), 0, "", ": error: "},
+			"  source:\n    repoURL: https://charts.example.com\n    chart: a\n    targetRevision: {{ .Values.version }}") + ">>"), 2, "warning: .*must be set for a chart", ": error: "},
 		"a path above the root": {edited("path: apps/web", "path: ../apps/web"), 1, "error: .*out of the repository", ""},
 		"a path that is a file": {edited("path: apps/web", "path: apps/web/settings.yaml"), 1, "error: .*not a folder", ""},
 		"a chart without a namespace": {Chart(configMap("")).With(Files{

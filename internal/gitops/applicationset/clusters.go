@@ -75,10 +75,12 @@ func (e *expansion) knownClusters(selector map[string]any) []parameters {
 		}
 	}
 	if !hasLocal && !e.controller.More && len(table(selector["matchLabels"]))+len(list(selector["matchExpressions"])) == 0 {
-		out = append(out, parameters{
-			values: map[string]any{"name": LocalName, "nameNormalized": LocalName, "server": LocalServer, "project": ""},
-			local:  !e.controller.Complete,
-		})
+		local := parameters{local: !e.controller.Complete}
+		if e.hideLocal {
+			local = hiddenParameters("metadata.labels", "metadata.annotations")
+		}
+		local.values = map[string]any{"name": LocalName, "nameNormalized": LocalName, "server": LocalServer, "project": ""}
+		out = append(out, local)
 	}
 	return out
 }

@@ -63,6 +63,8 @@ type expansion struct {
 	// listings are the folders or files of each repository, which a matrix asks for many times.
 	listings map[listing][]string
 	noted    map[Problem]bool
+	// localFails says that the set needs metadata of Argo CD's own cluster, and hideLocal that placeholders stand for it.
+	localFails, hideLocal bool
 }
 
 // Expand returns the Applications that an ApplicationSet generates.
@@ -76,19 +78,27 @@ func Expand(set map[string]any, files Files, controller Controller) Expansion {
 	if !e.readOptions(list(spec["goTemplateOptions"])) {
 		return e.out
 	}
+	if e.expand(set); e.localFails { // The warning stays, and the Application of that cluster is checked with placeholders.
+		e.hideLocal, e.out, e.tried = true, Expansion{Problems: e.out.Problems}, 0
+		e.expand(set)
+	}
+	slices.Sort(e.out.Unknown)
+	e.out.Unknown = slices.Compact(e.out.Unknown)
+	return e.out
+}
+
+func (e *expansion) expand(set map[string]any) {
+	spec := table(set["spec"])
 	for i, generator := range list(values.DeepCopy(spec)["generators"]) { // The copy has float64 numbers, as Argo CD reads them.
 		field, template := fmt.Sprintf("spec.generators[%d]", i), overridden(table(spec["template"]), templateOf(table(generator)))
 		for _, p := range e.generate(field, table(generator), parameters{}) {
 			if len(e.out.Applications) == maxApplications {
 				e.problem(field, fmt.Sprintf("generates more than %d Applications", maxApplications))
-				return e.out
+				return
 			}
 			e.add(set, template, p)
 		}
 	}
-	slices.Sort(e.out.Unknown)
-	e.out.Unknown = slices.Compact(e.out.Unknown)
-	return e.out
 }
 
 // readOptions reports whether the options of Go templates are valid. A set without those never reads them.
@@ -110,6 +120,7 @@ func (e *expansion) failed(field string, err error, p parameters) {
 		return
 	}
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
+	e.localFails = e.localFails || p.local
 	e.note(Problem{Field: field, Message: err.Error() + unlessLocalSecret(p), Passes: p.local})
 }
 
@@ -138,6 +149,7 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 		application = rendered
 	}
 	if missing := e.findMissing(application, p); missing && p.local {
+		e.localFails = true
 		return
 	}
 	e.partial = false

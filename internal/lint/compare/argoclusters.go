@@ -93,7 +93,7 @@ func unregistered(application, set *node) bool {
 	switch {
 	case i < 0 || slices.ContainsFunc(after, isDestination):
 		return false
-	case application.destination() == "": // Argo CD always reaches its own cluster, but without any known one it may have a Secret elsewhere.
+	case before[i].Server == applicationset.LocalServer: // Argo CD always reaches its own cluster, but without any known one it may have a Secret elsewhere.
 		return len(after) == 0
 	}
 	return true

@@ -50,7 +50,7 @@ func (r *run) buildApplication(application *Resource) {
 		}
 		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), source.Ref()), source.Dir)
 		common := Resource{BuiltBy: application.name(), Cluster: r.destination(application), AppliedBy: application}
-		use := Use{By: application, Source: i, Uncertain: application.assumed || source.Tree.Assumed}
+		use := Use{By: application, Source: i, Uncertain: application.assumed}
 		switch {
 		case r.options.Exclude(dir):
 		case source.Tool == argosource.Directory:

@@ -11,7 +11,7 @@ type Use struct {
 	By *Resource
 	// Source is the index of the source.
 	Source int
-	// Uncertain says that only Argo CD knows whether the Application exists, or which revision it reads.
+	// Uncertain says that only Argo CD knows whether the Application exists.
 	Uncertain bool
 }
 
