@@ -189,7 +189,9 @@ func (a absence) similar() *candidate {
 		together := c.by.Group == a.from.Group
 		switch a.need.Kind {
 		case "Secret", "ConfigMap", "PersistentVolumeClaim", "ServiceAccount", "Role", "ClusterRole":
-			together = (together || a.closed(a.need.Namespace)) && a.unused(c)
+			// A part that was not built may have the object, or use the candidate.
+			sure := a.input.Complete || a.name.holds(c.name) || c.holds(a.name)
+			together = (together || a.closed(a.need.Namespace)) && sure && a.unused(c)
 		default:
 			together = together || (a.input.Complete && c.by.Scope == a.from.Scope)
 		}

@@ -59,7 +59,9 @@ func (n name) misspells(other name, most int) bool {
 	if len(other.text) < 4*most || max(gap, -gap) > maxEdits || bits.OnesCount64(n.letters^other.letters) > 2*most {
 		return false
 	}
-	if len(n.words) == len(other.words) {
+	if len(n.words) != len(other.words) {
+		most = 1 // Only a separator can be wrong.
+	} else {
 		for i, word := range n.words {
 			numbered := strings.Trim(word, "0123456789") == strings.Trim(other.words[i], "0123456789")
 			if word != other.words[i] && (numbered || max(len(word), len(other.words[i])) <= 2) {

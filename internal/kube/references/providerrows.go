@@ -112,6 +112,7 @@ func operatorRows() []Provider {
 		{From: "Elasticsearch.elasticsearch.k8s.elastic.co Kibana.kibana.k8s.elastic.co Grafana.grafana.integreatly.org", Kind: anyPart, Name: family},
 		{From: "Prometheus.monitoring.coreos.com", Kind: anyPart, Name: "prometheus-operated prometheus-" + ownName + "*"},
 		{From: "Alertmanager.monitoring.coreos.com", Kind: anyPart, Name: "alertmanager-operated alertmanager-" + ownName + "*"},
+		{From: configMap, Kind: storageClass, Name: "longhorn longhorn-static", When: "metadata.name=longhorn-storageclass"},
 		{From: "CephCluster.ceph.rook.io", Kind: anyPart, Name: "rook-ceph-* rook-csi-*"},
 		{From: "Canary.flagger.app", Kind: "Service Deployment.apps", Name: "{spec.service.name|spec.targetRef.name} {spec.service.name|spec.targetRef.name}-*"},
 		{From: gateway, Kind: "Service Deployment.apps", Name: ownName + "-{spec.gatewayClassName} cilium-gateway-" + ownName},
