@@ -30,3 +30,26 @@ func kustomizeCharts(d *repo.Document) []KustomizeChart {
 	}
 	return out
 }
+
+func argoNamespaces(documents []*repo.Document) []string {
+	var out []string
+	table := references.NewTable()
+	for _, d := range documents {
+		by := d.AppliedBy()
+		if d.GetKind() == "Application" || (d.GetKind() == "Namespace" && by != nil && by.Object["kind"] == "Application") {
+			for _, p := range table.Provides(&d.Unstructured, "") {
+				if p.Kind == "Namespace" && !references.HasPlaceholder(p.Name) {
+					out = append(out, p.Name)
+				}
+			}
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// BelowKustomization reports whether a file lies in or below the folder of a kustomization.
+func (c *Cluster) BelowKustomization(d *repo.Document) bool {
+	name, inside := c.snapshot.Inside(d.File)
+	return inside && above(c.snapshot.Files, name, "kustomization.yaml", "kustomization.yml", "Kustomization") != ""
+}

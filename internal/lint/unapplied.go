@@ -14,6 +14,8 @@ type Layout struct {
 	Managed bool
 	// KustomizeCharts are those of the whole repository. Any cluster may get their objects.
 	KustomizeCharts []KustomizeChart
+	// ArgoNamespaces are those that Argo CD creates, sorted. Its Applications can be clusters of their own here and still share a real one.
+	ArgoNamespaces []string
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
 	// undefined are the dependencies that no document defines.
@@ -29,6 +31,7 @@ func layoutOf(documents []*repo.Document) Layout {
 			l.releases[path.Dir(d.File)] = true
 		}
 	}
+	l.ArgoNamespaces = argoNamespaces(documents)
 	return l
 }
 

@@ -42,6 +42,8 @@ type Input struct {
 	Table      *references.Table
 	Objects    []Object
 	Unrendered []Unrendered
+	// Namespaces are sorted. Other parts of the repository create them, perhaps on this API server.
+	Namespaces []string
 	// Complete says that there are no further objects in the files. Whole says also that the files describe a whole cluster.
 	Complete, Whole bool
 }

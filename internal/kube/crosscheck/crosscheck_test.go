@@ -101,6 +101,7 @@ func TestProblems(t *testing.T) {
 		"merely absent":         {"", needing("db")},
 		"misspelled":            {`did you mean "db-login"?`, needing("db-lgoin"), secret("db-login")},
 		"one of a series":       {"", web("", "", "envFrom: [{secretRef: {name: login-1}}, {secretRef: {name: login-2}}]"), secret("login-1")},
+		"an added word":         {"", claim("storageClassName: longhorn"), object("storage.k8s.io/v1/StorageClass", "longhorn-1", "provisioner: a")},
 		"other namespace":       {`there is one in namespace "other"`, needing("db"), secret("db, namespace: other")},
 		"other kind":            {`did you mean ConfigMap "db"?`, needing("db"), object("v1/ConfigMap", "db", "data: {}")},
 		"hash":                  {"disableNameSuffixHash", needing("db"), secret("db-6ct58987ht")},
@@ -136,6 +137,7 @@ func TestProblems(t *testing.T) {
 		"huge exponent":       {"", web("", "", "resources: {limits: {cpu: '1e999999999'}}"), limits("type: Container, max: {cpu: 1}")},
 
 		"selector":         {"has tier=front", web("", "", ""), service("web", "selector: {app: web, tier: back}")},
+		"labelled later":   {"", web("", "", ""), service("web-hook", "selector: {example.com/hook: ready}")},
 		"elected pod":      {"", web("", "", ""), service("web", "selector: {app: web, role: primary}")},
 		"operator's pods":  {"", web("", "", ""), service("cache", "selector: {app: cache}"), object("example.com/v1/Redis", "cache", "spec: {}")},
 		"named port":       {`it has "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: web}]")},

@@ -164,11 +164,24 @@ func (c *Cluster) meantFor(n *node, s selector, other *node, differing []string)
 		return false
 	}
 	namesake, nearly := other.id.Name == n.id.Name, len(differing) == 1 && len(s.labels) > 1
+	if !namesake && !sharesLabel(s, other) {
+		return false // Some controllers label their pods only once they are ready.
+	}
 	if !c.closed(other.id.Namespace) {
 		return together && namesake && !mayBeReleased(s, space)
 	}
 	resembles := newName(n.id.Name).resembles(newName(other.id.Name))
 	return namesake || (together && (nearly || resembles || len(differing) == 1)) || (nearly && resembles && other.Scope == n.Scope)
+}
+
+// sharesLabel reports whether an object has a key or a value of a selector.
+func sharesLabel(s selector, other *node) bool {
+	for key, value := range s.labels {
+		if _, has := other.labels[key]; has || slices.Contains(slices.Collect(maps.Values(other.labels)), value) {
+			return true
+		}
+	}
+	return false
 }
 
 func misspelledLabel(s selector, other *node, key string) bool {
@@ -203,7 +216,7 @@ func setAtRunTime(key, value string) bool {
 // mayBeOperated reports whether a selector may mean what an operator, or Kubernetes itself, makes.
 func mayBeOperated(s selector, in *space) bool {
 	text := strings.ToLower(s.String())
-	if strings.Contains(text, "k8s-app=kube-") || strings.Contains(text, "component=kube-") || strings.Contains(text, "component=etcd") {
+	if strings.Contains(text, "k8s-app=kube") || strings.Contains(text, "component=kube-") || strings.Contains(text, "component=etcd") {
 		return true
 	}
 	return slices.ContainsFunc(in.operated, func(n *node) bool {

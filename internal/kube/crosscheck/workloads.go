@@ -108,7 +108,10 @@ func (c *Cluster) attachesAnywhere(claim *node) bool {
 			texts += " " + references.Text(n.at("provisioner"))
 		}
 	}
-	for _, volume := range c.written(references.IDOfKind("PersistentVolume", "", references.Text(claim.at("spec", "volumeName")))) {
+	for _, volume := range cluster.byKind["PersistentVolume"] {
+		if wanted := claim.at("spec", "volumeName"); wanted != volume.id.Name && (wanted != nil || class == "" || volume.at("spec", "storageClassName") != class) {
+			continue
+		}
 		for _, source := range []string{"hostPath", "local", "nfs", "nodeAffinity"} {
 			if volume.at("spec", source) != nil {
 				return true

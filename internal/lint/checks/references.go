@@ -24,8 +24,11 @@ func objectsFit(ctx context.Context, c *lint.Cluster) error {
 	for _, at := range c.Sites {
 		sites[at] = crosscheck.New(crossInput(c, at, table))
 		for _, o := range at.Objects {
-			if !o.Rendered && isAppliedAsWritten(o) {
-				reportMisfits(o, sites[at].Check(o.Unstructured))
+			if o.Rendered {
+				continue
+			}
+			if problems := sites[at].Check(o.Unstructured); len(problems) > 0 && isAppliedAsWritten(c, o) {
+				reportMisfits(o, problems)
 			}
 		}
 	}
@@ -45,9 +48,13 @@ func reportMisfits(o lint.Object, problems []crosscheck.Problem) {
 	}
 }
 
-// isAppliedAsWritten is false for a file that may be a patch, or a base that an overlay completes.
-func isAppliedAsWritten(o lint.Object) bool {
-	return !o.Entry.Refused() && (o.Owner != nil || o.Entry.Document.Built != nil || !strings.Contains(o.Entry.Document.File, "patch"))
+// isAppliedAsWritten is false for a file that may be a patch, or that its kustomization leaves out.
+func isAppliedAsWritten(c *lint.Cluster, o lint.Object) bool {
+	d := o.Entry.Document
+	if o.Entry.Refused() {
+		return false
+	}
+	return o.Owner != nil || d.Built != nil || (!strings.Contains(d.File, "patch") && !c.BelowKustomization(d))
 }
 
 // transformedLater reports whether Kustomize renames the rendered objects and rewrites their references, which the render does not show.
@@ -68,7 +75,9 @@ func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
 
 // crossInput returns what a site gets, with the releases whose objects are not all known.
 func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crosscheck.Input {
-	input := crosscheck.Input{Table: table, Complete: c.Complete, Whole: c.Name != ""}
+	input := crosscheck.Input{Table: table, Complete: c.Complete, Namespaces: c.Layout.ArgoNamespaces}
+	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
+	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return lint.IsGitOps(o.Unstructured) })
 	creates := map[object.Ref]string{}
 	// An Application that is generated, or written outside the cluster, creates its namespace too.
 	addApplier := func(u *unstructured.Unstructured) string {
