@@ -160,7 +160,12 @@ var _ = Describe("A GitLab that only Git commits change, under Argo CD", Label("
 		Expect(err).NotTo(HaveOccurred())
 		Expect(cluster.Create(ctx, &unstructured.Unstructured{Object: root})).To(Succeed())
 		git.lands(ctx, "root", revision)
-		git.lands(ctx, "instance", "9.11.4")
+		// Its health stays Degraded here: the autoscaler has no metrics, and the Ingress no address.
+		phase, message := git.syncs(ctx, "instance", "9.11.4")
+		Expect(phase).To(Equal("Succeeded"), message)
+		eventually(ctx, func() error {
+			return cluster.Get(ctx, client.ObjectKey{Namespace: ns, Name: "repo-data-instance-gitaly-0"}, &corev1.PersistentVolumeClaim{})
+		}).Should(Succeed())
 		lost, data := watchRoute(ctx, ns), storedData(ctx, ns)
 		intact := func() {
 			GinkgoHelper()
@@ -177,7 +182,7 @@ var _ = Describe("A GitLab that only Git commits change, under Argo CD", Label("
 		file := filepath.Join(GinkgoT().TempDir(), "values.yaml")
 		Expect(os.WriteFile(file, []byte(all), 0o600)).To(Succeed())
 		core := string(output(ctx, "PORTCULLIS", "import", "gitlab", "--values", file, "--chart-version", "9.11.4", "--name", "instance", "--namespace", ns, "--charts", folder))
-		core = patched(core, `{metadata: {annotations: {argocd.argoproj.io/sync-options: Force=true}}, spec: {chart: {valuesFrom: [{kind: ConfigMap, name: values}]}}}`)
+		core = patched(core, `spec: {chart: {valuesFrom: [{kind: ConfigMap, name: values}]}}`)
 
 		By("handing it over in three commits")
 		git.lands(ctx, "root", commit("root/chart.yaml", patched(chart, `{metadata: {finalizers: null}, spec: {syncPolicy: {automated: null}}}`)))
@@ -202,16 +207,17 @@ var _ = Describe("A GitLab that only Git commits change, under Argo CD", Label("
 		}
 		runs("9.11.4")
 
-		By("refusing a bad value and a downgrade, although the resource has Force=true")
+		By("refusing a bad value and a downgrade, although they come with Force=true")
 		const gitlab = "gitlab/gitlab.yaml"
 		templates := podTemplates(ctx, ns)
-		git.fails(ctx, "gitlab", commit(gitlab, patched(core, `spec: {chart: {values: {gitlab: {webservice: {minReplicas: many}}}}}`)), "minReplicas")
-		git.fails(ctx, "gitlab", commit(gitlab, patched(core, `spec: {version: {version: 9.11.3}}`)), "VersionDowngrade")
+		forced := patched(core, `metadata: {annotations: {argocd.argoproj.io/sync-options: "Force=true,ServerSideApply=false"}}`)
+		git.fails(ctx, "gitlab", commit(gitlab, patched(forced, `spec: {chart: {values: {gitlab: {webservice: {minReplicas: many}}}}}`)), "minReplicas")
+		git.fails(ctx, "gitlab", commit(gitlab, patched(forced, `spec: {version: {version: 9.11.3}}`)), "VersionDowngrade")
 		Expect(podTemplates(ctx, ns)).To(BeComparableTo(templates))
 		runs("9.11.4")
 
 		By("upgrading, together with the edit of the ConfigMap that this needs")
-		core = patched(core, `spec: {version: {version: 10.3.0}, chart: {values: {gitlab: {toolbox: null}}}}`)
+		core = patched(core, `spec: {version: {version: 10.3.0}}`)
 		files["gitlab/values.yaml"] = valuesConfigMap(ns, configSource, valuesOf10)
 		git.lands(ctx, "gitlab", commit(gitlab, core))
 		runs("10.3.0")

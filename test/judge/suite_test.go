@@ -182,14 +182,20 @@ func compareVerdicts(t *testing.T, bench *judge.Bench, observed []observation) {
 		if len(v.SilentLosses) > 0 {
 			t.Errorf("silent loss of %v: %s", v.SilentLosses, o.describe(findings))
 		}
-		if v.Failed && !v.Reported {
+		switch {
+		case v.Failed && !v.Reported:
 			t.Logf("missed failure: %s", o.describe(findings))
+		case v.Failed && !v.Blocked:
+			t.Logf("failure with only a warning: %s", o.describe(findings))
+		}
+		if len(v.Undecided) > 0 {
+			t.Logf("a failure put off the predicted loss: %s", o.describe(v.Undecided))
 		}
 		harmless := !v.Failed && len(o.Lost) == 0
 		counts.add(map[string]bool{
 			"false errors": len(v.FalseErrors) > 0, "losses": len(o.Lost) > 0, "silent losses": len(v.SilentLosses) > 0,
 			"failures": v.Failed, "failures reported": v.Reported, "failures reported as errors": v.Blocked,
-			"run in both orders": o.ParentsFirst != nil, "harmless": harmless, "harmless with findings": harmless && len(findings) > 0,
+			"losses put off": len(v.Undecided) > 0, "run in both orders": o.ParentsFirst != nil, "harmless": harmless, "harmless with findings": harmless && len(findings) > 0,
 		})
 	})
 	t.Logf("%d scenarios: %v", len(observed), counts.of)

@@ -12,6 +12,8 @@ import (
 type Verdict struct {
 	// FalseErrors predict a loss or a failure that did not happen.
 	FalseErrors []Finding
+	// Undecided predict a loss that did not happen while the controller failed. It may happen once the failure is corrected.
+	Undecided []Finding
 	// SilentLosses are the claims that were lost although no finding says so.
 	SilentLosses []string
 	// Failed says that the controller failed, Reported that a finding says so, and Blocked that this finding is an error.
@@ -27,8 +29,12 @@ func Judge(findings []Finding, o *Outcome) Verdict {
 			v.Reported, v.Blocked = true, v.Blocked || isError
 		}
 		// A failure stops the controller before later steps, so it can hide a second failure or put off a loss.
-		if isError && !v.Failed && !f.confirmed(o) && (o.ParentsFirst == nil || !f.confirmed(o.ParentsFirst)) {
+		switch {
+		case !isError || f.confirmed(o) || o.ParentsFirst != nil && f.confirmed(o.ParentsFirst):
+		case !v.Failed:
 			v.FalseErrors = append(v.FalseErrors, f)
+		case f.Code == string(finding.DataLoss):
+			v.Undecided = append(v.Undecided, f)
 		}
 	}
 	for _, id := range o.Lost {
