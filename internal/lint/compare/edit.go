@@ -39,6 +39,12 @@ type editedLine struct {
 	text string
 }
 
+// isProse reports whether the line is a comment, other than an item of a list that is commented out.
+func (l editedLine) isProse() bool {
+	comment, found := strings.CutPrefix(strings.TrimSpace(l.text), "#")
+	return found && !strings.HasPrefix(strings.TrimLeft(comment, "# "), "- ")
+}
+
 // editedLines takes a file as the output names it.
 func (s *side) editedLines(file string) []editedLine {
 	if found, ok := s.edited.Load(file); ok {
@@ -79,7 +85,7 @@ func (s *side) search(files []string, hints ...string) (edit, bool) {
 		for _, in := range []*side{s, s.other} {
 			for _, file := range files {
 				for _, line := range in.editedLines(file) {
-					if strings.Contains(line.text, hint) {
+					if strings.Contains(line.text, hint) && !line.isProse() {
 						return editAt(line.Position, in != s), true
 					}
 				}
