@@ -161,8 +161,9 @@ func (a absence) otherKind() *candidate {
 			return c.Kind != a.need.Kind && slices.Contains(kinds, c.Kind) && slices.Contains(kinds, a.need.Kind)
 		})
 		reachable := c.Namespace == "" || c.Namespace == a.from.id.Namespace
+		isToken := c.by.at("type") == "kubernetes.io/service-account-token"
 		// A ConfigMap and a Secret often share a name.
-		return confused && reachable && (c.Group != "" || a.unused(c))
+		return confused && reachable && !isToken && (c.Group != "" || a.unused(c))
 	})
 }
 

@@ -96,7 +96,9 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 func onOneNode(pod references.Pod) bool {
 	const hostname = "kubernetes.io/hostname"
 	affinity := []any{values.At(pod.Spec, "affinity", "nodeAffinity"), values.At(pod.Spec, "affinity", "podAffinity"), pod.Spec["nodeSelector"]}
-	return pod.Spec["nodeName"] != nil || values.AnyString(affinity, func(text string) bool { return text == hostname })
+	return pod.Spec["nodeName"] != nil || values.AnyString(affinity, func(text string) bool {
+		return text == hostname || strings.HasPrefix(text, "feature.node.kubernetes.io/") // A device is often in one node only.
+	})
 }
 
 // attachesAnywhere reports whether the volume of a claim needs no attachment: a file share, or a disk that keeps all its pods on one node.
