@@ -62,10 +62,12 @@ func (g guess) getsPast(earlier *render.Error) bool {
 // moreAPIs adds the APIs that the failing template looked for, the last first.
 func (g *guess) moreAPIs(ctx context.Context) bool {
 	trial := *g
+	// A cluster has a stable API of Kubernetes by its version alone, so none is assumed.
+	builtIn := render.BuiltIn(fmt.Sprintf("v1.%d.0", builtin.Release)).APIVersions
 	for range maxAPIGuesses {
 		served := trial.release.Capabilities.APIVersions
 		missing := slices.DeleteFunc(slices.Clone(trial.failure.APIs), func(api string) bool {
-			return slices.Contains(served, api) || isRetired(api) && !strings.Contains(g.failure.Text, api)
+			return slices.Contains(served, api) || slices.Contains(builtIn, api) || isRetired(api) && !strings.Contains(g.failure.Text, api)
 		})
 		if len(missing) == 0 {
 			break
