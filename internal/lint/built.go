@@ -56,10 +56,9 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		return nil, err
 	}
 	for name := range fleet.clusters {
-		if name != "" { // Its files may all lie in the folders of other clusters.
-			known[name] = true
-		}
+		known[name] = true
 	}
+	delete(known, "") // It counts only if it gets objects: its files may be of no cluster, or lie in the folders of others.
 	built := &Built{Result: fleet.Result()}
 	var uses []Applied
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
