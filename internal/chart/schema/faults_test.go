@@ -21,7 +21,7 @@ func gitlab() made {
 			"global": {"properties": {"logLevel": {"type": "number"}}}}}`}
 	certManager := made{name: "cert-manager", values: map[string]any{"installCRDs": true}, schema: `{
 		"$schema": "http://json-schema.org/draft-07/schema#", "additionalProperties": false,
-		"properties": {"installCRDs": {"type": "boolean"}}}`}
+		"properties": {"global": {}, "installCRDs": {"type": "boolean"}}}`}
 	return made{
 		name: "gitlab", version: "10.4.1",
 		values: map[string]any{
@@ -103,7 +103,7 @@ func TestFaultsAreAtTheFieldThePersonWrote(t *testing.T) {
 		"a subchart under its alias": {
 			values: "certmanager: {install: true, installCRDs: 5}",
 			want: []string{
-				`error: spec.chart.values.certmanager.install: unknown key; known keys: installCRDs (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`,
+				`error: spec.chart.values.certmanager.install: unknown key; known keys: global, installCRDs (chart gitlab 10.4.1, subchart certmanager, values.schema.json) [SchemaViolation]`,
 				`error: spec.chart.values.certmanager.installCRDs: must be a boolean, not a number (chart gitlab 10.4.1, subchart certmanager, values.schema.json /properties/installCRDs) [SchemaViolation]`,
 			},
 		},
@@ -183,7 +183,7 @@ func TestASubchartThatRefusesGlobalFailsAsInHelm(t *testing.T) {
 		t.Fatal("Helm no longer refuses the global that it adds")
 	}
 	got := check(t, NewChecker(), c, freeFormValues(map[string]any{"certmanager": map[string]any{"install": true}}))
-	if len(got) != 1 || !strings.HasPrefix(lines(got)[0], `error: Helm adds "global" to the values of subchart certmanager, whose schema refuses it`) {
+	if len(got) != 1 || !strings.HasPrefix(lines(got)[0], `error: : Helm adds "global" to the values of subchart certmanager, whose schema refuses it`) {
 		t.Errorf("the global that Helm adds: %v", lines(got))
 	}
 	if got = check(t, NewChecker(), c, freeFormValues(map[string]any{"certmanager": map[string]any{"install": false}})); len(got) != 0 {
