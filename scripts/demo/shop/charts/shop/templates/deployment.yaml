@@ -6,6 +6,7 @@ metadata:
     helm.sh/chart: shop-{{ .Chart.Version }}
 spec:
   replicas: {{ .Values.replicas }}
+  strategy: {type: Recreate}
   selector:
     matchLabels: {app: shop}
   template:
