@@ -88,7 +88,7 @@ func TestWhereTheChartOfAReleaseIs(t *testing.T) {
 		"a folder of Argo CD":             {argo("{source: {repoURL: https://git.example.com/fleet, path: charts/web}}"), []string{" web  charts/web "}},
 		"a folder without a chart":        {argo("{source: {repoURL: https://git.example.com/fleet, path: plain}}"), nil},
 		"a folder that does not exist":    {argo("{source: {repoURL: https://git.example.com/fleet, path: charts/wbe}}"), nil},
-		"a folder outside the repository": {argo("{source: {repoURL: https://git.example.com/fleet, path: ../../charts/web}}"), []string{" web  charts/web "}},
+		"a folder outside the repository": {argo("{source: {repoURL: https://git.example.com/fleet, path: ../../charts/web}}"), nil},
 		"several sources": {argo("{source: {chart: ignored}, sources: [{repoURL: https://a.example.com, chart: a}, {repoURL: https://git.example.com/fleet, ref: values}]}"),
 			[]string{"https://a.example.com a   "}},
 		"a chart of Kustomize":            {kustomized("{name: web, repo: https://a.example.com/, version: 1.x}"), []string{"https://a.example.com web 1.x  "}},

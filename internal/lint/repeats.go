@@ -17,7 +17,7 @@ import (
 type Repeat struct {
 	// Document counts the documents of the cluster. It has the later one, or the ApplicationSet that generates it.
 	Document int
-	Name     repo.AppliedName
+	Name     object.AppliedName
 	// First and Second apply or generate the two, and may be the same.
 	First, Second map[string]any
 	// File has the first one, if it stands in a file as it is.
@@ -51,7 +51,7 @@ type argoPlace struct{ root, site string }
 
 type repeatKey struct {
 	place argoPlace
-	name  repo.AppliedName
+	name  object.AppliedName
 }
 
 type occurrence struct {
@@ -72,7 +72,7 @@ func repeatsOf(snapshot *repo.Snapshot, documents []*repo.Document) map[string][
 			}
 		}
 		for _, application := range snapshot.GeneratedBy(d) {
-			set, name := application.AppliedBy, repo.NameIn(&unstructured.Unstructured{Object: application.Object}, "")
+			set, name := application.AppliedBy, object.NameIn(&unstructured.Unstructured{Object: application.Object}, "")
 			place := r.placeOf(set)
 			if above := snapshot.Above(set); above != nil {
 				name.Namespace = cmp.Or(name.Namespace, values.StringAt(above.Object, "spec", "destination", "namespace"))
@@ -157,7 +157,7 @@ func (c *Cluster) RenderedRepeats() []RenderedRepeat {
 		file, _ := c.snapshot.Inside(d.File)
 		place := r.placeOf(&build.Resource{Object: application.Object, AppliedBy: d.AppliedBy(), Cluster: d.Cluster, BuiltBy: file, Inputs: []string{file}})
 		for _, u := range e.Release.Rendered.Objects {
-			other, found := manifests[repeatKey{place, repo.NameIn(u, DestinationOf(application).Namespace)}]
+			other, found := manifests[repeatKey{place, object.NameIn(u, DestinationOf(application).Namespace)}]
 			if found && isTracked(u) && values.StringAt(other.By.Object, "metadata", "name") != application.GetName() && !values.Unknown(place.site) {
 				out = append(out, RenderedRepeat{Object{Unstructured: u, Entry: e, Rendered: true, Owner: application}, other})
 			}

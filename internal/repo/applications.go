@@ -28,20 +28,9 @@ func keyOfApplication(application map[string]any) applicationKey {
 	return applicationKey(memo.Sum(values.StringAt(application, "metadata", "name"), values.At(application, "spec", "sources")))
 }
 
-// AppliedName is what Argo CD tells objects apart by.
-type AppliedName struct{ Kind, Namespace, Name string }
-
-// NameIn returns the name of an object that is applied with a default namespace.
-func NameIn(u *unstructured.Unstructured, namespace string) AppliedName {
-	if namespace = cmp.Or(u.GetNamespace(), namespace); object.LooksClusterScoped(u) {
-		namespace = ""
-	}
-	return AppliedName{u.GroupVersionKind().GroupKind().String(), namespace, u.GetName()}
-}
-
 // Name returns that of the object which the Application makes of the document.
-func (u Use) Name() AppliedName {
-	return NameIn(&u.Document.Unstructured, values.StringAt(u.By.Object, "spec", "destination", "namespace"))
+func (u Use) Name() object.AppliedName {
+	return object.NameIn(&u.Document.Unstructured, values.StringAt(u.By.Object, "spec", "destination", "namespace"))
 }
 
 // Uses returns every source of an Application that applies a document. Document.AppliedBy is one of them.
@@ -85,7 +74,7 @@ func (r *Snapshot) Overridden(d *Document) bool { return r != nil && r.overridde
 func (r *Snapshot) indexApplications() {
 	type applied struct {
 		by   *build.Resource
-		name AppliedName
+		name object.AppliedName
 	}
 	r.manifests, r.overridden = map[applicationKey][]Use{}, map[*Document]bool{}
 	keys, last := map[*build.Resource]applicationKey{}, map[applied]int{}

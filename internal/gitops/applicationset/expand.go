@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"text/template/parse"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 

@@ -10,7 +10,7 @@ import (
 	"text/template"
 	"text/template/parse"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 )
 
 // maxOutput is how many bytes all templates of a set may produce.

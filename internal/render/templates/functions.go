@@ -13,7 +13,7 @@ import (
 	"helm.sh/helm/v4/pkg/chart/common"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 

@@ -6,7 +6,7 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 )
 
 func (r *run) watchVolatile(all template.FuncMap) {

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 

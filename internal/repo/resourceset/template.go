@@ -11,7 +11,7 @@ import (
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/render/budget"
+	"github.com/portcullis-operator/portcullis/internal/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
