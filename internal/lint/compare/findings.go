@@ -14,14 +14,7 @@ import (
 
 // reportHazard adds a finding about an object of either side. It is an error unless a condition can prevent the harm.
 func (c *Comparison) reportHazard(n *node, at edit, f finding.Fault, unless string) {
-	e := n.entry
-	switch {
-	case n.side == c.head:
-	case n.release != nil && n.release.twin != nil:
-		e = n.release.twin.entry
-	case n.twin != nil:
-		e = n.twin.entry
-	}
+	e := c.entryFor(n)
 	if unless != "" {
 		f.Severity, f.Message = finding.Warning, f.Message+", unless "+unless
 	}
@@ -32,6 +25,27 @@ func (c *Comparison) reportHazard(n *node, at edit, f finding.Fault, unless stri
 	c.report(e, at, f)
 	if n.release == nil && e.Object.GetKind() == n.GetKind() && e.Object.GetNamespace() == "" && n.id.namespace != "" {
 		e.Resource.Namespace = n.id.namespace // Its Application puts it there.
+	}
+}
+
+// entryFor returns the entry that gets the findings about an object: one of the new revision, if that still has its resource.
+func (c *Comparison) entryFor(n *node) *lint.Entry {
+	switch {
+	case n.side == c.head:
+	case n.release != nil && n.release.twin != nil:
+		return n.release.twin.entry
+	case n.twin != nil:
+		return n.twin.entry
+	}
+	return n.entry
+}
+
+// reportInstead is reportHazard for a finding that replaces one of a run without a base. It keeps that one's fingerprint, if there is
+// one, so that code scanning sees the same finding before and after the merge.
+func (c *Comparison) reportInstead(fingerprint string, n *node, at edit, f finding.Fault, unless string) {
+	c.reportHazard(n, at, f, unless)
+	if found := c.entryFor(n).Findings; fingerprint != "" {
+		found[len(found)-1].Fingerprint = fingerprint
 	}
 }
 

@@ -72,8 +72,8 @@ func (c *Comparison) reportEarlyNeed(ctx context.Context, ch *change, user *node
 		what, unless = fmt.Sprintf("key %q of %s", keys[0].Value, need.ID), "the cluster has the key already"
 		at = c.causes(ctx, ch, ch.fieldAt([]string{"data", keys[0].Value}, []string{"stringData", keys[0].Value}))[0]
 	}
-	user.dropFindings(func(f lint.Finding) bool { return f.Code == finding.AppliedTooLate && user.hasFinding(f, need.Path) })
-	c.reportHazard(n, at, finding.Fault{
+	replaced := user.dropFindings(func(f lint.Finding) bool { return f.Code == finding.AppliedTooLate && user.hasFinding(f, need.Path) })
+	c.reportInstead(replaced, n, at, finding.Fault{
 		Code:    finding.AppliedTooLate,
 		Message: fmt.Sprintf("this change adds %s, but %s waits for %s first, which needs it; the update never finishes", what, n.owner, user),
 		Remedy:  "add it in a change of its own first, or apply it in an earlier hook or wave",

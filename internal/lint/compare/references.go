@@ -28,6 +28,8 @@ type breakage struct {
 	cause *change
 	// blocks says that the user is certain to fail once the other object is deleted.
 	blocks bool
+	// replaced is the fingerprint of the finding that the user had of it.
+	replaced string
 }
 
 // reportBrokenReferences moves what the change breaks in other objects to the changed line, with one finding for all who need a thing.
@@ -93,7 +95,8 @@ func (p *placeChange) lostInputs(n *node) []breakage {
 	add := func(code finding.Code, need references.Need, blocks bool) {
 		if cause := p.loser(need.ID); cause != nil {
 			rule := fmt.Sprintf("names %s, so it never becomes ready", need.ID)
-			out = append(out, breakage{crosscheck.Problem{Code: code, Path: need.Path, Rule: rule, Subject: need.String(), Missing: need.ID}, n, cause, blocks})
+			problem := crosscheck.Problem{Code: code, Path: need.Path, Rule: rule, Subject: need.String(), Missing: need.ID}
+			out = append(out, breakage{Problem: problem, user: n, cause: cause, blocks: blocks})
 		}
 	}
 	for _, need := range flux.Inputs(owner) {
@@ -145,13 +148,13 @@ func (b breakage) keptOnPurpose() bool {
 
 // replacesFinding removes the finding that the user has of the problem. It is false, and removes nothing, if one release holds both objects:
 // that finding stands at its value already.
-func (b breakage) replacesFinding() bool {
+func (b *breakage) replacesFinding() bool {
 	own := b.cause.before.release != nil && b.user.release != nil && b.cause.before.release.twin == b.user.release
 	reported := func(f lint.Finding) bool { return f.Code == b.Code && b.user.hasFinding(f, b.Path) }
 	if own && slices.ContainsFunc(b.user.entry.Findings, reported) {
 		return false
 	}
-	b.user.dropFindings(reported)
+	b.replaced = b.user.dropFindings(reported)
 	return true
 }
 
@@ -166,10 +169,15 @@ func (n *node) hasFinding(f lint.Finding, path values.Path) bool {
 	return !f.Transition && f.Unchecked == "" && (field == path.String() || field == path[:max(0, len(path)-1)].String())
 }
 
-func (n *node) dropFindings(drop func(lint.Finding) bool) {
+// dropFindings returns the fingerprint of the first finding that it removes.
+func (n *node) dropFindings(drop func(lint.Finding) bool) (fingerprint string) {
 	for _, e := range slices.Concat(n.checks, []*lint.Entry{n.entry}) {
-		e.Findings = slices.DeleteFunc(e.Findings, drop)
+		if i := slices.IndexFunc(e.Findings, drop); i >= 0 {
+			fingerprint = cmp.Or(fingerprint, e.Findings[i].Fingerprint)
+			e.Findings = slices.DeleteFunc(e.Findings, drop)
+		}
 	}
+	return fingerprint
 }
 
 // reportBreakages reports those with one cause and subject.
@@ -203,7 +211,7 @@ func (c *Comparison) reportBreakages(ctx context.Context, all []breakage) {
 	} else if strings.HasPrefix(f.Remedy, "did you mean") {
 		f.Remedy = "change the reference too: " + f.Remedy
 	}
-	c.reportHazard(cmp.Or(b.cause.after, n), c.atReplacement(at), f, unless)
+	c.reportInstead(b.replaced, cmp.Or(b.cause.after, n), c.atReplacement(at), f, unless)
 }
 
 // atReplacement moves an edit that removes a line of a chart in the repository to the line that takes its place, if there is one.
