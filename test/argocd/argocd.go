@@ -168,7 +168,7 @@ func (i Installation) launch(s server) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer log.Close()
+	defer func() { _ = log.Close() }()
 	cmd := exec.Command(s.program, s.args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = i.Folder, log, log
 	cmd.Env = []string{
