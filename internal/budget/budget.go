@@ -37,7 +37,7 @@ func (b *Budget) Bound(functions template.FuncMap) template.FuncMap {
 func (b *Budget) Execute(t *template.Template, data any) (string, error) {
 	out := spendingWriter{budget: b}
 	err := t.Execute(&out, data)
-	return out.text.String(), err //nolint:wrapcheck // the callers know which template it is
+	return out.text.String(), err
 }
 
 // stepSize is what each write costs besides its bytes.

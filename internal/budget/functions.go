@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strings"
 	"text/template"
 )
@@ -18,7 +19,7 @@ const (
 )
 
 // IsVolatile reports whether the result of a function differs between two calls.
-func IsVolatile(function string) bool { return strings.Contains(" "+Volatile+" ", " "+function+" ") }
+func IsVolatile(function string) bool { return slices.Contains(strings.Fields(Volatile), function) }
 
 // itemSize is what an item of a list takes in memory.
 const itemSize = 16
