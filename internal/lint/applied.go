@@ -35,11 +35,11 @@ type Applied struct {
 
 // Applied returns what the appliers send to all sites of the cluster.
 func (c *Cluster) Applied() []Applied {
-	var out []Applied
-	for _, name := range slices.Sorted(maps.Keys(c.Sites)) {
-		out = append(out, c.AppliedAt(c.Sites[name])...)
+	sites := make([][]Applied, len(c.Sites))
+	for i, name := range slices.Sorted(maps.Keys(c.Sites)) {
+		sites[i] = c.AppliedAt(c.Sites[name])
 	}
-	return out
+	return slices.Concat(sites...)
 }
 
 // AppliedAt returns what the appliers send to one site.

@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -101,14 +100,14 @@ func TestAdmissionPoliciesAgreeWithTheServer(t *testing.T) {
 		return apply(`{apiVersion: example.com/v1, kind: Mouse, metadata: {namespace: dev, name: probe}, spec: {}}`, client.DryRunAll)
 	}, time.Minute, 100*time.Millisecond).Should(gomega.MatchError(gomega.ContainSubstring("denied request")))
 
-	before, after := policies, policies
+	before, after := []string{policies}, []string{policies}
 	for _, c := range cases {
-		if after += "---\n" + string(must(yaml.Marshal(parse(c.object)))); c.old != "" {
-			before += "---\n" + string(must(yaml.Marshal(parse(c.old))))
+		if after = append(after, string(must(yaml.Marshal(parse(c.object))))); c.old != "" {
+			before = append(before, string(must(yaml.Marshal(parse(c.old)))))
 			g.Expect(apply(c.old)).To(gomega.Succeed())
 		}
 	}
-	found := admissionFindings(t, before, after)
+	found := admissionFindings(t, strings.Join(before, "---\n"), strings.Join(after, "---\n"))
 	for _, c := range cases {
 		name, answer := parse(c.object).GetName(), ""
 		warnings.seen = false
@@ -134,7 +133,7 @@ func admissionFindings(t *testing.T, before, after string) map[string]report.Lin
 	}
 	var out bytes.Buffer
 	cli.Run(t.Context(), cli.Env{
-		Stdout: &out, Stderr: os.Stderr, WorkingDir: dir, DirFS: func(name string) fs.FS { return os.DirFS(name) },
+		Stdout: &out, Stderr: os.Stderr, WorkingDir: dir, DirFS: os.DirFS,
 		Lookup: func(string) (string, bool) { return "", false },
 	}, []string{"validate", "-o", "json", "--base", filepath.Join(dir, "old"), filepath.Join(dir, "new")})
 	var result struct{ Results []report.Line }
