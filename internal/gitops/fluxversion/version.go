@@ -27,7 +27,7 @@ func Parse(text string) (Version, bool) {
 		if v.Major() != 2 {
 			return Version{}, false
 		}
-		return Version{Minor: int(min(v.Minor(), 1000)), Exact: true}, true
+		return Version{Minor: int(min(v.Minor(), 1000)), Exact: true}, true //nolint:gosec // it is at most 1000
 	}
 	allowed, err := semver.NewConstraint(text)
 	if err != nil {
@@ -35,7 +35,7 @@ func Parse(text string) (Version, bool) {
 	}
 	var minors []int
 	for minor := range 100 {
-		first, last := semver.New(2, uint64(minor), 0, "", ""), semver.New(2, uint64(minor), 99, "", "") //nolint:gosec // it is not negative
+		first, last := semver.New(2, uint64(minor), 0, "", ""), semver.New(2, uint64(minor), 99, "", "")
 		if allowed.Check(first) || allowed.Check(last) {
 			minors = append(minors, minor)
 		}

@@ -39,7 +39,7 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 		where = fmt.Sprintf("in namespace %q", need.Namespace)
 	}
 	p := Problem{
-		Code: finding.ReferenceMissing, Path: need.Path, Subject: need.ID.String(), Missing: need.ID,
+		Code: finding.ReferenceMissing, Path: need.Path, Subject: need.String(), Missing: need.ID,
 		Rule: fmt.Sprintf("names %s %q, which nothing provides %s, so %s", need.Kind, need.Name, where, need.Effect),
 	}
 	meant, remedy := a.evidence()
@@ -61,7 +61,7 @@ func missingKeys(need references.Need, found []references.Provided) []Problem {
 	out := make([]Problem, min(len(missing), maxProblems))
 	for i, key := range missing[:len(out)] {
 		out[i] = Problem{
-			Code: finding.ReferenceMissing, Path: key.Path, Subject: need.ID.String() + " " + key.Value, Other: found[0].By, Key: key.Value,
+			Code: finding.ReferenceMissing, Path: key.Path, Subject: need.String() + " " + key.Value, Other: found[0].By, Key: key.Value,
 			Rule:   fmt.Sprintf("names key %q, which %s %q does not have, so %s", key.Value, need.Kind, need.Name, need.Effect),
 			Remedy: choose(key.Value, references.Keys(found), ""),
 		}
@@ -78,7 +78,7 @@ func missingPort(need references.Need, found []references.Provided) []Problem {
 		names = numbers
 	}
 	return []Problem{{
-		Code: finding.ReferenceMissing, Path: need.Port.Path, Subject: need.ID.String() + " " + need.Port.Value, Other: found[0].By,
+		Code: finding.ReferenceMissing, Path: need.Port.Path, Subject: need.String() + " " + need.Port.Value, Other: found[0].By,
 		Rule:   fmt.Sprintf("names port %s, which Service %q does not have, so %s", quoted([]string{need.Port.Value}), need.Name, need.Effect),
 		Remedy: choose(need.Port.Value, names, "use the number "+quoted(numbers)),
 	}}

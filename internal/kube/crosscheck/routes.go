@@ -32,7 +32,7 @@ func (c *Cluster) parents(n *node) []Problem {
 			continue
 		}
 		if p, refused := c.attach(n, parent, gateways[0], listeners); refused {
-			p.Code, p.Subject, p.Other = finding.RouteNotAccepted, need.ID.String()+" "+parent.text("sectionName"), gateways[0].Unstructured
+			p.Code, p.Subject, p.Other = finding.RouteNotAccepted, need.String()+" "+parent.text("sectionName"), gateways[0].Unstructured
 			p.Rule += ", so the route is not attached"
 			out = append(out, p)
 		}
@@ -151,7 +151,7 @@ func (c *Cluster) grants(n *node) []Problem {
 			continue
 		}
 		out = append(out, Problem{
-			Code: finding.RouteNotAccepted, Path: need.NamespacePath, Subject: need.ID.String(), Other: found[0].By,
+			Code: finding.RouteNotAccepted, Path: need.NamespacePath, Subject: need.String(), Other: found[0].By,
 			Rule:   fmt.Sprintf("is %q, where no ReferenceGrant permits the use of %s %q, so %s", need.Namespace, need.Kind, need.Name, need.Effect),
 			Remedy: fmt.Sprintf("add a ReferenceGrant there, from the %ss of namespace %q", n.id.Kind, n.id.Namespace),
 		})

@@ -104,10 +104,10 @@ func onOneNode(pod references.Pod) bool {
 // attachesAnywhere reports whether the volume of a claim needs no attachment: a file share, or a disk that keeps all its pods on one node.
 func (c *Cluster) attachesAnywhere(claim *node) bool {
 	class, cluster := references.Text(claim.at("spec", "storageClassName")), c.in("")
-	texts := class
+	names := []string{class}
 	for _, n := range cluster.byKind["StorageClass.storage.k8s.io"] {
 		if n.id.Name == class || (class == "" && n.at("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true") {
-			texts += " " + references.Text(n.at("provisioner"))
+			names = append(names, references.Text(n.at("provisioner")))
 		}
 	}
 	for _, volume := range cluster.byKind["PersistentVolume"] {
@@ -119,8 +119,9 @@ func (c *Cluster) attachesAnywhere(claim *node) bool {
 				return true
 			}
 		}
-		texts += " " + references.Text(volume.at("spec", "csi", "driver"))
+		names = append(names, references.Text(volume.at("spec", "csi", "driver")))
 	}
+	texts := strings.Join(names, " ")
 	return unknown(texts) || slices.ContainsFunc([]string{
 		"local", "hostpath", "host-path", "no-provisioner", "manual", "lvm", "zfs", "nfs", "smb", "cephfs", "filesystem", "efs", "azurefile", "filestore",
 	}, func(word string) bool { return strings.Contains(strings.ToLower(texts), word) })

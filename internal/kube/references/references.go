@@ -80,7 +80,7 @@ func clusterScoped(kind schema.GroupKind) bool {
 
 // Kinds returns those that a row names, as Kind.group and sorted.
 func Kinds() []string {
-	kinds := []string{"Namespace", "DaemonSet.apps", "Job.batch", "ClusterIssuer.cert-manager.io", "ClusterSecretStore.external-secrets.io"}
+	kinds := strings.Fields("Namespace DaemonSet.apps Job.batch ClusterIssuer.cert-manager.io ClusterSecretStore.external-secrets.io")
 	for _, row := range slices.Concat(podRows(), needRows()) {
 		kinds = append(kinds, strings.Fields(row.from+" "+row.to)...)
 	}

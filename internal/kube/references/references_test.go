@@ -37,7 +37,7 @@ func TestNeeds(t *testing.T) {
 	} {
 		var got []string
 		for _, n := range references.NewTable().Needs(object(t, c.apiVersion, c.kind, c.rest), "team") {
-			got = append(got, n.ID.String())
+			got = append(got, n.String())
 			for _, key := range append(n.Keys, n.Port) {
 				got = append(got, key.Value)
 			}

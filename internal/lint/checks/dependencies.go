@@ -66,7 +66,7 @@ func reportHealthCycle(o *lint.Owner, cycles cycles[lint.Milestone]) {
 
 // cycle describes a way that ends where it starts. The notes explain the links that no dependsOn entry shows.
 func cycle(way []lint.Milestone) objectcheck.Problem {
-	names, notes := []string{way[0].Owner.Key()}, []string{}
+	names, notes := append(make([]string, 0, len(way)), way[0].Owner.Key()), []string{}
 	p := objectcheck.Problem{Code: finding.DependencyCycle}
 	for i, to := range way[1:] {
 		from := way[i]

@@ -22,7 +22,7 @@ func (c *Config) ProvidersOf(cluster string) []references.Provider {
 	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
 		declared = slices.Concat(declared, c.Clusters[i].Providers)
 	}
-	var out []references.Provider
+	out := make([]references.Provider, 0, len(declared))
 	for _, p := range declared {
 		out = append(out, references.Provider{From: withGroup(p.From), Kind: withGroup(p.Kind), Name: p.Name, Namespace: p.Namespace, Keys: p.Keys})
 	}
@@ -40,10 +40,9 @@ func withGroup(kind string) string {
 
 // providers refuses what would silently match nothing.
 func (p *parser) providers(list string, providers []Provider) {
-	var kinds []string
-	for _, full := range references.Kinds() {
-		kind, _, _ := strings.Cut(full, ".")
-		kinds = append(kinds, kind)
+	kinds := references.Kinds()
+	for i, full := range kinds {
+		kinds[i], _, _ = strings.Cut(full, ".")
 	}
 	for i, provider := range providers {
 		field := item(list, i)

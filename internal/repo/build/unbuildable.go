@@ -118,7 +118,7 @@ type Variable struct {
 }
 
 func undefinedIn(written map[string]any, names []string) []Variable {
-	var out []Variable
+	out := slices.Grow([]Variable(nil), len(names))
 	for _, name := range names {
 		v := Variable{Name: name}
 		if found := leaves(written, func(s string) bool { return uses(s, name) }); len(found) > 0 {
