@@ -80,3 +80,17 @@ func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestAPanicOfAClusterCheckIsAFinding(t *testing.T) {
+	entries := things(t, "a.yaml", "first", "second")
+	cluster := &Cluster{Entries: entries}
+	if err := cluster.run(t.Context(), func(context.Context, *Cluster) error { panic("oops") }); err != nil {
+		t.Fatal(err)
+	}
+	err := Each(t.Context(), entries[1:], func(*Entry) { panic("oops") })
+	for _, e := range entries {
+		if err != nil || e.Failure == nil || e.Findings[len(e.Findings)-1].Code != finding.CheckFailed {
+			t.Errorf("%s has the failure %v and the findings %v; error %v", e.Resource, e.Failure, e.Findings, err)
+		}
+	}
+}

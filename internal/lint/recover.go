@@ -15,10 +15,15 @@ func recoverAt(e *Entry) {
 	}
 }
 
-// run runs a check of the whole cluster. A panic outside the work on one entry stands at the first.
-func (c *Cluster) run(ctx context.Context, check Check) error {
-	if len(c.Entries) > 0 {
-		defer recoverAt(c.Entries[0])
+// Guard runs work that concerns all entries. A panic stands at the first.
+func Guard(entries []*Entry, work func()) {
+	if len(entries) > 0 {
+		defer recoverAt(entries[0])
 	}
-	return check(ctx, c)
+	work()
+}
+
+func (c *Cluster) run(ctx context.Context, check Check) (err error) {
+	Guard(c.Entries, func() { err = check(ctx, c) })
+	return err
 }

@@ -86,7 +86,7 @@ func judge(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	}
 	c.masker = sync.OnceValue(c.newMasker)
 	for _, check := range changeChecks() {
-		check(c, ctx)
+		lint.Guard(c.Result.Entries, func() { check(c, ctx) })
 	}
 	return c, interrupted(ctx)
 }
@@ -174,16 +174,24 @@ func (c *Comparison) upgradeOf(n *node) *upgrade {
 	return c.upgrades[n.release]
 }
 
+// parallel passes a panic on to its caller, where it can become a finding.
 func parallel[T any](items []T, do func(T)) {
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for _, item := range items {
-		group.Go(func() error {
+		group.Go(func() (err error) {
+			defer func() {
+				if cause := recover(); cause != nil {
+					err = fmt.Errorf("%v", cause)
+				}
+			}()
 			do(item)
 			return nil
 		})
 	}
-	_ = group.Wait() // No function fails.
+	if err := group.Wait(); err != nil {
+		panic(err)
+	}
 }
 
 func interrupted(ctx context.Context) error {
