@@ -9,11 +9,6 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// defaultIgnores are the files that source-controller leaves out of a source without patterns of its own.
-const defaultIgnores = ".github/\n.circleci/\n.travis.yml\n.gitlab-ci.yml\nappveyor.yml\n.drone.yml\ncloudbuild.yaml\n" +
-	"codeship-services.yml\ncodeship-steps.yml\n.goreleaser.yml\n.sops.yaml\n.flux.yaml\n" +
-	"*.jpg\n*.jpeg\n*.gif\n*.png\n*.wmv\n*.flv\n*.tar.gz\n*.zip"
-
 // Ignore tells which files Flux leaves out of a source. It is not safe for concurrent use.
 type Ignore struct {
 	files fs.FS
@@ -34,7 +29,19 @@ func (i *Ignore) Excludes(file string) bool {
 }
 
 // ExcludedByDefault reports whether a file is one of the CI files, tool files, images and archives that Flux leaves out by default.
-func ExcludedByDefault(file string) bool { return excludes(parsePatterns(".", defaultIgnores), file) }
+func ExcludedByDefault(file string) bool {
+	for name := range strings.SplitSeq(file, "/") {
+		switch name {
+		case ".github", ".circleci", ".travis.yml", ".gitlab-ci.yml", "appveyor.yml", ".drone.yml", "cloudbuild.yaml",
+			"codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml":
+			return true
+		}
+		if slices.Contains([]string{".jpg", ".jpeg", ".gif", ".png", ".wmv", ".flv", ".zip"}, path.Ext(name)) || strings.HasSuffix(name, ".tar.gz") {
+			return true
+		}
+	}
+	return false
+}
 
 // UsesDefaults reports whether the source has no pattern at all. A single one, in any directory, replaces Flux's defaults.
 func (i *Ignore) UsesDefaults() bool {
