@@ -22,6 +22,8 @@ type Object struct {
 	// Namespace is the one that it gets, and Namespaced says that its kind certainly has one.
 	Namespace  string
 	Namespaced bool
+	// NamespaceAssumed says that neither the object nor a known applier names the Namespace.
+	NamespaceAssumed bool
 	// Group is equal for objects that are written or applied together, and Scope for those that certainly go to one cluster.
 	Group, Scope string
 	// Creates is the namespace that its applier creates, if any.

@@ -172,6 +172,9 @@ func (a absence) otherNamespace() *candidate {
 		if c.GroupKind != a.need.GroupKind || c.Namespace == a.need.Namespace || unknown(c.Namespace) {
 			return false
 		}
+		if c.by.NamespaceAssumed || (a.from.NamespaceAssumed && a.need.Namespace == a.from.id.Namespace) {
+			return false
+		}
 		// An ingress controller falls back on its default certificate.
 		if a.need.Effect == references.NoCertificate && !a.from.is("Gateway."+groupGateway) && a.in(c.Namespace).mentioned()[c.Name] {
 			return false

@@ -102,7 +102,8 @@ func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crossch
 		namespaced = (namespaced && known) || lint.IsGitOps(o.Unstructured)
 		input.Objects = append(input.Objects, crosscheck.Object{
 			Unstructured: o.Unstructured, Namespace: o.AppliedNamespace(), Group: groupOf(o.Entry), Scope: scopeOf(o.Entry), Creates: created,
-			Namespaced: o.Owner != nil && !o.Entry.Guessed() && namespaced && !createsOwnNamespace(o),
+			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced && !createsOwnNamespace(o),
+			NamespaceAssumed: o.Owner == nil && !o.Rendered && o.GetNamespace() == "",
 		})
 	}
 	for _, e := range c.Releases() {
