@@ -63,7 +63,7 @@ func mayBeAmong(clusters []applicationset.Cluster, name, server string) bool {
 
 var validRef = regexp.MustCompile(`^[a-zA-Z0-9_-]+$`)
 
-// isWhole reports whether what the spec lacks is really missing. One without a project or destination is a patch, or its schema refuses it.
+// isWhole reports whether a field that the spec does not have is really missing. One without a project or destination is a patch, or its schema refuses it.
 func (a application) isWhole() bool {
 	spec := fields(a.resource.Object).sub("spec")
 	return !a.partial && spec["project"] != nil && spec["destination"] != nil

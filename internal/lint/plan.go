@@ -19,7 +19,7 @@ type Plan struct {
 	Stages     []Stage
 	// Later are the objects that the first time leaves out, such as upgrade hooks.
 	Later []Object
-	// Checked are the objects that must be healthy before the owner is ready, whoever applies them.
+	// Checked are the objects that must be healthy before the owner is ready, whichever owner applies them.
 	Checked []references.Need
 	// AwaitsChildren says that each stage waits until the owners that it applies are ready.
 	AwaitsChildren bool

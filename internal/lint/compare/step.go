@@ -166,7 +166,7 @@ func (s *step) uncheckedLoss(ctx context.Context, n *node) *stepLoss {
 	}
 	if d := deletionOf(found); d != nil {
 		if d.byHand() {
-			return nil // Nobody prunes by hand in the moment between two syncs.
+			return nil // A manual prune does not happen in the moment between two syncs.
 		}
 		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.keep, unless: d.unless}
 		for at := found; at != d.trigger; at = at.owner {

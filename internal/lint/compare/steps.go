@@ -165,7 +165,7 @@ func (n *node) reconciles() bool {
 	return automated != nil && values.At(automated, "enabled") != false && n.annotation("argocd.argoproj.io/skip-reconcile") != "true"
 }
 
-// specChanged reports whether the other revision lacks a resource, or has it with another spec.
+// specChanged reports whether a resource is missing from the other revision, or is there with another spec.
 func (n *node) specChanged() bool {
 	return n.twin == nil || !reflect.DeepEqual(n.Object["spec"], n.twin.Object["spec"])
 }
