@@ -21,6 +21,11 @@ type Install struct {
 	Values      map[string]any
 }
 
+// InstallNamespace returns the namespace that Declare recorded, empty if it is only assumed.
+func InstallNamespace(u *unstructured.Unstructured) string {
+	return values.StringAt(u.Object, "metadata", "install", "namespace")
+}
+
 // Declare records the installation in a resource of ChartKind, whose values are then completely known.
 func (i Install) Declare(u *unstructured.Unstructured) {
 	fields(u.Object).sub("metadata")["install"] = values.DeepCopy(map[string]any{

@@ -22,6 +22,10 @@ func (c *Cluster) references(n *node) []Problem {
 		if need.Optional || unknown(need.Name) || unknown(need.Namespace) || absent[need.ID] || len(out) > maxProblems {
 			continue
 		}
+		// With this port, AWS's load balancer controller takes the name for an action in an annotation, not for a Service.
+		if need.Port.Value == "use-annotation" {
+			continue
+		}
 		found := c.index.Find(need.ID)
 		if slices.ContainsFunc(found, func(p references.Provided) bool { return !p.Pattern() || p.By == nil }) {
 			out = slices.Concat(out, missingKeys(need, found), missingPort(need, found))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -103,7 +104,7 @@ func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crossch
 		input.Objects = append(input.Objects, crosscheck.Object{
 			Unstructured: o.Unstructured, Namespace: o.AppliedNamespace(), Group: groupOf(o.Entry), Scope: scopeOf(o.Entry), Creates: created,
 			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced && !createsOwnNamespace(o),
-			NamespaceAssumed: o.Owner == nil && !o.Rendered && o.GetNamespace() == "",
+			NamespaceAssumed: namespaceAssumed(o),
 		})
 	}
 	for _, e := range c.Releases() {
@@ -118,6 +119,17 @@ func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crossch
 		input.Unrendered = append(input.Unrendered, crosscheck.Unrendered{Namespace: k.Namespace, Names: []string{cmp.Or(k.Release, k.Chart), k.Chart}})
 	}
 	return input
+}
+
+// namespaceAssumed is true for a manifest without a namespace or an applier, and for what a root chart puts into the namespace that
+// is named after its folder for lack of a declared one.
+func namespaceAssumed(o lint.Object) bool {
+	e := o.Entry
+	if !o.Rendered {
+		return o.Owner == nil && o.GetNamespace() == ""
+	}
+	isRoot := e.Document.ChartFolder != "" && e.Parent == nil
+	return isRoot && gitops.InstallNamespace(e.Object) == "" && o.AppliedNamespace() == e.Release.Key.Namespace
 }
 
 // createsOwnNamespace is true for a HelmRelease that waits for the namespace that it would create, which the check of the order explains.

@@ -1,0 +1,4 @@
+version: 1
+clusters:
+  - name: prod
+    rootCharts: [{path: root, namespace: tools}]
