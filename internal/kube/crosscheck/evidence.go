@@ -71,6 +71,14 @@ func (a absence) hashed() *candidate {
 	})
 }
 
+// mayBeBeside reports whether an object of that name exists, and its namespace or the needed one is only assumed.
+func (a absence) mayBeBeside() bool {
+	assumed := a.from.NamespaceAssumed && a.need.Namespace == a.from.id.Namespace
+	return slices.ContainsFunc(a.named[a.need.Name], func(c *candidate) bool {
+		return c.GroupKind == a.need.GroupKind && (assumed || c.by.NamespaceAssumed)
+	})
+}
+
 // mayBeMade reports whether something that makes objects spells out the name.
 func (a absence) mayBeMade() bool {
 	if a.need.Namespace == "" {
@@ -170,9 +178,6 @@ func (a absence) otherKind() *candidate {
 func (a absence) otherNamespace() *candidate {
 	return a.first(a.named[a.need.Name], func(c *candidate) bool {
 		if c.GroupKind != a.need.GroupKind || c.Namespace == a.need.Namespace || unknown(c.Namespace) {
-			return false
-		}
-		if c.by.NamespaceAssumed || (a.from.NamespaceAssumed && a.need.Namespace == a.from.id.Namespace) {
 			return false
 		}
 		// An ingress controller falls back on its default certificate.

@@ -38,6 +38,9 @@ func (c *Cluster) references(n *node) []Problem {
 
 func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	a := absence{c, n, need, newName(need.Name), c.in(need.Namespace).candidates[need.GroupKind]}
+	if a.mayBeBeside() {
+		return nil
+	}
 	where := "in the cluster's files"
 	if need.Namespace != "" {
 		where = fmt.Sprintf("in namespace %q", need.Namespace)

@@ -3,6 +3,10 @@ kind: ConfigMap
 metadata: {name: settings}
 ---
 apiVersion: v1
+kind: ConfigMap
+metadata: {name: setting, namespace: apps}
+---
+apiVersion: v1
 kind: Pod
 metadata: {name: web, namespace: apps}
 spec:
