@@ -1,6 +1,7 @@
 package repo
 
 import (
+	"fmt"
 	"io/fs"
 	"path"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 const (
@@ -32,8 +34,8 @@ func hideGit(files fs.FS) withoutGit { return withoutGit{files, &readOnce{}} }
 
 // ReadFile returns the content of a file, which the caller must not change.
 func (f withoutGit) ReadFile(name string) ([]byte, error) {
-	if _, visible := f.find(name); !visible {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	if _, err := f.find(name); err != nil {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
 	read := func() ([]byte, error) { return fs.ReadFile(f.FS, name) }
 	if ext := path.Ext(name); ext != ".yaml" && ext != ".yml" {
@@ -45,10 +47,10 @@ func (f withoutGit) ReadFile(name string) ([]byte, error) {
 
 // Stat describes a file without opening it.
 func (f withoutGit) Stat(name string) (fs.FileInfo, error) {
-	entry, visible := f.find(name)
+	entry, err := f.find(name)
 	switch {
-	case !visible:
-		return nil, &fs.PathError{Op: "stat", Path: name, Err: fs.ErrNotExist}
+	case err != nil:
+		return nil, &fs.PathError{Op: "stat", Path: name, Err: err}
 	case entry != nil:
 		return entry.Info() //nolint:wrapcheck // a file system returns the error of the one below it
 	}
@@ -57,16 +59,16 @@ func (f withoutGit) Stat(name string) (fs.FileInfo, error) {
 
 // Open opens a file.
 func (f withoutGit) Open(name string) (fs.File, error) {
-	if _, visible := f.find(name); !visible {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	if _, err := f.find(name); err != nil {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
 	return f.FS.Open(name) //nolint:wrapcheck // as in Stat
 }
 
 // ReadDir lists a folder.
 func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
-	if _, visible := f.find(name); !visible {
-		return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
+	if _, err := f.find(name); err != nil {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
 	entries, err := f.list(name)
 	return slices.Clone(entries), err
@@ -81,36 +83,37 @@ func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
 	})
 }
 
-// find reports whether a path may be read. It also returns the entry of one that goes through no link.
-func (f withoutGit) find(name string) (entry fs.DirEntry, visible bool) {
+// find fails for a path that may not be read. It returns the entry of one that goes through no link.
+func (f withoutGit) find(name string) (fs.DirEntry, error) {
+	var entry fs.DirEntry
 	at := "."
 	for part := range strings.SplitSeq(name, "/") {
 		if entry != nil && !entry.IsDir() || part == "." || part == ".." || part == "" {
-			return nil, !f.leadsToGit(name)
+			return nil, f.follow(name)
 		}
 		entries, err := f.list(at)
 		if err != nil {
-			return nil, !f.leadsToGit(name)
+			return nil, f.follow(name)
 		}
 		i, found := slices.BinarySearchFunc(entries, part, func(e fs.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
 		if !found {
-			return nil, false
+			return nil, fs.ErrNotExist
 		}
 		entry, at = entries[i], path.Join(at, part)
 	}
 	if entry.Type()&fs.ModeSymlink != 0 {
-		return nil, !f.leadsToGit(name)
+		return nil, f.follow(name)
 	}
-	return entry, true
+	return entry, nil
 }
 
-// leadsToGit reports whether a path leads into the folder of Git, by its names or by links.
-func (f withoutGit) leadsToGit(name string) bool {
+// follow fails for a path that leads into the folder of Git, by its names or by links, or whose links have no end.
+func (f withoutGit) follow(name string) error {
 	at, links := ".", 0
 	for parts := strings.Split(name, "/"); len(parts) > 0; {
 		next := path.Join(at, parts[0])
 		if strings.EqualFold(parts[0], gitFolder) {
-			return true
+			return fs.ErrNotExist
 		}
 		parts = parts[1:]
 		if info, err := fs.Lstat(f.FS, next); err != nil || info.Mode()&fs.ModeSymlink == 0 {
@@ -118,10 +121,13 @@ func (f withoutGit) leadsToGit(name string) bool {
 			continue
 		}
 		target, err := fs.ReadLink(f.FS, next)
-		if links++; err != nil || links > maxLinks {
-			return true
+		if err != nil {
+			return fs.ErrNotExist
+		}
+		if links++; links > maxLinks {
+			return fmt.Errorf("%w: %w", fs.ErrNotExist, build.ErrLinkCycle)
 		}
 		parts = append(strings.Split(filepath.ToSlash(target), "/"), parts...)
 	}
-	return false
+	return nil
 }

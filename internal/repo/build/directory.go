@@ -23,6 +23,9 @@ import (
 // skipMarker makes Argo CD leave out the file that has it anywhere.
 const skipMarker = "+argocd:skip-file-rendering"
 
+// ErrLinkCycle is the error of a file system for symbolic links that lead to each other.
+var ErrLinkCycle = errors.New("the link leads into a cycle of links")
+
 // RefusedFile is one that fails a directory source.
 type RefusedFile struct {
 	Problem
@@ -77,6 +80,9 @@ func (r *run) hiddenFromCaller(dir, name string) bool {
 func (r *run) takes(name string, isLink bool, common Resource, use Use) bool {
 	source, err := r.repository.file(name)
 	switch {
+	case errors.Is(err, ErrLinkCycle):
+		r.refuse(source, decoded{problem: ErrLinkCycle.Error(), line: 1}, common, use)
+		return false
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrInvalid): // Argo CD skips a link that leads to no file.
 		return false
 	case err != nil && isLink && !errors.Is(err, errTooLarge):
