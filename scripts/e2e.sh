@@ -12,6 +12,9 @@ cluster_name=e2e-$specs
 source "$(dirname "$0")/lib.sh"
 own=$root/.cache/$cluster_name
 
+# run NAME ARGUMENT ... runs tests that need the cluster.
+run() { bash scripts/record.sh "$1" -tags bridge,e2e -count=1 -timeout 45m "${@:2}"; }
+
 operator_specs() {
   # What a person deploys is read by a real API server, which keeps none of it.
   kubectl create namespace portcullis-system >/dev/null
@@ -22,16 +25,16 @@ operator_specs() {
   rm -rf "$own/release"
   go run ./scripts/release -manager bin/manager -charts "$charts" -to "$own/release"
   export HELM=$root/bin/helm IMAGE=$own/release/images/portcullis-gitlab
-  go test -tags bridge,e2e -count=1 -p 1 -timeout 30m ./internal/controller/... ./test/e2e/... -skip '^TestManager$'
-  go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter='!flux && !argocd'
+  run controllers -p 1 ./internal/controller/gitlabcore ./test/e2e/harbor
+  run operator ./test/e2e -ginkgo.label-filter='!flux && !argocd'
 }
 
 flux_specs() {
   cluster up --flux >/dev/null
-  go test -tags bridge,e2e -count=1 -timeout 45m ./test/e2e -ginkgo.label-filter=flux
+  run flux ./test/e2e -ginkgo.label-filter=flux
   # A sample of the differential suite: a step between two revisions, an upgrade, a failure, a harmless change, and some seeds.
   JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=8 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-claim|upgrade-render-fails|upgrade-render-revision|seed-.*)$' \
-    go test -tags bridge,e2e -count=1 -timeout 15m ./test/judge -run '^TestFlux$'
+    run judge ./test/judge -run '^TestFlux$'
 }
 
 trap 'cluster down --purge >&2' EXIT

@@ -13,18 +13,14 @@ GOFLAGS="$(go env GOFLAGS) -vet=off -buildvcs=false"
 export GOFLAGS GOGC=400
 
 results=$PWD/.cache/test-results
-gotestsum=$(go tool -modfile=tools/gotestsum/go.mod -n gotestsum)
-
-# record NAME ARGUMENT ... is go test, which also keeps its results for the summary.
-record() {
-  "$gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$results/$1.json" -- "${@:2}"
-}
+record=$PWD/scripts/record.sh
 
 summary() {
   echo "== tests that were skipped or failed, and why"
-  "$gotestsum" --format none --raw-command -- cat "$results"/*.json
+  bash "$record" summary
   [[ -n ${PUBLISHED_CHARTS:-} ]] || echo "The end-to-end specs ran on stand-ins only: PUBLISHED_CHARTS is not set."
   ((EUID == 0)) && unshare --mount true 2>/dev/null || echo "The operator's pods did not run from the release image: that needs root and a mount namespace."
+  echo "The specs with a real Argo CD did not run: bash scripts/judge.sh runs them."
   [[ -n ${HARBOR_URL:-} ]] || echo "The Harbor specs ran on the simulator only: HARBOR_URL is not set."
 }
 
@@ -34,19 +30,19 @@ timed() {
   time "$1"
 }
 
-# programs are linked once, for every stage. PORTCULLIS keeps the tests of the command from linking their own.
+# programs are linked once, for every stage. The variables keep the tests from linking their own.
 programs() {
   echo "== building the programs"
-  go build -tags bridge -o bin/ ./cmd/... ./test/charts/generate
-  export PORTCULLIS=$PWD/bin/portcullis
+  go build -tags bridge -o bin/ ./cmd/... ./test/charts/generate ./test/envtest/share
+  export PORTCULLIS=$PWD/bin/portcullis MANAGER=$PWD/bin/manager
 }
 
 unit() {
   echo "== unit tests"
   # shellcheck disable=SC2046 # a list of packages
-  record unit -tags bridge -timeout 30m $(go list -tags bridge ./... | grep -v /test/envtest)
-  (cd test/cluster && record cluster ./...)
-  (cd test/releases && record releases ./...)
+  bash "$record" unit -tags bridge -timeout 30m $(go list -tags bridge ./... | grep -v /test/envtest)
+  (cd test/cluster && bash "$record" cluster ./...)
+  (cd test/releases && bash "$record" releases ./...)
   bash scripts/lib_test.sh
 }
 
@@ -54,8 +50,10 @@ envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  # The longest suites start first, so that none of them is left to run alone.
-  record envtest -tags bridge -count=1 -p 3 -timeout 60m ./test/envtest/{gitlabcore,gitlabsecrets,addons,harbor,tenants,...}
+  go build -tags bridge -o bin/ ./test/envtest/share
+  # The longest suites start first, so that none of them is left to run alone. They would use all of the processor, and
+  # yield to the stages with a cluster, whose specs have time limits.
+  nice -n 5 bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{gitlabcore,gitlabsecrets,addons,harbor,tenants,releases,...}
 }
 
 e2e() {
@@ -77,7 +75,7 @@ demo() {
   echo "== the demo of the README, and the GitLab tutorial"
   bash scripts/demo.sh offline
   bash scripts/demo.sh
-  go test -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestGitLabTutorial
+  bash "$record" tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestGitLabTutorial
   bash scripts/demo.sh down
 }
 
@@ -105,8 +103,7 @@ lane() {
   done
 }
 
-# The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests. The suites
-# against an API server come last: beside the others, two cores leave their webhooks too little time.
+# The stages with a cluster wait for much of their time, so they run beside each other and beside the stages that compute.
 all() {
   local stage failed=0
   rm -rf "$results" && mkdir -p "$results"
@@ -114,11 +111,9 @@ all() {
   trap 'trap "" TERM; kill 0; wait; exit 130' INT
   timed programs
   echo "== running the stages side by side; until one ends, its output is in $results"
-  lane unit &
+  lane unit envtest &
   lane operator &
   lane flux demo &
-  wait
-  lane envtest &
   wait
   summary
   for stage in unit envtest operator demo flux; do

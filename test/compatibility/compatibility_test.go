@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 var update = flag.Bool("update", false, "rewrite released.txt from the released commits")
@@ -26,7 +28,8 @@ func TestReleasedInterfacesStillExist(t *testing.T) {
 	if *update {
 		must(t, os.WriteFile("released.txt", []byte(strings.Join(releasedFeatures(t), "\n")+"\n"), 0o644))
 	}
-	found, reviewed := breaks(lines(t, "released.txt"), features(t, "../..")), lines(t, "reviewed.txt")
+	current := features(t, "../..", program.Manager(t), program.Command(t))
+	found, reviewed := breaks(lines(t, "released.txt"), current), lines(t, "reviewed.txt")
 	for _, change := range found {
 		if !slices.Contains(reviewed, change) {
 			t.Errorf("incompatible change:\n%s", change)
@@ -77,9 +80,9 @@ func key(feature string) string {
 	return name
 }
 
-func features(t *testing.T, root string) []string {
+func features(t *testing.T, root string, programs ...string) []string {
 	t.Helper()
-	all := slices.Concat(goFeatures(t, root), crdFeatures(t, root), flagFeatures(t, root), nameFeatures(t, root))
+	all := slices.Concat(goFeatures(t, root), crdFeatures(t, root), flagFeatures(t, programs...), nameFeatures(t, root))
 	slices.Sort(all)
 	return slices.Compact(all)
 }
@@ -91,7 +94,9 @@ func releasedFeatures(t *testing.T) []string {
 		root := t.TempDir()
 		run(t, "../..", "git", "archive", "-o", filepath.Join(root, "tree.tar"), commit)
 		run(t, root, "tar", "-xf", "tree.tar")
-		later, replaced := features(t, root), map[string]bool{}
+		bin := t.TempDir()
+		run(t, root, "go", "build", "-tags", "bridge", "-ldflags=-s", "-o", bin, "./cmd/...")
+		later, replaced := features(t, root, filepath.Join(bin, "manager"), filepath.Join(bin, "portcullis")), map[string]bool{}
 		for _, feature := range later {
 			replaced[key(feature)] = true
 		}

@@ -14,12 +14,14 @@ var (
 	commandList = regexp.MustCompile(`(?i)commands:\n((?:  \S.*\n)+)`)
 )
 
-// flagFeatures builds both programs and lists the commands and flags in their help.
-func flagFeatures(t *testing.T, root string) []string {
+// flagFeatures lists the commands and flags in the help of programs.
+func flagFeatures(t *testing.T, programs ...string) []string {
 	t.Helper()
-	bin := t.TempDir()
-	run(t, root, "go", "build", "-tags", "bridge", "-ldflags=-s", "-o", bin, "./cmd/...")
-	return append(flagsOf(t, bin, "manager"), flagsOf(t, bin, "portcullis")...)
+	var all []string
+	for _, file := range programs {
+		all = append(all, flagsOf(t, filepath.Dir(file), filepath.Base(file))...)
+	}
+	return all
 }
 
 func flagsOf(t *testing.T, bin string, command ...string) []string {

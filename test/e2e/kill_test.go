@@ -28,11 +28,12 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
 func TestManager(t *testing.T) {
 	RegisterFailHandler(Fail)
-	RunSpecs(t, "The manager as a process, on a whole cluster")
+	spec.Run(t, "The manager as a process, on a whole cluster")
 }
 
 var cluster client.Client

@@ -20,6 +20,15 @@ func Command(tb testing.TB) string {
 	return Build(tb, "cmd/portcullis", "bridge")
 }
 
+// Manager returns the path of the manager with the GitLab kinds: the absolute one in the variable MANAGER, or else a new build.
+func Manager(tb testing.TB) string {
+	tb.Helper()
+	if built := os.Getenv("MANAGER"); built != "" {
+		return built
+	}
+	return Build(tb, "cmd/manager", "bridge")
+}
+
 // Build links a program of this module into a folder of the test, with its symbols and without debugging information.
 func Build(tb testing.TB, name, tags string) string {
 	tb.Helper()

@@ -18,6 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/controller/orbit"
 	"github.com/portcullis-operator/portcullis/internal/controller/siphon"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -71,25 +72,22 @@ var _ = Describe("An API server that fails each call once", Label("slow"), func(
 		It("never leads to a lost object, nor to one left behind: "+kind.name, func(ctx context.Context) {
 			whole, first := firstPass(ctx, kind.name, kind.start, world.Fault{})
 			Expect(len(whole)).To(BeNumerically(">", 8))
-			for _, after := range []bool{false, true} {
-				for n := int64(1); n <= first; n++ {
-					got, calls := firstPass(ctx, kind.name, kind.start, world.Fault{Call: n, After: after})
-					Expect(calls).To(BeNumerically(">=", n), "no call was lost")
-					Expect(got).To(Equal(whole), "call %d of %d, after=%v", n, first, after)
-				}
-			}
+			spec.SideBySide(first.Faults(), func(fault world.Fault) {
+				got, calls := firstPass(ctx, kind.name, kind.start, fault)
+				Expect(calls.Total()).To(BeNumerically(">=", fault.Call), "no call was lost")
+				Expect(got).To(Equal(whole))
+			})
 		}, NodeTimeout(25*time.Minute))
 	}
 })
 
 // firstPass takes one resource through its first pass and its deletion, with a call of the pass lost, and returns what there
-// was in between and how many calls there were.
-func firstPass(ctx context.Context, name string, start func(p *place, c client.Client) reconcile.Reconciler, lost world.Fault) ([]string, int64) {
+// was in between and the calls of the pass.
+func firstPass(ctx context.Context, name string, start func(p *place, c client.Client) reconcile.Reconciler, lost world.Fault) ([]string, *world.Calls) {
 	GinkgoHelper()
 	p := beside(ctx, nil)
 	c, sent := world.Counting(world.Failing(w.Live, lost))
 	p.settle(ctx, name, func() reconcile.Reconciler { return start(p, c) })
-	calls := sent.Total()
 	there := p.inventory(ctx)
 	var o client.Object = &v2alpha1.Orbit{}
 	if name == siphonName {
@@ -98,5 +96,5 @@ func firstPass(ctx context.Context, name string, start func(p *place, c client.C
 	Expect(w.Live.Delete(ctx, p.get(ctx, o, name))).To(Succeed())
 	p.settle(ctx, name, func() reconcile.Reconciler { return start(p, w.Live) })
 	Expect(p.inventory(ctx)).To(BeEmpty())
-	return there, calls
+	return there, sent
 }

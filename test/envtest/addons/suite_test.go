@@ -33,7 +33,7 @@ import (
 var w *world.Releases
 
 func TestAddOns(t *testing.T) {
-	w = world.StartReleases(t, catalogue(t))
+	w = world.StartWith(t, world.Lean(), world.Own(t), world.Routing(t)).Releases(t, catalogue(t))
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "Siphon and Orbit against a real API server")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -106,8 +107,8 @@ var _ = Describe("an API server that fails each call once", func() {
 		svc    = `{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {ports: [{port: 80}]}}`
 	)
 
-	// lifetime drives one release through its life with one failing call and returns how many calls it took in all.
-	lifetime := func(ctx context.Context, f world.Fault) int64 {
+	// lifetime drives one release through its life with one failing call and returns all its calls.
+	lifetime := func(ctx context.Context, f world.Fault) *world.Calls {
 		GinkgoHelper()
 		l := &life{release: newRelease(ctx, live)}
 		c, calls := world.Counting(world.Failing(permitted(live), f))
@@ -138,19 +139,20 @@ var _ = Describe("an API server that fails each call once", func() {
 		l.until(ctx, nil, lost(sealed, held))
 		Expect(l.state(ctx)).To(Equal([]string{held, sealed}), "what holds data outlives the release")
 		Expect(l.recorded).To(BeEmpty())
-		return calls.Total()
+		return calls
 	}
 
 	DescribeTable("loses nothing and prunes nothing wrongly, whichever call it is",
 		func(after bool, err error) {
 			ctx := context.Background()
-			total := lifetime(ctx, world.Fault{})
-			Expect(total).To(BeNumerically(">", 30), "the scenario makes too few calls to show anything")
-			for turn := int64(1); turn <= total; turn++ {
-				By(sprintf("failing call %d of %d", turn, total))
-				lifetime(ctx, world.Fault{Call: turn, After: after, Err: err})
-			}
-			AddReportEntry("calls failed in turn", total)
+			calls := lifetime(ctx, world.Fault{})
+			Expect(calls.Total()).To(BeNumerically(">", 30), "the scenario makes too few calls to show anything")
+			faults := slices.DeleteFunc(calls.Faults(), func(f world.Fault) bool { return f.After != after })
+			spec.SideBySide(faults, func(fault world.Fault) {
+				fault.Err = err
+				lifetime(ctx, fault)
+			})
+			AddReportEntry("calls failed in turn", len(faults))
 		},
 		Entry("failed by an internal error", false, apierrors.NewInternalError(errors.New("failed calling webhook"))),
 		Entry("with a conflict", false, apierrors.NewConflict(corev1.Resource("configmaps"), "x", errors.New("changed"))),

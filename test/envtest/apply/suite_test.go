@@ -29,7 +29,7 @@ var (
 )
 
 func TestApply(t *testing.T) {
-	server = world.Start(t, world.Routing(t), []*apiextensionsv1.CustomResourceDefinition{definition("Widget", "widgets", apiextensionsv1.NamespaceScoped)})
+	server = world.StartWith(t, world.Lean(), world.Routing(t), []*apiextensionsv1.CustomResourceDefinition{definition("Widget", "widgets", apiextensionsv1.NamespaceScoped)})
 	live = server.Live
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "apply and prune against a real API server")

@@ -21,7 +21,7 @@ var (
 )
 
 func TestDefinitions(t *testing.T) {
-	server = world.Start(t, world.Own(t))
+	server = world.StartWith(t, world.Lean(), world.Own(t))
 	cluster, offline = server.Live, build.Definitions(t)
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "The resource definitions")

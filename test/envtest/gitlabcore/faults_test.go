@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -53,50 +54,59 @@ func settle(ctx context.Context, c client.Client, namespace string) {
 // Every call of a first pass, and of one that prunes, fails once in turn. The manager is a new one after each failure, so
 // this is also the crash at every point between two calls.
 var _ = Describe("An API server that fails each call once", Label("slow"), func() {
-	shellOff := without("gitlab-shell")
+	shellOff := oneOfEachKind(false)
 
 	It("never leads to a lost or wrongly pruned object", func(ctx context.Context) {
 		whole, pruned, first, second := reference(ctx, shellOff)
-		for _, after := range []bool{false, true} {
-			for n := int64(1); n <= first; n++ {
-				namespace := stored(ctx)
-				settle(ctx, world.Failing(w.Live, world.Fault{Call: n, After: after}), namespace)
-				Expect(inventory(ctx, namespace, kindsOf(ctx, namespace))).To(Equal(whole), "call %d of %d, after=%v", n, first, after)
-			}
+		spec.SideBySide(first.Faults(), func(fault world.Fault) {
+			namespace := stored(ctx)
+			settle(ctx, world.Failing(w.Live, fault), namespace)
+			Expect(inventory(ctx, namespace, kindsOf(ctx, namespace))).To(Equal(whole))
+		})
+		var pruning []world.Fault
+		for n := int64(1); n <= second.Total(); n++ {
+			pruning = append(pruning, world.Fault{Call: n, After: n%2 == 0})
 		}
-		for n := int64(1); n <= second; n++ {
+		spec.SideBySide(pruning, func(fault world.Fault) {
 			namespace := stored(ctx)
 			settle(ctx, w.Live, namespace)
 			change(ctx, namespace, shellOff)
-			settle(ctx, world.Failing(w.Live, world.Fault{Call: n, After: n%2 == 0}), namespace)
+			settle(ctx, world.Failing(w.Live, fault), namespace)
 			settle(ctx, w.Live, namespace)
-			Expect(inventory(ctx, namespace, kindsOf(ctx, namespace))).To(Equal(pruned), "call %d of %d of the pruning pass", n, second)
-		}
-		_, _ = fmt.Fprintf(GinkgoWriter, "%d calls of a first pass, %d of a pruning one\n", first, second)
+			Expect(inventory(ctx, namespace, kindsOf(ctx, namespace))).To(Equal(pruned), "the pruning pass")
+		})
+		_, _ = fmt.Fprintf(GinkgoWriter, "%d calls of a first pass, %d of a pruning one\n", first.Total(), second.Total())
 	}, NodeTimeout(25*time.Minute))
 })
 
-// reference makes both passes without any fault and returns what is there after each, and how many calls each took.
-func reference(ctx context.Context, shellOff []byte) (whole, pruned []string, first, second int64) {
+// reference makes both passes without any fault and returns what is there after each, and the calls of each.
+func reference(ctx context.Context, shellOff []byte) (whole, pruned []string, first, second *world.Calls) {
 	GinkgoHelper()
 	namespace := stored(ctx)
-	c, calls := world.Counting(w.Live)
+	c, first := world.Counting(w.Live)
 	settle(ctx, c, namespace)
-	first = calls.Total()
 	whole = inventory(ctx, namespace, kindsOf(ctx, namespace))
 	change(ctx, namespace, shellOff)
-	c, calls = world.Counting(w.Live)
+	c, second = world.Counting(w.Live)
 	settle(ctx, c, namespace)
-	second = calls.Total()
 	pruned = inventory(ctx, namespace, kindsOf(ctx, namespace))
 	Expect(len(pruned)).To(BeNumerically("<", len(whole)))
 	return whole, pruned, first, second
 }
 
+// oneOfEachKind are the values of a small release without Sidekiq, whose objects are of the same kinds as those of webservice. The
+// time of the spec grows with the square of the number of objects.
+func oneOfEachKind(shell bool) []byte {
+	return fmt.Appendf(nil, `{"shared-secrets":{"enabled":false},"prometheus":{"install":false},
+		"gitlab":{"toolbox":{"enabled":false},"sidekiq":{"enabled":false},"gitlab-shell":{"enabled":%t}}}`, shell)
+}
+
 func stored(ctx context.Context) string {
 	GinkgoHelper()
 	namespace := w.Namespace(ctx, GinkgoTB())
-	Expect(w.Live.Create(ctx, small(namespace))).To(Succeed())
+	core := small(namespace)
+	core.Spec.Chart.Values.Raw = oneOfEachKind(true)
+	Expect(w.Live.Create(ctx, core)).To(Succeed())
 	return namespace
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -111,22 +112,19 @@ var _ = Describe("A GitLabCore with a GitLabSecrets and an API server that fails
 		calm := create(ctx, withoutHook)
 		c, calls := world.Counting(w.Live)
 		settle(ctx, c, calm.namespace)
-		total := calls.Total()
 		calm.secretsReady(ctx)
 		settle(ctx, w.Live, calm.namespace)
 		whole := inventory(ctx, calm.namespace, kindsOf(ctx, calm.namespace))
-		for _, after := range []bool{false, true} {
-			for n := int64(1); n <= total; n++ {
-				i := create(ctx, withoutHook)
-				settle(ctx, world.Failing(w.Live, world.Fault{Call: n, After: after}), i.namespace)
-				core := i.read(ctx)
-				waits(core)
-				Expect(i.rest(ctx, core)).To(BeEmpty(), "call %d of %d, after=%v", n, total, after)
-				i.secretsReady(ctx)
-				settle(ctx, w.Live, i.namespace)
-				Expect(inventory(ctx, i.namespace, kindsOf(ctx, i.namespace))).To(Equal(whole), "call %d of %d, after=%v", n, total, after)
-			}
-		}
-		_, _ = fmt.Fprintf(GinkgoWriter, "%d calls of a pass that waits\n", total)
+		spec.SideBySide(calls.Faults(), func(fault world.Fault) {
+			i := create(ctx, withoutHook)
+			settle(ctx, world.Failing(w.Live, fault), i.namespace)
+			core := i.read(ctx)
+			waits(core)
+			Expect(i.rest(ctx, core)).To(BeEmpty())
+			i.secretsReady(ctx)
+			settle(ctx, w.Live, i.namespace)
+			Expect(inventory(ctx, i.namespace, kindsOf(ctx, i.namespace))).To(Equal(whole))
+		})
+		_, _ = fmt.Fprintf(GinkgoWriter, "%d calls of a pass that waits\n", calls.Total())
 	}, NodeTimeout(25*time.Minute))
 })

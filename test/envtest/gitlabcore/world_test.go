@@ -22,7 +22,8 @@ import (
 // start starts the API server the specs share, with the charts of a manager on either side of an upgrade.
 func start(tb testing.TB) *world.Releases {
 	tb.Helper()
-	return world.StartReleases(tb, build.Catalogue(tb, build.Archives(tb, charts.GitLab(), "10.3.0", "10.4.0", "10.4.1", "10.5.0")))
+	server := world.Shared(tb, world.Own(tb), world.Routing(tb))
+	return server.Releases(tb, build.Catalogue(tb, build.Archives(tb, charts.GitLab(), "10.3.0", "10.4.0", "10.4.1", "10.5.0")))
 }
 
 // reconciler returns a reconciler that talks through the given client, with a memory of its own: a manager that has

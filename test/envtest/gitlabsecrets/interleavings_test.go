@@ -17,12 +17,12 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabsecrets"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
-// How many interleavings the suite plays, and how many of them at once. Each is drawn from its number alone.
+// How many interleavings the suite plays. Each is drawn from its number alone.
 const (
 	interleavings = 2000
-	sideBySide    = 8
 	// heavyEvery is how often one of them makes RSA keys.
 	heavyEvery = 100
 	// passes is how often a controller looks in one of them before the chaos ends.
@@ -36,20 +36,17 @@ const (
 // an older state, or be the last one of a manager that is then started anew. A watch sees every state a Secret was in.
 var _ = Describe("A value that is present", Label("slow"), func() {
 	It("is never replaced, in thousands of drawn interleavings of controllers, faults and another writer", func(ctx context.Context) {
-		var next, faults, calls atomic.Int64
-		var lanes sync.WaitGroup
-		for range sideBySide {
-			lanes.Go(func() {
-				defer GinkgoRecover()
-				for n := next.Add(1); n <= interleavings && ctx.Err() == nil; n = next.Add(1) {
-					play := newPlay(ctx, uint64(n))
-					play.run(ctx)
-					faults.Add(play.faults)
-					calls.Add(play.turns.taken.Load())
-				}
-			})
+		var faults, calls atomic.Int64
+		var seeds []uint64
+		for n := range uint64(interleavings) {
+			seeds = append(seeds, n+1)
 		}
-		lanes.Wait()
+		spec.SideBySide(seeds, func(seed uint64) {
+			play := newPlay(ctx, seed)
+			play.run(ctx)
+			faults.Add(play.faults)
+			calls.Add(play.turns.taken.Load())
+		})
 		AddReportEntry("played", fmt.Sprintf("%d interleavings, %d calls in drawn order, %d faults", interleavings, calls.Load(), faults.Load()))
 		Expect(faults.Load()).To(BeNumerically(">", interleavings))
 	}, NodeTimeout(25*time.Minute))

@@ -27,7 +27,7 @@ import (
 var w *world.Server
 
 func TestGitLabSecrets(t *testing.T) {
-	w = world.Start(t, world.Own(t))
+	w = world.Shared(t, world.Own(t))
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "GitLabSecrets against a real API server")

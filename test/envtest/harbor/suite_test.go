@@ -28,6 +28,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/kind"
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
@@ -44,7 +45,7 @@ var (
 
 func TestHarbor(t *testing.T) {
 	ctrl.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
-	w = world.Start(t, world.Harbor(t))
+	w = world.Shared(t, world.Harbor(t))
 	operator = restricted(t)
 	outside = fakeharbor.Outside(t)
 	RegisterFailHandler(Fail)
@@ -52,7 +53,7 @@ func TestHarbor(t *testing.T) {
 	if os.Getenv("HARBOR_URL") != "" && len(suite.FocusStrings) == 0 {
 		suite.FocusStrings = append(suite.FocusStrings, "Every kind", "On any Harbor")
 	}
-	RunSpecs(t, "Harbor resources against a real API server", suite, reporter)
+	spec.Run(t, "Harbor resources against a real API server", suite, reporter)
 }
 
 // start returns the Harbor of a spec: a simulated one, or the real one at HARBOR_URL, which is emptied. It has

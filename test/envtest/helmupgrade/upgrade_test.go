@@ -86,7 +86,7 @@ func TestFindingsAgreeWithHelm(t *testing.T) {
 	if version, err := exec.CommandContext(t.Context(), "helm", "version", "--short").Output(); err != nil || !strings.HasPrefix(string(version), "v4") {
 		t.Skip("helm 4 is not on PATH")
 	}
-	s := server{world.Start(t), t.TempDir()}
+	s := server{world.StartWith(t, world.Lean()), t.TempDir()}
 	must(t, clientcmd.WriteToFile(clientcmdapi.Config{
 		Clusters:  map[string]*clientcmdapi.Cluster{"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData}},
 		AuthInfos: map[string]*clientcmdapi.AuthInfo{"test": {ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData}},

@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/render/hookexec"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -131,15 +132,13 @@ var _ = Describe("A run that loses a call to the API server", func() {
 			Expect(want).To(Equal([]string{"Job breaking second", "Secret generated first"}))
 			Expect(smooth.Total()).To(BeNumerically(">", 20))
 
-			for lose := int64(1); lose <= smooth.Total(); lose++ {
-				for _, answer := range []bool{false, true} {
-					w, created := s.prepared(ctx), made{}
-					w.client = world.Failing(created.counted(live), world.Fault{Call: lose, After: answer})
-					Expect(s.live(ctx, w)).To(Equal(want), "losing call %d, seen %v", lose, answer)
-					Expect(created).To(HaveKeyWithValue("Job breaking", 1+breaks), "losing call %d, seen %v", lose, answer)
-					Expect(created).To(HaveKeyWithValue("Job last", 1), "losing call %d, seen %v", lose, answer)
-				}
-			}
+			spec.SideBySide(smooth.Faults(), func(fault world.Fault) {
+				w, created := s.prepared(ctx), made{}
+				w.client = world.Failing(created.counted(live), fault)
+				Expect(s.live(ctx, w)).To(Equal(want))
+				Expect(created).To(HaveKeyWithValue("Job breaking", 1+breaks))
+				Expect(created).To(HaveKeyWithValue("Job last", 1))
+			})
 		})
 	}
 })

@@ -36,7 +36,7 @@ const (
 var live client.WithWatch
 
 func TestHooks(t *testing.T) {
-	live = world.Start(t).Live
+	live = world.Shared(t).Live
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "hooks against a real API server")
 }

@@ -26,7 +26,7 @@ import (
 var live client.Client
 
 func TestStatus(t *testing.T) {
-	live = world.Start(t, world.Own(t)).Live
+	live = world.Shared(t, world.Own(t)).Live
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "status against a real API server")
 }

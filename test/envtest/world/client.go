@@ -84,6 +84,8 @@ type Calls struct {
 
 	mu  sync.Mutex
 	log []string
+	// stores says of each call whether it may change what is stored.
+	stores []bool
 }
 
 // Total is the number of calls of every verb.
@@ -96,20 +98,40 @@ func (n *Calls) Log() []string {
 	return slices.Clone(n.log)
 }
 
+// Faults lists every way to lose one of the calls so far: each before it reaches the server, and each that stores something
+// also after that. For the others the two are the same, to the server and to the caller.
+func (n *Calls) Faults() []Fault {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	var faults []Fault
+	for i, stores := range n.stores {
+		faults = append(faults, Fault{Call: int64(i + 1)})
+		if stores {
+			faults = append(faults, Fault{Call: int64(i + 1), After: true})
+		}
+	}
+	return faults
+}
+
 // Counting returns a client that counts its calls.
 func Counting(c client.WithWatch) (client.WithWatch, *Calls) {
 	n := &Calls{}
 	return Through(c, func(_ context.Context, call Call, send func() error) error {
-		if call.Reads() {
-			n.Reads.Add(1)
-			return send()
-		}
-		n.Writes.Add(1)
-		n.mu.Lock()
-		n.log = append(n.log, call.String())
-		n.mu.Unlock()
+		n.count(call)
 		return send()
 	}), n
+}
+
+func (n *Calls) count(call Call) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.stores = append(n.stores, !call.Reads() && !call.Dry)
+	if call.Reads() {
+		n.Reads.Add(1)
+		return
+	}
+	n.Writes.Add(1)
+	n.log = append(n.log, call.String())
 }
 
 // verbs leads every verb of an object through the function, and every verb of a subresource.

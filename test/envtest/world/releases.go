@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
@@ -28,21 +29,25 @@ type Releases struct {
 
 	catalogue *chart.Catalogue
 	reviewer  *admit.Reviewer
+	prepared  memo.Results[string, *render.Prepared]
 }
 
-// StartReleases starts an API server on which charts can be applied: with the project's definitions and those charts route
-// with.
-func StartReleases(tb testing.TB, catalogue *chart.Catalogue) *Releases {
+// Releases prepares the reconcilers of charts on a server that has the definitions Own and Routing.
+func (s *Server) Releases(tb testing.TB, catalogue *chart.Catalogue) *Releases {
 	tb.Helper()
-	r := &Releases{Server: Start(tb, Own(tb), Routing(tb)), catalogue: catalogue}
+	r := &Releases{Server: s, catalogue: catalogue}
 	r.reviewer = build.Reviewer(tb, nil, r.Render)
 	return r
 }
 
-// Render renders in this process, and counts.
+// Render renders in this process, and counts. It prepares each chart once, as a render process does.
 func (r *Releases) Render(ctx context.Context, req render.Request) (render.Result, error) {
 	r.Renders.Add(1)
-	return render.Render(ctx, req)
+	prepared, err := r.prepared.Get(req.Chart.Digest, func() (*render.Prepared, error) { return render.Prepare(req.Chart) })
+	if err != nil {
+		return render.Result{}, err
+	}
+	return prepared.Render(ctx, req)
 }
 
 // Reviewer makes the check, on facts read through the given client.

@@ -8,10 +8,9 @@ package world
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"os"
-	"sync/atomic"
+	"slices"
 	"testing"
 	"time"
 
@@ -47,8 +46,6 @@ type Server struct {
 	// Scheme knows the built-in kinds, definitions, and the GitLab kinds.
 	Scheme *runtime.Scheme
 	Live   client.WithWatch
-
-	namespaces atomic.Int64
 }
 
 // Start runs an API server with the given definitions until the test ends. Where there are no programs to run it skips the
@@ -61,20 +58,24 @@ func Start(tb testing.TB, definitions ...[]*apiextensionsv1.CustomResourceDefini
 // StartWith is Start with further flags of the API server.
 func StartWith(tb testing.TB, flags map[string]string, definitions ...[]*apiextensionsv1.CustomResourceDefinition) *Server {
 	tb.Helper()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		tb.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (task test:envtest)")
-	}
-	s := &Server{Scheme: runtime.NewScheme()}
-	for _, add := range []func(*runtime.Scheme) error{
-		clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v2alpha1.AddToScheme, v1alpha1.AddToScheme, policyv1alpha1.AddToScheme,
-	} {
-		must(tb, add(s.Scheme))
-	}
+	requireAssets(tb)
+	environment := Environment(flags)
+	environment.CRDs = slices.Concat(definitions...)
+	tb.Cleanup(func() {
+		tb.Helper()
+		if err := environment.Stop(); err != nil {
+			tb.Errorf("stop the API server: %v", err)
+		}
+	})
+	config, err := environment.Start()
+	must(tb, err)
+	return connect(tb, config)
+}
+
+// Environment returns an API server with further flags, which is not started yet.
+func Environment(flags map[string]string) *envtest.Environment {
 	environment := &envtest.Environment{ControlPlaneStartTimeout: 2 * time.Minute, ControlPlaneStopTimeout: time.Minute}
 	environment.CRDInstallOptions.MaxTime = time.Minute
-	for _, d := range definitions {
-		environment.CRDs = append(environment.CRDs, d...)
-	}
 	// Every run of a fault suite has Services of its own, and nothing collects them here.
 	environment.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16").
 		// Many clusters demand a right to the finalizers of an owner that waits for its objects.
@@ -82,15 +83,24 @@ func StartWith(tb testing.TB, flags map[string]string, definitions ...[]*apiexte
 	for name, value := range flags {
 		environment.ControlPlane.GetAPIServer().Configure().Set(name, value)
 	}
-	tb.Cleanup(func() {
-		tb.Helper()
-		if err := environment.Stop(); err != nil {
-			tb.Errorf("stop the API server: %v", err)
-		}
-	})
-	var err error
-	s.Config, err = environment.Start()
-	must(tb, err)
+	return environment
+}
+
+func requireAssets(tb testing.TB) {
+	tb.Helper()
+	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
+		tb.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (task test:envtest)")
+	}
+}
+
+func connect(tb testing.TB, config *rest.Config) *Server {
+	tb.Helper()
+	s := &Server{Config: config, Scheme: runtime.NewScheme()}
+	for _, add := range []func(*runtime.Scheme) error{
+		clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v2alpha1.AddToScheme, v1alpha1.AddToScheme, policyv1alpha1.AddToScheme,
+	} {
+		must(tb, add(s.Scheme))
+	}
 	s.Config.QPS = -1 // no limit: the specs make many small calls
 	s.Live = s.Connect(tb, s.Config)
 	return s
@@ -107,9 +117,9 @@ func (s *Server) Connect(tb testing.TB, config *rest.Config) client.WithWatch {
 // Namespace makes a namespace of its own for a spec and returns its name.
 func (s *Server) Namespace(ctx context.Context, tb testing.TB) string {
 	tb.Helper()
-	name := fmt.Sprintf("spec-%d", s.namespaces.Add(1))
-	must(tb, s.Live.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
-	return name
+	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "spec-"}}
+	must(tb, s.Live.Create(ctx, namespace))
+	return namespace.Name
 }
 
 // FreePort returns a port of this machine that nobody listens on.

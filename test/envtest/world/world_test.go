@@ -76,6 +76,17 @@ func TestALostCallIsLostOnceBeforeOrAfterItTookEffect(t *testing.T) {
 	}
 }
 
+func TestEachCallCanBeLostAndEachThatStoresAlsoAfterItTookEffect(t *testing.T) {
+	c, calls := Counting(fake.NewFakeClient())
+	o := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "a"}}
+	must(t, c.Create(t.Context(), o.DeepCopy(), client.DryRunAll))
+	must(t, c.Create(t.Context(), o))
+	must(t, c.Get(t.Context(), client.ObjectKeyFromObject(o), o))
+	if got, want := calls.Faults(), []Fault{{Call: 1}, {Call: 2}, {Call: 2, After: true}, {Call: 3}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 func TestACallIsWrittenAsItIsAsked(t *testing.T) {
 	c, calls := Counting(fake.NewFakeClient())
 	o := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "a"}}

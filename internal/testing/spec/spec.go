@@ -1,0 +1,56 @@
+// Package spec adds to Ginkgo what the suites need: trials that run side by side, and skips that go test knows of.
+package spec
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/onsi/ginkgo/v2"
+	"github.com/onsi/ginkgo/v2/types"
+)
+
+// lanes is how many trials run at once. A trial mostly waits for the API server, which also uses less processor time per call
+// when it does not go to sleep between two.
+const lanes = 8
+
+// SideBySide runs a trial for each input, several at once. After a failure it names the input and starts no further trial.
+func SideBySide[T any](inputs []T, trial func(T)) {
+	var next atomic.Int64
+	var failed atomic.Bool
+	run := func(input T) {
+		passed := false
+		defer func() {
+			if !passed {
+				failed.Store(true)
+				ginkgo.GinkgoWriter.Printf("the trial of %+v failed\n", input)
+			}
+		}()
+		trial(input)
+		passed = true
+	}
+	var all sync.WaitGroup
+	for range lanes {
+		all.Go(func() {
+			defer ginkgo.GinkgoRecover()
+			for n := int(next.Add(1)); n <= len(inputs) && !failed.Load(); n = int(next.Add(1)) {
+				run(inputs[n-1])
+			}
+		})
+	}
+	all.Wait()
+}
+
+// Run is ginkgo.RunSpecs. It repeats each call of Skip as a skipped subtest, because go test does not see Ginkgo's own skips.
+func Run(t *testing.T, description string, configurations ...any) {
+	t.Helper()
+	var reports types.SpecReports
+	ginkgo.ReportAfterSuite("skipped specs", func(suite ginkgo.Report) { reports = suite.SpecReports })
+	ginkgo.RunSpecs(t, description, configurations...)
+	for _, report := range reports.WithState(types.SpecStateSkipped) {
+		// A spec that a filter left out has no reason.
+		if reason := report.Failure.Message; reason != "" {
+			t.Run(report.FullText(), func(t *testing.T) { t.Skip(reason) })
+		}
+	}
+}
