@@ -81,6 +81,7 @@ func (c *CRD) compile(content map[string]any) (set *Set, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile the CRD of %s: %w", c.Kind, err)
 	}
+	k.rules() // A panic over a rule has to come here, where it is recovered.
 	k.namespaced = c.Namespaced
 	return &Set{kinds: map[schema.GroupVersionKind]*kind{k.gvk: k}}, nil
 }

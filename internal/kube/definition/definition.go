@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -40,8 +41,9 @@ type kind struct {
 	hasStatus  bool
 	structural *structuralschema.Structural
 	schema     validation.SchemaValidator
-	rules      *cel.Validator
 	lists      *lists
+	// rules compiles the CEL rules on first use. That is most of the work, and a run meets few of the built-in kinds.
+	rules func() *cel.Validator
 }
 
 // New compiles definitions of apiextensions.k8s.io/v1, each given as one YAML document. It fails on a definition that
@@ -101,7 +103,7 @@ func compile(crd *apiextensionsv1.CustomResourceDefinition, v *apiextensionsv1.C
 		hasStatus:  v.Subresources != nil && v.Subresources.Status != nil,
 		structural: structural,
 		schema:     validator,
-		rules:      cel.NewValidator(structural, true, celconfig.PerCallLimit),
+		rules:      sync.OnceValue(func() *cel.Validator { return cel.NewValidator(structural, true, celconfig.PerCallLimit) }),
 		lists:      found,
 	}, nil
 }
