@@ -5,7 +5,6 @@ package peer_test
 import (
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -16,6 +15,8 @@ import (
 	"time"
 
 	. "github.com/onsi/gomega"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 )
 
 // controller is a running program, with the child processes that it renders in.
@@ -26,10 +27,7 @@ type controller struct {
 
 func freeAddress(b *testing.B) string {
 	b.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	Expect(err).NotTo(HaveOccurred())
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
+	return fmt.Sprint("127.0.0.1:", servers.FreePort(b))
 }
 
 // start runs a program until the benchmark ends, with Go's default garbage collection. The flag names its metrics address.

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -20,6 +21,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
@@ -129,7 +131,7 @@ func TestTheDevelopmentServersStart(t *testing.T) {
 		if output, err := unprivileged(t, programs[0]+"/initdb", "-D", data+"/data").CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, output)
 		}
-		port := freePort(t)
+		port := strconv.Itoa(servers.FreePort(t))
 		starts(t, port, unprivileged(t, programs[0]+"/postgres", append(settings(t, "postgresql"), "-D", data+"/data", "-k", data, "-p", port)...))
 	})
 	t.Run("Valkey", func(t *testing.T) {
@@ -137,7 +139,7 @@ func TestTheDevelopmentServersStart(t *testing.T) {
 		if err != nil {
 			t.Skip("redis-server is not installed")
 		}
-		port, data := freePort(t), t.TempDir()
+		port, data := strconv.Itoa(servers.FreePort(t)), t.TempDir()
 		with := settings(t, "valkey")
 		for i, setting := range with {
 			with[i] = strings.ReplaceAll(setting, "/data", data)
@@ -178,20 +180,6 @@ func unprivileged(t *testing.T, program string, arguments ...string) *exec.Cmd {
 		program = "runuser"
 	}
 	return exec.CommandContext(t.Context(), program, arguments...)
-}
-
-func freePort(t *testing.T) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-	_, port, err := net.SplitHostPort(listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	return port
 }
 
 // starts expects a server to listen, and ends it.

@@ -1,4 +1,5 @@
-// Package servers runs real PostgreSQL and Redis on loopback, and the pod of a preflight Job against them. Test only.
+// Package servers runs real PostgreSQL and Redis on loopback, and the pod of a preflight Job against them. It also finds ports for other
+// servers. Test only.
 package servers
 
 import (
@@ -40,17 +41,6 @@ func Missing() string {
 }
 
 func programs(major int) string { return os.Getenv("POSTGRESQL_" + strconv.Itoa(major)) }
-
-// FreePort returns a port of loopback that nothing listens on.
-func FreePort(tb testing.TB) int {
-	tb.Helper()
-	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		tb.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().(*net.TCPAddr).Port //nolint:forcetypeassert // it is a TCP listener
-}
 
 // PostgreSQL is a server with GitLab's user and database, and its table of batched background migrations.
 type PostgreSQL struct {

@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	manager "github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -72,7 +73,7 @@ func TestAManagerTakesUpDefinitionsThatComeLater(t *testing.T) {
 // manage runs a manager with its webhooks until the test ends.
 func manage(t *testing.T, s *world.Server) {
 	t.Helper()
-	g, port := NewWithT(t), world.FreePort(t)
+	g, port := NewWithT(t), servers.FreePort(t)
 	reviewer, err := rules.NewReviewer()
 	g.Expect(err).NotTo(HaveOccurred())
 	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, reviewer.Resources()...)

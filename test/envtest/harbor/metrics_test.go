@@ -15,12 +15,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	manager "github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 func TestSecureMetricsAreServedToAuthorizedAccountsOnly(t *testing.T) {
 	g, s := NewWithT(t), world.Start(t)
-	namespace, address := s.Namespace(t.Context(), t), fmt.Sprintf("127.0.0.1:%d", world.FreePort(t))
+	namespace, address := s.Namespace(t.Context(), t), fmt.Sprintf("127.0.0.1:%d", servers.FreePort(t))
 	token := func(name string) string {
 		account, request := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}, &authenticationv1.TokenRequest{}
 		g.Expect(s.Live.Create(t.Context(), account)).To(Succeed())

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -36,7 +37,7 @@ func TestTheManagerStartsOnlyWithItsDefinitions(t *testing.T) {
 	}
 
 	options.Bridge = false
-	options.HealthAddress = fmt.Sprintf("localhost:%d", world.FreePort(t))
+	options.HealthAddress = fmt.Sprintf("localhost:%d", servers.FreePort(t))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	ended := make(chan error, 1)

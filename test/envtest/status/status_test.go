@@ -33,6 +33,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/kubeconfig"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/promtool"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
@@ -48,7 +49,7 @@ type suite struct {
 
 func TestStatusAndMetrics(t *testing.T) {
 	s := suite{Server: world.Start(t, world.Own(t), world.Harbor(t), world.Policies(t))}
-	s.metrics, s.kubeconfig = fmt.Sprintf("127.0.0.1:%d", world.FreePort(t)), filepath.Join(t.TempDir(), "my config")
+	s.metrics, s.kubeconfig = fmt.Sprintf("127.0.0.1:%d", servers.FreePort(t)), filepath.Join(t.TempDir(), "my config")
 	g := NewWithT(t)
 	g.Expect(clientcmd.WriteToFile(clientcmdapi.Config{
 		Clusters:  map[string]*clientcmdapi.Cluster{"test": {Server: s.Config.Host, CertificateAuthorityData: s.Config.CAData}},

@@ -26,6 +26,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -74,7 +75,7 @@ func runManager(ctx context.Context, b *testing.B, program string) int {
 	b.Helper()
 	server := world.Start(b, world.Own(b), world.Routing(b))
 	w = &world.Installed{Server: server}
-	port := world.FreePort(b)
+	port := servers.FreePort(b)
 	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, kinds.Checked()...)
 	for _, o := range []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: world.Home}}, mutating, validating} {
 		Expect(server.Live.Create(ctx, o)).To(Succeed())

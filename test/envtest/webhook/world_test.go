@@ -27,6 +27,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/charts"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 	"github.com/portcullis-operator/portcullis/webhooks"
@@ -61,7 +62,7 @@ func start(tb testing.TB) *suite {
 	maps.Copy(archives, build.Archives(tb, charts.Orbit(), orbitVersion))
 	w := &suite{
 		Server: world.Start(tb, world.Own(tb), world.Routing(tb)), warned: &warned{},
-		catalogue: build.Catalogue(tb, archives), port: world.FreePort(tb),
+		catalogue: build.Catalogue(tb, archives), port: servers.FreePort(tb),
 	}
 	listening := rest.CopyConfig(w.Config)
 	listening.WarningHandler = w.warned

@@ -30,6 +30,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/charts"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -59,7 +60,7 @@ func (s *Server) Install(tb testing.TB, folder fstest.MapFS, change func(*operat
 	ctx := context.Background()
 	must(tb, i.Live.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Home}}))
 	i.grant(ctx, tb)
-	port := FreePort(tb)
+	port := servers.FreePort(tb)
 	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, kinds.Checked()...)
 	must(tb, i.Live.Create(ctx, mutating))
 	must(tb, i.Live.Create(ctx, validating))

@@ -8,7 +8,6 @@ package world
 
 import (
 	"context"
-	"net"
 	"os"
 	"slices"
 	"testing"
@@ -120,15 +119,6 @@ func (s *Server) Namespace(ctx context.Context, tb testing.TB) string {
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "spec-"}}
 	must(tb, s.Live.Create(ctx, namespace))
 	return namespace.Name
-}
-
-// FreePort returns a port of this machine that nobody listens on.
-func FreePort(tb testing.TB) int {
-	tb.Helper()
-	listener, err := net.Listen("tcp", "localhost:0")
-	must(tb, err)
-	defer func() { _ = listener.Close() }()
-	return listener.Addr().(*net.TCPAddr).Port
 }
 
 func must(tb testing.TB, err error) {
