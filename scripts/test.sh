@@ -34,7 +34,13 @@ timed() {
 programs() {
   echo "== building the programs"
   go build -tags bridge -o bin/ ./cmd/... ./test/charts/generate ./test/envtest/share
-  export PORTCULLIS=$PWD/bin/portcullis MANAGER=$PWD/bin/manager
+  # Every build renews the time of the files in bin, and go test would not reuse the result of a test that ran one of them.
+  local name copies=$PWD/.cache/test-programs
+  mkdir -p "$copies"
+  for name in portcullis manager; do
+    cmp -s "bin/$name" "$copies/$name" || cp "bin/$name" "$copies/$name"
+  done
+  export PORTCULLIS=$copies/portcullis MANAGER=$copies/manager
 }
 
 unit() {
