@@ -38,7 +38,7 @@ func Shared(tb testing.TB, definitions ...[]*apiextensionsv1.CustomResourceDefin
 		// Another suite may create a definition at the same moment.
 		must(tb, retry.OnError(wait.Backoff{Steps: len(some) + 1}, apierrors.IsAlreadyExists, func() error {
 			_, err := envtest.InstallCRDs(config, envtest.CRDInstallOptions{CRDs: some, MaxTime: time.Minute})
-			return err //nolint:wrapcheck // it ends the test
+			return err
 		}))
 	}
 	return connect(tb, config)
