@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 const root = "../.."
@@ -18,6 +20,7 @@ var fenced = regexp.MustCompile("(?ms)^( *)```(\\w*)\n(.*?)^ *```$")
 
 // TestManual runs the README first, because it installs the command that validates the examples.
 func TestManual(t *testing.T) {
+	program.DependOn(t, "cmd/portcullis", "bridge")
 	bin := t.TempDir()
 	t.Setenv("GOBIN", bin)
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
@@ -92,9 +95,9 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-func run(t *testing.T, dir, program string, args ...string) (string, int) {
+func run(t *testing.T, dir, name string, args ...string) (string, int) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
 	output, err := cmd.CombinedOutput()
 	if _, exited := errors.AsType[*exec.ExitError](err); !exited {
