@@ -57,9 +57,8 @@ envtest() {
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
   go build -tags bridge -o bin/ ./test/envtest/share
-  # The longest suites start first, so that none of them is left to run alone. They would use all of the processor, and
-  # yield to the stages with a cluster, whose specs have time limits.
-  nice -n 5 bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{gitlabcore,gitlabsecrets,addons,harbor,tenants,releases,...}
+  # The longest suites start first, so that none of them is left to run alone.
+  bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{gitlabcore,gitlabsecrets,addons,harbor,tenants,releases,...}
 }
 
 e2e() {
@@ -109,7 +108,8 @@ lane() {
   done
 }
 
-# The stages with a cluster wait for much of their time, so they run beside each other and beside the stages that compute.
+# The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests. The suites
+# against an API server come last: beside the others, two cores leave their webhooks too little time.
 all() {
   local stage failed=0
   rm -rf "$results" && mkdir -p "$results"
@@ -117,9 +117,11 @@ all() {
   trap 'trap "" TERM; kill 0; wait; exit 130' INT
   timed programs
   echo "== running the stages side by side; until one ends, its output is in $results"
-  lane unit envtest &
+  lane unit &
   lane operator &
   lane flux demo &
+  wait
+  lane envtest &
   wait
   summary
   for stage in unit envtest operator demo flux; do
