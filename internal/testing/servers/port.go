@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// FreePort returns a port of loopback that nothing listens on. It leaves a closed connection on the port, so that for a minute
-// the system gives it to nobody who asks for any port, while a server that names it can listen there.
+// FreePort returns a port of loopback that nothing listens on. It leaves the port in TIME_WAIT, so that for a minute
+// Linux does not assign it as an ephemeral port, while a server can still bind to it explicitly.
 func FreePort(tb testing.TB) int {
 	tb.Helper()
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
