@@ -63,7 +63,7 @@ tasks:
     cmd: bash scripts/test.sh race
 
   test:golden:
-    desc: Rewrite the golden files, docs/cli.md and the table of docs/secrets-reference.md from what the code does now. Read the diff before committing it.
+    desc: Rewrite the golden files, docs/reference/cli.md and the table of docs/reference/gitlabsecrets.md from what the code does now. Read the diff before committing it.
     cmds:
       - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli/... ./internal/render ./internal/gitlab/secretgen ./webhooks -update
 

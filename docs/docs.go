@@ -1,47 +1,89 @@
-// Package docs carries docs/codes*.md, so that reports explain a code in the words of the documents.
+// Package docs carries the manual's entries for finding codes and condition reasons, so that reports use the words of the manual.
 package docs
 
 import (
 	"embed"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-//go:embed codes*.md
+const codesFolder = "reference/codes"
+
+//go:embed reference/codes/*.md
 var pages embed.FS
 
-// codes returns the text of all pages.
-func codes() string {
-	var all []byte
-	entries, _ := pages.ReadDir(".") // Embedded files can always be read.
-	for _, entry := range entries {
-		text, _ := pages.ReadFile(entry.Name())
-		all = append(append(all, "\n#\n"...), text...)
+var (
+	relativeLink = regexp.MustCompile(`\[([^\]]+)\]\(([^):]+)\)`)
+	// block matches a fenced block or a paragraph.
+	block = regexp.MustCompile("(?ms)^```.*?^```$|^[^\n]+(?:\n[^\n]+)*")
+)
+
+// eachEntry calls visit with the page, code and Markdown of every entry.
+func eachEntry(visit func(page, code, text string)) {
+	files, _ := pages.ReadDir(codesFolder) // Embedded files can always be read.
+	for _, file := range files {
+		page := path.Join(codesFolder, file.Name())
+		text, _ := pages.ReadFile(page)
+		for _, entry := range strings.Split(string(text), "\n### ")[1:] {
+			code, body, _ := strings.Cut(entry, "\n")
+			visit(page, strings.TrimSpace(code), body)
+		}
 	}
-	return string(all)
+}
+
+// blocks returns the paragraphs, tables and fenced blocks of a code's entry. Their links start at the folder docs.
+func blocks(code string) []string {
+	var out []string
+	eachEntry(func(page, name, text string) {
+		if name != code {
+			return
+		}
+		for _, b := range block.FindAllString(text, -1) {
+			if strings.HasPrefix(b, "```") {
+				out = append(out, b)
+			} else if !strings.HasPrefix(b, "<!--") {
+				out = append(out, linksFromRoot(b, page))
+			}
+		}
+	})
+	return out
+}
+
+// linksFromRoot rewrites the relative links of a page to start at the folder docs.
+func linksFromRoot(text, page string) string {
+	return relativeLink.ReplaceAllStringFunc(text, func(link string) string {
+		m := relativeLink.FindStringSubmatch(link)
+		if strings.HasPrefix(m[2], "#") {
+			return "[" + m[1] + "](" + page + m[2] + ")"
+		}
+		return "[" + m[1] + "](" + path.Join(path.Dir(page), m[2]) + ")"
+	})
+}
+
+// withoutMarkdown removes code marks, and turns a link into its text and the path of its page.
+func withoutMarkdown(text string) string {
+	text = relativeLink.ReplaceAllString(text, "$1 (docs/$2)")
+	return strings.NewReplacer("`", "", "**Fix:**", "Fix:", "docs/../", "").Replace(text)
 }
 
 // Codes returns the documented finding codes, sorted.
 func Codes() []string {
 	var out []string
-	for line := range strings.Lines(codes()) {
-		if code, ok := strings.CutPrefix(line, "### "); ok {
-			out = append(out, strings.TrimSpace(code))
-		}
-	}
+	eachEntry(func(_, code, _ string) { out = append(out, code) })
 	slices.Sort(out)
 	return out
 }
 
-// Code returns what docs/codes*.md says of a code, as Markdown without the examples; empty for one that it does not explain.
+// Code returns what the manual says of a code, as Markdown without the examples; empty for one that it does not explain.
 func Code(code string) string {
-	_, section, _ := strings.Cut(codes(), "\n### "+code+"\n")
-	section, _, _ = strings.Cut(section, "\n#")
 	var paragraphs []string
-	for paragraph := range strings.SplitSeq(strings.TrimSpace(section), "\n\n") {
-		if paragraph != "" && !strings.HasPrefix(paragraph, "    ") {
-			paragraphs = append(paragraphs, strings.ReplaceAll(strings.TrimSpace(paragraph), "\n", " "))
+	for _, b := range blocks(code) {
+		if strings.HasPrefix(b, "|") {
+			paragraphs = append(paragraphs, b)
+		} else if !strings.HasPrefix(b, "```") && !strings.HasPrefix(b, "    ") {
+			paragraphs = append(paragraphs, strings.ReplaceAll(b, "\n", " "))
 		}
 	}
 	return strings.Join(paragraphs, "\n\n")
@@ -49,8 +91,7 @@ func Code(code string) string {
 
 // Plain is Code without Markdown. A link becomes its text and the path of its page.
 func Plain(code string) string {
-	text := regexp.MustCompile(`\[([^\]]+)\]\(([^):]+)\)`).ReplaceAllString(Code(code), "$1 (docs/$2)")
-	return strings.NewReplacer("`", "", "**Fix:**", "Fix:", "docs/../", "").Replace(text)
+	return withoutMarkdown(Code(code))
 }
 
 // Summary returns the first sentence of Plain.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the ratios of docs/speed.md. Each compares two things in one run on this machine; the absolute times mean little.
+# Prints the ratios of docs/project/measurements.md. Each compares two things in one run on this machine; the absolute times mean little.
 # Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), CHART (a published GitLab archive),
 # LARGE (Git checkouts as DIR:FILE, with a file to edit) and EARLIER (an earlier build of the command).
 # With an argument, such as "Fleet|Large", it runs only those benchmarks of the command.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the operator's ratios of docs/speed.md: admission, and installing and idling against Flux's helm-controller. It needs Linux.
+# Prints the operator's ratios of docs/project/measurements.md: admission, and installing and idling against Flux's helm-controller. It needs Linux.
 # INSTANCES (20) and IDLE (60s) size the comparison. CHART is the absolute path of a published GitLab archive to measure admission on.
 set -euo pipefail
 # shellcheck disable=SC2034 # read by lib.sh

@@ -28,4 +28,4 @@ go run ./config/generate
   echo '# The operator with the GitLab kinds compiled in; ENABLE_BRIDGE=true registers them.'
   sed -n -e 's/^ARG TAGS=$/ARG TAGS=bridge/' -e '/^FROM/,$p' Dockerfile
 } > Dockerfile.bridge
-go run ./scripts/api-reference config/crd/*/*_*.yaml >docs/api.md
+go run ./scripts/api-reference config/crd/*/*_*.yaml >docs/reference/api.md

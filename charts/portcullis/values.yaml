@@ -1,4 +1,4 @@
-# Settings of the operator. docs/install.md explains those that most clusters need.
+# Settings of the operator. docs/operator/install.md explains those that most clusters need.
 
 # The GitLab kinds: GitLabCore, GitLabSecrets, Siphon and Orbit.
 gitlab:
@@ -14,7 +14,7 @@ harbor:
   # As for GitLab.
   definitions: true
 
-# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/check.md has the namespace label that rejects them.
+# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/command/check.md has the namespace label that rejects them.
 releases:
   enabled: false
   # Hosts that their charts are downloaded from, such as ghcr.io. The archives of an index may lie on another host.
@@ -41,7 +41,7 @@ manager:
   replicas: 2
   # How many charts are rendered at once. The memory limit follows: 400Mi, and 768Mi for each.
   renderWorkers: 2
-  # Further flags; docs/operating.md lists them.
+  # Further flags; docs/operator/configure.md lists them.
   args: []
   # Wins over the requests and limits that the chart sets.
   resources: {}
@@ -55,7 +55,7 @@ webhooks:
   # Also check the GitLab versions in ConfigMaps that GitLabCores read.
   configMaps: false
 
-# Environment variables of all pods; docs/operating.md lists those of the operator.
+# Environment variables of all pods; docs/operator/configure.md lists those of the operator.
 env: []
 
 # The ConfigMap with the public keys that sign GitLab's charts, in its key "keyring". Without it no chart is pulled.
@@ -94,7 +94,7 @@ flowSchemas:
 
 networkPolicy:
   create: true
-  # Where the requests of the API server come from, as a list of peers. Empty: anywhere; docs/operating.md has examples.
+  # Where the requests of the API server come from, as a list of peers. Empty: anywhere; docs/operator/configure.md has examples.
   apiServer: []
   # Who may read the metrics.
   metrics:

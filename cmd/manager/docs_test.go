@@ -10,7 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-// The tables of docs/operating.md: a name, and the default in backquotes where it is not empty.
+// The tables of docs/operator/configure.md: a name, and the default in backquotes where it is not empty.
 var (
 	flagRow     = regexp.MustCompile("(?m)^\\| `--([a-z-]+)` \\| (?:`([^`]*)`)? *\\| .")
 	variableRow = regexp.MustCompile("(?m)^\\| `([A-Z_]+)` \\| (?:`([^`]*)`)? *\\| .")
@@ -20,7 +20,7 @@ var (
 func rows(t *testing.T, row *regexp.Regexp) map[string]string {
 	t.Helper()
 	out := map[string]string{}
-	for _, m := range row.FindAllStringSubmatch(testfile.Text(t, "../../docs/operating.md"), -1) {
+	for _, m := range row.FindAllStringSubmatch(testfile.Text(t, "../../docs/operator/configure.md"), -1) {
 		out[m[1]] = m[2]
 	}
 	return out
@@ -33,7 +33,7 @@ func TestEveryFlagIsDocumentedWithItsDefault(t *testing.T) {
 		t.Fatalf("found only %d flags", len(want))
 	}
 	if diff := cmp.Diff(want, rows(t, flagRow)); diff != "" {
-		t.Errorf("the flags and docs/operating.md differ, -flags +document:\n%s", diff)
+		t.Errorf("the flags and docs/operator/configure.md differ, -flags +document:\n%s", diff)
 	}
 }
 
@@ -45,11 +45,11 @@ func TestEveryVariableIsDocumented(t *testing.T) {
 	}
 	for _, m := range found {
 		if _, told := documented[m[1]]; !told {
-			t.Errorf("docs/operating.md does not explain %s", m[1])
+			t.Errorf("docs/operator/configure.md does not explain %s", m[1])
 		}
 		delete(documented, m[1])
 	}
 	for name := range documented {
-		t.Errorf("docs/operating.md explains %s, which the manager does not read", name)
+		t.Errorf("docs/operator/configure.md explains %s, which the manager does not read", name)
 	}
 }

@@ -245,7 +245,7 @@ func TestANamedFileBringsInNothingUnrelated(t *testing.T) {
 }
 
 func TestTheDocumentedConfigurationFitsParserAndSchema(t *testing.T) {
-	_, example, _ := strings.Cut(testfile.Text(t, "../../docs/configure.md"), "```yaml\n")
+	_, example, _ := strings.Cut(testfile.Text(t, "../../docs/command/configure.md"), "```yaml\n")
 	example, _, _ = strings.Cut(example, "```")
 	tree{
 		".portcullis.yaml": example, "../charts/.git/HEAD": "ref: refs/heads/main", "root/Chart.yaml": webChart()["web/Chart.yaml"],

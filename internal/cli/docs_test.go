@@ -17,7 +17,7 @@ const docs = "../../docs"
 // TestTheFaultsThatOtherDocumentsShowAreReal: an ellipsis cuts a long one.
 func TestTheFaultsThatOtherDocumentsShowAreReal(t *testing.T) {
 	printed, examples := realLines(t), 0
-	for _, file := range []string{docs + "/output.md", docs + "/check.md"} {
+	for _, file := range []string{docs + "/reference/output.md", docs + "/command/check.md"} {
 		for _, line := range regexp.MustCompile(`(?m)^\S+\.yaml:\d+:\d+: .*$`).FindAllString(testfile.Text(t, file), -1) {
 			examples++
 			start, cut := strings.CutSuffix(strings.ReplaceAll(line, "manifests/", "in/"), "…")
@@ -52,7 +52,7 @@ func realLines(t *testing.T) map[string]bool {
 
 func TestGoldenReference(t *testing.T) {
 	text, withoutExample := cli.Reference()
-	compare(t, docs+"/cli.md", text)
+	compare(t, docs+"/reference/cli.md", text)
 	if len(withoutExample) > 0 {
 		t.Errorf("commands without an example: %q", withoutExample)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Reference returns the text of docs/cli.md, and the commands that have no example.
+// Reference returns the text of docs/reference/cli.md, and the commands that have no example.
 func Reference() (text string, withoutExample []string) {
 	var b strings.Builder
 	b.WriteString("<!-- Generated from the help texts by task test:golden. Do not edit. -->\n\n# Command reference\n")

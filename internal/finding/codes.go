@@ -3,7 +3,7 @@ package finding
 // Code is the stable name of a rule, as it appears in the webhook's causes and in the CLI's brackets.
 type Code string
 
-// The codes of the product. docs/codes.md has an example of each.
+// The codes of the product. docs/reference/codes has an example of each.
 const (
 	// FieldInvalid is a fault against the resource definition: type, pattern, bound, enum or missing field.
 	FieldInvalid Code = "FieldInvalid"

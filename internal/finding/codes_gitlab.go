@@ -1,6 +1,6 @@
 package finding
 
-// Codes about how a GitLab instance is reached and what it runs on. docs/codes-gitlab.md explains each.
+// Codes about how a GitLab instance is reached and what it runs on. docs/reference/codes/gitlab-settings.md explains each.
 const (
 	// NoRoute is an instance whose hostname no rendered object serves.
 	NoRoute Code = "NoRoute"

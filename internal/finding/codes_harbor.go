@@ -1,6 +1,6 @@
 package finding
 
-// The codes of the Harbor kinds. docs/codes-harbor.md explains them.
+// The codes of the Harbor kinds. docs/reference/codes/harbor.md explains them.
 const (
 	// RuleMisread is a selector, pattern or parameter that Harbor stores and then applies differently from how it reads.
 	RuleMisread Code = "RuleMisread"

@@ -1,6 +1,6 @@
 package finding
 
-// The codes about objects and the cluster they are applied to. docs/codes-objects.md explains them.
+// The codes about objects and the cluster they are applied to. docs/reference/codes/objects.md explains them.
 const (
 	// APINotServed is an API version that the cluster's Kubernetes version, or the CRD, does not serve.
 	APINotServed Code = "APINotServed"

@@ -60,7 +60,7 @@ func TestEveryCodeIsDocumentedOnce(t *testing.T) {
 	known := map[string]bool{}
 	for _, c := range declared(t) {
 		if known[c[2]] = true; docs.Code(c[2]) == "" {
-			t.Errorf("docs/codes*.md does not explain %s", c[2])
+			t.Errorf("docs/reference/codes does not explain %s", c[2])
 		}
 	}
 	for _, code := range docs.Codes() {

@@ -36,7 +36,7 @@ func startArgoCD(ctx context.Context) {
 	}.Start(ctx)
 	Expect(err).NotTo(HaveOccurred())
 	DeferCleanup(stop)
-	manual, err := os.ReadFile("../../docs/health-checks.md")
+	manual, err := os.ReadFile("../../docs/operator/flux-and-argocd.md")
 	Expect(err).NotTo(HaveOccurred())
 	script, err := yaml.YAMLToJSON(regexp.MustCompile("(?s)data:\n  resource.customizations:[^`]*").Find(manual))
 	Expect(err).NotTo(HaveOccurred())

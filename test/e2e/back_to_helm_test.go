@@ -77,7 +77,7 @@ var _ = DescribeTable("The way back to Helm, as the manual has it", func(ctx con
 
 	By("running the commands of the manual")
 	var script strings.Builder
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(testfile.Text(GinkgoTB(), "../../docs/back-to-helm.md"), -1) {
+	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(testfile.Text(GinkgoTB(), "../../docs/gitlab/back-to-helm.md"), -1) {
 		script.WriteString(block[1])
 	}
 	shell(script.String())

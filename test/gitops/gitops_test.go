@@ -1,4 +1,4 @@
-// Package gitops_test holds docs/health-checks.md to what the operator writes into a status, with the languages that the tools use.
+// Package gitops_test holds docs/operator/flux-and-argocd.md to what the operator writes into a status, with the languages that the tools use.
 package gitops_test
 
 import (
@@ -95,7 +95,7 @@ func resource(t *testing.T, ends outcome.Outcome, observed int64, suspended bool
 // health returns the scripts of the document by their API group.
 func health(t *testing.T) map[string]string {
 	t.Helper()
-	_, after, _ := strings.Cut(testfile.Text(t, "../../docs/health-checks.md"), "\n```yaml\ndata:\n")
+	_, after, _ := strings.Cut(testfile.Text(t, "../../docs/operator/flux-and-argocd.md"), "\n```yaml\ndata:\n")
 	text, _, _ := strings.Cut(after, "\n```\n")
 	var data map[string]string
 	if err := yaml.Unmarshal([]byte(text), &data); err != nil {

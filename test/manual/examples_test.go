@@ -31,7 +31,7 @@ func validateExamples(t *testing.T) {
 	for _, chart := range charts.All() {
 		must(t, chart.WriteArchives(shelf, chart.Versions()...))
 	}
-	pages, err := fs.Glob(os.DirFS(root), "docs/*.md")
+	pages, err := fs.Glob(os.DirFS(root), "docs/*/*.md") // The examples of the finding codes lie deeper, and are wrong on purpose.
 	must(t, err)
 	resources := 0
 	for _, page := range append(pages, "README.md") {

@@ -34,7 +34,7 @@ func TestManual(t *testing.T) {
 
 // followRepositoryTutorial also produces the comment that the README quotes.
 func followRepositoryTutorial(t *testing.T) {
-	const page = "docs/tutorial-repository.md"
+	const page = "docs/start/repository.md"
 	t.Setenv("TMPDIR", t.TempDir())
 	all := steps(t, page, "console")
 	newSession(t).follow(t, all)

@@ -90,11 +90,11 @@ func TestTheQueriesOfTheDashboardAreValid(t *testing.T) {
 }
 
 func TestAlertsAndDashboardReadDocumentedMetrics(t *testing.T) {
-	manual := testfile.Text(t, "../../docs/metrics.md")
+	manual := testfile.Text(t, "../../docs/operator/monitoring.md")
 	for _, file := range []string{promtool.Rules(), dashboardFile} {
 		for _, name := range regexp.MustCompile(`\bportcullis_[a-z_]+`).FindAllString(testfile.Text(t, file), -1) {
 			if !strings.Contains(manual, "| `"+name+"` |") {
-				t.Errorf("%s reads %s, which docs/metrics.md does not list", filepath.Base(file), name)
+				t.Errorf("%s reads %s, which docs/operator/monitoring.md does not list", filepath.Base(file), name)
 			}
 		}
 	}

@@ -1,6 +1,6 @@
 //go:build linux
 
-// Package speed_test measures whole runs of the command against its peers. docs/speed.md has the method.
+// Package speed_test measures whole runs of the command against its peers. docs/project/measurements.md has the method.
 package speed_test
 
 import (

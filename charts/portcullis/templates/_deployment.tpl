@@ -119,7 +119,7 @@ spec:
         - name: pulled-charts
           emptyDir:
             sizeLimit: 1Gi
-        # Without this ConfigMap no chart is pulled; docs/operating.md says how to create it.
+        # Without this ConfigMap no chart is pulled; docs/operator/configure.md says how to create it.
         - name: chart-keys
           configMap:
             name: {{ $values.chartKeys }}

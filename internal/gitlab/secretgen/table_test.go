@@ -18,7 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
-var update = flag.Bool("update", false, "rewrite the table of docs/secrets-reference.md")
+var update = flag.Bool("update", false, "rewrite the table of docs/reference/gitlabsecrets.md")
 
 // row is one line of the table of decisions. Columns list alternatives; the record column speaks of a unit that is
 // data-bearing.
@@ -41,7 +41,7 @@ const (
 func records() []string      { return []string{never, before} }
 func secretStates() []string { return []string{sMissing, sPresent, sImmutable, sOther} }
 
-// rows is the table of docs/secrets-reference.md.
+// rows is the table of docs/reference/gitlabsecrets.md.
 func rows() []row {
 	one := []string{"random", "bytes", "static", "rsa"}
 	x509, ssh, field, set := []string{"x509"}, []string{"sshHostKey"}, []string{"railsField"}, []string{"certificates"}
@@ -194,9 +194,9 @@ const (
 	tableEnd   = "<!-- end of decisions -->\n"
 )
 
-// TestTheDocumentHasTheTable keeps docs/secrets-reference.md and the rows above from drifting apart.
+// TestTheDocumentHasTheTable keeps docs/reference/gitlabsecrets.md and the rows above from drifting apart.
 func TestTheDocumentHasTheTable(t *testing.T) {
-	const path = "../../../docs/secrets-reference.md"
+	const path = "../../../docs/reference/gitlabsecrets.md"
 	text := testfile.Text(t, path)
 	head, rest, ok := strings.Cut(text, tableStart)
 	_, tail, closed := strings.Cut(rest, tableEnd)
@@ -232,7 +232,7 @@ func markdown() string {
 
 // TestEveryReasonIsDocumented reads the constants from the sources, so that a new one cannot be forgotten.
 func TestEveryReasonIsDocumented(t *testing.T) {
-	document := testfile.Text(t, "../../../docs/secrets-reference.md")
+	document := testfile.Text(t, "../../../docs/reference/gitlabsecrets.md")
 	total := 0
 	for _, source := range []string{"reason.go", "secretsyml/problem.go"} {
 		file, err := parser.ParseFile(token.NewFileSet(), source, nil, parser.ParseComments)
@@ -254,7 +254,7 @@ func TestEveryReasonIsDocumented(t *testing.T) {
 				t.Fatal(err)
 			}
 			if _, reasons, _ := strings.Cut(document, "\n## Reasons\n"); !strings.Contains(strings.Split(reasons, "\n## ")[0], "`"+reason+"`") {
-				t.Errorf("docs/secrets-reference.md does not explain %s", reason)
+				t.Errorf("docs/reference/gitlabsecrets.md does not explain %s", reason)
 			}
 			if spec.Doc == nil {
 				t.Errorf("%s has no sentence in the code", reason)

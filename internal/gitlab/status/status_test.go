@@ -77,7 +77,7 @@ func TestGolden(t *testing.T) {
 func TestAProblemHasTheRemedyOfTheManual(t *testing.T) {
 	problems := read(t, "broken", "", status.Query{}).Instances[0].Problems
 	at := slices.IndexFunc(problems, func(p status.Problem) bool { return p.Reason == v2alpha1.ReasonReferenceNotFound })
-	if at < 0 || problems[at].Remedy == "" || !strings.Contains(testfile.Text(t, "../../../docs/conditions.md"), problems[at].Remedy) {
+	if at < 0 || problems[at].Remedy == "" || !strings.Contains(testfile.Text(t, "../../../docs/reference/conditions-gitlab.md"), problems[at].Remedy) {
 		t.Errorf("problems: %+v", problems)
 	}
 }
@@ -103,8 +103,8 @@ func TestWhatCannotBeReadIsNamedOnce(t *testing.T) {
 }
 
 func TestTheManualShowsRealOutput(t *testing.T) {
-	manual := testfile.Text(t, "../../../docs/status.md")
+	manual := testfile.Text(t, "../../../docs/gitlab/status.md")
 	if want := read(t, "upgrading", "", status.Query{}).Text(now); !strings.Contains(manual, want) {
-		t.Errorf("docs/status.md does not show:\n%s", want)
+		t.Errorf("docs/gitlab/status.md does not show:\n%s", want)
 	}
 }

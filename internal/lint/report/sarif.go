@@ -103,7 +103,7 @@ func writeSARIF(r *report, w io.Writer) error {
 	return WriteJSON(w, sarifLog{Schema: "https://json.schemastore.org/sarif-2.1.0.json", Version: "2.1.0", Runs: []sarifRun{run}})
 }
 
-// sarifRuleOf explains a code in the words of docs/codes.md.
+// sarifRuleOf explains a code in the words of docs/reference/codes.
 func sarifRuleOf(code finding.Code) sarifRule {
 	text, plain := docs.Code(string(code)), docs.Plain(string(code))
 	return sarifRule{

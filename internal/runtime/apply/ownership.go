@@ -25,7 +25,7 @@ const (
 const (
 	hintForeign        = "Rename one of the two, or turn the object off in the chart's values."
 	hintForeignEarlier = "The garbage collector removes it, then it is created."
-	hintTakeOver       = hintForeign + " To have the release take it over, set the release labels on it (docs/move-from-helm.md)."
+	hintTakeOver       = hintForeign + " To have the release take it over, set the release labels on it (docs/gitlab/from-helm.md)."
 )
 
 // foreign decides whether a live object belongs to somebody else, after these rules, first match first:
