@@ -1,9 +1,13 @@
 package upgrade
 
 import (
+	_ "embed" // for the script
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -14,36 +18,138 @@ import (
 // ComponentToolbox is the label app and the container of the chart's toolbox.
 const ComponentToolbox = "toolbox"
 
+// The kubelet expands $(NAME) and $$ in arguments, so the script has no dollar sign.
+//
+//go:embed backup.rb
+var backupScript string
+
+// backupShell goes around the chart's own command line, which sets up the credentials and passes the CronJob's arguments, and makes
+// it call backupScript. Its last line is for a command line that hides the exit code.
+const backupShell = `script=$1 report=$2 own=("${@:3}")
+backup-utility() { exec ruby -e "$script" -- "$report" $# "$@" "${own[@]}"; }
+%s
+grep -qs '^complete ' "$report"`
+
+const backupUtility = "backup-utility"
+
 // Backup says how the backup before an upgrade is made.
 type Backup struct {
 	Preparation
-	// Args are passed to backup-utility.
+	// Args are passed to backup-utility, after those of the CronJob.
 	Args []string
+	// CronJob is the live backup CronJob of the release, nil for none.
+	CronJob *unstructured.Unstructured
+	// Next are the objects of the hop's chart, nil where they are not known.
+	Next []*unstructured.Unstructured
 }
 
-// Job returns a Job that runs backup-utility in a copy of the live toolbox: a backup has to be made by the version that runs.
+// Job returns a Job that runs backup-utility in a copy of the pod of the CronJob, or else of the toolbox. Both are the live ones: a
+// backup has to be made by the version that runs. The error says why no backup can be made that outlasts the hop, and what to do.
 func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	pod, main, err := podOf(toolbox, ComponentToolbox)
+	if problems := CheckBackupArgs(b.Args); len(problems) > 0 {
+		return nil, fmt.Errorf("spec.upgrade.backup.extraArgs[%d]: %s", problems[0].Index, problems[0].Message)
+	}
+	held, _, err := podOf(toolbox, ComponentToolbox)
 	if err != nil {
 		return nil, err
 	}
-	// The toolbox sets up its object storage credentials and then sleeps.
-	setup := ""
-	if n := len(main.Args); n > 0 {
-		if before, _, sleeps := strings.Cut(main.Args[n-1], "while sleep"); sleeps {
-			setup = before
+	pod, main, command := b.podFrom(held)
+	if b.Next != nil && !hasMinIO(b.Next) && needsS3Config(pod.Spec, *main) && !usesOtherTool(*main, b.Args) {
+		return nil, errors.New("the running toolbox has no backup storage that outlasts the upgrade; " + StorageFirstRemedy)
+	}
+	main.Name = ComponentToolbox
+	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", backupScript, corev1.TerminationMessagePathDefault}, b.Args...)
+	reports(pod, main)
+	selector, _, _ := unstructured.NestedStringMap(toolbox.Object, "spec", "selector", "matchLabels")
+	placeByClaims(pod, held, selector)
+	return encode(b.job(v2alpha1.UpgradeBackup, toolbox, pod))
+}
+
+// podFrom returns the pod to back up in, its main container, and the chart's command line that calls backup-utility there.
+func (b Backup) podFrom(toolbox *corev1.PodTemplateSpec) (*corev1.PodTemplateSpec, *corev1.Container, string) {
+	if b.CronJob != nil {
+		if pod, main := scheduledBackup(b.CronJob); main != nil {
+			if deadline, found, _ := unstructured.NestedInt64(b.CronJob.Object, "spec", "jobTemplate", "spec", "activeDeadlineSeconds"); found {
+				pod.Spec.ActiveDeadlineSeconds = &deadline // That of a Job would delete the pod with its log.
+			}
+			return pod, main, commandLine(*main)
 		}
 	}
-	main.Args = append([]string{"/bin/bash", "-c", setup + `exec backup-utility "$@"`, "backup"}, b.Args...)
-	if slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil }) {
-		// The toolbox holds its claim, which as a rule only one node can mount.
-		selector, _, _ := unstructured.NestedStringMap(toolbox.Object, "spec", "selector", "matchLabels")
-		pod.Spec.Affinity = &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
-			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{
-				LabelSelector: &metav1.LabelSelector{MatchLabels: selector}, TopologyKey: corev1.LabelHostname,
-			}},
-		}}
-	}
+	pod := toolbox.DeepCopy()
+	main := &pod.Spec.Containers[slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == ComponentToolbox })]
 	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
-	return encode(b.job(v2alpha1.UpgradeBackup, toolbox, pod))
+	// The toolbox sets up its object storage credentials and then sleeps.
+	if setup, _, sleeps := strings.Cut(commandLine(*main), "while sleep"); sleeps {
+		return pod, main, setup + backupUtility
+	}
+	return pod, main, backupUtility
+}
+
+// IsBackupCronJob reports whether an object is the chart's backup CronJob. The toolbox has other CronJobs too.
+func IsBackupCronJob(o *unstructured.Unstructured) bool {
+	if o.GetKind() != "CronJob" || o.GetLabels()[labelComponent] != ComponentToolbox {
+		return false
+	}
+	_, main := scheduledBackup(o)
+	return main != nil
+}
+
+// scheduledBackup returns the pod of a CronJob and its container that calls backup-utility, which the chart puts last.
+func scheduledBackup(cronJob *unstructured.Unstructured) (*corev1.PodTemplateSpec, *corev1.Container) {
+	pod, err := templateOf(cronJob)
+	if err != nil || len(pod.Spec.Containers) == 0 {
+		return nil, nil
+	}
+	if main := &pod.Spec.Containers[len(pod.Spec.Containers)-1]; strings.Contains(commandLine(*main), backupUtility) {
+		return pod, main
+	}
+	return nil, nil
+}
+
+func commandLine(c corev1.Container) string {
+	if len(c.Args) == 0 {
+		return ""
+	}
+	return c.Args[len(c.Args)-1]
+}
+
+// placeByClaims adds to the affinity of a pod with a claim, which as a rule only one node can mount. With a claim of the toolbox it
+// runs beside it. With one of the CronJob it avoids the pods of that, since two backups in one directory delete each other's files.
+func placeByClaims(pod, toolbox *corev1.PodTemplateSpec, selector map[string]string) {
+	claims := claimsOf(pod)
+	if len(claims) == 0 {
+		return
+	}
+	if pod.Spec.Affinity == nil {
+		pod.Spec.Affinity = &corev1.Affinity{}
+	}
+	affinity := pod.Spec.Affinity
+	term := corev1.PodAffinityTerm{LabelSelector: &metav1.LabelSelector{MatchLabels: selector}, TopologyKey: corev1.LabelHostname}
+	if slices.ContainsFunc(claimsOf(toolbox), func(name string) bool { return slices.Contains(claims, name) }) {
+		if affinity.PodAffinity == nil {
+			affinity.PodAffinity = &corev1.PodAffinity{}
+		}
+		required := &affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+		*required = append(*required, term)
+		if affinity.PodAntiAffinity != nil { // The chart's hard anti-affinity keeps toolbox pods apart.
+			affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution = nil
+		}
+		return
+	}
+	if affinity.PodAntiAffinity == nil {
+		affinity.PodAntiAffinity = &corev1.PodAntiAffinity{}
+	}
+	term.LabelSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: batchv1.JobNameLabel, Operator: metav1.LabelSelectorOpExists}}
+	required := &affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	*required = append(*required, term)
+}
+
+func claimsOf(pod *corev1.PodTemplateSpec) []string {
+	var names []string
+	for _, v := range pod.Spec.Volumes {
+		if v.PersistentVolumeClaim != nil {
+			names = append(names, v.PersistentVolumeClaim.ClaimName)
+		}
+	}
+	return names
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,8 +55,8 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 			break
 		}
 		changeContainer(job, "containers", containerMigrations, func(c map[string]any) {
-			c["env"] = withoutEnv(c, envBypass)
-			c["args"] = []any{"/bin/bash", "-c", waitForBatched}
+			c["env"] = append(withoutEnv(c, envBypass), map[string]any{"name": envWait, "value": waitForBatched})
+			c["args"] = []any{"/bin/bash", "-c", batchedScript(c)}
 		})
 		// The chart's deadline is meant for migrations; this wait may take days.
 		unstructured.RemoveNestedField(job.Object, "spec", "activeDeadlineSeconds")
@@ -70,12 +71,26 @@ func (p Parts) Job(a Attempt) *unstructured.Unstructured {
 	return job
 }
 
+// envWait carries waitForBatched, so that it needs no quoting in the user's script.
+const envWait = "WAIT_FOR_BATCHED_MIGRATIONS"
+
+// batchedScript is the script of the migrations with the wait in place of the migrations. It keeps what the user put around them in
+// scriptTpl, such as starting and stopping a proxy.
+func batchedScript(container map[string]any) string {
+	const migrate, wait = "/scripts/db-migrate", `gitlab-rails runner "$` + envWait + `"`
+	if args, _ := container["args"].([]any); len(args) == 3 && args[1] == "-c" {
+		if script, _ := args[2].(string); migrateCommand.MatchString(script) {
+			return strings.ReplaceAll(script, migrate, wait)
+		}
+	}
+	return "set -e\n/scripts/wait-for-deps\nexec " + wait
+}
+
+var migrateCommand = regexp.MustCompile(`(?m)^(?:[^#"\n]*[\s;&])?/scripts/db-migrate(?:[\s;&|]|$)`)
+
 // waitForBatched ends when GitLab has no batched background migration left to do, in any of its databases. Failed ones never finish by
 // themselves, and the next version refuses to migrate with them.
-const waitForBatched = `set -e
-/scripts/wait-for-deps
-exec gitlab-rails runner '
-failures = 0
+const waitForBatched = `failures = 0
 loop do
   left = failed = 0
   begin
@@ -97,7 +112,6 @@ loop do
   break if left == 0
   sleep 30
 end
-'
 `
 
 // rename gives a copy of the chart's Job a name of its own: that of the Job without its hash, then one of the attempt.

@@ -31,6 +31,8 @@ type Preflight struct {
 	GitLabVersion string
 	// SkipBatched leaves out the check for pending batched background migrations.
 	SkipBatched bool
+	// Running are the live workloads. Their images are not pulled again.
+	Running []*unstructured.Unstructured
 }
 
 // ErrNoMigrations says that the chart renders no Job to take the image and the connections from.
@@ -56,6 +58,16 @@ func minimumPostgreSQL(gitLabVersion string) int {
 	return 17
 }
 
+// minimumRedis is the oldest major of Redis that a GitLab version runs on, 0 where that is not checked.
+func minimumRedis(gitLabVersion string) int {
+	if v := version.OfTag(gitLabVersion); v != nil && v.Major() >= 19 {
+		return redisForGitLab19
+	}
+	return 0
+}
+
+const redisForGitLab19 = 7
+
 // Job returns the preflight Job for the rendered objects of the new chart. Its pod is that of the migrations, so it has their image,
 // credentials, certificates and network policies, and it needs no other object of the new chart.
 func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unstructured, error) {
@@ -72,8 +84,10 @@ func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unst
 		batched = "skip-batched"
 	}
 	// The image's entry point stays: it renders the configuration.
-	main.Args = []string{"ruby", "-e", preflightScript, corev1.TerminationMessagePathDefault, minimum, batched}
-	main.TerminationMessagePath, main.TerminationMessagePolicy = corev1.TerminationMessagePathDefault, corev1.TerminationMessageReadFile
+	main.Args = []string{"ruby", "-e", preflightScript, corev1.TerminationMessagePathDefault, minimum, batched, strconv.Itoa(minimumRedis(c.GitLabVersion))}
+	main.Env = append(main.Env, databaseEnv(otherDatabases(objects))...)
+	reports(pod, main)
+	addPulls(pod, *main, objects, c.Running)
 	for i := range pod.Spec.Volumes {
 		source := &pod.Spec.Volumes[i].VolumeSource
 		if files := connectionFiles(source, objects); files != nil {
@@ -86,8 +100,8 @@ func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unst
 	return encode(job)
 }
 
-// connectionFiles returns the files that describe PostgreSQL and Redis, if the volume is the ConfigMap that has them. The other
-// templates are left out because they may read Secrets that the new chart has not generated yet.
+// connectionFiles returns the files that describe PostgreSQL, Redis and ClickHouse, if the volume is the ConfigMap that has them.
+// The other templates are left out because they may read Secrets that the new chart has not generated yet.
 func connectionFiles(source *corev1.VolumeSource, objects []*unstructured.Unstructured) map[string]string {
 	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
 		return source.ConfigMap != nil && o.GetKind() == "ConfigMap" && o.GetName() == source.ConfigMap.Name
@@ -102,7 +116,7 @@ func connectionFiles(source *corev1.VolumeSource, objects []*unstructured.Unstru
 	files := map[string]string{}
 	for name, content := range data {
 		text, _ := content.(string)
-		if name == "configure" || name == "database.yml.erb" || name == "resque.yml.erb" || strings.HasPrefix(name, "redis.") {
+		if name == "configure" || name == "database.yml.erb" || name == "resque.yml.erb" || name == "click_house.yml.erb" || strings.HasPrefix(name, "redis.") {
 			files[name] = text
 		}
 	}
@@ -140,12 +154,31 @@ func makeOptional(source *corev1.VolumeSource) {
 	}
 }
 
-// podOf returns a copy of the pod template of a workload, and its container of that name.
-func podOf(workload *unstructured.Unstructured, container string) (*corev1.PodTemplateSpec, *corev1.Container, error) {
-	written, _, _ := unstructured.NestedMap(workload.Object, "spec", "template")
+// reports makes a container the one whose report is read, and whose log kubectl shows.
+func reports(pod *corev1.PodTemplateSpec, main *corev1.Container) {
+	main.TerminationMessagePath, main.TerminationMessagePolicy = corev1.TerminationMessagePathDefault, corev1.TerminationMessageReadFile
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, "kubectl.kubernetes.io/default-container", main.Name)
+}
+
+// templateOf returns a copy of the pod template of a workload, Job or CronJob. That of another object is empty.
+func templateOf(workload *unstructured.Unstructured) (*corev1.PodTemplateSpec, error) {
+	path := []string{"spec", "template"}
+	if workload.GetKind() == "CronJob" {
+		path = []string{"spec", "jobTemplate", "spec", "template"}
+	}
+	written, _, _ := unstructured.NestedMap(workload.Object, path...)
 	pod := &corev1.PodTemplateSpec{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(written, pod); err != nil {
-		return nil, nil, fmt.Errorf("read the pod of %s %s: %w", workload.GetKind(), workload.GetName(), err)
+		return nil, fmt.Errorf("read the pod of %s %s: %w", workload.GetKind(), workload.GetName(), err)
+	}
+	return pod, nil
+}
+
+// podOf returns a copy of the pod template of a workload, and its container of that name.
+func podOf(workload *unstructured.Unstructured, container string) (*corev1.PodTemplateSpec, *corev1.Container, error) {
+	pod, err := templateOf(workload)
+	if err != nil {
+		return nil, nil, err
 	}
 	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == container })
 	if at < 0 {

@@ -35,6 +35,10 @@ func Findings(job *unstructured.Unstructured, report string) (failures, unchecke
 			unchecked = append(unchecked, "PostgreSQL"+which)
 		case "redis-unchecked":
 			unchecked = append(unchecked, "Redis"+which)
+		case "redis-version-unchecked":
+			unchecked = append(unchecked, "the version of Redis"+which)
+		case "clickhouse-unchecked":
+			unchecked = append(unchecked, "ClickHouse"+which)
 		case "batched-unchecked":
 			unchecked = append(unchecked, "batched background migrations"+which)
 		}
@@ -56,6 +60,14 @@ func failure(code, which, number string, minimum int) string {
 		return "Redis" + which + " refuses the login: correct the user, or the password in its Secret"
 	case "redis-unreachable":
 		return "Redis" + which + " does not answer: check its host, port and network policies"
+	case "redis-version":
+		return fmt.Sprintf("Redis%s has version %s, and the new GitLab needs %d or later: upgrade Redis", which, number, redisForGitLab19)
+	case "clickhouse-login":
+		return "ClickHouse" + which + " refuses the login: correct the user, or the password in its Secret"
+	case "clickhouse-database":
+		return "ClickHouse" + which + " has no database of the configured name: correct the name or the URL"
+	case "clickhouse-unreachable":
+		return "ClickHouse" + which + " does not answer: check its URL, certificates and network policies"
 	case "batched-pending":
 		return fmt.Sprintf("batched background migrations%s are pending (%s): wait for them, and resume paused ones", which, number)
 	case "batched-failed":

@@ -14,23 +14,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-func TestTheBackupKeepsTheSetUpAndTheNodeOfTheToolbox(t *testing.T) {
-	u, err := upgrade.Backup{Args: []string{"--skip", "a; b"}}.Job(manifest(t, `{apiVersion: apps/v1, kind: Deployment, spec: {selector: {matchLabels: {app: toolbox}},
-  template: {spec: {volumes: [{name: tmp, persistentVolumeClaim: {claimName: tmp}}],
-    containers: [{name: toolbox, args: [/bin/bash, -c, "cp config $HOME && while sleep 3600; do :; done"]}]}}}}`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	pod := typed[batchv1.Job](t, u).Spec.Template.Spec
-	want := []string{"/bin/bash", "-c", `cp config $HOME && exec backup-utility "$@"`, "backup", "--skip", "a; b"}
-	if diff := cmp.Diff(want, pod.Containers[0].Args); diff != "" {
-		t.Errorf("arguments (-want +got):\n%s", diff)
-	}
-	if term := pod.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0]; term.LabelSelector.MatchLabels["app"] != "toolbox" {
-		t.Errorf("it runs beside %v", term.LabelSelector)
-	}
-}
-
 func TestASidecarDoesNotHoldUpAPreflight(t *testing.T) {
 	for code, want := range map[int32]readiness.State{0: readiness.Complete, 10: readiness.Failed, 127: readiness.Complete} {
 		pod := corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{

@@ -110,7 +110,7 @@ func TestTheJobsOfAnUpgrade(t *testing.T) {
 	if full.Name == parts.Migrations.GetName() || value(full.Spec.Template.Spec.Containers[0].Env, "SKIP_POST_DEPLOYMENT_MIGRATIONS") != "" {
 		t.Errorf("the second Job has the name of the chart's, or leaves migrations out: %s", full.Name)
 	}
-	if args := strings.Join(wait.Spec.Template.Spec.Containers[0].Args, " "); !strings.Contains(args, "BatchedMigration") || wait.Spec.ActiveDeadlineSeconds != nil {
+	if args := value(wait.Spec.Template.Spec.Containers[0].Env, "WAIT_FOR_BATCHED_MIGRATIONS"); !strings.Contains(args, "BatchedMigration") || wait.Spec.ActiveDeadlineSeconds != nil {
 		t.Errorf("the third Job does not wait for batched migrations, as long as they take: %s", args)
 	}
 	again := typed[batchv1.Job](t, parts.Job(attempt(v2alpha1.UpgradePreMigrations, 4)))

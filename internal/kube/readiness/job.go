@@ -19,8 +19,11 @@ const (
 )
 
 // CheckJob says how far a live Job is. Only the conditions Complete and Failed end it: failed pods may still be retried.
-// The message of a failed Job is its controller's own.
+// The message of a failed Job is its controller's own. A Job that got a StopPatch is complete; JudgeJob also looks at the pods.
 func CheckJob(u *unstructured.Unstructured) (State, string) {
+	if u.GetAnnotations()[AnnotationSucceeded] != "" {
+		return Complete, ""
+	}
 	conditions, _, err := unstructured.NestedSlice(u.Object, "status", "conditions")
 	if err != nil {
 		return Running, "Job " + u.GetName() + " has a status that cannot be read"

@@ -4,12 +4,16 @@ import (
 	"context"
 	"fmt"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
 // read returns the live object of a hook, and nil when there is none.
@@ -65,4 +69,21 @@ func (x executor) cause(ctx context.Context, live *unstructured.Unstructured) st
 		return ""
 	}
 	return x.run.Cause(ctx, live)
+}
+
+// judgeJob judges a hook by its main container, and stops the sidecars that outlive it.
+func (x executor) judgeJob(ctx context.Context, live *unstructured.Unstructured) (readiness.JobResult, error) {
+	var pods corev1.PodList
+	if state, _ := readiness.CheckJob(live); state != readiness.Complete {
+		// Where the pods cannot be read, the Job's own conditions decide.
+		_ = x.client.List(ctx, &pods, client.InNamespace(live.GetNamespace()), client.MatchingLabels{batchv1.ControllerUidLabel: string(live.GetUID())})
+	}
+	result := readiness.JudgeJob(live, pods.Items)
+	if result.Stop == nil {
+		return result, nil
+	}
+	if err := x.client.Patch(ctx, live, client.RawPatch(types.MergePatchType, result.Stop), client.FieldOwner(x.run.Manager)); err != nil {
+		return result, fmt.Errorf("stop the sidecars of hook %s: %w", object.RefOf(live), err)
+	}
+	return result, nil
 }

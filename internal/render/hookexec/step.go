@@ -89,7 +89,10 @@ func (x executor) advance(ctx context.Context, s step) outcome.Outcome {
 
 // progress says how far a hook of this run has come.
 func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstructured) outcome.Outcome {
-	state, message := judge(live)
+	state, message, err := x.judge(ctx, live)
+	if err != nil {
+		return x.run.fail(err)
+	}
 	if state == readiness.Complete {
 		return outcome.Continue{}
 	}
@@ -116,14 +119,16 @@ func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstr
 	return x.run.fail(failure)
 }
 
-func judge(live *unstructured.Unstructured) (readiness.State, string) {
+func (x executor) judge(ctx context.Context, live *unstructured.Unstructured) (readiness.State, string, error) {
 	switch gvk := live.GroupVersionKind(); {
 	case isJob(gvk):
-		return readiness.CheckJob(live)
+		result, err := x.judgeJob(ctx, live)
+		return result.State, result.Message, err
 	case isPod(gvk):
-		return readiness.CheckPod(live)
+		state, message := readiness.CheckPod(live)
+		return state, message, nil
 	}
-	return readiness.Complete, ""
+	return readiness.Complete, "", nil
 }
 
 // create makes the hook. When the answer is lost, the next Step finds the object by its token.

@@ -51,6 +51,8 @@ type Container struct {
 	Args                              []string
 	Templates                         map[string]string
 	PostgreSQLPassword, RedisPassword string
+	// Env are further variables. Without WAIT_FOR_TIMEOUT among them, each server is tried once.
+	Env []string
 	// WithoutPsql takes psql off the PATH.
 	WithoutPsql bool
 }
@@ -77,9 +79,10 @@ func (c Container) Run(tb testing.TB) (corev1.ContainerStateTerminated, string) 
 	args, report := slices.Clone(c.Args), filepath.Join(dir, "report")
 	args[slices.Index(args, corev1.TerminationMessagePathDefault)] = report
 	cmd := exec.Command(args[0], args[1:]...)
-	if cmd.Env = []string{"CONFIG_DIRECTORY=" + dir, "PATH=" + programs(17)}; c.WithoutPsql {
+	if cmd.Env = []string{"CONFIG_DIRECTORY=" + dir, "PATH=" + programs(17), "WAIT_FOR_TIMEOUT=0"}; c.WithoutPsql {
 		cmd.Env[1] = "PATH=" + dir
 	}
+	cmd.Env = append(cmd.Env, c.Env...)
 	log, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil {
 		tb.Fatal(err)

@@ -1,0 +1,172 @@
+package upgrade
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// Advice that admission and the status share.
+const (
+	// StorageFirstRemedy is for a running release without lasting backup storage.
+	StorageFirstRemedy = "set gitlab.toolbox.backups.objectStorage.config with the running version first, and change the version once that is applied"
+	// PoolerRemedy is for a database behind PgBouncer.
+	PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitlab.toolbox.extraEnv to PostgreSQL itself"
+)
+
+// ArgProblem is an argument with which backup-utility makes no backup.
+type ArgProblem struct {
+	Index int
+	// Message says what is wrong and what to do. It repeats no value.
+	Message string
+}
+
+// CheckBackupArgs finds the arguments that keep backup-utility from making a backup. Unknown options pass: newer images add some.
+func CheckBackupArgs(args []string) []ArgProblem {
+	var problems []ArgProblem
+	withValue := []string{
+		"--skip", "--backend", "--s3tool", "--s3config", "--storage-class", "--maximum-backups", "-t", "--timestamp", "-f", "--file",
+		"--aws-kms-key-id", "--aws-s3-endpoint-url", "--aws-region",
+	}
+	mayBeValue := false
+	for i := 0; i < len(args); i++ {
+		arg, message, unknown := args[i], "", false
+		switch {
+		case slices.Contains([]string{"--cleanup", "--help", "-h"}, arg):
+			message = fmt.Sprintf("with %s, backup-utility makes no backup; remove it", arg)
+		case arg == "--restore":
+			message = "with --restore, backup-utility overwrites the instance and makes no backup; remove it"
+		case slices.Contains(withValue, arg) && i+1 == len(args):
+			message = arg + " has no value; add it as the next item"
+		case slices.Contains(withValue, arg):
+			i++
+			message = checkBackupOption(arg, args[i])
+		case !strings.HasPrefix(arg, "-"):
+			if !mayBeValue {
+				message = "backup-utility refuses an argument that is not an option; repeat the option before each value"
+			}
+		case strings.ContainsAny(arg, " \t="):
+			message = "backup-utility refuses an option and its value in one argument; write them as two items"
+		default:
+			unknown = arg != "--rsyncable"
+		}
+		if mayBeValue = unknown; message != "" {
+			problems = append(problems, ArgProblem{i, message})
+		}
+	}
+	return problems
+}
+
+func checkBackupOption(option, value string) string {
+	switch option {
+	case "--skip":
+		if slices.Contains(strings.FieldsFunc(value, func(r rune) bool { return r == ',' || r == ' ' }), "db") {
+			return "a backup without the database cannot undo a migration; remove --skip db, or set spec.upgrade.backup.enabled to false"
+		}
+	case "--s3tool":
+		if value != "s3cmd" && value != "awscli" {
+			return "backup-utility uploads nothing with this --s3tool; use s3cmd or awscli"
+		}
+	case "--backend":
+		if !slices.Contains([]string{"s3", "gcs", "azure"}, value) {
+			return "backup-utility uploads nothing with this --backend; use s3, gcs or azure"
+		}
+	case "--maximum-backups":
+		if n, err := strconv.Atoi(value); err != nil || n < 1 {
+			return "--maximum-backups keeps no backup; use a number from 1"
+		}
+	}
+	return ""
+}
+
+// BackupSetup is what the objects of a release say about a backup made in it.
+type BackupSetup struct {
+	// NoStorage says that it has nowhere to go, and Bundled that it goes to the MinIO of the release.
+	NoStorage, Bundled bool
+	// HasMinIO says that the release has that MinIO, whether or not backups go there.
+	HasMinIO bool
+	// MayDumpDirectly says that its variables may give pg_dump another address than GitLab's.
+	MayDumpDirectly bool
+	// LeftOut names the components whose databases it could include, but has no credentials for: registry, openbao.
+	LeftOut []string
+}
+
+// BackupSetupOf looks at the rendered objects of a release. Args are those of spec.upgrade.backup.
+func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSetup {
+	setup := BackupSetup{HasMinIO: hasMinIO(objects), MayDumpDirectly: true}
+	at := slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool {
+		return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == ComponentToolbox
+	})
+	if at < 0 {
+		return setup
+	}
+	toolbox, _, err := podOf(objects[at], ComponentToolbox)
+	if err != nil {
+		return setup
+	}
+	var backup Backup
+	if at = slices.IndexFunc(objects, IsBackupCronJob); at >= 0 {
+		backup.CronJob = objects[at]
+	}
+	pod, main, command := backup.podFrom(toolbox)
+	if needsS3Config(pod.Spec, *main) {
+		// Before chart 10 the init container writes a file for MinIO, also without MinIO. Later the copy fails, whatever the tool.
+		other, written := usesOtherTool(*main, args), configHas(objects, "configure", "host_base")
+		setup.Bundled = setup.HasMinIO && !other
+		setup.NoStorage = !setup.HasMinIO && (!other || !written)
+	}
+	setup.MayDumpDirectly = len(main.EnvFrom) > 0 || slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool {
+		return strings.HasPrefix(e.Name, "GITLAB_BACKUP_") && (strings.HasSuffix(e.Name, "PGHOST") || strings.HasSuffix(e.Name, "PGPORT"))
+	})
+	words := strings.FieldsFunc(command+" "+strings.Join(args, " "), func(r rune) bool { return r == ' ' || r == ',' })
+	databases := otherDatabases(objects)
+	for _, component := range []string{"registry", "openbao"} {
+		prefix := strings.ToUpper(component) + "_DATABASE_"
+		if _, used := databases[component]; used && configHas(objects, "db-connection.env", prefix+"HOST") && !configHas(objects, "backup-user", prefix+"USER") && !slices.Contains(words, component) {
+			setup.LeftOut = append(setup.LeftOut, component)
+		}
+	}
+	return setup
+}
+
+func hasMinIO(objects []*unstructured.Unstructured) bool {
+	return slices.ContainsFunc(objects, func(o *unstructured.Unstructured) bool {
+		return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == "minio"
+	})
+}
+
+// configHas reports whether a ConfigMap has a file that contains a text.
+func configHas(objects []*unstructured.Unstructured, file, text string) bool {
+	return slices.ContainsFunc(objects, func(o *unstructured.Unstructured) bool {
+		content, _, _ := unstructured.NestedString(o.Object, "data", file)
+		return o.GetKind() == "ConfigMap" && strings.Contains(content, text)
+	})
+}
+
+// needsS3Config reports whether a pod copies the configuration of s3cmd, while no volume or container of the user provides one.
+func needsS3Config(pod corev1.PodSpec, main corev1.Container) bool {
+	const file = ".s3cfg"
+	if !strings.Contains(commandLine(main), file) || slices.ContainsFunc(secretFiles(pod), func(f secretFile) bool { return strings.HasSuffix(f.path, file) }) {
+		return false
+	}
+	for _, c := range slices.Concat(pod.InitContainers, []corev1.Container{{VolumeMounts: main.VolumeMounts}}) {
+		mounts := slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool {
+			return strings.HasSuffix(m.MountPath, file) || strings.HasSuffix(strings.TrimSuffix(m.MountPath, "/"), "/objectstorage")
+		})
+		if mounts || strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), file) {
+			return false
+		}
+	}
+	return true
+}
+
+// usesOtherTool reports whether backup-utility is told not to use that configuration.
+func usesOtherTool(main corev1.Container, args []string) bool {
+	words := slices.Concat(strings.Fields(commandLine(main)), args)
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains([]string{"awscli", "--s3config", "gcs", "azure"}, word) }) ||
+		slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool { return e.Name == "S3_TOOL" && e.Value != "s3cmd" })
+}

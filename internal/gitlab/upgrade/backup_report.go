@@ -1,0 +1,69 @@
+package upgrade
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+)
+
+var archiveLine = regexp.MustCompile(`^archive ((?:s3://|gs://)?[\w.+/=:-]{1,480}\.tar)$`)
+
+const (
+	// maxMissing bounds the list in the status.
+	maxMissing = 24
+	// maxPressure is how often a node may evict a backup for lack of disk or memory. The backup itself is then the likely cause.
+	maxPressure = 3
+)
+
+// readBackup reads the report of backup.rb.
+func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
+	var unreadable []string
+	for line := range strings.SplitSeq(r.Report, "\n") {
+		if m := archiveLine.FindStringSubmatch(line); m != nil {
+			r.Archive = m[1]
+		}
+		m := reportLine.FindStringSubmatch(line)
+		if m == nil {
+			continue
+		}
+		switch m[1] {
+		case "missing":
+			r.Missing = append(r.Missing, strings.Replace(m[2], "_database", " database", 1))
+		case "unreadable":
+			unreadable = append(unreadable, m[2])
+		case "no-archive":
+			r.Failures = append(r.Failures, "backup-utility succeeded, but no archive is in the backup bucket: check its arguments and the bucket")
+		case "archive-unchecked":
+			r.Unchecked = append(r.Unchecked, "the arrival of the archive, because its bucket cannot be listed")
+		case "pooled":
+			r.Pooled = true
+		}
+	}
+	r.Missing = append(r.Missing, unreadable...)
+	r.Missing = r.Missing[:min(len(r.Missing), maxMissing)]
+	if len(unreadable) > 0 {
+		r.Failures = append(r.Failures, fmt.Sprintf("the backup could not read the buckets of %s: give its credentials access, or "+
+			"leave each out with --skip in spec.upgrade.backup.extraArgs", strings.Join(unreadable[:min(len(unreadable), maxMissing)], ", ")))
+	}
+	r.limitEvictions(job, pods)
+}
+
+// limitEvictions ends a backup that fills one node after the other. Pods that the kubelet evicts stay, while drained ones are gone.
+func (r *Result) limitEvictions(job *unstructured.Unstructured, pods []corev1.Pod) {
+	evicted := slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool { return pod.Status.Reason != "Evicted" })
+	if r.State != readiness.Running || len(evicted) < maxPressure {
+		return
+	}
+	r.State, r.Evicted = readiness.Failed, false
+	r.Failures = append(r.Failures, fmt.Sprintf("nodes that ran out of disk or memory evicted the backup %d times: "+
+		"give it a volume with gitlab.toolbox.backups.cron.persistence or gitlab.toolbox.persistence, or more memory", len(evicted)))
+	if suspended, _, _ := unstructured.NestedBool(job.Object, "spec", "suspend"); !suspended {
+		r.Stop = []byte(`{"spec":{"suspend":true}}`)
+	}
+}
