@@ -107,7 +107,7 @@ func TestPipelinesKeepOneCommentUpToDate(t *testing.T) {
 	for _, platform := range []string{"GitHub", "GitLab"} {
 		t.Run(platform, func(t *testing.T) {
 			r, api := newRepository(t, programs), &commentAPI{}
-			if err := os.CopyFS(r.dir, os.DirFS("../scripts/demo/shop")); err != nil {
+			if err := os.CopyFS(r.dir, os.DirFS("../examples/shop")); err != nil {
 				t.Fatal(err)
 			}
 			base := r.must(t, "git init -qb topic && "+commit+" && git update-ref refs/remotes/origin/main HEAD && git rev-parse HEAD")

@@ -82,7 +82,7 @@ func Code(code string) string {
 	for _, b := range blocks(code) {
 		if strings.HasPrefix(b, "|") {
 			paragraphs = append(paragraphs, b)
-		} else if !strings.HasPrefix(b, "```") && !strings.HasPrefix(b, "    ") {
+		} else if !strings.HasPrefix(b, "```") {
 			paragraphs = append(paragraphs, strings.ReplaceAll(b, "\n", " "))
 		}
 	}
@@ -92,6 +92,28 @@ func Code(code string) string {
 // Plain is Code without Markdown. A link becomes its text and the path of its page.
 func Plain(code string) string {
 	return withoutMarkdown(Code(code))
+}
+
+// Entry returns the whole entry of a code for a terminal: Plain with the examples, indented, and the path of its page.
+func Entry(code string) string {
+	var parts []string
+	for _, b := range blocks(code) {
+		switch {
+		case strings.HasPrefix(b, "```"):
+			lines := strings.Split(b, "\n")
+			parts = append(parts, "    "+strings.Join(lines[1:len(lines)-1], "\n    "))
+		case strings.HasPrefix(b, "|"):
+			parts = append(parts, withoutMarkdown(b))
+		default:
+			parts = append(parts, withoutMarkdown(strings.ReplaceAll(b, "\n", " ")))
+		}
+	}
+	eachEntry(func(page, name, _ string) {
+		if name == code {
+			parts = append(parts, "Manual: docs/"+page+"#"+strings.ToLower(code))
+		}
+	})
+	return strings.Join(parts, "\n\n")
 }
 
 // Summary returns the first sentence of Plain.

@@ -1,16 +1,40 @@
 package docs_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/docs"
 )
 
 func TestACodeIsExplainedWithoutItsExamples(t *testing.T) {
-	if got, want := docs.Code("VersionInvalid"), "The version is not a semantic version.\n\nFix: write a chart version such as `10.4.1`."; got != want {
+	if got, want := docs.Code("RuleViolated"), "A validation rule of the CRD is broken.\n\nFix: change the fields that the message names."; got != want {
 		t.Errorf("says %q, want %q", got, want)
 	}
-	if got := docs.Code("NoSuchCode"); got != "" {
+	if got := docs.Code("NoSuchCode") + docs.Entry("NoSuchCode"); got != "" {
 		t.Errorf("explains an unknown code: %q", got)
+	}
+}
+
+func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
+	const want = `The chart does not use the key. A key that is written once and also given to another chart of the same cluster, which may use it, is not reported.
+
+    # examples/shop/apps/shop.yaml, with:
+    spec:
+      values:
+        replica: 3
+
+    warning: spec.values.replica: unknown key; did you mean "replicas"? (chart shop 1.0.0)
+
+Fix: correct its spelling or indentation, or remove it.
+
+Manual: docs/reference/codes/values.md#unknownvalue`
+	if got := docs.Entry("UnknownValue"); got != want {
+		t.Errorf("says:\n%s\nwant:\n%s", got, want)
+	}
+	for _, code := range docs.Codes() {
+		if entry := docs.Entry(code); strings.Contains(entry, "```") || strings.Contains(entry, "<!--") || strings.Contains(entry, "](") {
+			t.Errorf("the entry of %s has Markdown:\n%s", code, entry)
+		}
 	}
 }

@@ -128,7 +128,7 @@ git init --quiet "$state/fleet"
 
 title "One valid line that would delete a volume, caught before the merge"
 rm -rf "$state/shop"
-cp -r scripts/demo/shop "$state/shop"
+cp -r examples/shop "$state/shop"
 (
   cd "$state/shop"
   git init --quiet --initial-branch main

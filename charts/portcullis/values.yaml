@@ -14,7 +14,7 @@ harbor:
   # As for GitLab.
   definitions: true
 
-# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/command/check.md has the namespace label that rejects them.
+# HelmReleases of Flux and Applications of Argo CD are checked when they are applied. docs/operator/admission.md has the namespace label that rejects them.
 releases:
   enabled: false
   # Hosts that their charts are downloaded from, such as ghcr.io. The archives of an index may lie on another host.
@@ -94,7 +94,7 @@ flowSchemas:
 
 networkPolicy:
   create: true
-  # Where the requests of the API server come from, as a list of peers. Empty: anywhere; docs/operator/configure.md has examples.
+  # Where the requests of the API server come from, as a list of peers. Empty: anywhere; docs/operator/hardening.md has examples.
   apiServer: []
   # Who may read the metrics.
   metrics:

@@ -15,7 +15,7 @@ import (
 func (c *command) explainCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "explain [CODE]", Args: cobra.MaximumNArgs(1), ValidArgs: docs.Codes(),
-		Short:   "Print the cause and the fix of a finding code, or list all codes",
+		Short:   "Print the rule, an example and the fix of a finding code, or list all codes",
 		Example: "  portcullis explain SchemaViolation",
 		RunE:    c.run(c.explain),
 	}
@@ -26,7 +26,7 @@ func (c *command) explain(_ context.Context, args []string) (int, error) {
 		if len(args) == 0 {
 			printf(c.Stdout, "%-24s %s\n", code, docs.Summary(code))
 		} else if strings.EqualFold(code, strings.Trim(args[0], "[]")) {
-			printf(c.Stdout, "%s\n\n%s\n", code, docs.Plain(code))
+			printf(c.Stdout, "%s\n\n%s\n", code, docs.Entry(code))
 			return ExitOK, nil
 		}
 	}

@@ -16,7 +16,7 @@ spec:
   ingress:
     {{- if or (include "portcullis.gated" .) .Values.releases.enabled }}
     # The webhooks. The API server is no pod, and where its requests come from differs from cluster to cluster: a source
-    # here that leaves it out stops every change of the operator's kinds. docs/operator/configure.md has the sources to add.
+    # here that leaves it out stops every change of the operator's kinds. docs/operator/hardening.md has the sources to add.
     - ports:
         - port: 9443
           protocol: TCP

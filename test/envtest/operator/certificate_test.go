@@ -29,7 +29,7 @@ import (
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
-// TestTheAPIServerShowsItsCertificateToTheWebhooks configures the API server as docs/operator/configure.md says.
+// TestTheAPIServerShowsItsCertificateToTheWebhooks configures the API server as docs/operator/hardening.md says.
 func TestTheAPIServerShowsItsCertificateToTheWebhooks(t *testing.T) {
 	folder := t.TempDir()
 	pool := clientCertificate(t, folder)
@@ -58,11 +58,11 @@ func TestTheAPIServerShowsItsCertificateToTheWebhooks(t *testing.T) {
 	}
 }
 
-// admission writes the two files of docs/operator/configure.md that make an API server show a client certificate, with the paths of
+// admission writes the two files of docs/operator/hardening.md that make an API server show a client certificate, with the paths of
 // this test and for every webhook, and returns the one that its flag names.
 func admission(t *testing.T, folder string) string {
 	t.Helper()
-	document, err := os.ReadFile("../../../docs/operator/configure.md")
+	document, err := os.ReadFile("../../../docs/operator/hardening.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func admission(t *testing.T, folder string) string {
 		_, text, _ := strings.Cut(string(document), "kind: "+kind+"\n")
 		text, _, found := strings.Cut(text, "```")
 		if !found {
-			t.Fatalf("docs/operator/configure.md has no %s", kind)
+			t.Fatalf("docs/operator/hardening.md has no %s", kind)
 		}
 		files = append(files, here.Replace("\n   kind: "+kind+"\n"+text))
 	}

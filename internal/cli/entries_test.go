@@ -1,0 +1,178 @@
+//go:build bridge
+
+package cli_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	jsonpatch "github.com/evanphx/json-patch/v5"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+// exampleRepository is the folder that an entry starts from if it names a file in it.
+const exampleRepository = "examples/shop/"
+
+// gitConfig makes a folder a checkout of the repository that the examples name.
+const gitConfig = "[remote \"origin\"]\n\turl = https://git.example.com/fleet.git\n"
+
+var (
+	fencedBlock = regexp.MustCompile("(?ms)^```(\\w+)\n(.*?)^```$")
+	fileHeader  = regexp.MustCompile(`^ ?# (\S+?)(, with:)?$`)
+)
+
+// TestCodeEntries runs the input of each entry in docs/reference/codes, and looks for the message that the entry shows.
+func TestCodeEntries(t *testing.T) {
+	shelf := t.TempDir()
+	for _, chart := range charts.All() {
+		noError(t, chart.WriteArchives(shelf, chart.Versions()...))
+	}
+	pages, err := filepath.Glob(docs + "/reference/codes/*.md")
+	noError(t, err)
+	for _, page := range pages {
+		for _, entry := range strings.Split(testfile.Text(t, page), "\n### ")[1:] {
+			code, text, _ := strings.Cut(entry, "\n")
+			t.Run(code, func(t *testing.T) { checkEntry(t, code, text, shelf) })
+		}
+	}
+}
+
+func checkEntry(t *testing.T, code, text, shelf string) {
+	t.Helper()
+	dir := t.TempDir()
+	args, want, files := []string{"validate", "-o", "json", "--charts", shelf}, "", 0
+	for _, revision := range []string{"old", "new"} {
+		noError(t, os.MkdirAll(filepath.Join(dir, revision, ".git"), 0o700))
+		noError(t, os.WriteFile(filepath.Join(dir, revision, ".git", "config"), []byte(gitConfig), 0o600))
+		if strings.Contains(text, "# "+exampleRepository) {
+			noError(t, os.CopyFS(filepath.Join(dir, revision), os.DirFS("../../"+exampleRepository)))
+		}
+	}
+	if strings.Contains(text, "```diff\n") {
+		args = append(args, "--base", "../old")
+	}
+	for _, block := range fencedBlock.FindAllStringSubmatch(text, -1) {
+		switch language, content := block[1], block[2]; language {
+		case "yaml":
+			files++
+			writeEntryFile(t, filepath.Join(dir, "old"), content)
+			writeEntryFile(t, filepath.Join(dir, "new"), content)
+		case "diff":
+			files++
+			writeEntryFile(t, filepath.Join(dir, "old"), sideOfDiff(content, "+"))
+			writeEntryFile(t, filepath.Join(dir, "new"), sideOfDiff(content, "-"))
+		case "text":
+			if command, ok := strings.CutPrefix(content, "$ portcullis validate "); ok {
+				command, content, _ = strings.Cut(command, "\n")
+				args = append(args, strings.Fields(strings.TrimSuffix(command, " ."))...)
+			}
+			want = strings.TrimSpace(content)
+		}
+	}
+	if want == "" && files == 0 {
+		t.Skip("the entry has no example yet")
+	}
+	if want == "" || !strings.Contains(text, "\nFix: ") {
+		t.Fatal(`the entry needs a text block with the message, and a paragraph that starts with "Fix: "`)
+	}
+	if files == 0 {
+		if !strings.Contains(text, "<!-- not run: ") {
+			t.Fatal("the entry needs an input, or a comment <!-- not run: why -->")
+		}
+		return
+	}
+	findMessage(t, runFromFolder(t, filepath.Join(dir, "new"), append(args, ".")), code, want)
+}
+
+// runFromFolder runs the command with a working directory.
+func runFromFolder(t *testing.T, dir string, args []string) answer {
+	t.Helper()
+	var stdout, stderr strings.Builder
+	code := cli.Run(t.Context(), cli.Env{
+		Name: "portcullis", Stdout: &stdout, Stderr: &stderr, WorkingDir: dir,
+		DirFS: func(path string) fs.FS {
+			if !filepath.IsAbs(path) {
+				path = filepath.Join(dir, path)
+			}
+			return os.DirFS(path)
+		},
+		Lookup: func(string) (string, bool) { return "", false },
+	}, args)
+	return answer{stdout.String(), stderr.String(), code}
+}
+
+// sideOfDiff returns a file of one revision: the block without the lines of the other.
+func sideOfDiff(block, other string) string {
+	var file strings.Builder
+	for line := range strings.Lines(block) {
+		if line != "\n" && !strings.HasPrefix(line, other) {
+			file.WriteString(line[1:])
+		}
+	}
+	return file.String()
+}
+
+// writeEntryFile writes the file that the first line of a block names. After ", with:" the block is a merge patch for that file of
+// this repository.
+func writeEntryFile(t *testing.T, dir, block string) {
+	t.Helper()
+	first, content, _ := strings.Cut(block, "\n")
+	header := fileHeader.FindStringSubmatch(first)
+	if header == nil {
+		t.Fatalf(`the block starts with %q, not with "# NAME" or "# examples/NAME, with:"`, first)
+	}
+	if header[2] != "" {
+		original, err := yaml.YAMLToJSON([]byte(testfile.Text(t, "../../"+header[1])))
+		noError(t, err)
+		patch, err := yaml.YAMLToJSON([]byte(cmp.Or(content, "{}")))
+		noError(t, err)
+		merged, err := jsonpatch.MergePatch(original, patch)
+		noError(t, err)
+		merged, err = yaml.JSONToYAML(merged)
+		noError(t, err)
+		content = string(merged)
+	}
+	name := filepath.Join(dir, strings.TrimPrefix(strings.TrimPrefix(header[1], exampleRepository), "examples/"))
+	if content != "" {
+		noError(t, os.MkdirAll(filepath.Dir(name), 0o700))
+		noError(t, os.WriteFile(name, []byte(content), 0o600))
+	}
+}
+
+// findMessage requires a finding of a code that reads as wanted. An ellipsis stands for any text.
+func findMessage(t *testing.T, got answer, code, want string) {
+	t.Helper()
+	var report struct {
+		Results []struct{ Severity, Code, Field, Message string }
+	}
+	if err := json.Unmarshal([]byte(got.stdout), &report); err != nil {
+		t.Fatalf("exit code %d: %v\n%s", got.code, err, got.stderr)
+	}
+	pattern := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(want), "…", ".*") + "$")
+	var found []string
+	for _, r := range report.Results {
+		line := r.Severity + ": " + strings.TrimPrefix(r.Field+": ", ": ") + r.Message
+		if r.Code == code && pattern.MatchString(line) {
+			return
+		}
+		found = append(found, "["+r.Code+"] "+line)
+	}
+	t.Errorf("the entry shows\n%s\nand the command reports\n%s\n%s", want, strings.Join(found, "\n"), got.stderr)
+}
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
