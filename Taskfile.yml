@@ -40,6 +40,10 @@ tasks:
     desc: Every test. Builds the API server and the cluster the first time.
     cmd: bash scripts/test.sh
 
+  test:quick:
+    desc: The unit tests of the packages that differ from main, or of those named after --.
+    cmd: bash scripts/test.sh quick {{.CLI_ARGS}}
+
   test:unit:
     desc: Tests that need no cluster.
     cmd: bash scripts/test.sh unit
@@ -84,7 +88,7 @@ tasks:
     cmd: '{{.GINKGO}} --tags bridge,e2e --timeout 30m {{.TEST_PKGS}}'
 
   check:
-    desc: What a change must pass before it is committed - verify, test, test:race. CI runs the same.
+    desc: What a change must pass before it is committed - verify, test, test:race. CI also builds the site.
     cmds:
       - task: verify
       - task: test
@@ -159,6 +163,10 @@ tasks:
       IMG: '{{.IMG}}'
       VERSION: '{{.VERSION}}'
     cmd: docker build -f {{.FILE}} --build-arg VERSION="${VERSION:-$(git describe --always --dirty --tags 2>/dev/null || echo dev)}" -t "$IMG" .
+
+  release:check:
+    desc: Check the README's GitLabCore and the samples against every chart archive in charts/, which the image bundles. A warning fails it.
+    cmd: bash scripts/check_bundle.sh
 
   release:snapshot:
     desc: Make everything a release has into dist/, without a Docker daemon. VERSION is its version (0.0.0-snapshot), PLATFORMS=linux/amd64,... limits it. Cross-compiling takes long the first time.

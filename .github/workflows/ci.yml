@@ -1,6 +1,7 @@
 name: CI
 on:
   pull_request:
+  workflow_call: # by a release
   push:
     branches: [main]
 permissions:
@@ -19,7 +20,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch; go.mod has the oldest
+          check-latest: true
           cache-dependency-path: "**/go.sum"
       - name: Install micromamba, with which .ci/run gets the programs that tests need
         run: |

@@ -34,3 +34,7 @@ jobs:
           done
       - name: Compare the stand-ins
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes
+      - name: Check the examples against the charts that a release would bundle
+        run: |
+          go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts
+          bash scripts/check_bundle.sh

@@ -8,7 +8,13 @@ defaults:
   run:
     shell: bash
 jobs:
+  # The tests run in a job of their own, whose token cannot write.
+  check:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read
   release:
+    needs: check
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     permissions:
@@ -16,32 +22,36 @@ jobs:
       packages: write # images and chart
     env:
       REGISTRY: ghcr.io/portcullis-operator
-      GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
-          fetch-depth: 0 # the linter compares with its baseline commit
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # its newest patch; go.mod has the oldest
+          check-latest: true
+          cache: false # nothing that a test run has left goes into a release
       - name: Put task on the PATH
         run: |
           go build -modfile=tools/task/go.mod -o "$RUNNER_TEMP/bin/task" github.com/go-task/task/v3/cmd/task
           echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
           echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
-      - name: Check
-        run: task check
-      - name: Make the release
+      - name: Check the examples against the charts that the image bundles
         run: |
           task retrieve-charts
-          task release:snapshot
+          task release:check
+      - name: Make the release
+        run: task release:snapshot
       - name: Put images and chart into the registry
+        env:
+          GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           task release:publish
       # A release candidate, such as v1.2.3-rc.1, is no latest release.
       - name: Publish the files
+        env:
+          GH_TOKEN: ${{ github.token }}
         run: |
           flags=(--verify-tag --generate-notes)
           if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi

@@ -7,10 +7,10 @@ metadata:
   name: gitlab
 spec:
   # The chart version. Static is one named version; write a later one here at any time, and the instance goes there minor by minor. One
-  # below the version that ran is refused. Type Patch with `minor: "10.5"` takes each patch as it is released.
+  # below the version that ran is refused. Type Patch with `minor: "10.3"` takes each patch as it is released.
   version:
     type: Static
-    version: 10.5.0
+    version: 10.3.0
 
   # Where GitLab is served. The sibling hosts follow from it: registry.example.com, kas.example.com.
   hostname: gitlab.example.com

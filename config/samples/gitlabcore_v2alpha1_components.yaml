@@ -1,4 +1,4 @@
-# A GitLab instance with every optional component: a license, the Secret Manager on OpenBao, ClickHouse and an Orbit.
+# A GitLab instance with every optional component: a license, the Secret Manager on OpenBao and ClickHouse.
 apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabCore
 metadata:
@@ -6,7 +6,7 @@ metadata:
 spec:
   version:
     type: Static
-    version: 10.5.0
+    version: 10.3.0
   hostname: gitlab.example.com
   license:
     secretRef:
@@ -47,8 +47,9 @@ spec:
     passwordSecretRef:
       name: gitlab-clickhouse
       key: password
-  orbitRef:
-    name: orbit
+  # From chart 10.4.0 on, this connects the Orbit of orbit_v2alpha1.yaml.
+  # orbitRef:
+  #   name: graph
   chart:
     values:
       global:

@@ -6,7 +6,7 @@ metadata:
 spec:
   version:
     type: Static
-    version: 10.5.0
+    version: 10.3.0
   hostname: gitlab.example.com
   postgresql:
     host: postgresql.example.com

@@ -4,7 +4,7 @@ kind: ConfigMap
 metadata:
   name: platform-versions
 data:
-  chartVersion: 10.5.0
+  chartVersion: 10.3.0
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -51,10 +51,10 @@ spec:
     valuesFrom:
     - kind: ConfigMap
       name: gitlab-values
-    - kind: Secret
-      name: gitlab-secret-values
-      valuesKey: smtp.yaml
-      optional: true
+    # - kind: Secret
+    #   name: gitlab-secret-values
+    #   valuesKey: smtp.yaml
+    #   optional: true
     values:
       global:
         # From chart 10 on, nothing serves the hostname without this or spec.networking.

@@ -54,4 +54,4 @@ spec:
   chart:
     values:
       webserver:
-        replicas: 2
+        replicas: 3

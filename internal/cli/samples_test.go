@@ -12,7 +12,7 @@ import (
 
 func TestEverySamplePolicyPassesItsTests(t *testing.T) {
 	shelf := t.TempDir()
-	for _, err := range []error{charts.GitLab().WriteArchives(shelf, "10.5.0"), charts.Siphon().WriteArchives(shelf, "1.18.0")} {
+	for _, err := range []error{charts.GitLab().WriteArchives(shelf, "10.3.0"), charts.Siphon().WriteArchives(shelf, "1.18.0")} {
 		if err != nil {
 			t.Fatal(err)
 		}

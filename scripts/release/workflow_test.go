@@ -36,3 +36,41 @@ func TestTheWorkflowCallsVerbsThatExist(t *testing.T) {
 		t.Errorf("found only %d calls", calls)
 	}
 }
+
+// A token in the environment of a job would reach everything that the job builds or runs.
+func TestOnlyTheStepsThatPublishHaveTheToken(t *testing.T) {
+	var workflow struct {
+		Env  map[string]string
+		Jobs map[string]struct {
+			Env   map[string]string
+			Steps []struct {
+				Run string
+				Env map[string]string
+			}
+		}
+	}
+	if err := yaml.Unmarshal([]byte(testfile.Text(t, "../../.github/workflows/release.yml")), &workflow); err != nil {
+		t.Fatal(err)
+	}
+	publishes := regexp.MustCompile(`task release:publish|gh release create`)
+	for name, job := range workflow.Jobs {
+		if workflow.Env["GH_TOKEN"]+job.Env["GH_TOKEN"] != "" {
+			t.Errorf("the whole job %s has the token", name)
+		}
+		for _, step := range job.Steps {
+			if hasToken := step.Env["GH_TOKEN"] != ""; hasToken != publishes.MatchString(step.Run) {
+				t.Errorf("has the token: %t, and runs:\n%s", hasToken, step.Run)
+			}
+		}
+	}
+}
+
+func TestReleasesUseTheNewestPatchOfTheGoInGoMod(t *testing.T) {
+	minor := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(testfile.Text(t, "../../go.mod"))[1]
+	want := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minor) + `".*\n +check-latest: true`)
+	for _, file := range []string{"release.yml", "ci.yml"} {
+		if !want.MatchString(testfile.Text(t, "../../.github/workflows/"+file)) {
+			t.Errorf("%s does not set up the newest Go %s", file, minor)
+		}
+	}
+}

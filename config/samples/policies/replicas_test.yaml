@@ -7,7 +7,7 @@ resource:
   kind: GitLabCore
   metadata: {name: gitlab}
   spec:
-    version: {type: Static, version: 10.5.0}
+    version: {type: Static, version: 10.3.0}
     hostname: gitlab.example.com
     postgresql: {host: postgresql.example.com, passwordSecretRef: {name: gitlab-postgresql, key: password}}
     redis: {host: redis.example.com, passwordSecretRef: {name: gitlab-redis, key: password}}
@@ -31,7 +31,7 @@ resource:
   kind: GitLabCore
   metadata: {name: gitlab}
   spec:
-    version: {type: Static, version: 10.5.0}
+    version: {type: Static, version: 10.3.0}
     hostname: gitlab.example.com
     postgresql: {host: postgresql.example.com, passwordSecretRef: {name: gitlab-postgresql, key: password}}
     redis: {host: redis.example.com, passwordSecretRef: {name: gitlab-redis, key: password}}
