@@ -11,7 +11,7 @@ chmod 755 "$servers"
 # from_debian installs the packages whose commands are missing.
 from_debian() {
   local pair missing=() as_root=(env)
-  for pair in openssl:openssl ssh-keygen:openssh-client gcc:build-essential chromium:chromium ruby:ruby; do
+  for pair in openssl:openssl ssh-keygen:openssh-client gcc:build-essential chromium:chromium ruby:ruby curl:curl; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
   done
   ((EUID == 0)) || as_root=(sudo env)
@@ -40,6 +40,9 @@ fi
 linter=$(awk '$1 == "github.com/golangci/golangci-lint/v2" { print substr($2, 2) }' tools/lint/go.mod)
 if from_conda_forge "$programs/tools" "golangci-lint=$linter" kubernetes-helm=4.2; then
   export GOLANGCI_LINT=$programs/tools/bin/golangci-lint PATH=$programs/tools/bin:$PATH
+fi
+if from_conda_forge "$programs/site" mkdocs-material=9.7 mkdocs=1.6; then
+  export MKDOCS=$programs/site/bin/mkdocs
 fi
 if from_conda_forge "$servers/redis" redis-server; then
   export PATH=$PATH:$servers/redis/bin

@@ -64,3 +64,19 @@ func anchors(t *testing.T, file string) map[string]bool {
 	}
 	return found
 }
+
+// TestEveryPageIsInTheNavigation fails where the strict build of the site would, without needing MkDocs.
+func TestEveryPageIsInTheNavigation(t *testing.T) {
+	config := testfile.Text(t, "../mkdocs.yml")
+	for _, pattern := range []string{"*/*.md", "reference/*/*.md"} {
+		pages, err := filepath.Glob(pattern)
+		if err != nil || len(pages) == 0 {
+			t.Fatalf("no page matches %s: %v", pattern, err)
+		}
+		for _, page := range pages {
+			if !strings.Contains(config, " "+page+"\n") {
+				t.Errorf("mkdocs.yml does not list %s", page)
+			}
+		}
+	}
+}

@@ -2,8 +2,8 @@
 # The main job, end to end: a cluster from nothing, the operator, refused applies, an accepted one becoming Ready with its
 # Secrets made first, drift put right, a component pruned, a lost Secret reported, a Siphon and an Orbit beside it, and the
 # end. Every command is shown with what it really prints. The demo fails where a command does not end as it must.
-# "demo.sh offline" runs only the stages that need no cluster, "demo.sh up" only starts the cluster and the operator, and
-# "demo.sh down" stops them.
+# "demo.sh offline" runs only the stages that need no cluster, "demo.sh up" only starts the cluster and the operator,
+# "demo.sh harbor" starts a simulated Harbor and prints its address, and "demo.sh down" stops them all.
 set -euo pipefail
 # shellcheck disable=SC2034 # read by lib.sh
 cluster_name=portcullis
@@ -14,7 +14,16 @@ mkdir -p "$state"
 
 if [[ ${1:-} == down ]]; then
   stop_manager "$state/manager.pid"
+  stop_harbor "$state/harbor.pid"
   cluster down
+  exit
+fi
+
+if [[ ${1:-} == harbor ]]; then
+  stop_harbor "$state/harbor.pid"
+  start_harbor "$(free_port 18085)" "$state/harbor.log"
+  echo "$harbor_pid" >"$state/harbor.pid"
+  echo "http://127.0.0.1:$harbor_port"
   exit
 fi
 

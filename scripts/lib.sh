@@ -144,14 +144,17 @@ stop_manager() {
 }
 
 # is_manager PID succeeds when the process runs this checkout's bin/manager, also one that was built anew meanwhile.
-is_manager() {
+is_manager() { runs_program "$1" manager; }
+
+# runs_program PID NAME succeeds when the process runs this checkout's bin/NAME.
+runs_program() {
   local program
   if [[ -e /proc/self/exe ]]; then
     program=$(readlink "/proc/$1/exe" 2>/dev/null) || return 1
-    [[ ${program% (deleted)} == "$root/bin/manager" ]]
+    [[ ${program% (deleted)} == "$root/bin/$2" ]]
   else
     program=$(ps -o command= -p "$1" 2>/dev/null) || return 1
-    [[ $program == "$root/bin/manager "* ]]
+    [[ $program == "$root/bin/$2 "* ]]
   fi
 }
 
@@ -182,9 +185,18 @@ serve_charts() {
 start_harbor() {
   go build -o bin/harbor ./test/harbor
   harbor_port=$1
-  bin/harbor -listen "127.0.0.1:$1" >"$2" 2>&1 &
+  "$root/bin/harbor" -listen "127.0.0.1:$1" >"$2" 2>&1 &
   harbor_pid=$!
   wait_until 20 "the simulated Harbor" curl_ok "http://127.0.0.1:$1/api/v2.0/ping"
+}
+
+# stop_harbor PIDFILE ends the simulated Harbor that the file names.
+stop_harbor() {
+  local pid
+  if pid=$(cat "$1" 2>/dev/null) && runs_program "$pid" harbor; then
+    kill "$pid"
+  fi
+  rm -f "$1"
 }
 
 # harbor METHOD PATH [JSON] asks the simulated Harbor as a person with its password does, and prints the answer.

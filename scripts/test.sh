@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Every test: those that need no cluster (unit), the suites against a real API server (envtest), and those against a whole
 # cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four, or the
-# race detector (race), which needs a C compiler. The output has the time of each package and stage, and ends with what was skipped.
+# race detector (race), which needs a C compiler. "quick [PACKAGE ...]" runs only the unit tests of the packages that you have changed.
+# The output has the time of each package and stage, and ends with what was skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
@@ -52,6 +53,31 @@ unit() {
   bash scripts/lib_test.sh
 }
 
+# quick tests the named packages, or else those with a file that differs from the branch main. It leaves out suites that need a server.
+quick() {
+  local packages=("$@") folder
+  if (($# == 0)); then
+    while read -r folder; do
+      packages+=("./$folder")
+    done < <(changed_packages)
+  fi
+  if ((${#packages[@]} == 0)); then
+    echo "no package with unit tests differs from main; name one: bash scripts/test.sh quick ./internal/values" >&2
+    return 2
+  fi
+  go test -tags bridge "${packages[@]}"
+}
+
+# changed_packages prints the nearest folder with Go files above each changed file, so that test data and embedded files count too.
+changed_packages() {
+  local file folder
+  { git diff --name-only --merge-base main && git ls-files --others --exclude-standard; } | while read -r file; do
+    folder=$(dirname "${file%%/testdata/*}/.")
+    until [[ $folder == . ]] || compgen -G "$folder/*.go" >/dev/null; do folder=$(dirname "$folder"); done
+    echo "$folder"
+  done | sort -u | grep -vE '^(\.$|tools/|test/(envtest|e2e|cluster|releases|flux|judge|argocd|speed)(/|$))'
+}
+
 envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
@@ -77,10 +103,10 @@ flux() {
 }
 
 demo() {
-  echo "== the demo of the README, and the GitLab tutorial"
+  echo "== the demo of the README, and the tutorials of the operator"
   bash scripts/demo.sh offline
   bash scripts/demo.sh
-  bash "$record" tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestGitLabTutorial
+  bash "$record" tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestOperatorTutorials
   bash scripts/demo.sh down
 }
 
@@ -132,6 +158,7 @@ all() {
 
 case ${1:-all} in
 all) all ;;
+quick) quick "${@:2}" ;;
 unit | envtest)
   rm -rf "$results" && mkdir -p "$results"
   timed "$1"
@@ -140,7 +167,7 @@ unit | envtest)
 e2e | demo | race) timed "$1" ;;
 compile-race) with_race build "${concurrent[@]}" ./internal/cli ;;
 *)
-  echo "usage: bash scripts/test.sh [unit|envtest|e2e|demo|race]" >&2
+  echo "usage: bash scripts/test.sh [quick [PACKAGE ...]|unit|envtest|e2e|demo|race]" >&2
   exit 2
   ;;
 esac

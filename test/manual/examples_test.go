@@ -31,8 +31,11 @@ func validateExamples(t *testing.T) {
 	for _, chart := range charts.All() {
 		must(t, chart.WriteArchives(shelf, chart.Versions()...))
 	}
-	pages, err := fs.Glob(os.DirFS(root), "docs/*/*.md") // The examples of the finding codes lie deeper, and are wrong on purpose.
+	pages, err := fs.Glob(os.DirFS(root), "docs/*/*.md")
 	must(t, err)
+	checks, err := fs.Glob(os.DirFS(root), "docs/reference/checks/*.md") // The examples in reference/codes are wrong on purpose.
+	must(t, err)
+	pages = append(pages, checks...)
 	resources := 0
 	for _, page := range append(pages, "README.md") {
 		for n, example := range blocks(t, page, "yaml") {

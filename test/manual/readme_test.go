@@ -53,9 +53,11 @@ func followRepositoryTutorial(t *testing.T) {
 	}
 }
 
-func TestTheGitLabCoreOfTheREADMEIsTheExampleFile(t *testing.T) {
-	if !slices.Contains(blocks(t, "README.md", "yaml"), read(t, "examples/gitlab.yaml")) {
-		t.Error("the README does not show examples/gitlab.yaml")
+func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
+	for page, file := range map[string]string{"README.md": "examples/gitlab.yaml", "docs/start/harbor.md": "examples/retention.yaml"} {
+		if !slices.Contains(blocks(t, page, "yaml"), read(t, file)) {
+			t.Errorf("%s does not show %s", page, file)
+		}
 	}
 }
 

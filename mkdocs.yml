@@ -1,0 +1,121 @@
+# The manual as a site: "mkdocs serve" shows it, and CI runs "mkdocs build". Both need mkdocs-material.
+site_name: Portcullis
+site_description: An admission webhook and operator for GitLab and Harbor
+repo_url: https://github.com/portcullis-operator/portcullis
+edit_uri: edit/main/docs/
+site_dir: .cache/site
+strict: true
+hooks: [scripts/site_links.py]
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+# The four pages only tell the readers of old messages where to go.
+exclude_docs: |
+  *.go
+  /gitlab.md
+  /harbor.md
+  /move-from-helm.md
+  /operating.md
+not_in_nav: |
+  /project/adr/0*.md
+
+theme:
+  name: material
+  font: false
+  features: [navigation.tabs, navigation.footer, navigation.indexes, search.highlight, content.code.copy]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default, primary: blue grey}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey}
+extra_css: [site.css]
+markdown_extensions:
+  - sane_lists
+  - tables
+  - toc: {permalink: true}
+  - pymdownx.highlight: {pygments_lang_class: true}
+  - pymdownx.superfences:
+      custom_fences:
+        - {name: mermaid, class: mermaid, format: !!python/name:pymdownx.superfences.fence_code_format ""}
+
+nav:
+  - Start:
+      - README.md
+      - Install and upgrade GitLab: start/gitlab.md
+      - Configure Harbor: start/harbor.md
+      - Check a repository: start/repository.md
+  - Operator:
+      - operator/install.md
+      - operator/admission.md
+      - With Flux or Argo CD: operator/flux-and-argocd.md
+      - operator/policies.md
+      - operator/configure.md
+      - operator/hardening.md
+      - Monitoring: operator/monitoring.md
+      - alerts.md
+  - GitLab:
+      - gitlab/run.md
+      - gitlab/status.md
+      - gitlab/upgrade.md
+      - gitlab/backup.md
+      - gitlab/from-helm.md
+      - gitlab/back-to-helm.md
+      - gitlab/secrets.md
+      - gitlab/rotate-secrets.md
+      - gitlab/addons.md
+  - Harbor:
+      - harbor/manage.md
+      - harbor/settings.md
+      - harbor/retention.md
+      - harbor/import.md
+  - Command:
+      - command/check.md
+      - command/review.md
+      - command/build.md
+      - command/configure.md
+      - command/charts.md
+      - command/pipelines.md
+      - command/not-checked.md
+  - Reference:
+      - reference/glossary.md
+      - Finding codes:
+          - reference/codes/index.md
+          - reference/codes/resources.md
+          - reference/codes/values.md
+          - reference/codes/rendering.md
+          - reference/codes/objects.md
+          - reference/codes/references.md
+          - reference/codes/changes.md
+          - reference/codes/not-checked.md
+          - reference/codes/gitlab.md
+          - reference/codes/gitlab-settings.md
+          - reference/codes/gitlab-upgrades.md
+          - reference/codes/gitlab-backups.md
+          - reference/codes/harbor.md
+          - reference/codes/harbor-rules.md
+      - Checks in detail:
+          - reference/repositories.md
+          - reference/checks/flux.md
+          - reference/checks/argocd.md
+          - reference/checks/objects.md
+          - reference/checks/admission-policies.md
+          - reference/checks/references.md
+          - reference/checks/order.md
+          - reference/checks/hazards.md
+          - reference/checks/steps.md
+      - reference/api.md
+      - reference/conditions-gitlab.md
+      - reference/conditions-harbor.md
+      - reference/labels.md
+      - reference/chart-values.md
+      - reference/gitlabsecrets.md
+      - reference/cli.md
+      - reference/output.md
+      - reference/limits.md
+      - reference/compatibility.md
+  - Project:
+      - project/architecture.md
+      - project/adr/README.md
+      - project/measurements.md
+      - project/judge.md
