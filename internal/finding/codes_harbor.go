@@ -8,4 +8,6 @@ const (
 	HarborValueInvalid Code = "HarborValueInvalid"
 	// HarborFieldIgnored is a field that has no effect in Harbor.
 	HarborFieldIgnored Code = "HarborFieldIgnored"
+	// RetentionKeepsLess is a change after which a retention policy deletes artifacts that it kept.
+	RetentionKeepsLess Code = "RetentionKeepsLess"
 )

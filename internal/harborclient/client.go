@@ -186,7 +186,7 @@ func (c *Client) read(ctx context.Context, r call) (answer, error) {
 	pause := firstPause
 	for attempt := 1; ; attempt++ {
 		a, err := c.send(ctx, r)
-		if attempt == readAttempts || !Is(err, Throttled) && !Is(err, Unavailable) {
+		if attempt == readAttempts || errors.Is(err, errTooLarge) || !Is(err, Throttled) && !Is(err, Unavailable) {
 			return a, err
 		}
 		select {
@@ -232,7 +232,7 @@ func (c *Client) exchange(ctx context.Context, r call) (answer, error) {
 		return answer{}, unanswered(r, err)
 	}
 	if len(body) > maxAnswer {
-		return answer{}, &Error{Method: r.method, Path: r.path, Class: Unavailable, Message: "the answer is too large"}
+		return answer{}, &Error{Method: r.method, Path: r.path, Class: Unavailable, Message: errTooLarge.Error(), cause: errTooLarge}
 	}
 	if resp.StatusCode >= http.StatusMultipleChoices {
 		return answer{}, refused(r, resp, body)

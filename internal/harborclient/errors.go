@@ -163,8 +163,12 @@ func (c *Client) concealed(ctx context.Context, err error) error {
 		return err
 	}
 	c.options.Conceal(ctx, err)
-	return &Error{
+	plain := &Error{
 		Method: e.Method, Path: e.Path, Class: Unavailable, Arrived: e.Arrived,
 		Message: "Harbor cannot be reached, or something else answers; the log of the operator says why",
 	}
+	if errors.Is(err, errTooLarge) {
+		plain.cause = errTooLarge // Pages then asks for shorter ones.
+	}
+	return plain
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"iter"
 	"maps"
 	"net/http"
 	"net/url"
@@ -24,30 +25,59 @@ const (
 func List[T any](ctx context.Context, c *Client, at string, query url.Values) ([]T, error) {
 	var all []T
 	size := 0
-	for page := 1; ; page++ {
-		asked := url.Values{"page": {strconv.Itoa(page)}, "page_size": {strconv.Itoa(pageSize)}}
-		maps.Copy(asked, query)
-		r := call{method: http.MethodGet, path: at, query: asked}
-		a, err := c.read(ctx, r)
+	for page, err := range Pages[T](ctx, c, at, query) {
 		if err != nil {
 			return nil, err
 		}
-		part, err := entries[T](a.body)
-		if size += len(a.body); size > maxList {
-			err = errTooMuch
+		if size += page.size; size > maxList {
+			return nil, c.concealed(ctx, &Error{Method: http.MethodGet, Path: at, Class: Unavailable, Message: errTooMuch.Error()})
 		}
-		if err != nil {
-			return nil, c.concealed(ctx, &Error{Method: r.method, Path: at, Class: Unavailable, Message: err.Error()})
-		}
-		all = append(all, part...)
-		if len(part) < pageSize {
-			break
-		}
-	}
-	if len(all) == 0 {
-		return nil, c.CheckLogin(ctx)
+		all = append(all, page.Entries...)
 	}
 	return all, nil
+}
+
+// Page is a part of a list.
+type Page[T any] struct {
+	Entries []T
+	// size is the length of the answer, in bytes.
+	size int
+}
+
+// Pages reads a list of any length as List does, one page at a time. An error is the last thing that it yields.
+func Pages[T any](ctx context.Context, c *Client, at string, query url.Values) iter.Seq2[Page[T], error] {
+	return func(yield func(Page[T], error) bool) {
+		for read, length := 0, pageSize; ; {
+			page, err := readPage[T](ctx, c, at, query, read/length+1, length)
+			if errors.Is(err, errTooLarge) && length > 1 {
+				length /= 10 // It still divides the number of entries read.
+				continue
+			}
+			if read += len(page.Entries); read == 0 && err == nil {
+				err = c.CheckLogin(ctx)
+			}
+			if !yield(page, err) || err != nil || len(page.Entries) != length {
+				return
+			}
+		}
+	}
+}
+
+func readPage[T any](ctx context.Context, c *Client, at string, query url.Values, number, length int) (Page[T], error) {
+	asked := url.Values{"page": {strconv.Itoa(number)}, "page_size": {strconv.Itoa(length)}}
+	maps.Copy(asked, query)
+	a, err := c.read(ctx, call{method: http.MethodGet, path: at, query: asked})
+	if err != nil {
+		return Page[T]{}, err
+	}
+	part, err := entries[T](a.body)
+	if err == nil && len(part) > length {
+		err = errTooMuch
+	}
+	if err != nil {
+		return Page[T]{}, c.concealed(ctx, &Error{Method: http.MethodGet, Path: at, Class: Unavailable, Message: err.Error()})
+	}
+	return Page[T]{Entries: part, size: len(a.body)}, nil
 }
 
 // Best reads the results of a search for users or groups, the shortest names first. Harbor answers every page of those with the first one.
@@ -60,8 +90,9 @@ func Best[T any](ctx context.Context, c *Client, at string, query url.Values) ([
 }
 
 var (
-	errNoList  = errors.New("the answer is not a list of the expected form")
-	errTooMuch = errors.New("the list is too long")
+	errNoList   = errors.New("the answer is not a list of the expected form")
+	errTooMuch  = errors.New("the list is too long")
+	errTooLarge = errors.New("the answer is too large")
 )
 
 // entries reads one page. It reads no further than a page may be long: a short text can have very many empty entries.

@@ -45,8 +45,8 @@ type ImmutableTagRuleSpec struct {
 	// +kubebuilder:validation:Enum=immutable
 	// +optional
 	Action string `json:"action,omitempty"`
-	// Template is immutable_template.
-	// +kubebuilder:validation:Enum=immutable_template
+	// Template is immutable_template. The value repoMatches means the same: Harbor does not read the template.
+	// +kubebuilder:validation:Enum=immutable_template;repoMatches
 	// +optional
 	Template string `json:"template,omitempty"`
 	// TagSelectors choose the tags. Absent means all.
@@ -93,4 +93,19 @@ type ImmutableTagRuleStatus struct {
 	// HarborImmutableRuleID is the id of the rule.
 	// +optional
 	HarborImmutableRuleID int64 `json:"harborImmutableRuleID,omitempty"`
+	// Match says whether the rule matches a tag of the project.
+	// +optional
+	Match *TagMatch `json:"match,omitempty"`
+}
+
+// TagMatch is the result of matching a rule against the tags of its project.
+type TagMatch struct {
+	// ObservedGeneration is the generation whose selectors were matched.
+	ObservedGeneration int64 `json:"observedGeneration"`
+	// Example is an artifact that the rule protects.
+	// +optional
+	Example string `json:"example,omitempty"`
+	// NextCheck is when the tags are read again. It is absent once the rule has matched.
+	// +optional
+	NextCheck *metav1.Time `json:"nextCheck,omitempty"`
 }

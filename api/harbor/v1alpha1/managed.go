@@ -185,6 +185,9 @@ func (o *RetentionPolicy) SetRemoteID(id string) {
 	if id != o.GetRemoteID() {
 		o.Status.DryRun = nil
 	}
+	if id == "" {
+		o.Status.forgetSchedule()
+	}
 	o.Status.HarborProjectID, o.Status.HarborRetentionID = parts(id)
 }
 

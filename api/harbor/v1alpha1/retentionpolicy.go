@@ -11,7 +11,8 @@ import (
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=harbor
 // +kubebuilder:printcolumn:name="PROJECT",type=string,JSONPath=`.spec.projectRef.name`
-// +kubebuilder:printcolumn:name="CRON",type=string,JSONPath=`.spec.trigger.settings.cron`
+// +kubebuilder:printcolumn:name="CRON",type=string,JSONPath=`.status.schedule`
+// +kubebuilder:printcolumn:name="DELETES",type=integer,JSONPath=`.status.forecast.wouldDelete`
 // +kubebuilder:printcolumn:name="READY",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="REASON",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="MESSAGE",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
@@ -53,7 +54,7 @@ type RetentionPolicySpec struct {
 	// +optional
 	Trigger *RetentionTrigger `json:"trigger,omitempty"`
 	// DryRun starts Harbor's dry run of the rules once per generation, and reports in status.dryRun what they would delete. The project
-	// keeps the rules and the schedule that it had.
+	// keeps the rules and the schedule that it had, unless the trigger is removed.
 	// +optional
 	DryRun bool `json:"dryRun,omitempty"`
 	// AcceptRules applies rules that are held because one of them matches nothing. Copy the value from status.held.digest. It accepts only
@@ -61,6 +62,11 @@ type RetentionPolicySpec struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	AcceptRules string `json:"acceptRules,omitempty"`
+	// MaxDeletions is the most artifacts that one run of the trigger may delete. While the forecast is higher, a change that deletes more is
+	// held, and the schedule is removed in Harbor. Absent means no limit.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	MaxDeletions *int64 `json:"maxDeletions,omitempty"`
 }
 
 // RetentionRule keeps some tags.
@@ -122,7 +128,24 @@ type RetentionPolicyStatus struct {
 	// DryRun is the latest dry run, while spec.dryRun is set.
 	// +optional
 	DryRun *RetentionDryRun `json:"dryRun,omitempty"`
-	// Held describes rules that are not applied, because one of them matches nothing and they would delete artifacts.
+	// Schedule is the cron on which Harbor runs the policy. Absent means none.
+	// +optional
+	Schedule string `json:"schedule,omitempty"`
+	// Forecast is what the next run of the rules in Harbor would delete. A policy without a schedule has one only after a change that deletes more.
+	// +optional
+	Forecast *RetentionForecast `json:"forecast,omitempty"`
+	// NextForecast is when the forecast is renewed.
+	// +optional
+	NextForecast *metav1.Time `json:"nextForecast,omitempty"`
+	// Pending is a change that was sent to Harbor and is not confirmed yet. Harbor may have it.
+	// +optional
+	Pending *RetentionChange `json:"pending,omitempty"`
+	// EarlierRules are the first and the last rules that were replaced since the last scheduled run, as JSON. The forecast counts as newly
+	// deleted what they kept.
+	// +listType=atomic
+	// +optional
+	EarlierRules []string `json:"earlierRules,omitempty"`
+	// Held describes a change that is not applied: a rule matches nothing and more would be deleted, or a run would exceed spec.maxDeletions.
 	// +optional
 	Held *RetentionHold `json:"held,omitempty"`
 	// PreviewOnly says that the resource has only made dry runs on a policy that existed before. Deleting it leaves that policy.
@@ -130,7 +153,7 @@ type RetentionPolicyStatus struct {
 	PreviewOnly bool `json:"previewOnly,omitempty"`
 }
 
-// ReasonRetentionHeld says that the rules of a RetentionPolicy wait for spec.acceptRules.
+// ReasonRetentionHeld says that the rules of a RetentionPolicy wait for spec.acceptRules, or would exceed spec.maxDeletions.
 const ReasonRetentionHeld = "RetentionHeld"
 
 // RetentionHold says why retention rules are not applied.

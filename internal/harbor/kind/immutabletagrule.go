@@ -26,7 +26,7 @@ type tagRuleBody struct {
 	Action   string `json:"action"`
 	Template string `json:"template"`
 
-	project string
+	project, projectName string
 }
 
 type tagRules struct {
@@ -59,6 +59,7 @@ func immutableTagRule() lifecycle.Registrable {
 		Fingerprint: func(b tagRuleBody) string {
 			return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, b.selectorsBody)))
 		},
+		Publish: publishTagMatch,
 		Project: func(o *v1alpha1.ImmutableTagRule) string { return o.Spec.ProjectRef.Name },
 	}
 }
@@ -78,7 +79,8 @@ func immutableSelectors(o *v1alpha1.ImmutableTagRule) selectorsBody {
 func (tagRules) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.ImmutableTagRule) (tagRuleBody, outcome.Outcome) {
 	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.OwnNamespace)
 	return tagRuleBody{
-		selectorsBody: immutableSelectors(o), Disabled: o.Spec.Disabled, Action: "immutable", Template: "immutable_template", project: project.ID,
+		selectorsBody: immutableSelectors(o), Disabled: o.Spec.Disabled, Action: "immutable", Template: "immutable_template",
+		project: project.ID, projectName: project.Name,
 	}, wait
 }
 

@@ -41,35 +41,35 @@ type taskBody struct {
 }
 
 // publishDryRun starts Harbor's dry run once per generation and reports its result.
-func publishDryRun(ctx context.Context, s *retentionScope, id string, want retentionBody) (lifecycle.Again, outcome.Outcome) {
+func publishDryRun(ctx context.Context, s *retentionScope, id string, live, want retentionBody) outcome.Outcome {
 	status := &s.Object.Status
 	if !want.dryRun {
 		status.DryRun, status.PreviewOnly = nil, false
-		return 0, outcome.Continue{}
+		return outcome.Continue{}
 	}
-	status.PreviewOnly = status.PreviewOnly && s.Live.Trigger.Settings.Owner != string(s.Object.UID)
+	status.PreviewOnly = status.PreviewOnly && live.Trigger.Settings.Owner != string(s.Object.UID)
 	if status.DryRun == nil || status.DryRun.ObservedGeneration != s.Object.Generation {
 		status.DryRun = &v1alpha1.RetentionDryRun{ObservedGeneration: s.Object.Generation}
 	}
 	if status.DryRun.Result != nil {
-		return 0, outcome.Continue{}
+		return outcome.Continue{}
 	}
 	if o := s.References.Verify(ctx); o.Stops() {
-		return 0, o
+		return o
 	}
 	if status.DryRun.ExecutionID == 0 {
 		// While the status has a run without an id, deleting the resource first looks for trial rules.
 		if o := s.Record(ctx); o.Stops() {
-			return 0, o
+			return o
 		}
-		execution, err := startTrial(ctx, s.Harbor.Client, id, s.Live, want.Rules)
+		execution, err := startTrial(ctx, s.Harbor.Client, id, live, want.Rules)
 		if err != nil {
-			return 0, connection.Outcome(err)
+			return connection.Outcome(err)
 		}
 		status.DryRun.ExecutionID = number(execution)
 	}
 	_, own, _ := strings.Cut(id, "/")
-	return 0, awaitDryRun(ctx, s, "/retentions/"+own+"/executions")
+	return awaitDryRun(ctx, s, "/retentions/"+own+"/executions")
 }
 
 func awaitDryRun(ctx context.Context, s *retentionScope, at string) outcome.Outcome {

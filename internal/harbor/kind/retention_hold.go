@@ -2,131 +2,121 @@ package kind
 
 import (
 	"context"
-	"fmt"
-	"net/url"
+	"encoding/json"
 	"slices"
-	"strings"
 	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
-	"github.com/portcullis-operator/portcullis/internal/harborclient"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// forecastTimeout bounds reading and matching the artifacts of a project.
-const forecastTimeout = 2 * time.Minute
+// heldRecheck is how soon a held change of a small project is checked again.
+const heldRecheck = time.Minute
 
-// holdUnmatched stops rules from being stored or armed if one of them matches nothing and together they would delete artifacts.
-func holdUnmatched(ctx context.Context, s *retentionScope, id string, want retentionBody) outcome.Outcome {
+// checkRetentionChange holds a change, or tells what it newly deletes before it is written.
+func checkRetentionChange(ctx context.Context, s *retentionScope, id string, want retentionBody) outcome.Outcome {
+	status := &s.Object.Status
+	status.Schedule = s.Live.Trigger.cron()
 	if want.dryRun {
 		return outcome.Continue{}
 	}
 	if err := undoTrial(ctx, s.Harbor.Client, id, s.Live); err != nil {
 		return connection.Outcome(err)
 	}
-	inEffect := s.Live.Rules
-	if s.Live.Trigger.cron() == "" && want.Trigger.cron() != "" {
-		inEffect = nil
-	}
-	digest := digestOf(want.Rules)
-	if s.Object.Spec.AcceptRules == digest || sameRules(inEffect, want.Rules) || !slices.ContainsFunc(want.Rules, retentionRuleBody.narrows) {
-		return outcome.Continue{}
-	}
-	f := &forecast{rules: want.Rules, inEffect: inEffect, now: s.Now(), matched: make([]bool, len(want.Rules))}
-	if err := f.read(ctx, s.Harbor.Client, want.projectName); err != nil {
-		s.Object.Status.Held = &v1alpha1.RetentionHold{Digest: digest}
-		return outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, After: reconciler.Interval, Message: fmt.Sprintf(
-			"the rules could not be matched against the project's artifacts: %v; to apply them unchecked, set spec.acceptRules to %q", err, digest)}
-	}
-	if !f.holds() {
-		return outcome.Continue{}
-	}
-	held := &v1alpha1.RetentionHold{RetentionResult: f.result, Digest: digest, UnmatchedRules: f.unmatched()}
-	s.Object.Status.Held = held
-	return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: fmt.Sprintf(
-		"spec.rules[%d] matches nothing, and the policy would delete %d of %d artifacts, such as %s (see status.held); "+
-			"correct the rule, or set spec.acceptRules to %q", held.UnmatchedRules[0], held.WouldDelete, held.Total, held.Artifacts[0], digest)}
-}
-
-// narrows reports whether a rule is enabled and can miss every artifact of a project.
-func (r retentionRuleBody) narrows() bool {
-	return !r.Disabled && !r.selectorsBody.same(selectorsOf(nil, nil))
-}
-
-// forecast is what retention rules would do to a project now.
-type forecast struct {
-	// rules replace those in effect.
-	rules, inEffect []retentionRuleBody
-	now             time.Time
-
-	matched []bool
-	result  v1alpha1.RetentionResult
-	// deletesMore says that an artifact would be deleted which the rules in effect keep.
-	deletesMore bool
-}
-
-// read goes through the repositories that a rule covers, until every rule has matched.
-func (f *forecast) read(ctx context.Context, harbor *harborclient.Client, project string) error {
-	ctx, cancel := context.WithTimeout(ctx, forecastTimeout)
-	defer cancel()
-	at := "/projects/" + project + "/repositories"
-	repositories, err := harborclient.List[struct {
-		Name string `json:"name"`
-	}](ctx, harbor, at, nil)
-	if err != nil {
-		return err
-	}
-	m := newMatcher(ctx)
-	for _, r := range repositories {
-		name := strings.TrimPrefix(r.Name, project+"/")
-		if !slices.ContainsFunc(f.rules, func(rule retentionRuleBody) bool { return m.covers(rule, name) }) {
-			continue
+	change := &v1alpha1.RetentionChange{Schedule: want.Trigger.cron()}
+	if inEffect := rulesInEffect(s.Live, want); !keepsAll(inEffect, want.Rules) {
+		d := decideOnce(ctx, s, want)
+		if d.Held != nil {
+			return holdChange(ctx, s, id, want, d)
 		}
-		// Harbor decodes the name of a repository twice.
-		artifacts, err := harborclient.List[artifact](ctx, harbor, at+"/"+url.PathEscape(url.PathEscape(name))+"/artifacts", nil)
-		if err != nil {
-			return err
-		}
-		if f.add(m, name, artifacts); len(f.unmatched()) == 0 {
-			break
+		if runnable(s.Live, want) {
+			change.Forecast = d.Forecast
+			forgetRulesThatRan(status, s.Now())
+			rememberRules(status, inEffect)
+			announce(s, d)
 		}
 	}
-	slices.Sort(f.result.Artifacts)
-	return m.err
+	status.Pending, status.NextForecast = change, nil
+	return s.Record(ctx)
 }
 
-func (f *forecast) add(m *matcher, name string, artifacts []artifact) {
-	doomed := map[string]bool{}
-	for _, a := range m.deleted(f.inEffect, name, artifacts, f.now, make([]bool, len(f.inEffect))) {
-		doomed[a.Digest] = true
+// decideOnce does not read a large project again for each attempt to write the same change.
+func decideOnce(ctx context.Context, s *retentionScope, want retentionBody) retentionDecision {
+	if pending := s.Object.Status.Pending; pending != nil && describes(pending.Forecast, s.Object, want) && s.Now().Before(freshUntil(pending.Forecast)) {
+		return decideByForecast(pending.Forecast, s.Object, s.Live, want)
 	}
-	f.result.Total += int64(len(artifacts))
-	for _, a := range m.deleted(f.rules, name, artifacts, f.now, f.matched) {
-		f.result.WouldDelete++
-		f.deletesMore = f.deletesMore || !doomed[a.Digest]
-		if len(f.result.Artifacts) < maxArtifacts {
-			f.result.Artifacts = append(f.result.Artifacts, artifactName(name, a.Digest, strings.Join(a.tagNames(), ",")))
+	return decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
+}
+
+// announce tells what a change newly deletes, or that this is not known.
+func announce(s *retentionScope, d retentionDecision) {
+	conditionType, reason, message := v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed, ""
+	if d.Forecast == nil {
+		message = d.Warnings[0]
+	} else {
+		conditionType, reason, message = v1alpha1.ConditionDeletesMore, runReason(d.Forecast), deletesMoreMessage(d.Forecast)
+	}
+	if was := apimeta.FindStatusCondition(s.Object.Status.Conditions, conditionType); message != "" && (was == nil || was.Message != message) {
+		s.Warn(conditionType, message)
+		s.Flag(conditionType, reason, message)
+	}
+}
+
+// holdChange leaves the rules as they are. A removed trigger is applied all the same, and what stays armed is still watched.
+func holdChange(ctx context.Context, s *retentionScope, id string, want retentionBody, d retentionDecision) outcome.Outcome {
+	armed := storedPolicy(s.Live, want)
+	s.Object.Status.Pending = nil
+	if d.Disarm {
+		if o := disarm(ctx, s, id, "the spec has no trigger"); o.Stops() {
+			return o
 		}
 	}
-}
-
-func (f *forecast) unmatched() []int32 {
-	var indexes []int32
-	var i int32
-	for _, rule := range f.rules {
-		if !rule.Disabled && !f.matched[i] {
-			indexes = append(indexes, i)
-		}
-		i++
+	if _, o := watchSchedule(ctx, s, id, &armed); o.Stops() {
+		return o
 	}
-	return indexes
+	s.Object.Status.Held = d.Held
+	var o outcome.Outcome = outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message}
+	retry := scanPause(d.Held.Total, heldRecheck)
+	if d.Forecast == nil {
+		o = outcome.Wait{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message, After: reconciler.Interval}
+		if ready := apimeta.FindStatusCondition(s.Object.Status.Conditions, condition.Ready); ready != nil {
+			retry = backOff(ready.LastTransitionTime.Time, s.Now())
+		}
+	}
+	if renewal := untilRenewal(s); renewal > 0 {
+		retry = min(retry, renewal)
+	}
+	s.RetryAfter(retry)
+	return o
 }
 
-// holds reports whether the change needs acceptance. An unmatched rule that is already in effect only holds a change that deletes more.
-func (f *forecast) holds() bool {
-	return f.result.WouldDelete > 0 && slices.ContainsFunc(f.unmatched(), func(i int32) bool {
-		return f.deletesMore || !slices.ContainsFunc(f.inEffect, f.rules[i].same)
-	})
+// rememberRules adds rules that are being replaced to the earlier ones, of which the first and the last are kept.
+func rememberRules(status *v1alpha1.RetentionPolicyStatus, rules []retentionRuleBody) {
+	text, err := json.Marshal(append([]retentionRuleBody{}, rules...))
+	if err == nil && !slices.Contains(status.EarlierRules, string(text)) {
+		status.EarlierRules = append(status.EarlierRules[:min(len(status.EarlierRules), 1)], string(text))
+	}
+}
+
+func earlierRules(status *v1alpha1.RetentionPolicyStatus) [][]retentionRuleBody {
+	var earlier [][]retentionRuleBody
+	for _, text := range status.EarlierRules {
+		var rules []retentionRuleBody
+		if json.Unmarshal([]byte(text), &rules) == nil {
+			earlier = append(earlier, rules)
+		}
+	}
+	return earlier
+}
+
+// forgetRulesThatRan ends the comparison with earlier rules once the schedule has run: what it deletes from then on is routine.
+func forgetRulesThatRan(status *v1alpha1.RetentionPolicyStatus, now time.Time) {
+	if f := status.Forecast; f != nil && f.NextRun != nil && now.After(f.NextRun.Time) {
+		status.EarlierRules, status.Forecast = nil, nil
+	}
 }

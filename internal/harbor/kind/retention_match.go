@@ -1,15 +1,13 @@
 package kind
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/bmatcuk/doublestar" // The version that Harbor uses. Later ones match differently.
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 )
 
 // artifact is an image, a chart or the like, as Harbor lists it.
@@ -54,88 +52,31 @@ func (a artifact) lastUse(template string) int64 {
 	return pushed
 }
 
-// matcher evaluates selectors as Harbor's retention job does. It keeps the first error, and matches nothing after it.
-type matcher struct {
-	stopped func() error
-	err     error
-}
+// matcher evaluates the selectors of rules.
+type matcher struct{ rules.Matcher }
 
-func newMatcher(ctx context.Context) *matcher { return &matcher{stopped: ctx.Err} }
-
-// maxMatchSteps bounds the backtracking of one match, which cannot be interrupted.
-const maxMatchSteps = 1e8
-
-// matchSteps is an upper bound for the steps that matching a name of a length takes.
-func matchSteps(pattern string, length int) float64 {
-	// A part is the text since an opening brace or a comma. Its group has the alternatives before it.
-	type part struct {
-		paths float64
-		stars int
-	}
-	type group struct{ before, closed part }
-	current, open := part{paths: 1}, []group{}
-	for _, r := range pattern {
-		switch last := len(open) - 1; {
-		case r == '*':
-			current.stars++
-		case r == '{':
-			open, current = append(open, group{before: current}), part{paths: 1}
-		case (r == ',' || r == '}') && last >= 0:
-			g := &open[last]
-			g.closed, current = part{g.closed.paths + current.paths, max(g.closed.stars, current.stars)}, part{paths: 1}
-			if r == '}' {
-				open, current = open[:last], part{g.before.paths * g.closed.paths, g.before.stars + g.closed.stars}
-			}
-		}
-	}
-	for _, g := range open {
-		current = part{current.paths * g.before.paths * (g.closed.paths + 1), current.stars + g.before.stars + g.closed.stars}
-	}
-	for i := 1; i <= current.stars; i++ {
-		current.paths *= float64(length+i) / float64(i)
-	}
-	return current.paths
-}
-
-func (m *matcher) match(pattern, name string) bool {
-	if m.err = cmp.Or(m.err, m.stopped()); m.err != nil {
-		return false
-	}
-	if matchSteps(pattern, len(name)) > maxMatchSteps {
-		m.err = fmt.Errorf("the pattern %.80q has too many stars and alternatives", pattern)
-		return false
-	}
-	matched, err := doublestar.Match(pattern, name)
-	if err != nil {
-		m.err = fmt.Errorf("match %.80q: %w", pattern, err)
-	}
-	return matched || pattern == ""
+func newMatcher(ctx context.Context) *matcher {
+	return &matcher{rules.Matcher{Stop: func(float64) error { return ctx.Err() }}}
 }
 
 // covers reports whether a rule applies to a repository, which is named without its project.
 func (m *matcher) covers(rule retentionRuleBody, name string) bool {
-	return !rule.Disabled && !slices.ContainsFunc(rule.Scope[repository], func(s selectorBody) bool {
-		return m.match(s.Pattern, name) == (s.Decoration == "repoExcludes")
-	})
+	return !rule.Disabled && !slices.ContainsFunc(rule.Scope[repository], func(s selectorBody) bool { return !m.PassesName(v1alpha1.Selector(s), name) })
 }
 
-// selects reports whether a tag selector passes an artifact. One tag that passes is enough.
-func (m *matcher) selects(s selectorBody, a artifact) bool {
-	excludes := s.Decoration == "excludes"
-	if len(a.Tags) > 0 {
-		return slices.ContainsFunc(a.Tags, func(tag artifactTag) bool { return m.match(s.Pattern, tag.Name) != excludes })
-	}
-	var extras struct {
-		Untagged bool `json:"untagged"`
-	}
-	return json.Unmarshal([]byte(s.Extras), &extras) != nil || extras.Untagged != excludes
+// selects reports whether an artifact with these tags passes every tag selector of a rule.
+func (m *matcher) selects(rule retentionRuleBody, tags []string) bool {
+	return !slices.ContainsFunc(rule.Tags, func(s selectorBody) bool { return !m.PassesTags(v1alpha1.Selector(s), tags) })
 }
 
-// selected returns the artifacts that pass every tag selector of a rule.
-func (m *matcher) selected(rule retentionRuleBody, artifacts []artifact) []artifact {
-	return slices.DeleteFunc(slices.Clone(artifacts), func(a artifact) bool {
-		return slices.ContainsFunc(rule.Tags, func(s selectorBody) bool { return !m.selects(s, a) })
-	})
+// protects reports whether an immutable tag rule keeps a retention run from deleting an artifact. Harbor reads the first selector of each list.
+func (m *matcher) protects(rule tagRuleBody, name string, tags []string) bool {
+	if rule.Disabled || len(rule.Tags) == 0 || len(rule.Scope[repository]) == 0 {
+		return false
+	}
+	ofTags := v1alpha1.Selector(rule.Tags[0])
+	ofTags.Extras = `{"untagged":false}`
+	return m.PassesName(v1alpha1.Selector(rule.Scope[repository][0]), name) && m.PassesTags(ofTags, tags)
 }
 
 // provenBy reports whether a selected artifact shows that the patterns of a rule match. By default Harbor selects an artifact without tags
@@ -146,40 +87,46 @@ func (r retentionRuleBody) provenBy(selected artifact) bool {
 	})
 }
 
-// deleted returns the artifacts of a repository that rules would delete, and sets matched for each rule whose patterns match any.
-func (m *matcher) deleted(rules []retentionRuleBody, name string, artifacts []artifact, now time.Time, matched []bool) []artifact {
-	covered, kept := false, map[string]bool{}
-	for i, rule := range rules {
-		if !m.covers(rule, name) {
-			continue
-		}
-		selected := m.selected(rule, artifacts)
-		covered, matched[i] = true, matched[i] || slices.ContainsFunc(selected, rule.provenBy)
-		for _, a := range rule.retained(selected, now) {
-			kept[a.Digest] = true
-		}
-	}
-	if !covered {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(artifacts), func(a artifact) bool { return kept[a.Digest] })
+// narrows reports whether a rule is enabled and can miss every artifact of a project.
+func (r retentionRuleBody) narrows() bool {
+	return !r.Disabled && !r.selectorsBody.same(selectorsOf(nil, nil))
 }
 
-// retained applies the template of a rule to the artifacts that it selects.
-func (r retentionRuleBody) retained(selected []artifact, now time.Time) []artifact {
-	n, isNumber := r.Params[r.Template].(float64)
-	if !isNumber || n < 0 {
-		if n = 10; strings.HasPrefix(r.Template, "nDays") {
-			n = 30
+// number is the count or the days of a rule, as Harbor reads them.
+func (r retentionRuleBody) number() int64 {
+	if n, isNumber := r.Params[r.Template].(float64); isNumber && n >= 0 {
+		return int64(min(n, 1<<53))
+	}
+	if strings.HasPrefix(r.Template, "nDays") {
+		return 30
+	}
+	return 10
+}
+
+// counts reports whether a rule retains the newest artifacts up to a number.
+func (r retentionRuleBody) counts() bool { return strings.HasPrefix(r.Template, "latest") }
+
+// retains reports whether a rule that does not count retains an artifact that it selects.
+func (r retentionRuleBody) retains(a artifact, now time.Time) bool {
+	return !strings.Contains(r.Template, "Days") || a.lastUse(r.Template) >= now.Add(-24*time.Hour*time.Duration(r.number())).Unix()
+}
+
+// keepsAll reports whether the rules alone prove that next deletes nothing that earlier keeps. False proves nothing.
+func keepsAll(earlier, next []retentionRuleBody) bool {
+	everywhere := selectorsOf(nil, nil)
+	for _, rule := range next {
+		// A rule exposes the repositories that it covers, unless it retains everything in them.
+		harmless := rule.Disabled || rule.Template == "always" && slices.Equal(rule.Tags, everywhere.Tags)
+		if !harmless && !slices.ContainsFunc(earlier, func(old retentionRuleBody) bool {
+			return !old.Disabled && (sameScope(old.Scope, rule.Scope) || sameScope(old.Scope, everywhere.Scope))
+		}) {
+			return false
 		}
 	}
-	switch r.Template {
-	case "latestPushedK", "latestPulledN", "latestActiveK":
-		slices.SortStableFunc(selected, func(a, b artifact) int { return cmp.Compare(b.lastUse(r.Template), a.lastUse(r.Template)) })
-		return selected[:int(min(n, float64(len(selected))))]
-	case "nDaysSinceLastPush", "nDaysSinceLastPull", "lastXDays":
-		cutoff := now.Add(-24 * time.Hour * time.Duration(n)).Unix()
-		return slices.DeleteFunc(selected, func(a artifact) bool { return a.lastUse(r.Template) < cutoff })
-	}
-	return selected
+	return !slices.ContainsFunc(earlier, func(old retentionRuleBody) bool {
+		return !old.Disabled && !slices.ContainsFunc(next, func(rule retentionRuleBody) bool {
+			return !rule.Disabled && rule.selectorsBody.same(old.selectorsBody) &&
+				(rule.Template == "always" || rule.Template == old.Template && rule.number() >= old.number())
+		})
+	})
 }

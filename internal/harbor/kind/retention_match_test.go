@@ -9,6 +9,20 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
+// tallied is the forecast for one repository.
+func tallied(t *testing.T, name string, artifacts []artifact, now time.Time, rules []retentionRuleBody) v1alpha1.RetentionForecast {
+	t.Helper()
+	count := newTally(newMatcher(t.Context()), now, rules)
+	if count.enter(name) {
+		for _, a := range artifacts {
+			if !count.visit(a) {
+				t.Fatal(count.matcher.Err())
+			}
+		}
+	}
+	return count.forecast()
+}
+
 func TestRetentionRulesAreEvaluatedAsInHarbor(t *testing.T) {
 	now := time.Date(2026, 1, 31, 0, 0, 0, 0, time.UTC)
 	image := func(digest string, age int, tags ...string) artifact {
@@ -43,13 +57,15 @@ func TestRetentionRulesAreEvaluatedAsInHarbor(t *testing.T) {
 			Template: c.template, Params: map[string]any{c.template: c.n},
 			selectorsBody: selectorsOf([]v1alpha1.Selector{c.tags}, map[string][]v1alpha1.Selector{repository: {{Pattern: c.repository}}}),
 		}
-		m := newMatcher(t.Context())
-		var got []string
-		for _, a := range m.deleted([]retentionRuleBody{rule}, "team/web", artifacts, now, []bool{false}) {
-			got = append(got, a.Digest)
+		f := tallied(t, "team/web", artifacts, now, []retentionRuleBody{rule})
+		got := ""
+		for _, a := range artifacts {
+			if slices.Contains(f.Artifacts, artifactName("team/web", a.Digest, strings.Join(a.tagNames(), ","))) {
+				got += a.Digest
+			}
 		}
-		if slices.Sort(got); strings.Join(got, "") != c.deleted || m.err != nil {
-			t.Errorf("%+v: deletes %q, error %v", c, got, m.err)
+		if got != c.deleted {
+			t.Errorf("%+v: deletes %q", c, got)
 		}
 	}
 }
@@ -68,9 +84,8 @@ func TestAnUntaggedArtifactDoesNotProveAPattern(t *testing.T) {
 		{v1alpha1.Selector{Pattern: "**", Decoration: "excludes"}, []artifact{untagged, tagged}, true},
 	} {
 		rule := retentionRuleBody{Template: "always", selectorsBody: selectorsOf([]v1alpha1.Selector{c.tags}, nil)}
-		matched := []bool{false}
-		if newMatcher(t.Context()).deleted([]retentionRuleBody{rule}, "web", c.artifacts, time.Time{}, matched); matched[0] != c.matches {
-			t.Errorf("%+v: matches is %v", c.tags, matched[0])
+		if f := tallied(t, "web", c.artifacts, time.Time{}, []retentionRuleBody{rule}); (len(f.UnmatchedRules) == 0) != c.matches {
+			t.Errorf("%+v: unmatched rules %v", c.tags, f.UnmatchedRules)
 		}
 	}
 }
@@ -80,8 +95,8 @@ func TestAPatternThatBacktracksForLongIsNotEvaluated(t *testing.T) {
 		strings.Repeat("*a", 30) + "b": true, strings.Repeat("{a,a}", 60) + "b": true, "{v*.*.*,v*.*.*-alpine,*-rc.*}": false,
 	} {
 		m := newMatcher(t.Context())
-		if m.match(pattern, strings.Repeat("a", 128)); (m.err != nil) != refused {
-			t.Errorf("%s: error %v", pattern, m.err)
+		if m.PassesName(v1alpha1.Selector{Pattern: pattern}, strings.Repeat("a", 128)); (m.Err() != nil) != refused {
+			t.Errorf("%s: error %v", pattern, m.Err())
 		}
 	}
 }

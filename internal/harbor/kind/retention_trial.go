@@ -59,7 +59,7 @@ func startTrial(ctx context.Context, harbor *harborclient.Client, id string, liv
 		execution, err = run()
 	}
 	// A failed write may have arrived, and a manager that shuts down still finishes this.
-	return execution, errors.Join(err, restoreRetention(context.WithoutCancel(ctx), harbor, id))
+	return execution, errors.Join(err, restoreRetention(context.WithoutCancel(ctx), harbor, id, false))
 }
 
 // undoTrial puts back the policy that an interrupted dry run replaced, if there was one.
@@ -67,17 +67,20 @@ func undoTrial(ctx context.Context, harbor *harborclient.Client, id string, live
 	if !live.interrupted {
 		return nil
 	}
-	return restoreRetention(ctx, harbor, id)
+	return restoreRetention(ctx, harbor, id, false)
 }
 
-func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string) error {
+// restoreRetention takes back the trial rules of a dry run, and with disarm removes the schedule. It changes nothing else.
+func restoreRetention(ctx context.Context, harbor *harborclient.Client, id string, disarm bool) error {
 	_, own, _ := strings.Cut(id, "/")
 	var stored retentionBody
 	if err := harbor.GetObject(ctx, "/retentions/"+own, &stored); err != nil {
 		return err
 	}
 	earlier := stored.withoutTrial()
-	if !earlier.interrupted {
+	if disarm && earlier.Trigger.cron() != "" {
+		earlier.Trigger.Settings.Cron = new("")
+	} else if !earlier.interrupted {
 		return nil
 	}
 	earlier.ID = 0

@@ -30,8 +30,8 @@ func retentionPolicy() lifecycle.Registrable {
 		},
 		Identity:    func(*v1alpha1.RetentionPolicy) string { return "" },
 		Fingerprint: retentionBody.fingerprint,
-		BeforeWrite: holdUnmatched,
-		Publish:     publishDryRun,
+		BeforeWrite: checkRetentionChange,
+		Publish:     publishRetention,
 		Borrowed:    func(o *v1alpha1.RetentionPolicy) bool { return o.Status.PreviewOnly },
 		Unfinished: func(o *v1alpha1.RetentionPolicy) bool {
 			return o.Status.DryRun != nil && o.Status.DryRun.ExecutionID == 0
@@ -43,10 +43,6 @@ func retentionPolicy() lifecycle.Registrable {
 
 // Desired returns the policy that the resource asks for.
 func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.RetentionPolicy) (retentionBody, outcome.Outcome) {
-	cron := ""
-	if o.Spec.Trigger != nil && !o.Spec.DryRun {
-		cron = o.Spec.Trigger.Settings.Cron
-	}
 	rules, refused := retentionRules(o.Spec.Rules)
 	project, wait := refs.Project(ctx, "spec.projectRef", o.Spec.ProjectRef, lifecycle.OwnNamespace)
 	if refused.Stops() {
@@ -60,9 +56,13 @@ func (retentions) Desired(ctx context.Context, refs *lifecycle.References, o *v1
 		o.Status.PreviewOnly = o.Spec.DryRun
 	}
 	return retentionBody{
-		Algorithm: "or", Rules: rules, Trigger: scheduled(cron), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
+		Algorithm: "or", Rules: rules, Trigger: scheduled(cronOf(o)), Scope: retentionScopeBody{Level: "project", Ref: number(project.ID)},
 		project: project.ID, projectName: project.Name, owner: string(o.UID), dryRun: o.Spec.DryRun,
 	}, wait
+}
+
+func cronOf(o *v1alpha1.RetentionPolicy) string {
+	return cmp.Or(o.Spec.Trigger, &v1alpha1.RetentionTrigger{}).Settings.Cron
 }
 
 // Find reads the policy. Harbor answers for one that does not exist as if it had failed; its project tells the two apart.
@@ -112,7 +112,7 @@ func (r retentions) current(ctx context.Context, project string) (string, error)
 // Create makes the policy. A dry run needs one to exist, and gets one without rules, which deletes nothing.
 func (r retentions) Create(ctx context.Context, want retentionBody) (string, error) {
 	if want.dryRun {
-		want.Rules = []retentionRuleBody{}
+		want.Rules, want.Trigger = []retentionRuleBody{}, scheduled("")
 	}
 	want.Trigger.Settings.Owner = want.owner
 	id, err := r.harbor.Post(ctx, "/retentions", want, nil)
@@ -122,11 +122,13 @@ func (r retentions) Create(ctx context.Context, want retentionBody) (string, err
 	return want.project + "/" + id, nil
 }
 
-// Diff names the fields that differ. A dry run wants nothing changed, except that its trial rules are gone.
+// Diff names the fields that differ. A dry run wants nothing changed, except that its trial rules and a removed trigger are gone.
 func (r retentions) Diff(live, want retentionBody) []string {
 	var names []string
 	if !want.dryRun {
 		names = r.fields.Diff(live, want)
+	} else if disarms(live, want) {
+		names = []string{"trigger"}
 	}
 	if live.interrupted {
 		names = append(names, "dryRun")
@@ -134,10 +136,15 @@ func (r retentions) Diff(live, want retentionBody) []string {
 	return names
 }
 
+// disarms reports whether Harbor has a schedule and none is wanted.
+func disarms(live, want retentionBody) bool {
+	return live.Trigger.cron() != "" && want.Trigger.cron() == ""
+}
+
 // Update changes the policy and marks it.
 func (r retentions) Update(ctx context.Context, id string, live, want retentionBody) error {
 	if want.dryRun {
-		return undoTrial(ctx, r.harbor, id, live)
+		return restoreRetention(ctx, r.harbor, id, disarms(live, want))
 	}
 	want.Trigger.Settings.Owner = want.owner
 	return putRetention(ctx, r.harbor, id, live.Trigger, want)

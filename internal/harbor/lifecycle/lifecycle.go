@@ -166,6 +166,10 @@ type Scope[P Managed, R any] struct {
 	Now Clock
 	// Tell makes an event of something that was done.
 	Tell func(reason, format string, args ...any)
+	// Warn sends a warning event at once.
+	Warn func(reason, message string)
+	// RetryAfter says when to try again if the pass ends in a wait or a refusal.
+	RetryAfter func(Again)
 }
 
 // Settings are those of the operator.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -44,6 +45,8 @@ type pass[P Managed, R any] struct {
 	events []notice
 	// again is when the resource wants to be looked at, beside its drift interval.
 	again Again
+	// retry replaces the usual pause after a wait or a refusal.
+	retry Again
 }
 
 // notice is an event about something that was done in Harbor.
@@ -121,8 +124,10 @@ func (r *Reconciler[P, R]) perform(ctx context.Context, p *pass[P, R]) outcome.O
 func (r *Reconciler[P, R]) scope(p *pass[P, R]) *Scope[P, R] {
 	return &Scope[P, R]{
 		Object: p.object, Live: p.live, Harbor: p.harbor, Client: r.Client, Adapter: p.adapter, References: p.refs, Now: r.Now, Tell: p.tell,
-		Flag:   func(conditionType, reason, message string) { r.flag(p, conditionType, reason, message) },
-		Record: func(ctx context.Context) outcome.Outcome { return r.record(ctx, p) },
+		Flag:       func(conditionType, reason, message string) { r.flag(p, conditionType, reason, message) },
+		Record:     func(ctx context.Context) outcome.Outcome { return r.record(ctx, p) },
+		Warn:       func(reason, message string) { r.emit(p.object, corev1.EventTypeWarning, reason, message) },
+		RetryAfter: func(after Again) { p.retry = after },
 	}
 }
 

@@ -79,8 +79,11 @@ func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.
 	if o.Stops() && is.Reason != v1alpha1.ReasonDryRunRunning && (was == nil || was.Reason != is.Reason || was.Message != is.Message) {
 		r.emit(p.object, corev1.EventTypeWarning, is.Reason, is.Message)
 	}
-	if o.Stops() || err != nil {
+	if err != nil {
 		return result, err
+	}
+	if o.Stops() {
+		return ctrl.Result{RequeueAfter: cmp.Or(p.retry, result.RequeueAfter)}, nil
 	}
 	return ctrl.Result{RequeueAfter: r.next(p)}, nil
 }

@@ -41,7 +41,8 @@ func checkKind(u *unstructured.Unstructured) []finding.Fault {
 	case "GCSchedule", "PurgeAuditSchedule", "ScanAllSchedule":
 		return cronFaults(u, false, "spec", "schedule", "cron")
 	case "RetentionPolicy":
-		return slices.Concat(cronFaults(u, false, "spec", "trigger", "settings", "cron"), withSpec(u, checkRetention), withSpec(u, checkPullOnly))
+		return slices.Concat(cronFaults(u, false, "spec", "trigger", "settings", "cron"),
+			withSpec(u, checkRetention), withSpec(u, checkPullOnly), withSpec(u, checkCleanupOnly))
 	case "ImmutableTagRule":
 		return withSpec(u, checkImmutable)
 	case "ReplicationPolicy":

@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/robfig/cron/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -35,8 +36,25 @@ func cronProblem(text string, notEveryMinute bool) string {
 	case notEveryMinute && fields[1] == "*":
 		return "the minutes must not be *"
 	}
-	if _, err := cron.NewParser(cron.Second | cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(text); err != nil {
+	if _, err := cronParser().Parse(text); err != nil {
 		return err.Error()
 	}
 	return ""
+}
+
+func cronParser() cron.Parser {
+	return cron.NewParser(cron.Second | cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
+}
+
+// NextRun returns when Harbor next runs a schedule, which it reads in UTC. It is false for one that never runs.
+func NextRun(text string, after time.Time) (time.Time, bool) {
+	if len(strings.Fields(text)) != 6 { //nolint:mnd // the parser panics on a time zone without fields
+		return time.Time{}, false
+	}
+	schedule, err := cronParser().Parse(strings.Join(strings.Fields(text), " "))
+	if err != nil {
+		return time.Time{}, false
+	}
+	next := schedule.Next(after.UTC())
+	return next, !next.IsZero()
 }

@@ -15,7 +15,10 @@ import (
 // NewReviewer returns a reviewer of every Harbor kind.
 func NewReviewer() (*definition.Reviewer, error) {
 	set, err := definition.Load(crd.Harbor)
-	return &definition.Reviewer{Set: set, Rules: func(u *unstructured.Unstructured) ([]finding.Fault, error) { return check(u), nil }}, err
+	return &definition.Reviewer{
+		Set: set, Changes: RetentionChange,
+		Rules: func(u *unstructured.Unstructured) ([]finding.Fault, error) { return check(u), nil },
+	}, err
 }
 
 func fault(code finding.Code, field, value, message string) finding.Fault {

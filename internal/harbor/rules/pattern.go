@@ -16,8 +16,10 @@ var (
 	regexpWildcard = regexp.MustCompile(`^[A-Za-z_/-]+\.\*$|[-_/]\.\*`)
 	// partialDoubleStar is a ** that is not a whole path segment, or opens an alternative: it does not cross a slash.
 	partialDoubleStar = regexp.MustCompile(`[^/]\*\*|\*\*[^/,}]`)
-	separators        = regexp.MustCompile(`\s*[,;|]\s*|\s+`)
-	paddedBrace       = regexp.MustCompile(`(\{)\s+|\s+(\})`)
+	// globStar is a star after a letter, digit or dash, which a regular expression would write as ".*".
+	globStar    = regexp.MustCompile(`(^|[^\\])[\w-]\*`)
+	separators  = regexp.MustCompile(`\s*[,;|]\s*|\s+`)
+	paddedBrace = regexp.MustCompile(`(\{)\s+|\s+(\})`)
 )
 
 // checkPattern reports a pattern that does not match what it appears to.
@@ -51,7 +53,11 @@ func correction(pattern string, of subject) string {
 		if strings.Contains(fixed, "?") || strings.Contains(fixed, "{") {
 			return "" // Quantifiers and variables have no translation.
 		}
-		fixed = strings.NewReplacer(`\.`, ".", ".*", "*", ".+", "?*", `\d+`, "[0-9]*", `\d`, "[0-9]", "]+", "]*",
+		wildcard := "*"
+		if globStar.MatchString(fixed) {
+			wildcard = ".*" // The stars are those of a glob, so a dot before one is meant.
+		}
+		fixed = strings.NewReplacer(`\.`, ".", ".*", wildcard, ".+", "?*", `\d+`, "[0-9]*", `\d`, "[0-9]", "]+", "]*",
 			"[^", "[^", "^", "", "$", "", "(", "{", ")", "}").Replace(fixed)
 	}
 	fixed = union(separators.ReplaceAllString(strings.ReplaceAll(fixed, "[!", "[^"), ","))

@@ -62,7 +62,7 @@ func checkParameterKey(field string, rule v1alpha1.RetentionRule) []finding.Faul
 	_, takesNumber := parameterOf(rule.Template)
 	for key := range rule.Params {
 		switch {
-		case rule.Template == "always":
+		case rule.Template == always:
 			out = append(out, advise(reject(finding.RuleMisread, field, "the template always takes no parameter"),
 				"remove %q", key)...)
 		case takesNumber && key != rule.Template:
@@ -82,11 +82,15 @@ func checkParameter(field string, rule v1alpha1.RetentionRule) []finding.Fault {
 	if !takesNumber || !found {
 		return nil
 	}
-	value := decode(written.Raw)
+	return p.check(field+"."+rule.Template, parameterValue(written.Raw))
+}
+
+func parameterValue(raw []byte) any {
+	value := decode(raw)
 	if nested, ok := value.(map[string]any); ok {
-		value = nested["value"] // The reconciler unwraps {value: 10}.
+		return nested["value"] // The reconciler unwraps {value: 10}.
 	}
-	return p.check(field+"."+rule.Template, value)
+	return value
 }
 
 func (p parameter) check(field string, value any) []finding.Fault {

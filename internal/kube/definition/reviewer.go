@@ -15,6 +15,8 @@ import (
 type Reviewer struct {
 	*Set
 	Rules func(*unstructured.Unstructured) ([]finding.Fault, error)
+	// Changes returns what only the difference between two revisions of a resource shows. It may be nil.
+	Changes func(stored, next *unstructured.Unstructured) []finding.Fault
 }
 
 // Load is New for CRDs that are built into the program.
@@ -40,6 +42,9 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 		var before []finding.Fault
 		before, err = r.Rules(stored)
 		ruled = finding.Ratchet(before, ruled)
+	}
+	if stored != nil && r.Changes != nil {
+		ruled = append(ruled, r.Changes(stored, next)...)
 	}
 	return finding.Verdict{Faults: slices.Concat(defined, ruled, Recreation(next.GetAnnotations()))}.Sorted(), err
 }

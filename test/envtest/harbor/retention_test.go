@@ -82,14 +82,14 @@ var _ = Describe("On any Harbor, a retention policy", func() {
 		s.ready(ctx, "RetentionPolicy", o)
 		Expect(o.Status.Held).To(BeNil())
 
-		By("staying armed without the acceptance, and holding the next change")
+		By("staying armed without the acceptance, and holding the next change that deletes more")
 		patch(ctx, o, `{"spec":{"acceptRules":null}}`)
 		s.untouched(ctx, o)
-		patch(ctx, o, `{"spec":{"acceptRules":"`+held.Digest+`",`+keeping("stable-*")+`}}`)
-		s.readsOnly(func() { Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld)) })
-		Expect(stored()).To(And(ContainSubstring("release-*"), ContainSubstring(yearly)))
 		patch(ctx, o, `{"spec":{`+keeping("v*")+`}}`)
 		s.ready(ctx, "RetentionPolicy", o)
+		patch(ctx, o, `{"spec":{"acceptRules":"`+held.Digest+`",`+keeping("stable-*")+`}}`)
+		s.readsOnly(func() { Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld)) })
+		Expect(stored()).To(And(ContainSubstring("v*"), ContainSubstring(yearly)))
 	})
 
 	It("is held when the artifacts cannot be read", func(ctx context.Context) {

@@ -218,9 +218,11 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               template:
-                description: Template is immutable_template.
+                description: 'Template is immutable_template. The value repoMatches
+                  means the same: Harbor does not read the template.'
                 enum:
                 - immutable_template
+                - repoMatches
                 type: string
             required:
             - projectRef
@@ -308,6 +310,25 @@ spec:
                 description: HarborProjectID is the id of the project in Harbor.
                 format: int64
                 type: integer
+              match:
+                description: Match says whether the rule matches a tag of the project.
+                properties:
+                  example:
+                    description: Example is an artifact that the rule protects.
+                    type: string
+                  nextCheck:
+                    description: NextCheck is when the tags are read again. It is
+                      absent once the rule has matched.
+                    format: date-time
+                    type: string
+                  observedGeneration:
+                    description: ObservedGeneration is the generation whose selectors
+                      were matched.
+                    format: int64
+                    type: integer
+                required:
+                - observedGeneration
+                type: object
               observedGeneration:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64

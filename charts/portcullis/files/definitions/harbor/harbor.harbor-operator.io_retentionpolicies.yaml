@@ -20,9 +20,12 @@ spec:
     - jsonPath: .spec.projectRef.name
       name: PROJECT
       type: string
-    - jsonPath: .spec.trigger.settings.cron
+    - jsonPath: .status.schedule
       name: CRON
       type: string
+    - jsonPath: .status.forecast.wouldDelete
+      name: DELETES
+      type: integer
     - jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: READY
       type: string
@@ -96,7 +99,7 @@ spec:
               dryRun:
                 description: |-
                   DryRun starts Harbor's dry run of the rules once per generation, and reports in status.dryRun what they would delete. The project
-                  keeps the rules and the schedule that it had.
+                  keeps the rules and the schedule that it had, unless the trigger is removed.
                 type: boolean
               harborConnectionRef:
                 description: HarborConnectionRef names the connection. It may be left
@@ -117,6 +120,13 @@ spec:
                 required:
                 - name
                 type: object
+              maxDeletions:
+                description: |-
+                  MaxDeletions is the most artifacts that one run of the trigger may delete. While the forecast is higher, a change that deletes more is
+                  held, and the schedule is removed in Harbor. Absent means no limit.
+                format: int64
+                minimum: 0
+                type: integer
               projectRef:
                 description: ProjectRef names the Project it belongs to.
                 properties:
@@ -393,6 +403,81 @@ spec:
                 - executionID
                 - observedGeneration
                 type: object
+              earlierRules:
+                description: |-
+                  EarlierRules are the first and the last rules that were replaced since the last scheduled run, as JSON. The forecast counts as newly
+                  deleted what they kept.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
+              forecast:
+                description: Forecast is what the next run of the rules in Harbor
+                  would delete. A policy without a schedule has one only after a change
+                  that deletes more.
+                properties:
+                  artifacts:
+                    description: Artifacts names up to 100 of those, as REPOSITORY:TAGS
+                      or REPOSITORY@DIGEST.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  digest:
+                    description: Digest identifies the rules.
+                    type: string
+                  newlyDeleted:
+                    description: NewlyDeleted is how many of the deleted artifacts
+                      the earlier rules kept.
+                    format: int64
+                    type: integer
+                  newlyDeletedArtifacts:
+                    description: NewlyDeletedArtifacts names up to 100 of those.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  nextRun:
+                    description: NextRun is when the schedule runs next.
+                    format: date-time
+                    type: string
+                  observedGeneration:
+                    description: ObservedGeneration is the generation of the resource
+                      at that time.
+                    format: int64
+                    type: integer
+                  schedule:
+                    description: Schedule is the cron of the run. Absent means by
+                      hand.
+                    type: string
+                  time:
+                    description: Time is when the artifacts were read.
+                    format: date-time
+                    type: string
+                  total:
+                    description: Total is the number of artifacts in the repositories
+                      that the rules select.
+                    format: int64
+                    type: integer
+                  unmatchedRules:
+                    description: UnmatchedRules are the indexes of the rules that
+                      match no artifact.
+                    items:
+                      format: int32
+                      type: integer
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  wouldDelete:
+                    description: WouldDelete is how many of them would be deleted.
+                    format: int64
+                    type: integer
+                required:
+                - digest
+                - observedGeneration
+                - time
+                - total
+                - wouldDelete
+                type: object
               harborProjectID:
                 description: HarborProjectID is the id of the project in Harbor.
                 format: int64
@@ -402,8 +487,9 @@ spec:
                 format: int64
                 type: integer
               held:
-                description: Held describes rules that are not applied, because one
-                  of them matches nothing and they would delete artifacts.
+                description: 'Held describes a change that is not applied: a rule
+                  matches nothing and more would be deleted, or a run would exceed
+                  spec.maxDeletions.'
                 properties:
                   artifacts:
                     description: Artifacts names up to 100 of those, as REPOSITORY:TAGS
@@ -438,6 +524,10 @@ spec:
                 - total
                 - wouldDelete
                 type: object
+              nextForecast:
+                description: NextForecast is when the forecast is renewed.
+                format: date-time
+                type: string
               observedGeneration:
                 description: ObservedGeneration is the generation the conditions describe.
                 format: int64
@@ -527,6 +617,80 @@ spec:
                       UID of the resource, it survives a restore of the cluster.
                     type: string
                 type: object
+              pending:
+                description: Pending is a change that was sent to Harbor and is not
+                  confirmed yet. Harbor may have it.
+                properties:
+                  forecast:
+                    description: Forecast is what its rules would delete. It is absent
+                      if the rules alone show that they delete nothing more.
+                    properties:
+                      artifacts:
+                        description: Artifacts names up to 100 of those, as REPOSITORY:TAGS
+                          or REPOSITORY@DIGEST.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      digest:
+                        description: Digest identifies the rules.
+                        type: string
+                      newlyDeleted:
+                        description: NewlyDeleted is how many of the deleted artifacts
+                          the earlier rules kept.
+                        format: int64
+                        type: integer
+                      newlyDeletedArtifacts:
+                        description: NewlyDeletedArtifacts names up to 100 of those.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      nextRun:
+                        description: NextRun is when the schedule runs next.
+                        format: date-time
+                        type: string
+                      observedGeneration:
+                        description: ObservedGeneration is the generation of the resource
+                          at that time.
+                        format: int64
+                        type: integer
+                      schedule:
+                        description: Schedule is the cron of the run. Absent means
+                          by hand.
+                        type: string
+                      time:
+                        description: Time is when the artifacts were read.
+                        format: date-time
+                        type: string
+                      total:
+                        description: Total is the number of artifacts in the repositories
+                          that the rules select.
+                        format: int64
+                        type: integer
+                      unmatchedRules:
+                        description: UnmatchedRules are the indexes of the rules that
+                          match no artifact.
+                        items:
+                          format: int32
+                          type: integer
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      wouldDelete:
+                        description: WouldDelete is how many of them would be deleted.
+                        format: int64
+                        type: integer
+                    required:
+                    - digest
+                    - observedGeneration
+                    - time
+                    - total
+                    - wouldDelete
+                    type: object
+                  schedule:
+                    description: Schedule is its cron. Absent means none.
+                    type: string
+                type: object
               previewOnly:
                 description: PreviewOnly says that the resource has only made dry
                   runs on a policy that existed before. Deleting it leaves that policy.
@@ -553,6 +717,10 @@ spec:
                 - name
                 - uid
                 type: object
+              schedule:
+                description: Schedule is the cron on which Harbor runs the policy.
+                  Absent means none.
+                type: string
             type: object
         required:
         - spec

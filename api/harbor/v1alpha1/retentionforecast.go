@@ -1,0 +1,78 @@
+package v1alpha1
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Conditions about the artifacts of a project. They are present, and then True, only while they apply, and do not affect Ready.
+const (
+	// ConditionDeletesMore says that the next run of a RetentionPolicy deletes artifacts that were kept before a change.
+	ConditionDeletesMore = "DeletesMore"
+	// ConditionRuleUnmatched says that a retention rule or an immutable tag rule matches no artifact.
+	ConditionRuleUnmatched = "RuleUnmatched"
+	// ConditionArtifactsUnchecked says that the rules could not be matched against the project's artifacts.
+	ConditionArtifactsUnchecked = "ArtifactsUnchecked"
+	// ConditionScheduleArmed says that Harbor runs the earlier rules on a schedule during a dry run.
+	ConditionScheduleArmed = "ScheduleArmed"
+)
+
+// Reasons of those conditions.
+const (
+	// ReasonScheduledRun and ReasonManualRun say which run deletes more.
+	ReasonScheduledRun = "ScheduledRun"
+	ReasonManualRun    = "ManualRun"
+	// ReasonNoMatch is the reason of RuleUnmatched.
+	ReasonNoMatch = "NoMatch"
+	// ReasonReadFailed is the reason of ArtifactsUnchecked.
+	ReasonReadFailed = "ReadFailed"
+	// ReasonDryRun is the reason of ScheduleArmed.
+	ReasonDryRun = "DryRun"
+)
+
+// RetentionForecast is what a run of retention rules would delete at one time.
+type RetentionForecast struct {
+	RetentionResult `json:",inline"`
+	// NewlyDeleted is how many of the deleted artifacts the earlier rules kept.
+	// +optional
+	NewlyDeleted int64 `json:"newlyDeleted,omitempty"`
+	// NewlyDeletedArtifacts names up to 100 of those.
+	// +listType=atomic
+	// +optional
+	NewlyDeletedArtifacts []string `json:"newlyDeletedArtifacts,omitempty"`
+	// UnmatchedRules are the indexes of the rules that match no artifact.
+	// +listType=atomic
+	// +optional
+	UnmatchedRules []int32 `json:"unmatchedRules,omitempty"`
+	// Digest identifies the rules.
+	Digest string `json:"digest"`
+	// Schedule is the cron of the run. Absent means by hand.
+	// +optional
+	Schedule string `json:"schedule,omitempty"`
+	// NextRun is when the schedule runs next.
+	// +optional
+	NextRun *metav1.Time `json:"nextRun,omitempty"`
+	// Time is when the artifacts were read.
+	Time metav1.Time `json:"time"`
+	// ObservedGeneration is the generation of the resource at that time.
+	ObservedGeneration int64 `json:"observedGeneration"`
+}
+
+// RetentionChange is a write to a retention policy.
+type RetentionChange struct {
+	// Schedule is its cron. Absent means none.
+	// +optional
+	Schedule string `json:"schedule,omitempty"`
+	// Forecast is what its rules would delete. It is absent if the rules alone show that they delete nothing more.
+	// +optional
+	Forecast *RetentionForecast `json:"forecast,omitempty"`
+}
+
+// forgetSchedule drops what the status says of a policy that is not the resource's any more.
+func (s *RetentionPolicyStatus) forgetSchedule() {
+	s.Schedule, s.Forecast, s.NextForecast, s.Pending, s.EarlierRules = "", nil, nil, nil, nil
+	s.Conditions = slices.DeleteFunc(s.Conditions, func(c metav1.Condition) bool {
+		return slices.Contains([]string{ConditionDeletesMore, ConditionRuleUnmatched, ConditionArtifactsUnchecked, ConditionScheduleArmed}, c.Type)
+	})
+}
