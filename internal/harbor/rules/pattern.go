@@ -19,6 +19,7 @@ var (
 	// globStar is a star after a letter, digit or dash, which a regular expression would write as ".*".
 	globStar    = regexp.MustCompile(`(^|[^\\])[\w-]\*`)
 	separators  = regexp.MustCompile(`\s*[,;|]\s*|\s+`)
+	stars       = regexp.MustCompile(`\*+`)
 	paddedBrace = regexp.MustCompile(`(\{)\s+|\s+(\})`)
 )
 
@@ -59,6 +60,9 @@ func correction(pattern string, of subject) string {
 		}
 		fixed = strings.NewReplacer(`\.`, ".", ".*", wildcard, ".+", "?*", `\d+`, "[0-9]*", `\d`, "[0-9]", "]+", "]*",
 			"[^", "[^", "^", "", "$", "", "(", "{", ")", "}").Replace(fixed)
+		if of == tags {
+			fixed = stars.ReplaceAllString(fixed, "*")
+		}
 	}
 	fixed = union(separators.ReplaceAllString(strings.ReplaceAll(fixed, "[!", "[^"), ","))
 	if of == repositories {

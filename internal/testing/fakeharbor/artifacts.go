@@ -24,6 +24,8 @@ func (h *Harbor) artifacts() {
 			refuse(w, http.StatusNotFound, "path "+r.URL.Path+" was not found")
 			return
 		}
-		list(w, r, h.sorted("artifacts"), func(o Object) bool { return o["repository"] == r.PathValue("project")+"/"+name })
+		newestFirst := h.sorted("artifacts")
+		slices.SortStableFunc(newestFirst, func(a, b Object) int { return strings.Compare(text(b, "push_time"), text(a, "push_time")) })
+		list(w, r, newestFirst, func(o Object) bool { return o["repository"] == r.PathValue("project")+"/"+name })
 	})
 }

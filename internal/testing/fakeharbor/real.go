@@ -97,6 +97,12 @@ func (r *behind) find(sort string) []found {
 			out = append(out, r.list(at+"/immutabletagrules", at+"/immutabletagrules", "id")...)
 		case "webhooks":
 			out = append(out, r.list(at+"/webhook/policies", at+"/webhook/policies", "id")...)
+		case "repositories":
+			name := text(project.object, "name")
+			for _, f := range r.list("/projects/"+name+"/repositories", "", "id") {
+				own := url.PathEscape(url.PathEscape(strings.TrimPrefix(text(f.object, "name"), name+"/")))
+				out = append(out, found{"/projects/" + name + "/repositories/" + own, f.object})
+			}
 		case "retentions":
 			if metadata, _ := project.object["metadata"].(Object); text(metadata, "retention_id") != "" {
 				out = append(out, r.one("/retentions/"+text(metadata, "retention_id"))...)
@@ -202,7 +208,7 @@ func (r *behind) empty() {
 	if len(r.one(single()["scanAll"])) > 0 {
 		r.ask(http.MethodPut, single()["scanAll"], Object{"schedule": Object{"type": "None"}}, nil)
 	}
-	for _, sort := range []string{"replications", "retentions", "robots", "labels", "projects", "registries", "users", "groups", "scanners"} {
+	for _, sort := range []string{"replications", "retentions", "tagrules", "repositories", "robots", "labels", "projects", "registries", "users", "groups", "scanners"} {
 		r.remove(sort)
 	}
 }
