@@ -61,6 +61,36 @@ tests:
               summary: 'Harbor cannot be used through HarborConnection a/harbor'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborunavailable
       - {alertname: PortcullisResourceNotReady, eval_time: 70m}
+  - name: a scheduled retention run that deletes more, a rule that matches nothing, and a forecast that fails
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="RetentionPolicy", namespace="a", name="shop", type="DeletesMore", status="True", reason="ScheduledRun"}', values: 1x9}
+      - {series: 'portcullis_resource_condition{kind="ImmutableTagRule", namespace="a", name="shop", type="RuleUnmatched", status="True", reason="NoMatch"}', values: 1x9}
+      - {series: 'portcullis_resource_condition{kind="RetentionPolicy", namespace="a", name="shop", type="ArtifactsUnchecked", status="True", reason="ReadFailed"}', values: 1x9}
+      - {series: 'portcullis_resource_condition{kind="RetentionPolicy", namespace="a", name="by-hand", type="DeletesMore", status="True", reason="ManualRun"}', values: 1x9}
+    alert_rule_test:
+      - {alertname: HarborRetentionUnchecked, eval_time: 25m}
+      - alertname: HarborRetentionDeletesMore
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: RetentionPolicy, namespace: a, name: shop}
+            exp_annotations:
+              summary: 'The next run of RetentionPolicy a/shop deletes artifacts that were kept until now'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborretentiondeletesmore
+      - alertname: HarborRuleUnmatched
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: ImmutableTagRule, namespace: a, name: shop}
+            exp_annotations:
+              summary: 'A rule of ImmutableTagRule a/shop matches nothing'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborruleunmatched
+      - alertname: HarborRetentionUnchecked
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: RetentionPolicy, namespace: a, name: shop}
+            exp_annotations:
+              summary: 'What the next run of RetentionPolicy a/shop deletes is not known'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborretentionunchecked
   - name: not Ready for an hour, whatever the reason, unless it is stalled, upgrading or waits for its window
     interval: 5m
     input_series:

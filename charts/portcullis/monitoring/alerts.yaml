@@ -69,6 +69,25 @@ groups:
         annotations:
           summary: 'Harbor cannot be used through {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborunavailable
+      - alert: HarborRetentionDeletesMore
+        expr: max by (kind, namespace, name) (portcullis_resource_condition{type="DeletesMore", reason="ScheduledRun"})
+        labels: {severity: warning}
+        annotations:
+          summary: 'The next run of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} deletes artifacts that were kept until now'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborretentiondeletesmore
+      - alert: HarborRuleUnmatched
+        expr: max by (kind, namespace, name) (portcullis_resource_condition{type="RuleUnmatched"})
+        labels: {severity: warning}
+        annotations:
+          summary: 'A rule of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} matches nothing'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborruleunmatched
+      - alert: HarborRetentionUnchecked
+        expr: max by (kind, namespace, name) (portcullis_resource_condition{kind="RetentionPolicy", type="ArtifactsUnchecked"})
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'What the next run of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} deletes is not known'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#harborretentionunchecked
       - alert: PortcullisResourceNotReady
         expr: |-
           max by (kind, namespace, name) (portcullis_resource_condition{kind!~"(Cluster)?HarborConnection", type="Ready", status!="True", reason!="HarborUnavailable"})

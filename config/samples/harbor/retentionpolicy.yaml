@@ -10,6 +10,7 @@ spec:
   projectRef: {name: apps}
   dryRun: true
   # trigger: {kind: Schedule, settings: {cron: "0 0 3 * * *"}}
+  maxDeletions: 100               # the schedule is taken off while a run would delete more
   rules:
     - template: always            # everything but pull request builds
       tagSelectors: [{decoration: excludes, pattern: "pr-*"}]

@@ -86,12 +86,12 @@ func deletesMoreMessage(f *v1alpha1.RetentionForecast) string {
 	if f.NewlyDeleted == 0 {
 		return ""
 	}
-	run := "a run by hand"
+	run, remedy := "a run by hand", "add a rule"
 	if f.NextRun != nil {
-		run = "the run at " + f.NextRun.UTC().Format(time.RFC3339)
+		run, remedy = "the run at "+f.NextRun.UTC().Format(time.RFC3339), "add a rule or remove the trigger"
 	}
-	return fmt.Sprintf("%s would delete %d of %d artifacts; %d of them were kept until now, %s; to keep them, add a rule or remove the trigger",
-		run, f.WouldDelete, f.Total, f.NewlyDeleted, suchAs(f.NewlyDeletedArtifacts))
+	return fmt.Sprintf("%s would delete %d of %d artifacts; %d of them were kept until now, %s; to keep them, %s",
+		run, f.WouldDelete, f.Total, f.NewlyDeleted, suchAs(f.NewlyDeletedArtifacts), remedy)
 }
 
 // unmatchedMessage tells of a rule that matches nothing while the policy deletes artifacts, empty if there is none or it was accepted.

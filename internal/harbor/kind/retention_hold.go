@@ -28,6 +28,7 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 	if err := undoTrial(ctx, s.Harbor.Client, id, s.Live); err != nil {
 		return connection.Outcome(err)
 	}
+	forgetRulesThatRan(status, s.Now())
 	change := &v1alpha1.RetentionChange{Schedule: want.Trigger.cron()}
 	if inEffect := rulesInEffect(s.Live, want); !keepsAll(inEffect, want.Rules) {
 		d := decideOnce(ctx, s, want)
@@ -36,7 +37,6 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 		}
 		if runnable(s.Live, want) {
 			change.Forecast = d.Forecast
-			forgetRulesThatRan(status, s.Now())
 			rememberRules(status, inEffect)
 			announce(s, d)
 		}

@@ -113,7 +113,7 @@ func (s *samples) keepsLess(lost sampledRule, next []sampledRule, repository, ta
 	if s.tags[tag] == "" {
 		what = "untagged artifacts"
 	}
-	if lost.index < 0 || slices.ContainsFunc(slices.Concat(next, []sampledRule{lost}), func(r sampledRule) bool { return slices.Contains(r.covers, false) }) {
+	if s.scoped || lost.index < 0 {
 		what += fmt.Sprintf(" in a repository such as %q", s.repositories[repository])
 	}
 	field, now := "spec.rules", "no rule retains them now"

@@ -29,6 +29,8 @@ type samples struct {
 	repositories []string
 	// tags has an empty name for an artifact without tags.
 	tags []string
+	// scoped says that a rule leaves out some of the repositories.
+	scoped bool
 }
 
 func samplesOf(rules []v1alpha1.RetentionRule) *samples {
@@ -124,7 +126,7 @@ func (s *samples) apply(rules []v1alpha1.RetentionRule) []sampledRule {
 				return !s.matcher.PassesTags(selector, strings.Fields(name))
 			}))
 		}
-		out = append(out, r)
+		out, s.scoped = append(out, r), s.scoped || slices.Contains(r.covers, false)
 	}
 	return out
 }

@@ -48,6 +48,10 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		now = now.Add(result.RequeueAfter)
 		return result.RequeueAfter
 	}
+	armed := func() string {
+		_, cron := s.storedRetention()
+		return cron
+	}
 	expectRun := func(ctx context.Context, o *v1alpha1.RetentionPolicy, deleted ...string) {
 		GinkgoHelper()
 		s.expectScheduleShown(o)
@@ -71,7 +75,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		Expect(edit(ctx, o, retentionSpec(newYear, newest(4), all("release-*")))).To(Equal(v1alpha1.ReasonReconciled))
 		expectRun(ctx, o, "web:b1")
 		Expect(edit(ctx, o, retentionSpec("", newest(4), all("stable-*")))).To(Equal(v1alpha1.ReasonReconciled))
-		Expect(s.storedRetention()).Error().To(BeEmpty(), "the schedule")
+		Expect(armed()).To(BeEmpty())
 	})
 
 	It("tells what a change newly deletes until the run, through a further change", func(ctx context.Context) {
@@ -113,7 +117,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		Expect(now).To(BeTemporally("<", nextRun))
 		for range 2 {
 			Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld))
-			Expect(s.storedRetention()).Error().To(BeEmpty(), "the schedule")
+			Expect(armed()).To(BeEmpty())
 			Expect(o.Status.Schedule).To(BeEmpty())
 		}
 		Expect(edit(ctx, o, retentionSpec(newYear, newest(1), all("release-*")))).To(Equal(v1alpha1.ReasonReconciled))
@@ -154,7 +158,7 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		Expect(edit(ctx, o, retentionSpec(newYear, all("x*")))).To(Equal(v1alpha1.ReasonRetentionHeld))
 		Expect([]time.Duration{wait(ctx, o), wait(ctx, o), wait(ctx, o), wait(ctx, o)}).To(Equal([]time.Duration{time.Minute, time.Minute, 2 * time.Minute, 4 * time.Minute}))
 		Expect(edit(ctx, o, `"trigger":null`)).To(Equal(v1alpha1.ReasonRetentionHeld))
-		Expect(s.storedRetention()).Error().To(BeEmpty(), "the schedule")
+		Expect(armed()).To(BeEmpty())
 	})
 
 	It("reports an immutable tag rule that matches nothing, until it does", func(ctx context.Context) {
