@@ -106,11 +106,11 @@ func (s *unknownFinder) table(ctx context.Context, written, defaults map[string]
 		names := func() []string { return slices.Concat(sortedKeys(defaults), schemaKeys().names, s.namesRead(at)) }
 		switch {
 		case !declared && !s.isRead(path, defaults):
-			s.unknown(path, true, names, defaults)
+			s.unknown(path, true, names)
 		case s.rendered && !declared && isChart && !isTable && !s.mentioned(key):
-			s.unknown(path, false, names, defaults)
+			s.unknown(path, false, names)
 		case s.rendered && (there || schemaKeys().allows(key)) && differs(written[key], fallback) && s.neverRead(path):
-			s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "")
+			s.unread(path)
 		case written[key] == nil && !there && (!s.plan.dropsNulls || s.plan.reads().Of(path) == reads.Never): // Helm 4 shows it to templates.
 			s.nullWithoutEffect(path)
 		case isTable:
@@ -140,7 +140,7 @@ func (s *unknownFinder) inItems(value any, at values.Path) {
 		if path := join(at, key); s.isRead(path, nil) {
 			s.inItems(table[key], path)
 		} else if near := Nearest(key, s.namesRead(at)); near != "" && table[near] == nil {
-			s.unknown(path, false, func() []string { return []string{near} }, nil)
+			s.unknown(path, false, func() []string { return []string{near} })
 		}
 	}
 }
@@ -229,11 +229,15 @@ func holdsAnchors(key string) bool {
 	return strings.HasPrefix(key, ".") || strings.HasPrefix(key, "x-")
 }
 
-// unknown reports a key with what it could have been meant to be: one of the known names, or the same key one level further down.
-func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string, siblings map[string]any) {
+// unknown reports a key with what it could have been meant to be: one of the known names, or the same key at another depth.
+func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string) {
 	key, message, remedy := path[len(path)-1], "unknown key", ""
 	if len(s.found) < maxHints {
-		if remedy = finding.DidYouMean(cmp.Or(Nearest(key, known()), oneLevelDown(key, siblings))); remedy == "" && s.rendered {
+		near := Nearest(key, known())
+		if near == "" || !misspelled(key, near) {
+			remedy = s.rightPlace(path)
+		}
+		if remedy = cmp.Or(remedy, finding.DidYouMean(near)); remedy == "" && s.rendered {
 			message += "; it has no effect"
 		} else if remedy == "" {
 			message += "; it may have no effect"
@@ -242,18 +246,13 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 	s.add(finding.UnknownValue, path, likely, message, remedy)
 }
 
-// oneLevelDown returns the path to a key in the only one of some maps that has it.
-func oneLevelDown(key string, siblings map[string]any) string {
-	var found []string
-	for name := range siblings {
-		if _, there := values.Lookup(siblings, []string{name, key}); there {
-			found = append(found, name+"."+key)
-		}
+// unread reports a declared key that no template reads. The condition of a nested subchart declares its name at the top too.
+func (s *unknownFinder) unread(path values.Path) {
+	if places := s.inSubchart(path, len(path)-1); len(places) > 0 && !s.isChart(path) {
+		s.add(finding.UnknownValue, path, false, "unknown key", placesRemedy(path[:len(path)-1], places))
+		return
 	}
-	if len(found) != 1 || key == "enabled" || key == "name" {
-		return ""
-	}
-	return found[0]
+	s.add(finding.UnknownValue, path, false, "the chart declares this key, but no template reads it, so it has no effect", "")
 }
 
 // nullWithoutEffect reports a null that deletes nothing, unless it takes away what a layer below it set. One that the chart's own
