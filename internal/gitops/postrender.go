@@ -150,6 +150,19 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 	return rendered, nil
 }
 
+// Render renders a release and applies the steps to it.
+func (p PostRender) Render(ctx context.Context, renderer chartcheck.Renderer, req render.Request) (render.Result, error) {
+	if !p.changes() {
+		return renderer.Render(ctx, req)
+	}
+	patching := &postRenderer{Renderer: renderer, steps: p}
+	rendered, err := patching.Render(ctx, req)
+	if err == nil && patching.failure != nil {
+		err = errors.New(patching.failure.Message)
+	}
+	return rendered, err
+}
+
 // sharesNames reports whether a hook has no name of its own. Kustomize refuses that, so the release works only where hooks are kept apart.
 func sharesNames(rendered render.Result) bool {
 	seen := map[object.Ref]bool{}

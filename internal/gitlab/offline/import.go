@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -82,15 +83,19 @@ func (k *Checker) Import(ctx context.Context, from HelmRelease, target lint.Targ
 	if err := i.check(ctx, k, request); err != nil || i.after.Rendered == nil {
 		return i, err
 	}
-	if after := k.renderInstalled(ctx, *i.after, i.after.Effective); after != nil {
-		i.before, i.after = k.renderInstalled(ctx, *i.after, helm), after
+	var patches gitops.PostRender
+	if i.flux != nil {
+		patches = i.flux.postRender
+	}
+	if after := k.renderInstalled(ctx, *i.after, i.after.Effective, gitops.PostRender{}); after != nil {
+		i.before, i.after = k.renderInstalled(ctx, *i.after, helm, patches), after
 	}
 	return i, nil
 }
 
 // renderInstalled renders a release as in a cluster where lookup finds its generated Secrets, so that they make no difference.
 // It returns nil if that fails: Helm may have seen other APIs.
-func (k *Checker) renderInstalled(ctx context.Context, release lint.Release, with values.Effective) *lint.Release {
+func (k *Checker) renderInstalled(ctx context.Context, release lint.Release, with values.Effective, patches gitops.PostRender) *lint.Release {
 	release.Effective, release.Check.Effective = with, with
 	request := release.Check.Request()
 	request.Found = map[render.LookupKey]map[string]any{}
@@ -99,7 +104,7 @@ func (k *Checker) renderInstalled(ctx context.Context, release lint.Release, wit
 			request.Found[render.LookupKey{APIVersion: "v1", Kind: "Secret", Namespace: release.Key.Namespace, Name: u.GetName()}] = u.Object
 		}
 	}
-	rendered, err := k.tools.Renderer.Render(ctx, request)
+	rendered, err := patches.Render(ctx, k.tools.Renderer, request)
 	if err != nil {
 		return nil
 	}
@@ -117,11 +122,17 @@ func (i *Import) allValues() map[string]any {
 
 func (i *Import) check(ctx context.Context, k *Checker, request lint.Request) error {
 	request.Object = i.resource(i.allValues(), nil)
+	if unread := i.flux.unreadReferences(); len(unread) > 0 {
+		// With them, the check knows that values are missing.
+		if err := unstructured.SetNestedSlice(request.Object.Object, unread, "spec", "chart", "valuesFrom"); err != nil {
+			return fmt.Errorf("add the references of the HelmRelease: %w", err)
+		}
+	}
 	outcomes, err := k.Check(ctx, request)
 	if err != nil {
 		return err
 	}
-	i.after, i.findings = outcomes[0].Release, outcomes[0].Faults
+	i.after, i.findings = outcomes[0].Release, i.withoutGuesses(outcomes[0].Faults)
 	return nil
 }
 

@@ -30,6 +30,11 @@ type fluxRelease struct {
 	// references stay in valuesFrom. The values of those among the files are a part of all.
 	references []v2alpha1.ValuesReference
 	all        map[string]any
+	// unread are the references whose values are not known, and lostInputs the other settings whose values are not.
+	unread     []v2alpha1.ValuesReference
+	lostInputs []string
+	// postRender made what runs out of what the chart renders.
+	postRender gitops.PostRender
 	// fromSecrets are the single values that a targetPath took from a Secret.
 	fromSecrets []values.Path
 	// secrets knows the values of Secrets, which no report may hold.
@@ -99,6 +104,7 @@ func (i *Import) readFlux(files manifests) error {
 	if i.values, err = f.readValues(release.Values(nil)); err != nil {
 		return err
 	}
+	f.postRender = release.PostRender
 	f.noteDropped(release.Chart, files)
 	return nil
 }
@@ -172,6 +178,7 @@ func (f *fluxRelease) readValues(found gitops.Values) (map[string]any, error) {
 		kept[fmt.Sprintf("spec.valuesFrom[%d]", n)] = true
 		f.references = append(f.references, v2alpha1.ValuesReference{Kind: ref.Kind, Name: ref.Name, ValuesKey: ref.ValuesKey, Optional: ref.Optional})
 		if unread {
+			f.unread = append(f.unread, f.references[len(f.references)-1])
 			f.warnings = append(f.warnings, name+" is not among the files or is encrypted: its values are not checked, and the added values win over them")
 		}
 	}
@@ -202,7 +209,11 @@ func (f *fluxRelease) noteDropped(chart gitops.Source, files manifests) {
 			f.warnings = append(f.warnings, "spec."+dropped.field+" is not carried over: "+dropped.effect)
 		}
 	}
+	if values.At(f.document.Object, "spec", "upgrade", "preserveValues") == true {
+		f.lostInputs = append(f.lostInputs, "earlier revisions")
+	}
 	if len(chart.ValuesFiles) > 0 {
+		f.lostInputs = append(f.lostInputs, "valuesFiles")
 		f.warnings = append(f.warnings, "valuesFiles is not carried over: copy the values of "+strings.Join(chart.ValuesFiles, ", ")+" into the resource")
 	}
 	for _, d := range files {

@@ -115,7 +115,14 @@ func (i *Import) findingLines() []string {
 }
 
 func (i *Import) objectLines() []string {
-	if i.before == nil {
+	unknown := strings.Join(i.unknownInputs(), ", ")
+	switch {
+	case i.before != nil:
+	case i.after.Rendered != nil && i.flux != nil && len(i.flux.postRender.Steps) > 0:
+		return []string{"not compared: spec.postRenderers cannot be applied here; every workload whose pods they change restarts"}
+	case unknown != "" && !i.Refused():
+		return []string{"not compared: the chart does not render without the values of " + unknown}
+	default:
 		return []string{"not compared: the chart does not render with these values; check --chart-version, --kube-version and --api-versions"}
 	}
 	var lines, restarts []string
@@ -134,10 +141,16 @@ func (i *Import) objectLines() []string {
 		}
 	}
 	lines = append(lines, "Unmanaged objects, RBAC and CRDs stay in the cluster, but are no longer updated.")
-	if len(restarts) == 0 {
+	if len(restarts) > 0 {
+		lines = append(lines, "These workloads restart: "+strings.Join(restarts, ", "))
+	}
+	switch {
+	case unknown != "":
+		return append(lines, "Compared without the values of "+unknown+", so further objects may change and restart.")
+	case len(restarts) == 0:
 		return append(lines, "No workload restarts.")
 	}
-	return append(lines, "These workloads restart: "+strings.Join(restarts, ", "))
+	return lines
 }
 
 func (i *Import) steps() []string {
@@ -180,9 +193,14 @@ func (i *Import) preparations() []step {
 
 // jobAccount returns the ServiceAccount of the shared-secrets Job, or "" if the chart has no such Job.
 func (i *Import) jobAccount() string {
-	if i.after.Rendered == nil || !slices.ContainsFunc(i.after.Manifest().Objects, func(s lint.Staged) bool {
-		return s.Object.GetKind() == "Job" && strings.Contains(s.Object.GetName(), "shared-secrets")
-	}) {
+	enabled, _ := i.after.Effective.Lookup(values.Path{"shared-secrets", "enabled"})
+	hasJob := enabled != false && !i.Refused() // Without a render, which unknown values can prevent, the step is kept.
+	if i.after.Rendered != nil {
+		hasJob = slices.ContainsFunc(i.after.Manifest().Objects, func(s lint.Staged) bool {
+			return s.Object.GetKind() == "Job" && strings.Contains(s.Object.GetName(), "shared-secrets")
+		})
+	}
+	if !hasJob {
 		return ""
 	}
 	value, _ := i.after.Effective.Lookup(values.Path{"shared-secrets", "serviceAccount", "name"})
