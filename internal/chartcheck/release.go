@@ -124,6 +124,7 @@ func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.
 			out = append(out, Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template)))
 		}
 	}
+	out = append(out, r.removalNotices(rendered.Notes)...)
 	out = append(out, r.scaledTwice(ctx, tools, rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {
 		out = append(out, Fault(finding.Error, finding.DuplicateObject, r.Fields.Spec, fmt.Sprintf(

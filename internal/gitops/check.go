@@ -73,6 +73,9 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		found = softened(found, without, fieldsOf(out.Effective, variable))
 	}
 	found = Provisional(found, out.Missing)
+	if gitlab, ok := GitLabOf(req.Tools, req.Chart, out.Effective); ok {
+		found = append(found, gitlab.Check(len(out.Missing) > 0)...)
+	}
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
 	return out, nil
 }

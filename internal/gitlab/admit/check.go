@@ -100,7 +100,7 @@ func (r *Reviewer) evaluate(ctx context.Context, c *check, in plan.Inputs, store
 // render renders the chart, unless its values are refused already: what its templates say of those is the same in other
 // words.
 func (c *check) render(ctx context.Context, tools chartcheck.Tools) {
-	if !c.renders || finding.Refused(c.planned) {
+	if !c.renders || finding.StopsRender(c.planned) {
 		return
 	}
 	c.shown = c.plan.Render(ctx, tools)

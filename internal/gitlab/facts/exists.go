@@ -112,6 +112,8 @@ type Seen struct {
 
 	mu    sync.Mutex
 	known map[plan.NamedObject]sighting
+	// formats holds what is wrong with the content of Secrets, never that content.
+	formats map[formatCheck]string
 }
 
 type sighting struct {

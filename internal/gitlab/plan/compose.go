@@ -42,6 +42,7 @@ func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 	p.Effective = values.Merge(layers...)
 	p.Faults = append(p.Faults, shadowFaults(p.Effective)...)
 	p.Faults = append(p.Faults, in.Resource.check(p.Effective, p.defaults(tools))...)
+	p.Faults = append(p.Faults, p.settingFaults(tools)...)
 	if p.Chart != nil {
 		if err := p.checkValues(ctx, tools); err != nil {
 			return Plan{}, err
@@ -115,11 +116,11 @@ func (p *Plan) render(ctx context.Context, tools chartcheck.Tools) []finding.Fau
 	return slices.Concat(faults, releaseFaults(p), p.Check().CrossCheckAlone(ctx, tools, *rendered))
 }
 
-func (p *Plan) refused() bool { return finding.Refused(p.Faults) }
+func (p *Plan) refused() bool { return finding.StopsRender(p.Faults) }
 
 // factFaults says which facts are missing or unfit. It quotes nothing of their content.
 func factFaults(in Inputs) []finding.Fault {
-	return slices.Concat(versionFaults(in), referenceFaults(in), missingFaults(in), in.Resource.dependencyWarnings(in))
+	return slices.Concat(versionFaults(in), referenceFaults(in), missingFaults(in), in.SecretFaults, in.Resource.dependencyWarnings(in))
 }
 
 // versionReferenced reports whether the target is what a ConfigMap holds.

@@ -53,6 +53,7 @@ func Gather(ctx context.Context, facts Facts, resource Resource, settings derive
 		in.References = append(in.References, r)
 	}
 	in.Missing = missingObjects(ctx, facts, resource)
+	in.SecretFaults = secretFaults(ctx, facts, in)
 	if in.Dependencies, err = resource.dependencies(ctx, facts); err != nil {
 		return Inputs{}, err
 	}

@@ -34,6 +34,8 @@ type Inputs struct {
 	References []Referenced
 	// Missing are the objects it names that are not there.
 	Missing []MissingObject
+	// SecretFaults are about the format of the Secrets that its values name.
+	SecretFaults []finding.Fault
 	// Dependencies are the resources of ours it builds on.
 	Dependencies Dependencies
 	// Capabilities are what the cluster serves.

@@ -19,6 +19,7 @@ func All() []lint.Check {
 		keysWithPurpose,
 		sharedKeys,
 		misreadNumbers,
+		secretFormats,
 		manifests,
 		renderedObjects,
 		kindsWithoutCRD,

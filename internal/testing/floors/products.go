@@ -15,8 +15,10 @@ func separations() []separation {
 				"internal/lint", "internal/gitops", "internal/repo", "internal/chartcheck", "internal/render", "internal/chart",
 				"internal/policy", "internal/runtime", "internal/kube", "internal/values", "internal/finding",
 			},
-			to:  []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
-			why: "the checker and the shared base know neither operator",
+			to: []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
+			// These know GitLab's chart, whatever installs it, and no kind of the operator.
+			except: []string{"internal/gitlab/binding", "internal/gitlab/settings"},
+			why:    "the checker and the shared base know neither operator",
 		},
 		{
 			from:   []string{"internal/repo"},

@@ -1,0 +1,64 @@
+package plan
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/settings"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// SecretFormats is implemented by the Facts that can judge a Secret without reading it each time.
+type SecretFormats interface {
+	// SecretProblem returns what ReadSecretProblem does.
+	SecretProblem(ctx context.Context, namespace string, use settings.SecretUse) string
+}
+
+// settingFaults returns what GitLab itself makes of the values of an instance.
+func (p *Plan) settingFaults(tools chartcheck.Tools) []finding.Fault {
+	if p.Release.Kind != ReleaseKindGitLabCore {
+		return nil
+	}
+	return settings.New(p.Effective, p.defaults(tools)()).Check(p.Incomplete())
+}
+
+// secretFaults checks the format of the Secrets that the values of an instance name. A webhook reads none.
+func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
+	release := in.Resource.Release()
+	if in.Audience == AnyCaller || release.Kind != ReleaseKindGitLabCore {
+		return nil
+	}
+	layers, err := in.Resource.layers(in)
+	if err != nil {
+		return nil // Compose reports it.
+	}
+	var out []finding.Fault
+	for _, use := range settings.New(values.Merge(layers...), nil).SecretUses() {
+		problem := ""
+		if remembering, ok := facts.(SecretFormats); ok {
+			problem = remembering.SecretProblem(ctx, release.Namespace, use)
+		} else {
+			problem, _ = ReadSecretProblem(ctx, facts, release.Namespace, use)
+		}
+		if problem == "" {
+			continue
+		}
+		f := use.Fault(problem)
+		if f.Source.Kind == KindSecret && in.Audience != FileOwner {
+			f = f.At(values.Origin{Field: f.Source.Reference}) // The path of the value is content of a Secret too.
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+// ReadSecretProblem returns what is wrong with the format of a key, and the identity of the Secret that was read. A Secret that cannot
+// be read has no problem: that is no reason to hold a release.
+func ReadSecretProblem(ctx context.Context, facts Objects, namespace string, use settings.SecretUse) (problem, identity string) {
+	content, err := facts.Secret(ctx, namespace, use.Name)
+	if text, found := content.Data[use.Key]; err == nil && found {
+		problem = use.Format.Problem(text)
+	}
+	return problem, content.Identity
+}

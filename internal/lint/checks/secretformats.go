@@ -1,0 +1,39 @@
+package checks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+)
+
+// secretFormats checks the Secrets among the files that a Flux or Argo CD release of GitLab names. The check of a GitLabCore does so itself.
+func secretFormats(ctx context.Context, c *lint.Cluster) error {
+	return c.EachRendered(ctx, func(e *lint.Entry) {
+		r := e.Release
+		if r.GitOps == nil {
+			return
+		}
+		gitlab, ok := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
+		if !ok || c.SiteOfRelease(e) == nil {
+			return
+		}
+		for _, use := range gitlab.SecretUses() {
+			if content, found := secretKey(c.SiteOfRelease(e), r.Key.Namespace, use.Name, use.Key); found {
+				if problem := use.Format.Problem(content); problem != "" {
+					e.Add(use.Fault(problem))
+				}
+			}
+		}
+	})
+}
+
+func secretKey(site *lint.Site, namespace, name, key string) (content string, found bool) {
+	for _, o := range site.Objects {
+		if !o.Rendered && o.GetKind() == "Secret" && o.GetName() == name && o.AppliedNamespace() == namespace {
+			content, found = o.Entry.Document.Data[key]
+			break
+		}
+	}
+	return content, found
+}
