@@ -38,11 +38,19 @@ func (r Release) CrossCheckAlone(ctx context.Context, tools Tools, rendered rend
 // at the written value that causes it, and one value gives one finding of a code.
 func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Result, cluster *crosscheck.Cluster) []finding.Fault {
 	problems := r.withoutNullKeys(ctx, tools, r.misfits(ctx, rendered, cluster))
+	symptoms := r.misfitSymptoms(rendered, cluster, problems)
+	inherent := r.inherent(ctx, tools, symptoms)
+	for i := range symptoms {
+		symptoms[i].Quick = symptoms[i].Quick || inherent[i]
+	}
 	var out []finding.Fault
 	var others []int
 	seen := map[string]int{}
-	for i, cause := range r.Locate(ctx, tools, r.misfitSymptoms(rendered, cluster, problems)) {
+	for i, cause := range r.Locate(ctx, tools, symptoms) {
 		p := problems[i]
+		if inherent[i] && cause == nil && !p.Unreachable {
+			continue
+		}
 		if p.Unproven {
 			// To switch a Secret off is how one says that it is created elsewhere.
 			written, _ := r.Effective.Lookup(cause)
@@ -68,6 +76,28 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		}
 	}
 	return append(out, r.printedCollections(ctx, rendered)...)
+}
+
+// inherent reports which symptoms the operator's own chart has without any free-form value. Those are not the user's mistake, unless a
+// structured field was copied there. It takes one render at most.
+func (r Release) inherent(ctx context.Context, tools Tools, symptoms []Symptom) []bool {
+	out := make([]bool, len(symptoms))
+	if r.Applier != Operator || len(symptoms) == 0 {
+		return out
+	}
+	bare, stripped := r.Effective.WithoutLayers(values.FreeForm, values.Reference)
+	if !stripped {
+		return slices.Repeat([]bool{true}, len(symptoms))
+	}
+	ctx, cancel := tracingContext(ctx)
+	defer cancel()
+	r.Effective = bare
+	if result, err := tools.Renderer.Render(ctx, r.Request()); err == nil {
+		for i, s := range symptoms {
+			out[i] = s.in(result)
+		}
+	}
+	return out
 }
 
 func (r Release) misfits(ctx context.Context, rendered render.Result, cluster *crosscheck.Cluster) []crosscheck.Problem {

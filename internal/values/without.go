@@ -34,3 +34,11 @@ func (n *node) without(p Path) *node {
 	}
 	return out
 }
+
+// WithoutLayers returns the values without the layers of some kinds, and whether those set any.
+func (e Effective) WithoutLayers(kinds ...LayerKind) (Effective, bool) {
+	kept := slices.DeleteFunc(slices.Clone(e.layers), func(l Layer) bool {
+		return slices.Contains(kinds, l.kind) && l.root != nil && len(l.root.table) > 0
+	})
+	return Merge(kept...), len(kept) < len(e.layers)
+}

@@ -31,6 +31,8 @@ type Problem struct {
 	Key string
 	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own.
 	Unproven bool
+	// Unreachable says that no Service reaches any port that the pods declare.
+	Unreachable bool
 }
 
 // maxProblems is how many problems of one object are returned, and maxListed how many names a message lists.

@@ -142,6 +142,17 @@ func TestProblems(t *testing.T) {
 		"operator's pods": {"", web("", "", ""), service("cache", "selector: {app: cache}"), object("example.com/v1/Redis", "cache", "spec: {}")},
 		"named port":      {`it has "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: web}]")},
 		"no target port":  {"set targetPort to 8080", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80}]")},
+		"second port is undeclared": {
+			"", web("", "", "ports: [{containerPort: 8150}, {containerPort: 8155}]"), service("web", "selector: {app: web}, ports: [{port: 8150}, {port: 8153}]"),
+		},
+		"port in the settings": {
+			"", web("", "volumes: [{name: v, configMap: {name: kas}}]", http), object("v1/ConfigMap", "kas", "data: {a: 'listen :8153'}"),
+			service("web", "selector: {app: web}, ports: [{port: 8153}]"),
+		},
+		"slip from the settings": {
+			"set targetPort to 8155", web("", "volumes: [{name: v, configMap: {name: kas}}]", "ports: [{containerPort: 8150}, {containerPort: 8155}]"),
+			object("v1/ConfigMap", "kas", "data: {a: 'listen :8155'}"), service("web", "selector: {app: web}, ports: [{port: 8150}, {port: 8153}]"),
+		},
 		"action of a load balancer": {
 			"", object("networking.k8s.io/v1/Ingress", "web", "spec: {defaultBackend: {service: {name: webs, port: {name: use-annotation}}}}"),
 			service("web", "ports: [{port: 80}]"),

@@ -43,7 +43,8 @@ func (c *Cluster) service(n *node) []Problem {
 			p.Remedy = choose(target, names, "name a port of the container, or use its number")
 			out = append(out, p)
 		case numeric && !slices.Contains(numbers, target):
-			if free := in.untargeted(n, pods, target); len(free) > 0 {
+			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
+				p.Unreachable = unreachable
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
 				p.Remedy = "set targetPort to " + strings.Repeat("one of ", min(1, len(free)-1)) + quoted(free) + ", or correct containerPort"
 				out = append(out, p)
@@ -75,31 +76,60 @@ func containerPorts(pods []*node) (names, numbers []string) {
 	return names, numbers
 }
 
-// untargeted returns the declared ports of some pods that a Service sends nothing to. A container may listen on a port without
-// declaring it, so there are none if the pods mention the target anywhere, or if a container declares no ports at all.
-func (s *space) untargeted(service *node, pods []*node, target string) []string {
+// meantPorts returns the declared ports of some pods that a Service was probably meant to send traffic to, and whether no Service reaches
+// them at all. A container may listen on a port without declaring it, so that alone is no mistake.
+func (c *Cluster) meantPorts(service *node, pods []*node, target string) (meant []string, unreachable bool) {
 	if service.at("spec", "clusterIP") == "None" { // Clients of a headless Service choose the port themselves.
-		return nil
+		return nil, false
 	}
-	var free []string
+	targeted := c.in(service.id.Namespace).targeted()
+	var free, configured []string
+	reached := false
 	for _, n := range pods {
-		mentions := func(_ values.Path, value any) bool { return hasNumber(references.Text(value), target) }
-		if values.Any(n.pod.Spec, nil, mentions) {
-			return nil
+		if c.mentionsPort(n, target) || values.Any(n.pod.Spec, nil, hasPort(target)) {
+			return nil, false
 		}
 		for _, container := range n.pod.Containers() {
 			ports := n.items(append(container.Path, "ports")...)
 			if len(ports) == 0 && !container.Init {
-				return nil
+				return nil, false
 			}
 			for _, port := range ports {
-				if !s.targeted()[n.id.String()+" "+port.text("containerPort")] && !s.targeted()[n.id.String()+" "+port.text("name")] {
-					free = append(free, port.text("containerPort"))
+				number := port.text("containerPort")
+				if targeted[n.id.String()+" "+number] || targeted[n.id.String()+" "+port.text("name")] {
+					reached = true
+					continue
+				}
+				free = append(free, number)
+				if edits(number, target) == 1 && c.mentionsPort(n, number) {
+					configured = append(configured, number)
 				}
 			}
 		}
 	}
-	return slices.Compact(free)
+	if reached { // Only a slip of one digit from a port in the pod's own settings is evidence then.
+		return slices.Compact(configured), false
+	}
+	return slices.Compact(free), true
+}
+
+// mentionsPort reports whether a ConfigMap or Secret that a workload uses has a number in its text.
+func (c *Cluster) mentionsPort(workload *node, number string) bool {
+	for _, need := range workload.needs {
+		if need.Kind != "ConfigMap" && need.Kind != "Secret" {
+			continue
+		}
+		for _, settings := range c.written(need.ID) {
+			if values.Any(settings.at("data"), nil, hasPort(number)) || values.Any(settings.at("stringData"), nil, hasPort(number)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func hasPort(number string) func(values.Path, any) bool {
+	return func(_ values.Path, value any) bool { return hasNumber(references.Text(value), number) }
 }
 
 func hasNumber(text, number string) bool {
