@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"time"
 
@@ -88,7 +89,7 @@ func (h *Handler) handle(ctx context.Context, req admission.Request) admission.R
 		response.Result = status
 		return response
 	}
-	if untouched(next, stored) && !becomesRecreated(next, stored) {
+	if (untouched(next, stored) || suspends(next, stored)) && !becomesRecreated(next, stored) {
 		return admission.Allowed("")
 	}
 	if gvk := next.GroupVersionKind(); !h.Reviewer.Handles(gvk) {
@@ -185,4 +186,17 @@ func untouched(next, stored *unstructured.Unstructured) bool {
 		return true // A fault must never keep a finalizer from being removed.
 	}
 	return stored != nil && apiequality.Semantic.DeepEqual(next.Object["spec"], stored.Object["spec"])
+}
+
+// suspends is onlySuspends for a caller without the match conditions.
+func suspends(next, stored *unstructured.Unstructured) bool {
+	spec, _ := next.Object["spec"].(map[string]any)
+	if stored == nil || spec["suspend"] != true {
+		return false
+	}
+	before, _ := stored.Object["spec"].(map[string]any)
+	suspended := map[string]any{}
+	maps.Copy(suspended, before)
+	suspended["suspend"] = true
+	return apiequality.Semantic.DeepEqual(spec, suspended)
 }

@@ -82,6 +82,10 @@ func conditions() []admissionregistrationv1.MatchCondition {
 	}
 }
 
+// onlySuspends matches an update that changes nothing but to suspend. That is the brake, so it must work while the webhook is slow or away.
+const onlySuspends = "has(object.spec.suspend) && object.spec.suspend == true && oldObject.spec.all(key, key in object.spec) && " +
+	"object.spec.all(key, key == 'suspend' || key in oldObject.spec && object.spec[key] == oldObject.spec[key])"
+
 // ownConditions are the conditions for our own kinds. A change of the metadata alone is sent too if it is invalid or adds the options
 // with which Argo CD deletes the object. The operator does not wait for its own webhook to update the GitLabSecrets that it renders.
 func ownConditions() []admissionregistrationv1.MatchCondition {
@@ -89,6 +93,7 @@ func ownConditions() []admissionregistrationv1.MatchCondition {
 		return "['Force=true', 'Replace=true'].all(option, " + object + ".metadata.?annotations[?'" + kubeobject.AnnotationSyncOptions + "'].orValue('').contains(option))"
 	}
 	out := conditions()
+	out[1].Expression = strings.Replace(out[1].Expression, "object.spec != oldObject.spec", "object.spec != oldObject.spec && !("+onlySuspends+")", 1)
 	out[1].Expression += " || " + recreated("object") + " && !" + recreated("oldObject") + " || " + badMetadata
 	return append(out, admissionregistrationv1.MatchCondition{
 		Name: "not-rendered", Expression: "request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)",

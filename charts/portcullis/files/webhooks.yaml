@@ -20,8 +20,10 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
-      object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      || object.spec != oldObject.spec && !(has(object.spec.suspend) && object.spec.suspend
+      == true && oldObject.spec.all(key, key in object.spec) && object.spec.all(key,
+      key == 'suspend' || key in oldObject.spec && object.spec[key] == oldObject.spec[key]))
+      || ['Force=true', 'Replace=true'].all(option, object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       || object.metadata.?labels.orValue({}).exists(key, !key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
       || key.indexOf('/') > 253 || !object.metadata.labels[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
@@ -72,8 +74,10 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
-      object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      || object.spec != oldObject.spec && !(has(object.spec.suspend) && object.spec.suspend
+      == true && oldObject.spec.all(key, key in object.spec) && object.spec.all(key,
+      key == 'suspend' || key in oldObject.spec && object.spec[key] == oldObject.spec[key]))
+      || ['Force=true', 'Replace=true'].all(option, object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       || object.metadata.?labels.orValue({}).exists(key, !key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
       || key.indexOf('/') > 253 || !object.metadata.labels[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
@@ -131,8 +135,10 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec || ['Force=true', 'Replace=true'].all(option,
-      object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
+      || object.spec != oldObject.spec && !(has(object.spec.suspend) && object.spec.suspend
+      == true && oldObject.spec.all(key, key in object.spec) && object.spec.all(key,
+      key == 'suspend' || key in oldObject.spec && object.spec[key] == oldObject.spec[key]))
+      || ['Force=true', 'Replace=true'].all(option, object.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       && !['Force=true', 'Replace=true'].all(option, oldObject.metadata.?annotations[?'argocd.argoproj.io/sync-options'].orValue('').contains(option))
       || object.metadata.?labels.orValue({}).exists(key, !key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
       || key.indexOf('/') > 253 || !object.metadata.labels[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))

@@ -164,6 +164,15 @@ var _ = Describe("While the operator is away", Ordered, Serial, func() {
 		Expect(w.Live.Status().Update(ctx, core)).To(Succeed())
 	})
 
+	It("it can be suspended, if nothing else changes with that", func(ctx SpecContext) {
+		suspend := func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = true }
+		Expect(change(ctx, goodWhileAway, suspend, client.DryRunAll)).To(Succeed())
+		for _, more := range []func(*v2alpha1.GitLabCore){rehost, func(core *v2alpha1.GitLabCore) { core.Spec.Redis = nil }} {
+			err := change(ctx, goodWhileAway, func(core *v2alpha1.GitLabCore) { suspend(core); more(core) })
+			Expect(err).To(MatchError(ContainSubstring("failed calling webhook")))
+		}
+	})
+
 	It("a change of the spec, a dry run and a new object wait", func(ctx SpecContext) {
 		for _, err := range []error{
 			change(ctx, goodWhileAway, rehost),
