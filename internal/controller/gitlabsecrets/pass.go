@@ -56,6 +56,10 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) outcome.Outcome {
 		if err := r.readSecret(ctx, p, name); err != nil {
 			return failed(err)
 		}
+		if keptByOperator(name, p.live[name]) {
+			return outcome.Refuse{Reason: v2alpha1.ReasonAdmissionRefused, Message: fmt.Sprintf(
+				"Secret %s is reserved for the operator's own records; declare another name", name)}
+		}
 	}
 	p.decide()
 	return outcome.Continue{}
@@ -166,7 +170,7 @@ const releaseLabels = "operator.gitlab.com/release-"
 // copiedLabels are the labels a Secret gets from the resource.
 func (p *pass) copiedLabels() map[string]string {
 	out := maps.Clone(p.resource.Labels)
-	maps.DeleteFunc(out, func(key, _ string) bool { return strings.HasPrefix(key, releaseLabels) })
+	maps.DeleteFunc(out, func(key, _ string) bool { return strings.HasPrefix(key, releaseLabels) || key == labelRecord })
 	return out
 }
 
