@@ -67,6 +67,13 @@ watchNamespaces: []
 # A ServiceAccount of each release's namespace that its objects are applied as. Empty: the operator's own.
 releaseServiceAccount: ""
 
+# Adds the enabled kinds of a namespace to Kubernetes' built-in roles. edit includes view, and admin includes edit.
+aggregateRoles:
+  # Who has the role view may read them.
+  view: false
+  # Who has the role edit or admin may write them. In a namespace that a ClusterHarborConnection allows, that creates Harbor projects.
+  edit: false
+
 # By default the operator keeps the certificate of its webhooks itself.
 certManager:
   # cert-manager issues it, and injects its CA.
