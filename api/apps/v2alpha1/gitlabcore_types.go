@@ -116,6 +116,8 @@ type GitLabCoreSpec struct {
 	// RestartRequired, and Restart also restarts their workloads. Absent means Report.
 	// +optional
 	OnSecretChange SecretChangePolicy `json:"onSecretChange,omitempty"`
+
+	NewerFields `json:",inline"`
 }
 
 // License names the key of a GitLab license.

@@ -68,6 +68,16 @@ spec:
                   AdoptHelmRelease takes over the objects of the Helm release that has the name and the namespace of this resource.
                   Afterwards delete Helm's release Secrets. Never run helm uninstall: it deletes the running objects.
                 type: boolean
+              certificates:
+                description: Certificates is refused. Write chart.values.global.certificates.customCAs
+                  instead.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+                x-kubernetes-validations:
+                - message: 'belongs to a newer revision of this API; list the authorities
+                    in spec.chart.values.global.certificates.customCAs instead, each
+                    as secret: NAME or configMap: NAME'
+                  rule: "false"
               chart:
                 description: Chart holds free-form chart values. They win over every
                   structured field, and the Operator's overrides over them.
@@ -183,6 +193,22 @@ spec:
                 - url
                 - username
                 type: object
+              components:
+                description: Components is refused. Write what stands below components.openbao
+                  as openbao instead.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+                x-kubernetes-validations:
+                - message: belongs to a newer revision of this API; move components.openbao
+                    to spec.openbao, and set other components in spec.chart.values
+                  rule: "false"
+              domain:
+                description: 'Domain is refused. Write hostname: gitlab.DOMAIN instead.'
+                type: string
+                x-kubernetes-validations:
+                - message: 'belongs to a newer revision of this API; write spec.hostname:
+                    gitlab.DOMAIN instead'
+                  rule: "false"
               edition:
                 description: Edition is ce or ee. Absent means ee.
                 enum:
