@@ -39,7 +39,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
-	"github.com/portcullis-operator/portcullis/internal/render/sandbox"
 	"github.com/portcullis-operator/portcullis/internal/runtime/openapi"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -56,7 +55,7 @@ type bridge struct {
 	enabled  bool
 	options  Options
 	config   *rest.Config
-	pool     *sandbox.Pool
+	renders  renderers
 	schemas  *schema.Checker
 	shelf    *pull.Shelf
 	problems []chart.Problem
@@ -89,9 +88,7 @@ func newBridge(config *rest.Config, scheme *apiruntime.Scheme, options Options) 
 	if err := b.openCharts(); err != nil {
 		return nil, err
 	}
-	b.pool = sandbox.New(sandbox.Config{
-		Command: options.RenderCommand, Workers: options.RenderWorkers, MemoryLimit: options.RenderMemory, Now: options.Now,
-	})
+	b.renders = newRenderers(options)
 	return b, nil
 }
 
@@ -204,7 +201,7 @@ func (b *bridge) cluster(mgr manager.Manager) (*facts.Cluster, error) {
 func (b *bridge) reviewer(known plan.Facts) *admit.Reviewer {
 	return &admit.Reviewer{
 		Definitions: b.set,
-		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.pool.ForReviews(), CRDs: b.crds.Current, Passed: objectcheck.NewPassed()},
+		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.renders.reviews, CRDs: b.crds.Current, Passed: objectcheck.NewPassed()},
 		Settings:    derive.Settings{ManagerServiceAccount: b.options.ManagerServiceAccount},
 		Facts:       known,
 	}
@@ -237,7 +234,7 @@ func (b *bridge) warmUp(ctx context.Context) error {
 	b.warmCharts(ctx)
 	b.warm.Store(true)
 	b.followCharts(ctx)
-	b.pool.Close()
+	b.renders.close()
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	ctrlconfig "sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
@@ -80,6 +81,8 @@ type Options struct {
 	Releases ReleaseOptions
 	// Harbor are the settings of the Harbor kinds.
 	Harbor HarborOptions
+	// InTest says that the manager is part of a test program, which it cannot start again to render and which may run several managers.
+	InTest bool
 	// Now is the clock of everything in the manager.
 	Now func() time.Time
 }
@@ -201,6 +204,7 @@ func managerOptions(scheme *runtime.Scheme, options Options, gate *gate, cached 
 		LeaderElectionNamespace:       options.Namespace,
 		LeaderElectionReleaseOnCancel: true,
 		GracefulShutdownTimeout:       new(shutdownPatience),
+		Controller:                    ctrlconfig.Controller{SkipNameValidation: &options.InTest},
 		Cache: cache.Options{
 			DefaultNamespaces: namespaces(options.Namespaces),
 			DefaultTransform:  cache.TransformStripManagedFields(),

@@ -26,7 +26,7 @@ import (
 // writes without a cache and the cache their drift watches read from.
 func (b *bridge) registerReleases(mgr manager.Manager, reviewer *admit.Reviewer, secretVersions client.Reader) error {
 	// A reconcile needs the whole release, and has the time that a request to the webhook has not.
-	renderer, unhurried := b.pool.ForReconciles(), *reviewer
+	renderer, unhurried := b.renders.reconciles, *reviewer
 	unhurried.Tools.Renderer = renderer
 	shared, applied, err := b.sharedEngine(mgr)
 	if err != nil {
@@ -38,10 +38,10 @@ func (b *bridge) registerReleases(mgr manager.Manager, reviewer *admit.Reviewer,
 		e.Manager, e.Renderer, e.Memory, e.Events = fieldManager, renderer, release.NewMemory(), mgr.GetEventRecorder(name)
 		return &e
 	}
-	cores := &gitlabcore.Reconciler{Cached: mgr.GetClient(), Reviewer: &unhurried, Engine: engine(gitlabcore.Manager, "gitlabcore"), Accounts: b.pool.Accounts, Now: b.options.Now}
+	cores := &gitlabcore.Reconciler{Cached: mgr.GetClient(), Reviewer: &unhurried, Engine: engine(gitlabcore.Manager, "gitlabcore"), Accounts: b.renders.accounts, Now: b.options.Now}
 	images := tables.NewReader(b.tables(), tablesAtOnce, b.options.Now)
-	siphons := &siphon.Reconciler{Cached: mgr.GetClient(), Reviewer: &unhurried, Engine: engine(siphon.Manager, "siphon"), Tables: images, Accounts: b.pool.Accounts, Now: b.options.Now}
-	orbits := &orbit.Reconciler{Cached: mgr.GetClient(), Reviewer: &unhurried, Engine: engine(orbit.Manager, "orbit"), Accounts: b.pool.Accounts, Now: b.options.Now}
+	siphons := &siphon.Reconciler{Cached: mgr.GetClient(), Reviewer: &unhurried, Engine: engine(siphon.Manager, "siphon"), Tables: images, Accounts: b.renders.accounts, Now: b.options.Now}
+	orbits := &orbit.Reconciler{Cached: mgr.GetClient(), Reviewer: &unhurried, Engine: engine(orbit.Manager, "orbit"), Accounts: b.renders.accounts, Now: b.options.Now}
 	for _, kind := range []struct {
 		name   string
 		engine *release.Engine

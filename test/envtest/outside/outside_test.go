@@ -1,0 +1,55 @@
+// Package outside_test runs the suites in testdata as a module of their own, which can import no internal package.
+package outside_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/test/charts"
+	_ "github.com/portcullis-operator/portcullis/webhooktest" // A change of it must not be answered with a cached result.
+)
+
+func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
+	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
+		t.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (task test:envtest)")
+	}
+	const module = "github.com/portcullis-operator/portcullis"
+	root, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	folder := t.TempDir()
+	if err := os.CopyFS(folder, os.DirFS("testdata")); err != nil {
+		t.Fatal(err)
+	}
+	archive, err := charts.GitLab().Archive("10.5.0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	requirements := strings.Replace(testfile.Text(t, "../../../go.mod"), "module "+module, "module example.com/platform", 1)
+	for name, content := range map[string]string{
+		"go.mod":                   requirements + "\nrequire " + module + " v0.0.0\nreplace " + module + " => " + root + "\n",
+		"go.sum":                   testfile.Text(t, "../../../go.sum"),
+		"charts/gitlab-10.5.0.tgz": string(archive),
+	} {
+		file := filepath.Join(folder, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(content), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	command := exec.CommandContext(t.Context(), "go", "test", "-tags", "bridge", "-vet=off", "-count=1", "-v", ".")
+	command.Dir = folder
+	output, err := command.CombinedOutput()
+	for _, want := range []string{"--- PASS: TestWithGinkgo", "--- PASS: TestWithTheControllers"} {
+		if err != nil || !strings.Contains(string(output), want) {
+			t.Fatalf("no %q (%v):\n%s", want, err, output)
+		}
+	}
+}
