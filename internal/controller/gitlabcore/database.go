@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
@@ -78,7 +79,10 @@ func (r *Reconciler) guardDatabase(ctx context.Context, p *pass, pl *plan.Plan) 
 		pl.PinsGitLab() && pl.Migrates() != ran {
 		return p.upgradeable
 	}
-	p.database = &version.Database{ID: pl.DatabaseID(), Migrated: pl.Migrates(), Secrets: persistentSecrets(pl)}
+	if o := r.guardBindings(ctx, p.core, pl, history); o.Stops() {
+		return o
+	}
+	p.database = &version.Database{ID: pl.DatabaseID(), Migrated: pl.Migrates(), Secrets: persistentSecrets(pl), Bindings: pl.Bindings().Places}
 	if history.Of == "" || p.stored.Status.RanVersion() != "" {
 		return outcome.Continue{}
 	}
@@ -177,6 +181,7 @@ func persistentIn(spec *v2alpha1.GitLabSecretsSpec) []string {
 // mergeDatabase returns what the record says of the database once a plan is applied. Its GitLab version never goes down.
 func (r *Reconciler) mergeDatabase(ctx context.Context, namespace string, stored, planned version.Database) (version.Database, error) {
 	out := version.Database{ID: planned.ID, Migrated: planned.Migrated, Secrets: []string{}}
+	out.Bindings = binding.Set{Places: planned.Bindings}.Over(stored.Bindings)
 	if before, now := version.OfTag(stored.Migrated), version.OfTag(planned.Migrated); before != nil && (now == nil || now.LessThan(before)) {
 		out.Migrated = stored.Migrated
 	}

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -35,7 +36,8 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 	c, err := builder.ControllerManagedBy(mgr).
 		Named("gitlabcore").
 		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(),
-			refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest), refs.AnnotationChanged(version.AnnotationUseDatabaseOf)))).
+			refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest), refs.AnnotationChanged(version.AnnotationUseDatabaseOf),
+			refs.AnnotationChanged(binding.AnnotationAccept)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceConfigMap))).
 		WatchesMetadata(&corev1.Secret{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceSecret))).
 		Watches(&v2alpha1.GitLabSecrets{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v2alpha1.GitLabCore{}, handler.OnlyControllerOwner()),

@@ -122,6 +122,7 @@ func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, 
 		}
 	}
 	r.checkHazards(ctx, &next, rendered)
+	r.checkBindings(ctx, &next, rendered)
 	r.checkRollback(ctx, &next)
 	if err := r.checkHandOver(ctx, &next); err != nil {
 		return Review{}, err

@@ -34,6 +34,10 @@ func (r *Reviewer) checkHazards(ctx context.Context, c *check, stored func() (ch
 		old, _ := stored() // After an error it has no render.
 		return old.plan.Rendered
 	}})
-	suspended, _, _ := unstructured.NestedBool(c.object.Object, "spec", "suspend")
-	c.shown = append(c.shown, finding.Soften(found, "", func(finding.Fault) bool { return suspended })...)
+	c.shown = append(c.shown, finding.Soften(found, "", func(finding.Fault) bool { return suspended(c.object) })...)
+}
+
+func suspended(u *unstructured.Unstructured) bool {
+	set, _, _ := unstructured.NestedBool(u.Object, "spec", "suspend")
+	return set
 }

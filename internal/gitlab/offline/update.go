@@ -12,12 +12,13 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// CheckUpdate returns the errors, and the warnings about the version, that the webhook gives for a GitLabCore once its previous
+// CheckUpdate returns the errors, and the warnings about the version and the data, that the webhook gives for a GitLabCore once its previous
 // revision runs.
 func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) ([]finding.Fault, error) {
 	if k.FieldsOnly || after.Object.GetKind() != v2alpha1.KindGitLabCore {
@@ -47,9 +48,15 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 		return f.Severity != finding.Error && !slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken}, f.Code)
 	})
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
-	return finding.Soften(faults, ", if chart "+ran.Target+" runs as the base revision suggests", func(finding.Fault) bool {
+	faults = finding.Soften(faults, ", if chart "+ran.Target+" runs as the base revision suggests", func(finding.Fault) bool {
 		return kind != string(v2alpha1.VersionStatic) || ran.Incomplete() && ran.Target == review.Plan.Target
-	}), nil
+	})
+	if review.Plan.Rendered == nil {
+		return faults, nil
+	}
+	ran.Render(ctx, reviewer.Tools) // Its findings are those of the base revision.
+	was, is := ran.Bindings(), review.Plan.Bindings()
+	return slices.Concat(faults, review.Plan.BindingFaults(binding.Compare(was, is), &ran), binding.NotRead(was, is, "spec")), nil
 }
 
 // planOf returns the version and the values of a GitLabCore, and an empty plan for one that cannot be read.

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
@@ -133,9 +134,9 @@ func (r gitlabCore) facts(in Inputs) derive.GitLabCoreFacts {
 	return facts
 }
 
-// derived has the annotation too, so that a change of it makes a new plan.
+// derived has the annotations too, so that a change of one makes a new plan.
 func (r gitlabCore) derived(in Inputs) any {
-	return []any{r.facts(in), r.Annotations[AnnotationExternalRoutes]}
+	return []any{r.facts(in), r.Annotations[AnnotationExternalRoutes], r.Annotations[binding.AnnotationAccept]}
 }
 
 func (r gitlabCore) layers(in Inputs) ([]values.Layer, error) {

@@ -17,12 +17,15 @@ type Database struct {
 	Migrated string
 	// Secrets are the generated Secrets that its data depends on and that were seen to exist. Nil says that they are not known.
 	Secrets []string
+	// Bindings are the places of the data that the instance was last applied with, as package binding names them.
+	Bindings map[string]string
 }
 
 const (
 	keyDatabase = "database"
 	keyMigrated = "migratedGitLabVersion"
 	keySecrets  = "secrets"
+	keyBindings = "bindings"
 )
 
 // ParseDatabase reads the data of a version record. What cannot be read is not known.
@@ -34,6 +37,9 @@ func ParseDatabase(data map[string]string) Database {
 	if json.Unmarshal([]byte(data[keySecrets]), &d.Secrets) != nil {
 		d.Secrets = nil
 	}
+	if json.Unmarshal([]byte(data[keyBindings]), &d.Bindings) != nil {
+		d.Bindings = nil
+	}
 	return d
 }
 
@@ -42,6 +48,9 @@ func (d Database) Data() map[string]string {
 	data := map[string]string{keyDatabase: d.ID, keyMigrated: d.Migrated}
 	if text, err := json.Marshal(d.Secrets); err == nil && d.Secrets != nil {
 		data[keySecrets] = string(text)
+	}
+	if text, err := json.Marshal(d.Bindings); err == nil && len(d.Bindings) > 0 {
+		data[keyBindings] = string(text)
 	}
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
 	return data

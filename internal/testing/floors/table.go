@@ -79,6 +79,7 @@ func table() []room {
 
 		{path: "internal/chart/pull", floor: 2, nature: effect},
 		{path: "internal/chart/schema", floor: 2, nature: pure},
+		{path: "internal/gitlab/binding", floor: 2, nature: pure},
 		{path: "internal/gitlab/rules", floor: 2, nature: pure},
 		{path: "internal/gitlab/secretgen", floor: 2, nature: pure},
 		{path: "internal/gitlab/status", floor: 2, nature: pure},
@@ -154,6 +155,7 @@ func table() []room {
 		{path: "config/generate", floor: 12, nature: mixed},
 		{path: "scripts/*", floor: 12, nature: mixed},
 		{path: "webhooks/generate", floor: 12, nature: door},
+		{path: "webhooktest", floor: 12, nature: mixed},
 
 		{path: "internal/testing/*", floor: testFloor, nature: mixed},
 	}

@@ -41,8 +41,14 @@ global:
       enabled: true
       secret: null
       key: null
+  railsSecrets: {}
+  gitaly:
+    internal:
+      names: [default]
+    external: []
   shell:
     port: 22
+    hostKeys: {}
   certificates:
     customCAs: []
   ingress:

@@ -84,8 +84,11 @@ chart version, application version and every value of the component, the globals
               path: redis/redis-password
       {{- end }}
       - secret:
-          name: {{ include "gitlab.release" . }}-rails-secret
+          name: {{ include "gitlab.railsSecret" . }}
           optional: true
+          items:
+            - key: secrets.yml
+              path: rails-secrets/secrets.yml
       {{- with .Values.global.appConfig.object_store }}
       {{- if .enabled }}
       - secret:
@@ -126,6 +129,10 @@ chart version, application version and every value of the component, the globals
       - {{ ternary "secret" "configMap" (hasKey . "secret") }}:
           name: {{ coalesce .secret .configMap }}
       {{- end }}
+{{- end -}}
+
+{{- define "gitlab.railsSecret" -}}
+{{- .Values.global.railsSecrets.secret | default (printf "%s-rails-secret" (include "gitlab.release" .)) -}}
 {{- end -}}
 
 {{- define "gitlab.psql.host" -}}

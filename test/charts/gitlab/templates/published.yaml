@@ -10,7 +10,40 @@ spec:
       image: {{ .root.Values.global.image.registry }}/{{ .app }}:1
       resources:
         requests: {cpu: 10m, memory: 16Mi}
+      {{- if eq .app "kas" }}
+      ports: [{containerPort: 8150}, {containerPort: 8154}, {containerPort: 8155}]
+      volumeMounts: [{name: config, mountPath: /etc/kas}]
+  volumes:
+    - name: config
+      projected:
+        sources:
+          - configMap: {name: {{ include "gitlab.release" .root }}-kas}
+      {{- end }}
 {{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "gitlab.release" . }}-kas
+  namespace: {{ .Release.Namespace }}
+data:
+  # No container declares 8153.
+  config.yaml: |
+    agent: {listen: {address: ":8150"}, kubernetes_api: {listen: {address: ":8154"}}}
+    api: {listen: {address: ":8153"}}
+    private_api: {listen: {address: ":8155"}}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "gitlab.release" . }}-kas
+  namespace: {{ .Release.Namespace }}
+spec:
+  selector: {app: kas, release: {{ .Release.Name }}}
+  ports:
+    - {name: external-api, port: 8150, targetPort: 8150}
+    - {name: internal-api, port: 8153, targetPort: 8153}
+    - {name: k8s-api, port: 8154, targetPort: 8154}
 {{- range $app := list "kas" "gitlab-exporter" }}
 ---
 apiVersion: apps/v1

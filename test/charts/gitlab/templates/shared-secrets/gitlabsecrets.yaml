@@ -60,7 +60,7 @@ spec:
       type: Opaque
       generators:
         - {type: random, key: secret, charset: alphanumeric, length: 32, wrap: jsonArray}
-    - name: {{ $release }}-rails-secret
+    - name: {{ include "gitlab.railsSecret" . }}
       type: Opaque
       generators:
         - type: railsSecrets

@@ -20,6 +20,34 @@ spec:
           image: {{ printf "%s/registry:v%s" .Values.global.image.registry (include "gitlab.version" .) }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
+      {{- with .Values.storage.secret }}
+      volumes:
+        - name: registry-secrets
+          projected:
+            sources:
+              - secret:
+                  name: {{ . }}
+                  items:
+                    - {key: {{ $.Values.storage.key }}, path: storage/config}
+      {{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "gitlab.fullname" . }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "gitlab.labels" . | nindent 4 }}
+data:
+  config.yml.tpl: |
+    version: 0.1
+    {{- if .Values.storage.secret }}
+    storage: {}
+    {{- else if dig "minio" "enabled" false .Values.global }}
+    storage: {s3: {bucket: registry}}
+    {{- else }}
+    storage: {filesystem: {rootdirectory: /tmp/registry}}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

@@ -80,7 +80,7 @@ spec:
       volumes:
         - name: host-keys
           secret:
-            secretName: {{ include "gitlab.release" . }}-gitlab-shell-host-keys
+            secretName: {{ .Values.global.shell.hostKeys.secret | default (printf "%s-gitlab-shell-host-keys" (include "gitlab.release" .)) }}
             defaultMode: 0400
             optional: true
 {{- if ternary .Values.global.gatewayApi.enabled (eq (toString .Values.gatewayRoute.enabled) "true") (kindIs "invalid" .Values.gatewayRoute.enabled) }}

@@ -48,6 +48,37 @@ data:
     port: {{ .Values.global.psql.port }}
     database: {{ .Values.global.psql.database }}
     username: {{ .Values.global.psql.username }}
+  # The parts of the published files that say where the data is.
+  database.yml.erb: |
+    production:
+      main:
+        database: {{ .Values.global.psql.database }}
+        password: <%= File.read('/etc/gitlab/postgres/psql-password-main').strip.to_json %>
+        host: {{ include "gitlab.psql.host" . | quote }}
+        port: {{ .Values.global.psql.port }}
+  gitlab.yml.erb: |
+    production:
+      {{- if .Values.global.appConfig.object_store.enabled }}
+      object_store:
+        enabled: true
+        connection: <%= YAML.load_file("/etc/gitlab/objectstorage/object_store").to_json() %>
+        objects:
+          lfs:
+            bucket: {{ .Values.global.appConfig.lfs.bucket }}
+      {{- end }}
+      lfs:
+        enabled: {{ .Values.global.appConfig.lfs.enabled }}
+      repositories:
+        storages:
+          {{- $gitaly := printf "%s-gitaly" (include "gitlab.release" .) }}
+          {{- range $i, $name := .Values.global.gitaly.internal.names }}
+          {{ $name }}:
+            gitaly_address: tcp://{{ $gitaly }}-{{ $i }}.{{ $gitaly }}.{{ $.Release.Namespace }}.svc:8075
+          {{- end }}
+          {{- range .Values.global.gitaly.external }}
+          {{ .name }}:
+            gitaly_address: tcp://{{ .hostname }}:{{ .port | default 8075 | int }}
+          {{- end }}
   resque.yml: |
     url: redis://{{ include "gitlab.redis.host" . }}:{{ .Values.global.redis.port }}
 {{- end }}

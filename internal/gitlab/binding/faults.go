@@ -1,0 +1,180 @@
+package binding
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// AnnotationAccept lists the refused changes that are meant. Each entry is KIND.DIGEST and covers one move from one place to another.
+const AnnotationAccept = "operator.gitlab.com/accept-data-change"
+
+// Context is what findings about changes need beside them.
+type Context struct {
+	// Before and After are the values of the two renders. Before is empty where only its places are known.
+	Before, After values.Effective
+	// Accepted is the value of AnnotationAccept.
+	Accepted string
+	// Field is where a finding stands that no written value is found for.
+	Field string
+	// Hidden says that the reader may not see all values, so that no name and no place is told.
+	Hidden bool
+	// NoDigest keeps the digest of the places from the reader too. The kind alone then accepts a change, and the reconciler asks again.
+	NoDigest bool
+}
+
+// Faults returns one finding for the changes that one value causes, leaving out those that are accepted.
+func Faults(changes []Change, c Context) []finding.Fault {
+	if len(changes) == 0 {
+		return nil
+	}
+	type cause struct {
+		kind    Kind
+		refused bool
+		origin  values.Origin
+	}
+	var causes []cause
+	groups := map[cause][]Change{}
+	accepted := strings.FieldsFunc(c.Accepted, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
+	edited := editedValues(c.Before, c.After)
+	for _, change := range changes {
+		exact := acceptance(changes, change.Kind)
+		if change.Refused && (slices.Contains(accepted, exact) || (c.NoDigest && slices.Contains(accepted, string(change.Kind)))) {
+			continue
+		}
+		by := cause{change.Kind, change.Refused, c.origin(change, edited)}
+		if groups[by] == nil {
+			causes = append(causes, by)
+		}
+		groups[by] = append(groups[by], change)
+	}
+	out := make([]finding.Fault, len(causes))
+	for i, by := range causes {
+		out[i] = c.fault(groups[by], acceptance(changes, by.kind)).At(by.origin)
+	}
+	return out
+}
+
+// acceptance is the entry of AnnotationAccept for the refused changes of a kind.
+func acceptance(changes []Change, kind Kind) string {
+	var text strings.Builder
+	for _, c := range changes {
+		if c.Kind == kind && c.Refused {
+			fmt.Fprintf(&text, "%q %q %q\n", c.Name, c.From, c.To)
+		}
+	}
+	return string(kind) + "." + finding.Digest(text.String())[:8]
+}
+
+// maxNames is how many names of one kind a message lists.
+const maxNames = 3
+
+func (c Context) fault(changes []Change, acceptance string) finding.Fault {
+	first := changes[0]
+	rule := rules()[first.Kind]
+	subject, effect := rule.subject, rule.effect
+	if first.To == podDisk {
+		effect += ", and what it writes is lost with the pod"
+	}
+	var names []string
+	for _, change := range changes {
+		if change.From == first.From && change.To == first.To {
+			names = append(names, change.Name)
+		}
+	}
+	what := fmt.Sprintf("changes from %s to %s", first.From, first.To)
+	switch {
+	case first.To == "":
+		what = "is dropped"
+	case c.Hidden:
+		what = "changes"
+	}
+	if c.Hidden {
+		names = []string{"(name not shown)"}
+	} else if others := len(changes) - len(names); others > 0 {
+		what += fmt.Sprintf(", and so do %d more", others)
+	}
+	subject = strings.Replace(subject, "%s", finding.List(names, maxNames), 1)
+
+	f := finding.Fault{
+		Severity: finding.Warning, Code: finding.DataDetached, Transition: true,
+		Message: fmt.Sprintf("%s %s: %s", subject, what, effect), Remedy: "revert the change, or first " + rule.first,
+	}
+	switch {
+	case first.Refused && c.NoDigest:
+		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s; the status then tells the value that accepts it", AnnotationAccept, first.Kind)
+	case first.Refused:
+		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s", AnnotationAccept, acceptance)
+	}
+	if first.Refused {
+		f.Severity = finding.Error
+	}
+	return f
+}
+
+// editedValues returns the values that differ, the written ones before the removed ones.
+func editedValues(before, after values.Effective) []values.Leaf {
+	var out []values.Leaf
+	for _, leaf := range after.Leaves() {
+		if old, _ := before.Lookup(leaf.Path); !reflect.DeepEqual(old, leaf.Value) {
+			out = append(out, leaf)
+		}
+	}
+	for _, leaf := range before.Leaves() {
+		if _, kept := after.Lookup(leaf.Path); !kept {
+			out = append(out, leaf)
+		}
+	}
+	return slices.DeleteFunc(out, func(leaf values.Leaf) bool { return leaf.Origin.Field == "" })
+}
+
+// origin returns the edited value that most likely causes a change. It takes no render.
+func (c Context) origin(change Change, edited []values.Leaf) values.Origin {
+	best, most := values.Origin{Field: c.Field}, 0
+	patterns := strings.Fields(rules()[change.Kind].values)
+	for _, leaf := range edited {
+		score := 0
+		if i := slices.IndexFunc(patterns, func(pattern string) bool { return below(leaf.Path, pattern) }); i >= 0 {
+			score = 1 + len(patterns) - i
+			// Of several values in one place, the new place tells which it is, unless that would reveal it.
+			if text := fmt.Sprint(leaf.Value); !c.Hidden && text != "" && strings.Contains(change.To, text) {
+				score += len(patterns)
+			}
+		} else if len(edited) == 1 {
+			score = 1
+		}
+		if score > most {
+			best, most = leaf.Origin, score
+		}
+	}
+	if best.Kind == values.Reference && c.Hidden {
+		return values.Origin{Field: best.In.Reference}
+	}
+	return best
+}
+
+// below reports whether a path is at or below a pattern, or is a null or an empty map above it.
+func below(path values.Path, pattern string) bool {
+	for i, key := range strings.Split(pattern, ".") {
+		if i < len(path) && key != "*" && key != path[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// NotRead names the files of either set that could not be compared.
+func NotRead(before, after Set, field string) []finding.Fault {
+	files := slices.Compact(slices.Sorted(slices.Values(slices.Concat(before.Unread, after.Unread))))
+	if len(files) == 0 {
+		return nil
+	}
+	return []finding.Fault{{
+		Severity: finding.Warning, Code: finding.NotCompared, Field: field,
+		Message: fmt.Sprintf("the rendered %s is not valid YAML, so the stores and databases in it are not compared", strings.Join(files, ", ")),
+	}}
+}

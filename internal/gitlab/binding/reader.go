@@ -1,0 +1,106 @@
+package binding
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// reader collects the places of one release.
+type reader struct {
+	namespace string
+	objects   []*unstructured.Unstructured
+	set       Set
+	// virtual are the storages of the release's own Praefect.
+	virtual []string
+}
+
+// add keeps the first place of a binding. An empty one is not known.
+func (r *reader) add(kind Kind, name, place string) {
+	if id := key(kind, name); place != "" && r.set.Places[id] == "" {
+		r.set.Places[id] = place
+	}
+}
+
+// appOf returns the component that an object belongs to.
+func appOf(u *unstructured.Unstructured) string {
+	labels := references.Labels(values.At(u.Object, "metadata", "labels"))
+	if pod, ok := references.PodOf(u); ok && pod.Labels["app"] != "" {
+		labels = pod.Labels
+	}
+	return cmp.Or(labels["app"], labels["app.kubernetes.io/name"])
+}
+
+// text returns a file of the first ConfigMap of a component that has it. An empty component stands for any.
+func (r *reader) text(app, file string) string {
+	for _, u := range r.objects {
+		if text := values.StringAt(u.Object, "data", file); text != "" && u.GetKind() == "ConfigMap" && (app == "" || appOf(u) == app) {
+			return text
+		}
+	}
+	return ""
+}
+
+// decode returns the content of a file as text finds it, and notes a file that cannot be read.
+func (r *reader) decode(app, file string) map[string]any {
+	tree, err := DecodeERB(r.text(app, file))
+	if err != nil && !slices.Contains(r.set.Unread, file) {
+		r.set.Unread = append(r.set.Unread, file)
+	}
+	return tree
+}
+
+var (
+	templateTag = regexp.MustCompile(`(?s)<%.*?%>|\{%.*?%\}`)
+	loadedFile  = regexp.MustCompile(`YAML\.load_file\(["']([\w./-]+)["']\)`)
+)
+
+// loaded stands in a decoded file before the path of a file that a container loads in its place.
+const loaded = "loaded-from:"
+
+// DecodeERB decodes a YAML file that a container completes when it starts, with ERB or gomplate. What that prints becomes a word.
+func DecodeERB(text string) (map[string]any, error) {
+	plain := templateTag.ReplaceAllStringFunc(text, func(tag string) string {
+		if file := loadedFile.FindStringSubmatch(tag); file != nil {
+			return loaded + file[1]
+		}
+		if strings.HasPrefix(tag, "<%") && !strings.HasPrefix(tag, "<%=") {
+			return ""
+		}
+		return "unknown"
+	})
+	return values.Decode([]byte(plain))
+}
+
+// host returns one name for a host: a Service has several.
+func (r *reader) host(name string) string {
+	name = strings.ToLower(name)
+	for _, suffix := range []string{".", ".cluster.local", ".svc", "." + r.namespace} {
+		name = strings.TrimSuffix(name, suffix)
+	}
+	return name
+}
+
+// database describes a database on a server, and is empty without a host.
+func (r *reader) database(host, port, name any) string {
+	if references.Text(host) == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s:%s/%s", r.host(references.Text(host)), cmp.Or(references.Text(port), "5432"), references.Text(name))
+}
+
+// address takes a URL apart. It is empty for one that does not parse.
+func address(text string) url.URL {
+	if parsed, err := url.Parse(text); err == nil {
+		return *parsed
+	}
+	return url.URL{}
+}

@@ -1,0 +1,137 @@
+package binding
+
+import "strings"
+
+// verdict is what a change does to stored data.
+type verdict int
+
+const (
+	harmless verdict = iota
+	// moved is right if the data went first.
+	moved
+	lost
+)
+
+// rule is what is known of one kind.
+type rule struct {
+	// subject names the binding, with %s for its names if it has any.
+	subject string
+	// effect says what is lost, and first what must happen before the change.
+	effect, first string
+	judge         func(Change) verdict
+	// values are the parts of the chart's values that can set it, the most specific first. * is any key.
+	values string
+}
+
+func always(v verdict) func(Change) verdict { return func(Change) verdict { return v } }
+
+func lostOnPodDisk(c Change) verdict {
+	if c.To == podDisk {
+		return lost
+	}
+	return moved
+}
+
+func judgeVolume(c Change) verdict {
+	if strings.Contains(c.Name, "gitaly") {
+		return lost
+	}
+	return lostOnPodDisk(c)
+}
+
+func judgeMetadata(c Change) verdict {
+	switch {
+	case c.To == preferred || (c.From == preferred && c.To == inDatabase):
+		return harmless
+	case c.From == inDatabase:
+		return lost
+	}
+	return moved
+}
+
+// judgeSeal lets a rotation pass, which names the key so far as the previous one.
+func judgeSeal(c Change) verdict {
+	current, _, _ := strings.Cut(c.From, afterKey)
+	if strings.HasSuffix(c.To, afterKey+current) || c.To == current {
+		return harmless
+	}
+	return moved
+}
+
+func rules() map[Kind]rule {
+	const copySecret = "copy the Secret to the new name"
+	return map[Kind]rule{
+		RailsKeys: {
+			subject: "the source of the Rails keys", judge: always(lost), first: copySecret,
+			effect: "with other keys, CI variables, tokens and second factors cannot be decrypted",
+			values: "global.railsSecrets",
+		},
+		RailsEnvironment: {
+			subject: "the environment of the Rails keys", judge: always(lost), first: "back up the Rails secret",
+			effect: "new keys are generated for it, and CI variables, tokens and second factors cannot be decrypted",
+			values: "shared-secrets.env",
+		},
+		GitalyStorage: {
+			subject: "Gitaly storage %s", judge: always(lost), first: "move the repositories",
+			effect: "GitLab no longer finds its repositories",
+			values: "global.gitaly.internal.names global.gitaly.external global.gitaly.host global.gitaly.address global.praefect.virtualStorages " +
+				"global.praefect.enabled global.praefect.replaceInternalGitaly global.gitaly global.praefect gitlab.gitaly",
+		},
+		PraefectNode: {
+			subject: "Praefect's node %s", judge: always(moved), first: "check that the other nodes have every repository",
+			effect: "repositories that only this node has are out of reach",
+			values: "global.praefect.virtualStorages global.praefect gitlab.gitaly",
+		},
+		Volume: {
+			subject: "the data folder of %s", judge: judgeVolume, first: "copy the files",
+			effect: "it starts without its files",
+			values: "gitlab.gitaly.persistence global.praefect.virtualStorages minio.persistence postgresql.primary.persistence",
+		},
+		RegistryStorage: {
+			subject: "the registry's storage", judge: lostOnPodDisk, first: "copy the images",
+			effect: "the images stay in the old place",
+			values: "registry.storage registry.minio global.registry.bucket global.minio registry.extraVolumes registry.extraVolumeMounts",
+		},
+		RegistryMetadata: {
+			subject: "the registry's metadata", judge: judgeMetadata, first: "migrate the metadata",
+			effect: "tags that only the old place has disappear",
+			values: "registry.database.enabled",
+		},
+		Database: {
+			subject: "database %s", judge: always(moved), first: "copy the database",
+			effect: "an empty database is set up as a new installation",
+			values: "global.psql gitlab.*.psql registry.database global.praefect.psql global.openbao.psql openbao.config.storage " +
+				"global.clickhouse global.geo.psql postgresql",
+		},
+		Redis: {
+			subject: "Redis", judge: always(moved), first: "let Sidekiq's queues run empty",
+			effect: "queued jobs and sessions stay in the old one",
+			values: "global.redis redis",
+		},
+		Bucket: {
+			subject: "the bucket for %s", judge: always(moved), first: "copy the objects",
+			effect: "existing objects are out of reach",
+			values: "global.appConfig.*.bucket global.pages.objectStore.bucket",
+		},
+		ObjectStore: {
+			subject: "the object store for %s", judge: always(moved), first: "copy the objects",
+			effect: "if that is another store, existing objects are out of reach",
+			values: "global.appConfig.*.connection global.pages.objectStore.connection global.appConfig.object_store global.minio",
+		},
+		UnsealKey: {
+			subject: "the source of OpenBao's unseal key", judge: always(lost), first: copySecret,
+			effect: "with another key OpenBao stays sealed",
+			values: "global.openbao.unseal openbao.config.unseal openbao.staticUnsealSecret openbao",
+		},
+		Seal: {
+			subject: "OpenBao's seal", judge: judgeSeal, first: "migrate the seal, or name the old key as the previous one",
+			effect: "OpenBao stays sealed",
+			values: "openbao.config.unseal",
+		},
+		HostKeys: {
+			subject: "the source of the SSH host keys", judge: always(moved), first: copySecret,
+			effect: "with other keys every client refuses to connect",
+			values: "global.shell.hostKeys",
+		},
+	}
+}

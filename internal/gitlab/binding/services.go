@@ -1,0 +1,83 @@
+package binding
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const (
+	bundledMinIO = "the bundled MinIO"
+	// afterKey joins the seal to the one that it replaces.
+	afterKey = ", rotated from "
+)
+
+// readPraefect finds the virtual storages, their nodes and the database. The file is a template, which no TOML parser reads.
+func (r *reader) readPraefect() {
+	section, database := "", map[string]string{}
+	for line := range strings.Lines(r.text("praefect", "config.toml.tpl")) {
+		line = strings.TrimSpace(line)
+		name, value, _ := strings.Cut(line, " = ")
+		value = strings.Trim(value, `'"`)
+		switch {
+		case strings.HasPrefix(line, "["):
+			section = strings.Trim(line, "[]")
+		case section == "virtual_storage" && name == "name":
+			r.virtual = append(r.virtual, value)
+		case section == "virtual_storage.node" && name == "storage" && len(r.virtual) > 0:
+			r.add(PraefectNode, value, fmt.Sprintf("storage %q", r.virtual[len(r.virtual)-1]))
+		case section == "database":
+			database[name] = value
+		}
+	}
+	r.add(Database, "of Praefect", r.database(database["host"], database["port"], database["dbname"]))
+}
+
+// readRegistry finds where the images and their metadata are.
+func (r *reader) readRegistry() {
+	settings, pods := r.decode("registry", "config.yml.tpl"), r.workloads("registry")
+	if len(settings) == 0 || len(pods) == 0 {
+		return
+	}
+	secret, hasSecret := r.secret(func(m mounted) bool { return m.path == "storage/config" }, "registry")
+	switch storage := table(settings, "storage"); {
+	case hasSecret:
+		r.add(RegistryStorage, "", secret.secretKey())
+	case storage["s3"] != nil:
+		r.add(RegistryStorage, "", fmt.Sprintf("bucket %q of %s", references.Text(values.At(storage, "s3", "bucket")), bundledMinIO))
+	case storage["filesystem"] != nil:
+		r.add(RegistryStorage, "", volumeAt(pods[0], values.StringAt(storage, "filesystem", "rootdirectory")))
+	}
+	db := table(settings, "database")
+	switch fmt.Sprint(db["enabled"]) {
+	case "true":
+		r.add(RegistryMetadata, "", inDatabase)
+	case "prefer":
+		r.add(RegistryMetadata, "", preferred)
+	default:
+		r.add(RegistryMetadata, "", inStorage)
+		return
+	}
+	r.add(Database, "of the registry", r.database(db["host"], db["port"], db["dbname"]))
+}
+
+// readOpenBao finds the database and the seal.
+func (r *reader) readOpenBao() {
+	settings := r.decode("openbao", "config.json")
+	at := address(values.StringAt(settings, "storage", "postgresql", "connection_url"))
+	r.add(Database, "of OpenBao", r.database(at.Hostname(), at.Port(), strings.Trim(at.Path, "/")))
+
+	seals := table(settings, "seal")
+	for _, kind := range slices.Sorted(maps.Keys(seals)) {
+		named := func(id string) string { return fmt.Sprintf("%s key %q", kind, id) }
+		place := named(values.StringAt(seals[kind], "current_key_id") + values.StringAt(seals[kind], "kms_key_id"))
+		if previous := values.StringAt(seals[kind], "previous_key_id"); previous != "" {
+			place += afterKey + named(previous)
+		}
+		r.add(Seal, "", place)
+	}
+}
