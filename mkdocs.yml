@@ -58,6 +58,7 @@ nav:
       - gitlab/run.md
       - gitlab/status.md
       - gitlab/upgrade.md
+      - gitlab/preflight.md
       - gitlab/backup.md
       - gitlab/from-helm.md
       - gitlab/back-to-helm.md

@@ -35,19 +35,24 @@ func (r *Reviewer) recoverVersion(ctx context.Context, c *check, next, stored pl
 	return old, nil
 }
 
-// renderPath returns what the charts on the way to the target refuse. It comes last, since it may use up the review's time.
+// renderPath returns what the charts on the way to the target refuse, and what is wrong with the backup before them. It comes last,
+// since it may use up the review's time.
 func (c *check) renderPath(ctx context.Context, tools chartcheck.Tools, stored func() *plan.Plan) []finding.Fault {
+	running := sync.OnceValue(func() *plan.Plan { return c.plan.Running(ctx, tools, c.reviewer.Facts, stored) })
+	backup := c.plan.BackupFaults(running)
 	if c.plan.Rendered == nil {
-		return nil
+		return backup
 	}
-	before := sync.OnceValue(func() plan.Routes { return c.plan.RunningRoutes(ctx, tools, c.reviewer.Facts, stored) })
-	return c.plan.RenderPath(ctx, tools, slices.Concat(c.planned, c.shown), before)
+	before := sync.OnceValue(func() plan.Routes { return running().Routes() })
+	return append(backup, c.plan.RenderPath(ctx, tools, slices.Concat(c.planned, c.shown), before)...)
 }
 
-// checkRoutes adds the routes that an upgrade would lose, for the reconciler. That asks each chart on the way about all else itself.
+// checkRoutes adds the routes that an upgrade would lose and the findings about its backup, for the reconciler. That asks each
+// chart on the way about all else itself.
 func (c *check) checkRoutes(ctx context.Context, tools chartcheck.Tools) {
 	found := c.renderPath(ctx, tools, nil)
-	c.shown = append(c.shown, slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code != finding.RouteRemoved })...)
+	kept := []finding.Code{finding.RouteRemoved, finding.BackupUnusable, finding.BackupIncomplete, finding.BackupThroughPooler}
+	c.shown = append(c.shown, slices.DeleteFunc(found, func(f finding.Fault) bool { return !slices.Contains(kept, f.Code) })...)
 }
 
 // checkPath adds the findings of renderPath. Those that the stored object has as well are warnings.

@@ -44,6 +44,7 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	}
 	// The stored object is not passed, since it would be read with the ConfigMaps of the new revision.
 	faults := slices.Concat(review.Verdict.Faults, review.Plan.Rules(review.Plan.Resource.Object()))
+	faults = k.withBackupOf(ctx, ran, review.Plan, faults)
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
 		return f.Severity != finding.Error && !slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken}, f.Code)
 	})

@@ -71,23 +71,23 @@ func (p *Plan) ingressTurnedOff(had []string) bool {
 	return said && !enabled && slices.Equal(had, []string{"Ingress"})
 }
 
-// RunningRoutes returns the routes before the upgrade: those of the stored spec, if that is for the chart that runs, or else those
-// that this chart renders with the values of the plan. Stored may be nil. Without the chart there are none.
-func (p *Plan) RunningRoutes(ctx context.Context, tools chartcheck.Tools, facts Facts, stored func() *Plan) Routes {
+// Running returns the plan before the upgrade: that of the stored spec, if that is for the chart that runs, or else this chart
+// with the values of the plan. Stored may be nil. Without the chart it has no render.
+func (p *Plan) Running(ctx context.Context, tools chartcheck.Tools, facts Facts, stored func() *Plan) *Plan {
 	hop := Hop{Version: p.Resource.running().Version}
 	if stored != nil {
 		if old := stored(); old.Rendered != nil && old.Target == hop.Version {
-			return old.Routes()
+			return old
 		}
 	}
 	var err error
 	if hop.Chart, hop.Err, err = open(facts, p.Resource, hop.Version); err != nil || hop.Chart == nil {
-		return Routes{}
+		return &Plan{}
 	}
 	running, err := compose(ctx, tools, p.AtHop(hop), Options{})
 	if err != nil {
-		return Routes{}
+		return &Plan{}
 	}
 	running.render(ctx, tools) // Its faults are not those of the upgrade.
-	return running.Routes()
+	return &running
 }

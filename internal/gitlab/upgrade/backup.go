@@ -18,15 +18,15 @@ import (
 // ComponentToolbox is the label app and the container of the chart's toolbox.
 const ComponentToolbox = "toolbox"
 
-// The kubelet expands $(NAME) and $$ in arguments, so the script has no dollar sign.
+// The kubelet expands $(NAME) and $$ in variables, so the script has no dollar sign.
 //
 //go:embed backup.rb
 var backupScript string
 
 // backupShell goes around the chart's own command line, which sets up the credentials and passes the CronJob's arguments, and makes
 // it call backupScript. Its last line is for a command line that hides the exit code.
-const backupShell = `script=$1 report=$2 own=("${@:3}")
-backup-utility() { exec ruby -e "$script" -- "$report" $# "$@" "${own[@]}"; }
+const backupShell = `report=$1 own=("${@:2}")
+backup-utility() { exec ruby -e "$PORTCULLIS_BACKUP_SCRIPT" -- "$report" $# "$@" "${own[@]}"; }
 %s
 grep -qs '^complete ' "$report"`
 
@@ -58,7 +58,8 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 		return nil, errors.New("the running toolbox has no backup storage that outlasts the upgrade; " + StorageFirstRemedy)
 	}
 	main.Name = ComponentToolbox
-	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", backupScript, corev1.TerminationMessagePathDefault}, b.Args...)
+	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", corev1.TerminationMessagePathDefault}, b.Args...)
+	main.Env = append(main.Env, corev1.EnvVar{Name: "PORTCULLIS_BACKUP_SCRIPT", Value: backupScript}) // The image logs its arguments.
 	reports(pod, main)
 	selector, _, _ := unstructured.NestedStringMap(toolbox.Object, "spec", "selector", "matchLabels")
 	placeByClaims(pod, held, selector)

@@ -38,7 +38,7 @@ func TestTheBackupKeepsTheSetUpAndTheNodeOfTheToolbox(t *testing.T) {
 	job := typed[batchv1.Job](t, backupJob(t, upgrade.Backup{Args: []string{"--skip", "a; b"}}))
 	pod := job.Spec.Template.Spec
 	args := pod.Containers[1].Args
-	if !strings.Contains(args[2], "\ncp /etc/gitlab/.s3cfg $HOME && backup-utility\n") || !slices.Equal(args[6:], []string{"--skip", "a; b"}) || strings.Contains(args[4], "$") {
+	if !strings.Contains(args[2], "\ncp /etc/gitlab/.s3cfg $HOME && backup-utility\n") || !slices.Equal(args[5:], []string{"--skip", "a; b"}) || strings.Contains(pod.Containers[1].Env[0].Value, "$") {
 		t.Errorf("it runs %q", args)
 	}
 	if term := pod.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0]; term.LabelSelector.MatchLabels["app"] != "toolbox" || pod.Affinity.NodeAffinity == nil {

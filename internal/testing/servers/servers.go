@@ -1,5 +1,5 @@
-// Package servers runs real PostgreSQL and Redis on loopback, and the pod of a preflight Job against them. It also finds ports for other
-// servers. Test only.
+// Package servers runs real PostgreSQL, PgBouncer, Redis and MinIO on loopback, and the pods of an upgrade's Jobs against them. It also
+// finds ports for other servers. Test only.
 package servers
 
 import (
@@ -100,13 +100,23 @@ func (s *PostgreSQL) Exec(sql string) string {
 // StartRedis starts a server that demands the password, and returns its port.
 func StartRedis(tb testing.TB) int {
 	tb.Helper()
+	return StartRedisFrom(tb, "redis-server")
+}
+
+// StartRedisFrom is StartRedis with another program, such as an older version.
+func StartRedisFrom(tb testing.TB, program string) int {
+	tb.Helper()
 	port := FreePort(tb)
-	cmd := exec.Command("redis-server", "--bind", "127.0.0.1", "--port", strconv.Itoa(port), "--save", "", "--dir", tb.TempDir(), "--requirepass", Password)
-	serve(tb, cmd, func() bool {
+	cmd := exec.Command(program, "--bind", "127.0.0.1", "--port", strconv.Itoa(port), "--save", "", "--dir", tb.TempDir(), "--requirepass", Password)
+	serve(tb, cmd, listens(port))
+	return port
+}
+
+func listens(port int) func() bool {
+	return func() bool {
 		conn, err := net.DialTCP("tcp", nil, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
 		return err == nil && conn.Close() == nil
-	})
-	return port
+	}
 }
 
 // serve starts a server, waits until it is ready, and returns what stops it.

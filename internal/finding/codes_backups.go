@@ -1,0 +1,11 @@
+package finding
+
+// Codes about the backup before an upgrade of GitLab.
+const (
+	// BackupUnusable is a backup that would leave no archive to restore from.
+	BackupUnusable Code = "BackupUnusable"
+	// BackupIncomplete is a database that the archive leaves out for lack of credentials.
+	BackupIncomplete Code = "BackupIncomplete"
+	// BackupThroughPooler is a backup that dumps the database through a connection pooler.
+	BackupThroughPooler Code = "BackupThroughPooler"
+)

@@ -1,0 +1,83 @@
+package plan
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const fieldBackup = "spec.upgrade.backup.enabled"
+
+// poolerHost matches the names that PgBouncer's Services have by default, also under the common PostgreSQL operators.
+var poolerHost = regexp.MustCompile(`(?i)pg-?bouncer|pooler`)
+
+// BackupFaults checks the backup that a GitLabCore asks for before its upgrades. Running returns the plan of the release that makes
+// the next one. It may render a chart, so it is called only for an upgrade.
+func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
+	core, ok := p.Resource.(gitlabCore)
+	if !ok || core.Spec.Upgrade == nil || core.Spec.Upgrade.Backup == nil || !core.Spec.Upgrade.Backup.Enabled {
+		return nil
+	}
+	spec := core.Spec.Upgrade.Backup
+	var out []finding.Fault
+	for _, problem := range upgrade.CheckBackupArgs(spec.ExtraArgs) {
+		out = append(out, chartcheck.Fault(finding.Error, finding.BackupUnusable, fmt.Sprintf("spec.upgrade.backup.extraArgs[%d]", problem.Index), problem.Message))
+	}
+	if p.Rendered == nil {
+		return out
+	}
+	setup := upgrade.BackupSetupOf(p.Rendered.Objects, spec.ExtraArgs)
+	out = append(out, finding.Soften(p.storageFaults(spec, setup, running), p.provisional(), func(finding.Fault) bool {
+		return p.Incomplete() || len(p.Path) > 0 && running().Rendered != nil && running().Incomplete()
+	})...)
+	if p.Incomplete() { // Values that were not read may hold the credentials and the address.
+		return out
+	}
+	for _, component := range setup.LeftOut {
+		out = append(out, chartcheck.Fault(finding.Warning, finding.BackupIncomplete, fieldBackup, "the backup leaves out the "+component+" database").
+			Advise("set backupUser, restoreUser and password under gitlab.toolbox.backups."+component+".database"))
+	}
+	if !setup.MayDumpDirectly && p.usesPooler() {
+		out = append(out, chartcheck.Fault(finding.Warning, finding.BackupThroughPooler, fieldBackup,
+			"the database seems to be behind PgBouncer, through which the backup breaks the queries of other clients").Advise(upgrade.PoolerRemedy))
+	}
+	return out
+}
+
+// storageFaults refuses a backup with nowhere to go. Values that come with a version do not reach the backup before it.
+func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.BackupSetup, running func() *Plan) []finding.Fault {
+	refuse := func(message, remedy string) []finding.Fault {
+		return []finding.Fault{chartcheck.Fault(finding.Error, finding.BackupUnusable, fieldBackup, message).Advise(remedy)}
+	}
+	if len(p.Path) > 0 && running().Rendered != nil {
+		switch before := upgrade.BackupSetupOf(running().Rendered.Objects, spec.ExtraArgs); {
+		case before.Bundled && !target.HasMinIO:
+			return refuse("the backup before this upgrade goes to the bundled MinIO, which the upgrade removes", upgrade.StorageFirstRemedy)
+		case before.NoStorage:
+			return refuse("the running release makes the backup before this upgrade, and has no storage for it", upgrade.StorageFirstRemedy)
+		}
+	}
+	if target.NoStorage {
+		return refuse("the backup has no storage", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config")
+	}
+	return nil
+}
+
+// usesPooler goes by the name and the port of the toolbox's database: PgBouncer listens on 6432, which a forwarded port often ends in.
+func (p *Plan) usesPooler() bool {
+	setting := func(key string) string {
+		for _, path := range []values.Path{{"gitlab", "toolbox", "psql", key}, {"global", "psql", "main", key}, {"global", "psql", key}} {
+			if value, set := p.Effective.Lookup(path); set && value != nil {
+				return fmt.Sprint(value)
+			}
+		}
+		return ""
+	}
+	return poolerHost.MatchString(setting("host")) || strings.HasSuffix(setting("port"), "6432")
+}
