@@ -56,6 +56,8 @@ nav:
       - alerts.md
   - GitLab:
       - gitlab/run.md
+      - gitlab/settings.md
+      - gitlab/data.md
       - gitlab/status.md
       - gitlab/upgrade.md
       - gitlab/preflight.md

@@ -10,9 +10,12 @@ chmod 755 "$servers"
 
 # from_debian installs the packages whose commands are missing.
 from_debian() {
-  local pair missing=() as_root=(env)
+  local pair library missing=() as_root=(env)
   for pair in openssl:openssl ssh-keygen:openssh-client gcc:build-essential chromium:chromium ruby:ruby curl:curl; do
     command -v "${pair%:*}" >/dev/null || missing+=("${pair#*:}")
+  done
+  for library in ruby-activesupport ruby-net-ldap ruby-fugit; do
+    dpkg -s "$library" >/dev/null 2>&1 || missing+=("$library")
   done
   ((EUID == 0)) || as_root=(sudo env)
   if ((${#missing[@]})) || ! command -v promtool >/dev/null; then

@@ -211,7 +211,7 @@ refused '[VersionDowngrade]' kubectl -n gitlab patch gitlabcore demo --type merg
 title "Two minors later: what each chart on the way refuses and changes, and then the upgrade itself"
 # An upgrade begins only when the Secrets that the spec names exist.
 for secret in gitlab-postgresql gitlab-redis gitlab-object-storage; do
-  kubectl -n gitlab create secret generic "$secret" --from-literal={password,connection,s3cfg}=demo >/dev/null
+  kubectl -n gitlab create secret generic "$secret" --from-literal={password,s3cfg}=demo --from-literal='connection=provider: AWS' >/dev/null
 done
 show kubectl apply -f scripts/demo/upgrade.yaml
 show kubectl -n gitlab wait --for=condition=Ready gitlabcore/older --timeout=180s

@@ -33,7 +33,7 @@ jobs:
             go test -tags bridge -count=1 ./internal/render -real-chart "$archive"
           done
       - name: Compare the stand-ins
-        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
       - name: Check the examples against the charts that a release would bundle
         run: |
           go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts
