@@ -162,6 +162,30 @@ tests:
             exp_annotations:
               summary: 'GitLabCore a/blocked cannot be upgraded: PreflightRejected'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeblocked
+  - name: a wait for approval only informs, and no wait hides an instance that is not available
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="asks", type="Ready", status="Unknown", reason="WaitingForApproval"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="asks", type="Upgradeable", status="False", reason="WaitingForApproval"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="degraded", type="Ready", status="Unknown", reason="WaitingForWindow"}', values: 1x15}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="degraded", type="Available", status="False", reason="WorkloadsNotReady"}', values: 1x15}
+      - {series: 'portcullis_upgrade_next_window_timestamp_seconds{kind="GitLabCore", namespace="a", name="degraded"}', values: 90000x15}
+    alert_rule_test:
+      - {alertname: GitLabUpgradeBlocked, eval_time: 60m}
+      - alertname: GitLabUpgradeAwaitsApproval
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: info, kind: GitLabCore, namespace: a, name: asks}
+            exp_annotations:
+              summary: 'The upgrade of GitLabCore a/asks waits for approval'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeawaitsapproval
+      - alertname: PortcullisResourceNotReady
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: degraded}
+            exp_annotations:
+              summary: 'GitLabCore a/degraded has not been Ready for an hour'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcenotready
   - name: a suspension counts from its start, also across a gap in the metrics
     interval: 5m
     input_series:

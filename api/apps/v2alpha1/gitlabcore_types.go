@@ -224,6 +224,9 @@ type Upgrade struct {
 	// SkipPreflight begins each hop without the read-only Job that checks the new image, PostgreSQL and Redis.
 	// +optional
 	SkipPreflight bool `json:"skipPreflight,omitempty"`
+	// RequireApproval makes each hop wait until the annotation operator.gitlab.com/approve-upgrade names its chart version.
+	// +optional
+	RequireApproval bool `json:"requireApproval,omitempty"`
 	// Window limits when a hop may begin. Absent means at any time.
 	// +optional
 	Window *MaintenanceWindow `json:"window,omitempty"`
@@ -261,6 +264,13 @@ type GitLabCoreStatus struct {
 	// RejectedVersion is a version that a following type selects and the cluster refused in a dry run.
 	// +optional
 	RejectedVersion string `json:"rejectedVersion,omitempty"`
+	// LastBackup is the last backup that was made before an upgrade.
+	// +optional
+	LastBackup *BackupRecord `json:"lastBackup,omitempty"`
+	// LastAppliedDigest identifies the content of the Secret NAME-last-applied, from which the running version is repaired while a
+	// change waits. The reconciler reads it back.
+	// +optional
+	LastAppliedDigest string `json:"lastAppliedDigest,omitempty"`
 }
 
 // GetReleaseStatus returns what the resource reports of its release, to read and to change.

@@ -8,9 +8,9 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 type UpgradeStep string
 
 const (
-	// UpgradeWindow waits for the maintenance window. It can last for weeks, and nothing is wrong meanwhile.
+	// UpgradeWindow waits for the maintenance window or for approval. It can last for weeks, and nothing is wrong meanwhile.
 	UpgradeWindow UpgradeStep = "Window"
-	// UpgradePreflight runs a read-only Job on the new image, which checks PostgreSQL and Redis.
+	// UpgradePreflight waits for a healthy instance, then runs a read-only Job on the new image, which checks PostgreSQL and Redis.
 	UpgradePreflight UpgradeStep = "Preflight"
 	// UpgradeBackup backs up the running version with its toolbox.
 	UpgradeBackup UpgradeStep = "Backup"
@@ -83,7 +83,8 @@ type UpgradeStepRecord struct {
 
 // MaintenanceWindow is a recurring period in which a hop of an upgrade may begin. A hop that has begun runs to its end.
 type MaintenanceWindow struct {
-	// Schedule says when the window opens, as a cron expression of five fields: "0 2 * * SAT".
+	// Schedule says when the window opens, as a cron expression of five fields: "0 2 * * SAT". The weekday SAT#1 is the
+	// first Saturday of the month, and SAT#L the last.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=256
 	Schedule string `json:"schedule"`

@@ -93,7 +93,10 @@ groups:
           max by (kind, namespace, name) (portcullis_resource_condition{kind!~"(Cluster)?HarborConnection", type="Ready", status!="True", reason!="HarborUnavailable"})
           unless on (kind, namespace, name) portcullis_resource_condition{type=~"Stalled|Suspended", status="True"}
           unless on (kind, namespace, name) portcullis_upgrade_step_start_timestamp_seconds
-          unless on (kind, namespace, name) portcullis_upgrade_next_window_timestamp_seconds
+          unless on (kind, namespace, name) (
+            (portcullis_upgrade_next_window_timestamp_seconds or portcullis_resource_condition{type="Upgradeable", reason="WaitingForApproval"})
+            unless on (kind, namespace, name) portcullis_resource_condition{type="Available", status="False"}
+          )
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -107,7 +110,7 @@ groups:
             or time() - portcullis_upgrade_step_start_timestamp_seconds{step="BatchedMigrations"} > 72 * 3600
           )
           unless on (kind, namespace, name) portcullis_resource_condition{type=~"Stalled|Suspended", status="True"}
-          unless on (kind, namespace, name) portcullis_resource_condition{type="Upgradeable", reason=~"PreflightFailed|BackupFailed"}
+          unless on (kind, namespace, name) portcullis_resource_condition{type="Upgradeable", reason=~"PreflightFailed|BackupFailed|InstanceUnhealthy"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -115,13 +118,22 @@ groups:
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradestepstuck
       - alert: GitLabUpgradeBlocked
         expr: |-
-          max by (kind, namespace, name, reason) (portcullis_resource_condition{type="Upgradeable", status="False", reason!="WaitingForWindow"})
+          max by (kind, namespace, name, reason) (portcullis_resource_condition{type="Upgradeable", status="False", reason!~"WaitingForWindow|WaitingForApproval"})
           unless on (kind, namespace, name) portcullis_resource_condition{type=~"Stalled|Suspended", status="True"}
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: 'GitLabCore {{ $labels.namespace }}/{{ $labels.name }} cannot be upgraded: {{ $labels.reason }}'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeblocked
+      - alert: GitLabUpgradeAwaitsApproval
+        expr: |-
+          max by (kind, namespace, name) (portcullis_resource_condition{type="Upgradeable", reason="WaitingForApproval"})
+          unless on (kind, namespace, name) portcullis_resource_condition{type="Suspended", status="True"}
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: 'The upgrade of GitLabCore {{ $labels.namespace }}/{{ $labels.name }} waits for approval'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeawaitsapproval
       - alert: PortcullisResourceSuspended
         expr: max by (kind, namespace, name) (time() - portcullis_resource_suspension_start_timestamp_seconds) > 24 * 3600
         labels: {severity: warning}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,10 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
-	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
-	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
 // list reads the objects of the instance's namespace that have the labels.
@@ -50,76 +49,27 @@ func (p *pass) ofInstance(live *unstructured.Unstructured) bool {
 	return of == p.Owner.Release || apply.HelmOwns(p.Owner.Release, live)
 }
 
-// clearJobs deletes the unfinished migrations Jobs that are obsolete, and returns the other unfinished ones. Helm's are never
-// deleted.
-func (r *Reconciler) clearJobs(ctx context.Context, p *pass, obsolete func(*unstructured.Unstructured) bool) ([]*unstructured.Unstructured, outcome.Outcome) {
+func (r *Reconciler) deleteJob(ctx context.Context, p *pass, job *unstructured.Unstructured) error {
+	c, err := r.Engine.ClientFor(p.core.Namespace)
+	if err != nil {
+		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
+	}
+	err = c.Delete(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground), client.Preconditions{UID: new(job.GetUID())})
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
+	}
+	return nil
+}
+
+// workingJobs returns the migrations Jobs that have not ended and have a running container.
+func (r *Reconciler) workingJobs(ctx context.Context, p *pass) ([]*unstructured.Unstructured, outcome.Outcome) {
 	jobs, err := r.migrationJobs(ctx, p)
 	if err != nil {
 		return nil, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
-	var running []*unstructured.Unstructured
-	for _, job := range jobs {
-		if state, _ := readiness.CheckJob(job); state != readiness.Running {
-			continue
-		}
-		skipped := p.skipsBatched() && upgrade.WaitsForBatched(job)
-		if apply.HelmOwns(p.Owner.Release, job) || !skipped && !obsolete(job) {
-			running = append(running, job)
-		} else if err := r.deleteJob(ctx, p, job); err != nil {
-			return nil, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
-		}
-	}
-	return running, outcome.Continue{}
-}
-
-// awaitMigrations keeps a hop from restarting Gitaly and replacing the configuration under an earlier migrations Job that is at
-// work. One that is pending or backing off may need the new values, so it only holds back the Job of the hop.
-func (r *Reconciler) awaitMigrations(ctx context.Context, p *pass) outcome.Outcome {
-	if p.hop == nil || p.core.Status.RanVersion() == p.hop.Version {
-		return outcome.Continue{}
-	}
-	working, o := r.workingJobs(ctx, p)
-	if len(working) == 0 {
-		return o
-	}
-	message, _ := r.Engine.JobProgress(ctx, working[0])
-	return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: reconciler.Interval, Message: fmt.Sprintf(
-		"the upgrade to chart %s waits for running migrations: %s", p.hop.Version, message)}
-}
-
-// workingJobs returns the migrations Jobs that have a running container.
-func (r *Reconciler) workingJobs(ctx context.Context, p *pass) ([]*unstructured.Unstructured, outcome.Outcome) {
-	running, o := r.clearJobs(ctx, p, func(*unstructured.Unstructured) bool { return false })
-	return slices.DeleteFunc(running, func(job *unstructured.Unstructured) bool { return !r.Engine.JobActivity(ctx, job).Working }), o
-}
-
-// skipsStep reports whether spec.upgrade.skipBatchedMigrationCheck was set during the step it skips.
-func (p *pass) skipsStep() bool {
-	return p.hop.Step == v2alpha1.UpgradeBatchedMigrations && p.skipsBatched()
-}
-
-// startJob creates the Job of the step unless it exists or another one runs. A Job that never started is replaced once the
-// values give another pod.
-func (r *Reconciler) startJob(ctx context.Context, p *pass, job *unstructured.Unstructured) outcome.Outcome {
-	_, o := r.clearJobs(ctx, p, func(live *unstructured.Unstructured) bool {
-		if upgrade.SameTemplate(live, job) {
-			return false
-		}
-		activity := r.Engine.JobActivity(ctx, live)
-		if !activity.Working {
-			r.Engine.Memory.ForceFullPass(p.core.UID) // Its pod may not be there yet.
-		}
-		// The ordinary Job of the previous chart gets its turn unless it is stuck.
-		return activity.NeverStarted && (activity.Cause != "" || live.GetLabels()[upgrade.LabelStep] != "")
-	})
-	if o.Stops() || p.skipsStep() {
-		return o
-	}
-	verdict, o := r.judgeJobs(ctx, p)
-	if verdict.Create {
-		_, o = r.Engine.ApplyObjects(ctx, p.Owner, release.Rendering{Result: render.Result{Objects: []*unstructured.Unstructured{job}}})
-	}
-	return o
+	return slices.DeleteFunc(jobs, func(job *unstructured.Unstructured) bool {
+		return r.Engine.JudgeJob(ctx, job).State != readiness.Running || !r.Engine.JobActivity(ctx, job).Working
+	}), outcome.Continue{}
 }
 
 // holdMigrations is for changes outside upgrades, which rename the migrations Job too: while the previous one is at work, it is

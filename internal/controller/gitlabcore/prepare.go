@@ -1,229 +1,136 @@
 package gitlabcore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
-	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// mayWait reports whether the pass is about a hop that has changed nothing yet. A half-migrated database never waits, so a
-// later patch that fixes its migration is applied at once.
-func (p *pass) mayWait() bool {
-	s := &p.core.Status
-	begun := s.BegunHop()
-	return p.hop != nil && s.Version != "" && s.RanVersion() == s.Version && (begun == nil || begun.Version == s.Version)
+// preparation identifies the preflight or the backup Job that the hop would get now.
+func (u *upgrader) preparation(step v2alpha1.UpgradeStep) upgrade.Preparation {
+	out := upgrade.Preparation{Release: u.p.core.Name, Version: u.p.hop.Version, Inputs: upgrade.SpecDigest(u.p.core.Spec), Now: u.p.Now}
+	if step == v2alpha1.UpgradePreflight {
+		out.Inputs = u.in.Digest()
+	}
+	return out
 }
 
-func (p *pass) upgradeSpec() v2alpha1.Upgrade {
-	if p.core.Spec.Upgrade == nil {
-		return v2alpha1.Upgrade{}
+func (u *upgrader) startPreflight(ctx context.Context) (o outcome.Outcome, ends bool) {
+	const step = v2alpha1.UpgradePreflight
+	pl, o := u.tryPlan(ctx, u.p, u.in)
+	if o.Stops() {
+		return u.cannotStart(step, o)
 	}
-	return *p.core.Spec.Upgrade
-}
-
-// prepareHop lets a hop begin when its window is open, its preflight has passed and its backup is made. Until then it either
-// ends the pass, or returns the inputs of the running version, which goes on being repaired.
-func (r *Reconciler) prepareHop(ctx context.Context, p *pass, in plan.Inputs) (plan.Inputs, outcome.Outcome) {
-	if o := r.missingInput(p, in); o.Stops() {
-		p.Step = release.Planning
-		return in, o
-	}
-	if o := r.acceptRecovered(ctx, p, in); o.Stops() {
-		return in, o
-	}
-	g := &gate{Reconciler: r, p: p, in: in}
-	step, o := g.check(ctx)
-	if _, failed := o.(outcome.Fail); failed || !o.Stops() {
-		return in, o
-	}
-	p.wait(step, g.nextWindow)
-	running, err := in.At(r.Reviewer.Facts, p.core.Status.Version)
+	job, err := upgrade.Preflight{
+		Preparation: u.preparation(step), GitLabVersion: cmp.Or(pl.Migrates(), pl.Rendered.AppVersion), SkipBatched: u.p.skipsBatched(), Running: u.workloads,
+	}.Job(pl.Rendered.WithHooks())
 	if err != nil {
-		return in, outcome.Fail{Reason: v2alpha1.ReasonChartUnavailable, Err: err}
+		u.results[step] = upgrade.Result{At: u.p.Now, Unchecked: []string{"the image, PostgreSQL and Redis, because " + u.p.Secrets.Clean(err.Error())}}
+		return u.cannotStart(step, outcome.Continue{})
 	}
-	p.waiting.ValuesHeld = p.holdsValues(running)
-	p.held = p.explain(o)
-	p.upgradeable, p.hop = p.held, nil
-	if _, waits := o.(outcome.Wait); waits && step != v2alpha1.UpgradeWindow {
-		p.upgradeable = outcome.Continue{} // A Job runs, and nothing is applied under it.
-	} else if !p.waiting.ValuesHeld && running.ChartErr == nil {
-		p.Version, p.Part, p.Retain = running.Target, "waiting", g.refs
-		return running, outcome.Continue{}
-	}
-	if !apimeta.IsStatusConditionTrue(p.OldStatus.Conditions, v2alpha1.ConditionInitialized) {
-		p.Step = release.Planning
-	}
-	return in, p.held
+	return u.start(ctx, step, job, v2alpha1.ReasonPreflightFailed)
 }
 
-// acceptRecovered stores a version that was found in the namespace, once the spec has passed the checks of a new resource.
-func (r *Reconciler) acceptRecovered(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
-	if !p.recovered {
-		return outcome.Continue{}
+func (u *upgrader) startBackup(ctx context.Context) (o outcome.Outcome, ends bool) {
+	const step = v2alpha1.UpgradeBackup
+	p := u.p
+	at := slices.IndexFunc(u.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == upgrade.ComponentToolbox })
+	if at < 0 {
+		return u.cannotStart(step, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: "the running release has no toolbox to back up with; " +
+			"enable gitlab.toolbox, or set spec.upgrade.backup.enabled to false"})
 	}
-	pl, o := r.plan(ctx, p, in)
-	if !o.Stops() {
-		_, o = r.Engine.Prepare(ctx, p.Pass, pl)
+	pl, o := u.tryPlan(ctx, p, u.in)
+	if o.Stops() {
+		return u.cannotStart(step, o)
 	}
-	if !o.Stops() {
-		o = r.storeRecovered(ctx, p)
+	schedules, err := u.list(ctx, p, batchv1.SchemeGroupVersion.WithKind("CronJobList"), map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox})
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
 	}
-	if !o.Stops() { // That plan is not applied.
-		p.Step, p.NewStatus.EffectiveValuesDigest, p.NewStatus.Policies = release.Gathering, p.OldStatus.EffectiveValuesDigest, p.OldStatus.Policies
-	}
-	return o
-}
-
-// wait notes the step that the hop waits in.
-func (p *pass) wait(step v2alpha1.UpgradeStep, nextWindow time.Time) {
-	p.waiting = p.hop.DeepCopy()
-	p.waiting.Step = step
-	if before := p.core.Status.Upgrade; before != nil && before.Version == p.hop.Version && before.Step == step {
-		p.waiting.StepStartedAt = before.StepStartedAt
-	}
-	if !nextWindow.IsZero() {
-		p.waiting.NextWindow = new(metav1.NewTime(nextWindow))
-	}
-}
-
-// holdsValues reports whether the values came with the version. They may be meant for the new chart alone, so they are not applied
-// to the running one. Values that change during the wait are.
-func (p *pass) holdsValues(running plan.Inputs) bool {
-	before, applied := p.core.Status.Upgrade, p.OldStatus.EffectiveValuesDigest
-	if before != nil && before.Step.Prepares() && !before.ValuesHeld && p.OldStatus.TargetVersion == p.NewStatus.TargetVersion {
-		return false
-	}
-	// A restored instance that follows releases starts at its recorded version instead of staying down until the window.
-	return running.MergedDigest() != applied && (applied != "" || !p.follows())
-}
-
-// explain says in the message of an outcome which upgrade waits, and that values wait with it.
-func (p *pass) explain(o outcome.Outcome) outcome.Outcome {
-	intro := fmt.Sprintf("the upgrade %s has changed nothing yet", fromTo(p.core.Status.Version, p.waiting.Version))
-	if p.waiting.ValuesHeld {
-		intro += fmt.Sprintf(" (the changed values wait with it; to apply them first, write version %s)", p.core.Status.Version)
-	}
-	switch o := o.(type) {
-	case outcome.Wait:
-		o.Message = intro + ": " + o.Message
-		return o
-	case outcome.Refuse:
-		o.Message = intro + ": " + o.Message
-		return o
-	}
-	return o
-}
-
-// waitingProgress is the condition Progressing of a hop that waits.
-func (p *pass) waitingProgress() metav1.Condition {
-	c := metav1.Condition{Type: v2alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: string(p.waiting.Step)}
-	switch o := p.held.(type) {
-	case outcome.Refuse:
-		c.Reason, c.Message = string(o.Reason), p.Secrets.Clean(o.Message)
-	case outcome.Wait:
-		if c.Message = p.Secrets.Clean(o.Message); p.waiting.Step == v2alpha1.UpgradeWindow {
-			c.Reason = string(o.Reason)
-		} else {
-			c.Status = metav1.ConditionTrue
+	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects}
+	for _, schedule := range schedules {
+		if p.ofInstance(schedule) && upgrade.IsBackupCronJob(schedule) {
+			backup.CronJob = schedule
 		}
 	}
-	return c
-}
-
-// gate decides, from the clock and the live Jobs, whether a hop may begin. It is asked in every pass until the hop has.
-type gate struct {
-	*Reconciler
-	preparationJobs
-	p  *pass
-	in plan.Inputs
-	// nextWindow is zero while the window is open.
-	nextWindow time.Time
-}
-
-// check returns Continue, or the step that holds the hop back and why.
-func (g *gate) check(ctx context.Context) (v2alpha1.UpgradeStep, outcome.Outcome) {
-	window, problems := version.ParseWindow(g.p.upgradeSpec().Window)
-	if o := g.readJobs(ctx); o.Stops() {
-		return "", o
+	job, err := backup.Job(u.workloads[at])
+	if err != nil {
+		return u.cannotStart(step, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: p.Secrets.Clean(err.Error())})
 	}
-	if len(problems) > 0 {
-		return v2alpha1.UpgradeWindow, outcome.Refuse{
-			Reason: v2alpha1.ReasonAdmissionRefused, Message: "spec.upgrade.window." + problems[0].Field + ": " + problems[0].Message,
+	return u.start(ctx, step, job, v2alpha1.ReasonBackupFailed)
+}
+
+// start creates the Job of a step, and notes why the cluster does not accept it.
+func (u *upgrader) start(ctx context.Context, step v2alpha1.UpgradeStep, job *unstructured.Unstructured, failure outcome.Reason) (o outcome.Outcome, ends bool) {
+	changes, o := u.Engine.ApplyObjects(ctx, u.p.Owner, release.Rendering{Result: render.Result{Objects: []*unstructured.Unstructured{job}}})
+	if failed := changes.Failed(); len(failed) > 0 && !failed[0].Transient {
+		return u.cannotStart(step, outcome.Refuse{Reason: failure, Message: u.p.Secrets.Clean(failed[0].Err.Error())})
+	}
+	if excluded := changes.Of(apply.Excluded); len(excluded) > 0 {
+		return u.cannotStart(step, outcome.Refuse{Reason: failure, Message: u.p.Secrets.Clean(excluded[0].Ref.String() + ": " + excluded[0].Reason)})
+	}
+	return o, o.Stops()
+}
+
+// cannotStart lets the next decision of the pass know why a step has no Job.
+func (u *upgrader) cannotStart(step v2alpha1.UpgradeStep, why outcome.Outcome) (o outcome.Outcome, ends bool) {
+	u.notStarted[step] = why
+	return outcome.Continue{}, false
+}
+
+// notePreparation writes into the history which steps before the hop have passed or are switched off, and keeps the backup.
+func (u *upgrader) notePreparation() {
+	p := u.p
+	spec := cmp.Or(p.core.Spec.Upgrade, &v2alpha1.Upgrade{})
+	if spec.SkipPreflight {
+		p.history.Skip(p.hop.Version, v2alpha1.UpgradePreflight)
+	}
+	if spec.Backup == nil || !spec.Backup.Enabled {
+		p.history.Skip(p.hop.Version, v2alpha1.UpgradeBackup)
+	}
+	if slices.Contains(p.action.Passed, v2alpha1.UpgradePreflight) {
+		result := u.results[v2alpha1.UpgradePreflight]
+		warning := result.Warning()
+		if p.history.Pass(p.hop.Version, v2alpha1.UpgradePreflight, result.At, warning) && warning != "" {
+			p.notices = append(p.notices, notice{corev1.EventTypeWarning, v2alpha1.EventPreflightIncomplete, "before chart " + p.hop.Version + ", " + warning})
 		}
 	}
-	var open bool
-	open, g.nextWindow = window.At(g.p.Now)
-	// A failed preflight is repeated outside the window too, so that a person sees whether their fix works.
-	if open || g.lastFailure(v2alpha1.ReasonPreflightFailed) != nil {
-		if o := g.checkPreflight(ctx); o.Stops() {
-			return v2alpha1.UpgradePreflight, o
-		}
-	}
-	if o := g.checkBackup(ctx, open); o.Stops() || open {
-		return v2alpha1.UpgradeBackup, o
-	}
-	// The next window gets a preflight of its own.
-	if o := g.remove(ctx, g.preflightJob); o.Stops() {
-		return "", o
-	}
-	message := "it waits for the maintenance window at " + g.nextWindow.Format(time.RFC3339)
-	if g.backupJob != nil {
-		message += "; the last window closed before the backup ended, so consider a longer one"
-	}
-	return v2alpha1.UpgradeWindow, outcome.Wait{Reason: v2alpha1.ReasonWaitingForWindow, Message: message, After: reconciler.Interval}
-}
-
-// lastFailure returns the condition of the last pass if the same hop failed in it for that reason.
-func (g *gate) lastFailure(reason string) *metav1.Condition {
-	before, c := g.p.core.Status.Upgrade, apimeta.FindStatusCondition(g.p.OldStatus.Conditions, v2alpha1.ConditionUpgradeable)
-	if before == nil || before.Version != g.p.hop.Version || c == nil || c.Reason != reason {
-		return nil
-	}
-	return c
-}
-
-// notice is an event.
-type notice struct{ eventType, reason, message string }
-
-// sendPreparationEvents tells of a hop that has not begun. A failure that a retry finds again is told once.
-func (r *Reconciler) sendPreparationEvents(p *pass, after *v2alpha1.GitLabCore) {
-	if before := p.core.Status.Upgrade; before != nil && before.Step.Prepares() && after.Status.Upgrade == nil &&
-		after.Status.Version == p.OldStatus.Version && p.upgradeable != nil && !p.upgradeable.Stops() {
-		p.notices = append(p.notices, notice{corev1.EventTypeNormal, v2alpha1.EventUpgradeCanceled, "the upgrade to chart " + before.Version + " is canceled"})
-	}
-	was := apimeta.FindStatusCondition(p.OldStatus.Conditions, v2alpha1.ConditionUpgradeable)
-	if is := apimeta.FindStatusCondition(after.Status.Conditions, v2alpha1.ConditionUpgradeable); is != nil &&
-		(is.Reason == v2alpha1.ReasonPreflightFailed || is.Reason == v2alpha1.ReasonBackupFailed) && (was == nil || findingOf(was) != findingOf(is)) {
-		p.notices = append(p.notices, notice{corev1.EventTypeWarning, is.Reason, is.Message})
-	}
-	for _, n := range p.notices {
-		r.Engine.Events.Eventf(after, nil, n.eventType, n.reason, "Upgrade", "%s", n.message)
+	if slices.Contains(p.action.Passed, v2alpha1.UpgradeBackup) {
+		u.noteBackup(u.results[v2alpha1.UpgradeBackup])
 	}
 }
 
-// findingOf is what a condition about a failed preflight says, without the parts that change with each retry.
-func findingOf(c *metav1.Condition) string {
-	text, _, _ := strings.Cut(c.Message, retrySentence)
-	text, _, _ = strings.Cut(text, "; container ")
-	if _, finding, explained := strings.Cut(text, ": "); explained {
-		return finding
+func (u *upgrader) noteBackup(result upgrade.Result) {
+	p := u.p
+	p.backup = &v2alpha1.BackupRecord{
+		Archive: result.Archive, Missing: result.Missing, Version: p.core.Status.Version, GitLabVersion: p.core.Status.GitLabVersion,
+		FinishedAt: metav1.NewTime(result.At.Truncate(time.Second)),
 	}
-	return text
-}
-
-func (p *pass) preparation(inputs string) upgrade.Preparation {
-	return upgrade.Preparation{Release: p.core.Name, Version: p.hop.Version, Inputs: inputs, Now: p.Now}
+	warning := result.Warning()
+	if len(result.Missing) > 0 {
+		warning = strings.TrimSuffix("not in the archive: "+strings.Join(result.Missing, ", ")+"; "+warning, "; ")
+	}
+	if !p.history.Pass(p.hop.Version, v2alpha1.UpgradeBackup, result.At, warning) {
+		return
+	}
+	message := fmt.Sprintf("chart %s is backed up to %s", p.backup.Version, cmp.Or(result.Archive, "the archive that the log of the Job names"))
+	if warning != "" {
+		message += "; " + warning
+	}
+	p.notices = append(p.notices, notice{corev1.EventTypeNormal, v2alpha1.EventBackupComplete, message})
 }

@@ -7,10 +7,22 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
+
+// notePath makes the pass one of an upgrade, or of an instance at rest. The status has on record how far the upgrade is, so that
+// another process goes on from there.
+func (p *pass) notePath(path []plan.Hop) {
+	p.Pick, p.hop = upgrade.AtRest, nil
+	if p.planHistory(path); len(path) > 0 {
+		p.hop = new(decision.Hop(&p.core.Status, p.path, p.Now))
+		p.Part = string(p.hop.Step)
+	}
+}
 
 // hopBegan reports whether a first step of the hop was applied, in this pass or in an earlier one. Before come its hooks and its Secrets.
 func (p *pass) hopBegan() bool {
@@ -27,8 +39,8 @@ func (p *pass) recordedHop() *v2alpha1.UpgradeStatus {
 	switch {
 	case p.NewStatus.Version == p.NewStatus.TargetVersion:
 		return nil
-	case p.waiting != nil:
-		return p.waiting
+	case p.action.Holds():
+		return &p.action.Upgrade
 	case p.hopBegan():
 		return p.hop
 	}
@@ -56,7 +68,7 @@ func (p *pass) recordedHistory(now *v2alpha1.UpgradeStatus) []v2alpha1.UpgradeHo
 	if now == nil && p.stored.Status.Upgrade == nil && len(p.path) > 0 && p.NewStatus.Version == p.OldStatus.Version {
 		return p.stored.Status.UpgradeHops // The upgrade has not started.
 	}
-	if now != nil && now.Version != p.NewStatus.Version && (p.waiting != nil || !now.Step.Prepares()) {
+	if now != nil && now.Version != p.NewStatus.Version && (p.action.Holds() || !now.Step.Prepares()) {
 		p.history.Enter(now.Version, now.Step, now.StepStartedAt.Time)
 	}
 	p.history.Finish(p.NewStatus.Version, p.Now)
@@ -73,17 +85,17 @@ func (p *pass) progress() metav1.Condition {
 	}
 	switch {
 	case applied == target:
-	case p.waiting != nil:
+	case p.action.Holds():
 		c = p.waitingProgress()
 	case !p.hopBegan() || p.hop.Version == applied:
 		c.Status, c.Reason = metav1.ConditionTrue, v2alpha1.ReasonProgressing
 		c.Message = fmt.Sprintf("chart %s is applied, upgrading to %s", applied, target)
 	default:
 		c.Status, c.Reason = metav1.ConditionTrue, string(p.hop.Step)
-		if p.retrying {
+		if p.action.Retrying {
 			c.Reason = v2alpha1.ReasonRetryingPrefix + c.Reason
 		}
-		c.Message = fmt.Sprintf("upgrading %s, hop %d of %d: %s since %s; next: %s", fromTo(applied, p.hop.Version), p.hop.Hop, p.hop.Hops,
+		c.Message = fmt.Sprintf("upgrading %s, hop %d of %d: %s since %s; next: %s", decision.FromTo(applied, p.hop.Version), p.hop.Hop, p.hop.Hops,
 			upgrade.Describe(p.hop.Step), p.hop.StepStartedAt.UTC().Format(time.RFC3339), p.next())
 	}
 	return c
@@ -105,10 +117,17 @@ func (p *pass) skipsBatched() bool {
 	return p.core.Spec.Upgrade != nil && p.core.Spec.Upgrade.SkipBatchedMigrationCheck
 }
 
-// fromTo names a hop. From is empty where no chart is known to have been applied completely.
-func fromTo(from, to string) string {
-	if from == "" {
-		return "to chart " + to
+// waitingProgress is the condition Progressing of a hop that has not begun.
+func (p *pass) waitingProgress() metav1.Condition {
+	c := metav1.Condition{Type: v2alpha1.ConditionProgressing, Status: metav1.ConditionFalse}
+	switch o := p.action.Outcome.(type) {
+	case outcome.Refuse:
+		c.Reason, c.Message = string(o.Reason), p.Secrets.Clean(o.Message)
+	case outcome.Wait:
+		c.Reason, c.Message = string(o.Reason), p.Secrets.Clean(o.Message)
 	}
-	return fmt.Sprintf("from chart %s to %s", from, to)
+	if decision.JobRuns(p.action.Outcome) {
+		c.Status, c.Reason = metav1.ConditionTrue, string(p.action.Upgrade.Step)
+	}
+	return c
 }

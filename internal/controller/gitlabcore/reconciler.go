@@ -3,12 +3,10 @@
 // No rule lives here: what is wrong with a resource is said by admit, what is applied by plan, and how it is
 // applied by release.
 //
-//	gather ──► unchanged? ──yes────────────────────────────────────────────────────┐
-//	   │no                                                                         ▼
-//	   └► plan ► prepare (record kinds) ► Secrets ► apply (hooks, objects, prune) ► check workloads ► report
-//	                                         └► on the way to another version: one step of the upgrade ► report
+//	gather ──► at its target ──► unchanged? ──no──► plan ► Secrets ► apply (hooks, objects, prune) ► check workloads ► report
+//	   └► on the way to another version ──► observe ► decide ► act, until an action ends the pass ► report
 //
-// Before a hop of an upgrade begins, its window, preflight and backup come between gather and the rest.
+// The decision is in package decision. A pass that applies nothing because something waits repairs what was applied last.
 package gitlabcore
 
 import (
@@ -23,10 +21,12 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 	"github.com/portcullis-operator/portcullis/internal/runtime/turns"
@@ -65,13 +65,13 @@ type pass struct {
 	// path are the chart versions from the applied one to the target, and history has the times of their steps.
 	path    []string
 	history upgrade.History
-	// waiting is the hop that may not begin yet, and held what it waits for; both are nil otherwise.
-	waiting *v2alpha1.UpgradeStatus
-	held    outcome.Outcome
+	// action is the last one that was decided, zero where the target is applied.
+	action decision.Action
+	// backup and lastApplied become status.lastBackup and status.lastAppliedDigest.
+	backup      *v2alpha1.BackupRecord
+	lastApplied string
 	// notices are sent as events once the status is written.
 	notices []notice
-	// retrying says that the Job of its step failed and is tried again.
-	retrying bool
 	// recovered says that core has a version that was found in the namespace and is not in the stored status yet.
 	recovered bool
 	// recordRead says that the stored status is known to be at least as far as the version record and the live objects.
@@ -102,12 +102,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	p := &pass{core: core, stored: core, hop: core.Status.BegunHop(), history: core.Status.DeepCopy().UpgradeHops, Pass: r.Engine.Begin(owner, core, r.Now())}
 	p.OnSecretChange = cmp.Or(core.Spec.OnSecretChange, v2alpha1.SecretChangeReport)
+	p.lastApplied, p.LastApplied = core.Status.LastAppliedDigest, &p.lastApplied
 	p.BeforeApply = func(ctx context.Context) error { return r.saveAttempt(ctx, p) }
 	if p.Requested() {
 		r.Preflights.forget(core.UID)
 	}
 	r.Engine.Announce(ctx, p.Pass, r.Cached)
-	return r.report(ctx, p, r.perform(ctx, p))
+	o := r.perform(ctx, p)
+	if p.needsRepair(o) {
+		r.Engine.Repair(ctx, p.Pass)
+	}
+	return r.report(ctx, p, o)
 }
 
 // perform takes the pass through its steps and returns the outcome it ends with.
@@ -122,48 +127,54 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	if o.Stops() {
 		return o
 	}
-	if p.mayWait() {
-		if in, o = r.prepareHop(ctx, p, in); o.Stops() {
-			return o
-		}
+	if p.hop != nil {
+		return r.upgrade(ctx, p, in)
 	}
+	return r.applyVersion(ctx, p, in)
+}
+
+// needsRepair reports whether the pass has left a running release alone because a change waits or is refused. A failure says that
+// the cluster did not answer, no pod is started while generated keys are missing, and a release that Helm has taken back is not ours.
+func (p *pass) needsRepair(o outcome.Outcome) bool {
+	_, failed := o.(outcome.Fail)
+	wait, _ := o.(outcome.Wait)
+	refused, _ := o.(outcome.Refuse)
+	if failed || wait.Reason == v2alpha1.ReasonWaitingForSecrets || refused.Reason == v2alpha1.ReasonHelmReleaseExists {
+		return false
+	}
+	return p.Step < release.Upgrading && p.Ran() && p.recordRead
+}
+
+// applyVersion applies the whole release, outside the steps of an upgrade.
+func (r *Reconciler) applyVersion(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
 	if rest, unchanged := r.Engine.Unchanged(ctx, p.Pass, in); unchanged && !p.recovered {
-		if o = r.secretsReady(ctx, p); o.Stops() {
+		if o := r.secretsReady(ctx, p); o.Stops() {
 			return o
-		}
-		if p.hop != nil && rest.Failed == nil {
-			return r.checkStep(ctx, p)
 		}
 		return r.Engine.CheckUnchanged(ctx, p.Pass, rest)
 	}
-	if o = r.awaitMigrations(ctx, p); o.Stops() {
-		return o
-	}
-	return r.renderAndApply(ctx, p, in)
-}
-
-// renderAndApply is the part of a pass that is skipped where nothing changed.
-func (r *Reconciler) renderAndApply(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
-	pl, o := r.plan(ctx, p, in)
+	rendering, applied, o := r.render(ctx, p, in)
 	if o.Stops() {
 		return o
-	}
-	rendering, o := r.Engine.Prepare(ctx, p.Pass, pl)
-	if o.Stops() {
-		return o
-	}
-	if o = r.storeRecovered(ctx, p); o.Stops() {
-		return o
-	}
-	rendering, applied, o := r.applySecrets(ctx, p, rendering)
-	if o.Stops() {
-		return o
-	}
-	if p.hop != nil {
-		return r.applyStep(ctx, p, rendering, applied)
 	}
 	if o = r.holdMigrations(ctx, p, rendering); o.Stops() {
 		return o
 	}
 	return r.Engine.Apply(ctx, p.Pass, rendering, applied)
+}
+
+// render plans the release and applies its Secrets. It returns what is left to apply, and what was applied.
+func (r *Reconciler) render(ctx context.Context, p *pass, in plan.Inputs) (release.Rendering, apply.ChangeSet, outcome.Outcome) {
+	pl, o := r.plan(ctx, p, in)
+	if o.Stops() {
+		return release.Rendering{}, nil, o
+	}
+	rendering, o := r.Engine.Prepare(ctx, p.Pass, pl)
+	if o.Stops() {
+		return rendering, nil, o
+	}
+	if o = r.storeRecovered(ctx, p); o.Stops() {
+		return rendering, nil, o
+	}
+	return r.applySecrets(ctx, p, rendering)
 }

@@ -58,8 +58,12 @@ func (r *Reconciler) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore,
 	if err := release.CheckRecord(live, key); err != nil {
 		return err
 	}
-	if stored, _ := version.ParseRecord(live.Data); stored.Ahead(record) {
+	stored, _ := version.ParseRecord(live.Data)
+	if stored.Ahead(record) {
 		return nil
+	}
+	if record.Backup == nil || stored.Backup != nil && record.Backup.FinishedAt.Before(&stored.Backup.FinishedAt) {
+		record.Backup = stored.Backup // A re-created or restored resource does not know the last one.
 	}
 	database := version.ParseDatabase(live.Data)
 	if planned != nil {
@@ -80,7 +84,7 @@ func (r *Reconciler) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore,
 // saveAttempt records the version and the step before their first object is applied.
 func (r *Reconciler) saveAttempt(ctx context.Context, p *pass) error {
 	return r.writeRecord(ctx, &v2alpha1.GitLabCore{
-		ObjectMeta: p.core.ObjectMeta, Status: v2alpha1.GitLabCoreStatus{ReleaseStatus: p.NewStatus, Upgrade: p.hop},
+		ObjectMeta: p.core.ObjectMeta, Status: v2alpha1.GitLabCoreStatus{ReleaseStatus: p.NewStatus, Upgrade: p.hop, LastBackup: p.backup},
 	}, p.database)
 }
 

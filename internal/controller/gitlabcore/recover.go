@@ -110,3 +110,21 @@ func (r *Reconciler) storeRecovered(ctx context.Context, p *pass) outcome.Outcom
 	p.NewStatus.LastAttemptedVersion = after.Status.LastAttemptedVersion
 	return outcome.Continue{}
 }
+
+// acceptRecovered stores a version that was found in the namespace, once the spec has passed the checks of a new resource.
+func (r *Reconciler) acceptRecovered(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
+	if !p.recovered {
+		return outcome.Continue{}
+	}
+	pl, o := r.plan(ctx, p, in)
+	if !o.Stops() {
+		_, o = r.Engine.Prepare(ctx, p.Pass, pl)
+	}
+	if !o.Stops() {
+		o = r.storeRecovered(ctx, p)
+	}
+	if !o.Stops() { // That plan is not applied.
+		p.Step, p.NewStatus.EffectiveValuesDigest, p.NewStatus.Policies = release.Gathering, p.OldStatus.EffectiveValuesDigest, p.OldStatus.Policies
+	}
+	return o
+}

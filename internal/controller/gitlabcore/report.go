@@ -1,14 +1,17 @@
 package gitlabcore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -24,12 +27,13 @@ func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ct
 	after := p.core.DeepCopy()
 	after.Status.Upgrade, after.Status.RejectedVersion = p.recordedHop(), p.rejected
 	after.Status.UpgradeHops = p.recordedHistory(after.Status.Upgrade)
+	after.Status.LastBackup, after.Status.LastAppliedDigest = cmp.Or(p.backup, after.Status.LastBackup), p.lastApplied
 	reported, result, err := r.Engine.Report(ctx, p.Pass, after, o, p.says(o))
 	if reported {
 		r.sendEvents(p, after)
 		r.sendPreparationEvents(p, after)
 	}
-	if p.waiting != nil {
+	if p.action.Holds() {
 		result.RequeueAfter = min(result.RequeueAfter, reconciler.Interval) // A failed preflight is tried again.
 	}
 	if reported && (p.recordRead || p.Suspended) {
@@ -82,7 +86,7 @@ func (p *pass) rejects() bool {
 func (p *pass) keepsUp() bool {
 	wait, waits := p.upgradeable.(outcome.Wait)
 	unreachable := waits && wait.Reason == v2alpha1.ReasonRepositoryUnreachable
-	return p.follows() && (p.rejects() || p.waiting != nil || unreachable && p.core.Status.RanVersion() != "")
+	return p.follows() && (p.rejects() || p.action.Holds() || unreachable && p.core.Status.RanVersion() != "")
 }
 
 // sendEvents sends the events of a pass: each once, when what it tells of begins.
@@ -93,10 +97,10 @@ func (r *Reconciler) sendEvents(p *pass, after *v2alpha1.GitLabCore) {
 	}
 	if before, now := p.core.Status.BegunHop(), after.Status.BegunHop(); now != nil && (before == nil || before.Version != now.Version) {
 		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeStarted, "Upgrade",
-			"upgrading %s, hop %d of %d", fromTo(p.OldStatus.Version, now.Version), now.Hop, now.Hops)
+			"upgrading %s, hop %d of %d", decision.FromTo(p.OldStatus.Version, now.Version), now.Hop, now.Hops)
 	}
 	if from, to := p.OldStatus.Version, after.Status.Version; p.hop != nil && from != to {
-		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeComplete, "Upgrade", "upgraded %s", fromTo(from, to))
+		r.Engine.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventUpgradeComplete, "Upgrade", "upgraded %s", decision.FromTo(from, to))
 	}
 	for _, told := range []struct {
 		condition, event string
@@ -114,5 +118,24 @@ func (r *Reconciler) sendEvents(p *pass, after *v2alpha1.GitLabCore) {
 		{v2alpha1.ConditionProgressing, v2alpha1.EventBatchedMigrationsCheckFailed, []string{v2alpha1.ReasonBatchedMigrationsCheckFailed}},
 	} {
 		reconciler.WarnOnce(r.Engine.Events, after, p.OldStatus.Conditions, after.Status.Conditions, told.condition, told.event, told.reasons...)
+	}
+}
+
+// notice is an event.
+type notice struct{ eventType, reason, message string }
+
+// sendPreparationEvents tells of a hop that has not begun. A failure that a retry finds again is told once.
+func (r *Reconciler) sendPreparationEvents(p *pass, after *v2alpha1.GitLabCore) {
+	if before := p.core.Status.Upgrade; before != nil && before.Step.Prepares() && after.Status.Upgrade == nil &&
+		after.Status.Version == p.OldStatus.Version && p.upgradeable != nil && !p.upgradeable.Stops() {
+		p.notices = append(p.notices, notice{corev1.EventTypeNormal, v2alpha1.EventUpgradeCanceled, "the upgrade to chart " + before.Version + " is canceled"})
+	}
+	was := apimeta.FindStatusCondition(p.OldStatus.Conditions, v2alpha1.ConditionUpgradeable)
+	if is := apimeta.FindStatusCondition(after.Status.Conditions, v2alpha1.ConditionUpgradeable); is != nil &&
+		(is.Reason == v2alpha1.ReasonPreflightFailed || is.Reason == v2alpha1.ReasonBackupFailed) && (was == nil || decision.FindingOf(was) != decision.FindingOf(is)) {
+		p.notices = append(p.notices, notice{corev1.EventTypeWarning, is.Reason, is.Message})
+	}
+	for _, n := range p.notices {
+		r.Engine.Events.Eventf(after, nil, n.eventType, n.reason, "Upgrade", "%s", n.message)
 	}
 }

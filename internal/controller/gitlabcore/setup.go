@@ -37,7 +37,9 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 		Named("gitlabcore").
 		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(),
 			refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest), refs.AnnotationChanged(version.AnnotationUseDatabaseOf),
-			refs.AnnotationChanged(binding.AnnotationAccept)))).
+			refs.AnnotationChanged(binding.AnnotationAccept),
+			refs.AnnotationChanged(v2alpha1.AnnotationApproveUpgrade), refs.AnnotationChanged(v2alpha1.AnnotationUpgradeNow),
+			refs.AnnotationChanged(v2alpha1.AnnotationIgnoreHealth)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceConfigMap))).
 		WatchesMetadata(&corev1.Secret{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceSecret))).
 		Watches(&v2alpha1.GitLabSecrets{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v2alpha1.GitLabCore{}, handler.OnlyControllerOwner()),

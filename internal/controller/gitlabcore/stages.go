@@ -54,7 +54,7 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 	}
 	p.NewStatus.TargetVersion = in.Target
 	p.Partial = in.Capabilities.Partial
-	p.beginHop(in.Path)
+	p.notePath(in.Path)
 	if len(in.Path) > 0 {
 		in = in.AtHop(in.Path[0])
 	}

@@ -3,229 +3,135 @@ package gitlabcore
 import (
 	"context"
 	"fmt"
-	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/selection"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
-	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// beginHop makes the pass one of an upgrade, or of an instance at rest, and notes how far the upgrade is. The status has it on record, so
-// that another process goes on from there.
-func (p *pass) beginHop(path []plan.Hop) {
-	p.Pick, p.hop = upgrade.AtRest, nil
-	p.planHistory(path)
-	if len(path) == 0 {
-		return
-	}
-	before, to := p.core.Status.Upgrade, path[0].Version
-	p.hop = &v2alpha1.UpgradeStatus{Version: to, Hop: 1, Step: upgrade.Steps()[0], StepStartedAt: metav1.NewTime(p.Now)}
-	switch {
-	case before == nil:
-	case before.Step.Prepares():
-		p.hop.Hop = before.Hop
-	case before.Version == to:
-		p.hop = before.DeepCopy()
-	case before.Version == p.core.Status.Version:
-		p.hop.Hop = before.Hop + 1
-	default:
-		p.hop.Hop = before.Hop
-	}
-	p.hop.Hops = p.hop.Hop + int32(len(path)) - 1 //nolint:gosec // a path has a hop for each minor
-	p.Part = string(p.hop.Step)
+// maxActions bounds one pass. Only a Job that does not go away when it is deleted needs more.
+const maxActions = 12
+
+// upgrader observes and acts for one pass of a hop.
+type upgrader struct {
+	*Reconciler
+	p *pass
+	// in are the inputs of the hop, and running those of the version that it leaves.
+	in, running plan.Inputs
+	// jobs and workloads are the live ones of the instance at the last observation.
+	jobs, workloads []*unstructured.Unstructured
+	// results are those of the preflight and the backup of the hop.
+	results map[v2alpha1.UpgradeStep]upgrade.Result
+	// notStarted and stepApplied are what earlier actions of the pass add to an observation.
+	notStarted  map[v2alpha1.UpgradeStep]outcome.Outcome
+	stepApplied bool
+	// stepJob is the Job of the step, nil unless the pass has rendered it.
+	stepJob *unstructured.Unstructured
 }
 
-// attempt is the one the pass is about.
-func (p *pass) attempt() upgrade.Attempt {
-	return upgrade.Attempt{Step: p.hop.Step, Version: p.hop.Version, Generation: p.core.Generation}
-}
-
-// applyStep applies what the step under way needs, removes the workloads that are no longer rendered, and then creates the Job of
-// the step unless there is one. A chart without migrations is applied as a whole.
-func (r *Reconciler) applyStep(ctx context.Context, p *pass, rendering release.Rendering, before apply.ChangeSet) outcome.Outcome {
-	parts := upgrade.Split(rendering.Objects)
-	if parts.Migrations == nil {
-		return r.Engine.Apply(ctx, p.Pass, rendering, before)
+// upgrade observes, decides and acts until an action ends the pass.
+func (r *Reconciler) upgrade(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
+	u := &upgrader{
+		Reconciler: r, p: p, in: in,
+		results: map[v2alpha1.UpgradeStep]upgrade.Result{}, notStarted: map[v2alpha1.UpgradeStep]outcome.Outcome{},
 	}
-	p.hop.GitLabVersion = rendering.AppVersion
-	p.Keep = []object.Ref{object.RefOf(parts.Job(p.attempt()))}
-	p.Pick = func(objects []*unstructured.Unstructured) []*unstructured.Unstructured {
-		parts = upgrade.Split(objects) // The engine renders again after it has generated Secrets.
-		return parts.Objects(p.hop.Step)
-	}
-	o := r.Engine.ApplyPart(ctx, p.Pass, rendering, before)
-	if o.Stops() {
+	if o := u.checkInputs(ctx); o.Stops() {
 		return o
 	}
-	if o = r.removeDisabled(ctx, p, rendering); !o.Stops() && upgrade.RunsJob(p.hop.Step) {
-		o = r.startJob(ctx, p, parts.Job(p.attempt()))
+	for range maxActions {
+		observation, err := u.observe(ctx)
+		if err != nil {
+			return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+		}
+		p.action = decision.Decide(observation)
+		logf.FromContext(ctx).V(1).Info("decided", "action", p.action.Kind, "version", p.hop.Version, "step", p.action.Upgrade.Step)
+		u.notePreparation()
+		if o, ends := u.act(ctx, p.action); ends {
+			return o
+		}
 	}
-	if o.Stops() {
-		r.Engine.Memory.ForceFullPass(p.core.UID)
+	return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: reconciler.Interval, Message: fmt.Sprintf(
+		"the upgrade to chart %s waits until Job %s is deleted; check its finalizers", p.hop.Version, p.action.Job)}
+}
+
+// checkInputs ends the pass where a hop that has not begun has no complete values to be prepared with.
+func (u *upgrader) checkInputs(ctx context.Context) outcome.Outcome {
+	p := u.p
+	if !decision.Cancelable(&p.core.Status) {
+		return outcome.Continue{}
+	}
+	if o := u.missingInput(p, u.in); o.Stops() {
+		p.Step = release.Planning
 		return o
 	}
-	return r.checkStep(ctx, p)
-}
-
-// removeDisabled prunes the workloads. Where webservice is renamed, the old Deployments stay until a new one has a pod, which is
-// before the migrations that old code cannot run with.
-func (r *Reconciler) removeDisabled(ctx context.Context, p *pass, rendering release.Rendering) outcome.Outcome {
-	if err := r.adoptDisabled(ctx, p); err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
-	}
-	keep := release.RefsOf(rendering.Objects)
-	for _, hook := range rendering.Hooks {
-		keep = append(keep, object.RefOf(hook.Object))
-	}
-	if p.hop.Step != v2alpha1.UpgradePreMigrations && p.hop.Step != v2alpha1.UpgradeRollout {
-		return r.Engine.PruneWorkloads(ctx, p.Pass, keep)
-	}
-	live, err := r.list(ctx, p, appsv1.SchemeGroupVersion.WithKind("DeploymentList"),
-		labels.Merge(p.Owner.Release.Labels(), labels.Set{upgrade.LabelComponent: "webservice"}))
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-	}
-	rendered := slices.DeleteFunc(slices.Clone(live), func(d *unstructured.Unstructured) bool {
-		return !slices.ContainsFunc(keep, func(ref object.Ref) bool { return ref.GVK.Kind == d.GetKind() && ref.Name == d.GetName() })
-	})
-	if len(rendered) > 0 && len(slices.DeleteFunc(rendered, readiness.Down)) == 0 {
-		keep = append(keep, release.RefsOf(live)...)
-	}
-	return r.Engine.PruneWorkloads(ctx, p.Pass, keep)
-}
-
-// adoptDisabled takes over the webservice and Sidekiq Deployments that are still Helm's because they were never rendered, so
-// that they are pruned before their database is migrated. Other leftovers of Helm, such as an ingress controller, keep running.
-func (r *Reconciler) adoptDisabled(ctx context.Context, p *pass) error {
-	if !p.Owner.AdoptHelm {
-		return nil
-	}
-	c, err := r.Engine.ClientFor(p.core.Namespace)
-	if err != nil {
-		return err
-	}
-	live, err := r.list(ctx, p, appsv1.SchemeGroupVersion.WithKind("DeploymentList"), nil)
-	for _, d := range upgrade.Split(live).Workloads {
-		if !apply.HelmOwns(p.Owner.Release, d) {
-			continue
-		}
-		patch := client.MergeFromWithOptions(d.DeepCopy(), client.MergeFromWithOptimisticLock{})
-		object.StampRelease(d, p.Owner.Release)
-		if err := c.Patch(ctx, d, patch, client.FieldOwner(Manager)); err != nil {
-			return fmt.Errorf("adopt Deployment %s: %w", d.GetName(), err)
-		}
-	}
-	return err
-}
-
-// checkStep waits for the end of the step under way and then goes on to the next one, which the next pass applies: first it is on
-// record.
-func (r *Reconciler) checkStep(ctx context.Context, p *pass) outcome.Outcome {
-	p.Step = release.Upgrading
-	check := r.checkRollout
-	if upgrade.RunsJob(p.hop.Step) {
-		check = r.checkJob
-	}
-	if o := check(ctx, p); o.Stops() {
-		if wait, waits := o.(outcome.Wait); waits {
-			wait.Message = fmt.Sprintf("upgrading to chart %s, step %s: %s", p.hop.Version, p.hop.Step, wait.Message)
-			return wait
-		}
+	if o := u.acceptRecovered(ctx, p, u.in); o.Stops() {
 		return o
 	}
-	if next := upgrade.Next(p.hop.Step, p.skipsBatched()); next != "" {
-		p.hop.Step, p.hop.StepStartedAt = next, metav1.NewTime(p.Now)
-	} else {
+	var err error
+	if u.running, err = u.in.At(u.Reviewer.Facts, p.core.Status.Version); err != nil {
+		u.running = u.in.AtHop(plan.Hop{Version: p.core.Status.Version, Err: err}) // The hop does not need it.
+	}
+	return outcome.Continue{}
+}
+
+// act performs an action. Unless it ends the pass, the instance is observed again.
+func (u *upgrader) act(ctx context.Context, action decision.Action) (o outcome.Outcome, ends bool) {
+	p := u.p
+	switch action.Kind {
+	case decision.DeleteJob:
+		if err := u.deleteJob(ctx, p, byName(u.jobs, "Job", action.Job)); err != nil {
+			return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}, true
+		}
+		return outcome.Continue{}, false
+	case decision.StartPreflight:
+		return u.startPreflight(ctx)
+	case decision.StartBackup:
+		return u.startBackup(ctx)
+	case decision.ApplyStep:
+		return u.applyStep(ctx)
+	case decision.StartJob:
+		return u.startJob(ctx)
+	case decision.Hold, decision.HoldAndApplyValues:
+		return u.hold(ctx, action), true
+	case decision.Await:
+		return action.Outcome, true
+	case decision.NextStep:
+		p.hop.Step, p.hop.StepStartedAt = action.Upgrade.Step, action.Upgrade.StepStartedAt
+	case decision.CompleteHop:
 		p.NewStatus.Version, p.NewStatus.GitLabVersion = p.hop.Version, p.hop.GitLabVersion
 	}
-	return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: p.progress().Message, After: reconciler.FirstRetry}
+	// The next pass goes on: first the step is on record.
+	return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: p.progress().Message, After: reconciler.FirstRetry}, true
 }
 
-// checkJob waits for the Job of a step. One that failed for good stays, for its logs, until the spec changes or a person deletes it.
-func (r *Reconciler) checkJob(ctx context.Context, p *pass) outcome.Outcome {
-	if p.skipsStep() {
-		return outcome.Continue{}
+// hold reports a hop that may not begin, and applies the running version where the action says so.
+func (u *upgrader) hold(ctx context.Context, action decision.Action) outcome.Outcome {
+	p := u.p
+	p.upgradeable, p.hop = action.Outcome, nil
+	if decision.JobRuns(action.Outcome) {
+		p.upgradeable = outcome.Continue{}
 	}
-	verdict, o := r.judgeJobs(ctx, p)
-	switch {
-	case o.Stops():
-		return o
-	case verdict.Done:
-		return outcome.Continue{}
-	case verdict.Failed != nil:
-		reason := outcome.Reason(v2alpha1.ReasonMigrationsFailed)
-		if p.hop.Step == v2alpha1.UpgradeBatchedMigrations {
-			reason = v2alpha1.ReasonBatchedMigrationsCheckFailed
+	if action.Kind == decision.Hold {
+		if !apimeta.IsStatusConditionTrue(p.OldStatus.Conditions, v2alpha1.ConditionInitialized) {
+			p.Step = release.Planning
 		}
-		return outcome.Refuse{Reason: reason, Message: r.Engine.JobFailure(ctx, verdict.Failed) + "; a change of the spec tries again as well"}
-	case verdict.Running != nil:
-		var message string
-		message, p.retrying = r.Engine.JobProgress(ctx, verdict.Running)
-		return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: message, After: reconciler.Interval}
+		return action.Outcome
 	}
-	for _, job := range verdict.Outdated {
-		if err := r.deleteJob(ctx, p, job); err != nil {
-			return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	p.Version, p.Part = u.running.Target, "waiting"
+	// The Jobs that prepare hops stay for their logs until the upgrade ends or is canceled.
+	for _, job := range u.jobs {
+		if job.GetLabels()[upgrade.LabelPreparation] != "" {
+			p.Retain = append(p.Retain, object.RefOf(job))
 		}
 	}
-	r.Engine.Memory.ForceFullPass(p.core.UID)
-	return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: "the Job of the step is created", After: reconciler.FirstRetry}
-}
-
-func (r *Reconciler) deleteJob(ctx context.Context, p *pass, job *unstructured.Unstructured) error {
-	c, err := r.Engine.ClientFor(p.core.Namespace)
-	if err != nil {
-		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
-	}
-	err = c.Delete(ctx, job, client.PropagationPolicy(metav1.DeletePropagationBackground), client.Preconditions{UID: new(job.GetUID())})
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete Job %s: %w", job.GetName(), err)
-	}
-	return nil
-}
-
-// judgeJobs reads the migrations Jobs of the instance.
-func (r *Reconciler) judgeJobs(ctx context.Context, p *pass) (upgrade.Verdict, outcome.Outcome) {
-	jobs, err := r.migrationJobs(ctx, p)
-	if err != nil {
-		return upgrade.Verdict{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-	}
-	return upgrade.Judge(jobs, p.attempt()), outcome.Continue{}
-}
-
-// checkRollout waits until webservice and Sidekiq are rolled out.
-func (r *Reconciler) checkRollout(ctx context.Context, p *pass) outcome.Outcome {
-	component, err := labels.NewRequirement(upgrade.LabelComponent, selection.In, upgrade.Components())
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: fmt.Errorf("select the workloads of the upgrade: %w", err)}
-	}
-	selector := labels.SelectorFromSet(p.Owner.Release.Labels()).Add(*component)
-	list := &metav1.PartialObjectMetadataList{}
-	list.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("DeploymentList"))
-	if err := r.Engine.Client.List(ctx, list, client.InNamespace(p.core.Namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: fmt.Errorf("list the workloads of the upgrade: %w", err)}
-	}
-	refs := make([]object.Ref, 0, len(list.Items))
-	for _, o := range slices.DeleteFunc(list.Items, func(o metav1.PartialObjectMetadata) bool { return !metav1.IsControlledBy(&o, p.core) }) {
-		refs = append(refs, object.Ref{GVK: appsv1.SchemeGroupVersion.WithKind("Deployment"), Namespace: o.Namespace, Name: o.Name})
-	}
-	available := r.Engine.Readiness(ctx, refs).Available
-	if wait, waits := available.(outcome.Wait); waits {
-		wait.Reason = v2alpha1.ReasonUpgrading
-		return wait
-	}
-	return available
+	return u.applyVersion(ctx, p, u.running)
 }

@@ -188,6 +188,7 @@ func (e *Engine) applyRelease(ctx context.Context, p *Pass, rendering Rendering)
 	if p.Pick != nil {
 		rendering.Objects = p.Pick(rendering.Objects)
 	}
+	e.saveLastApplied(ctx, p, rendering)
 	rendering, changes := skipContested(rendering, p.Owner, e.Memory.Contested(p.Object.GetUID(), p.digest, p.Now))
 	applied, o := e.ApplyObjects(ctx, p.Owner, rendering)
 	changes = append(changes, applied...)

@@ -67,6 +67,8 @@ type Pass struct {
 	Retain []object.Ref
 	// BeforeApply runs after the hooks and before the first object is applied; it may be nil.
 	BeforeApply func(context.Context) error
+	// LastApplied is the digest of the stored copy of what was applied last; nil for a kind that keeps none. See Repair.
+	LastApplied *string
 	// Suspended says that the pass only reports.
 	Suspended bool
 	// OnSecretChange is empty for a kind that reads no Secret.
@@ -88,6 +90,8 @@ type Pass struct {
 	excluded []string
 	// rollout is how far the workloads are, as far as they were checked.
 	rollout Rollout
+	// unrepaired is what Available reports where the running version could not be repaired; nil otherwise.
+	unrepaired outcome.Outcome
 	// awaits is what an add-on waits for while this pass repairs it.
 	awaits *outcome.Wait
 	// warnings are what the check of this pass warns of; nil where it made none.

@@ -50,6 +50,9 @@ func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outco
 		if p.Ran() {
 			available = e.checkRunning(ctx, p)
 		}
+		if p.unrepaired != nil {
+			available = p.unrepaired
+		}
 		if r.UnknownUntilChecked && !p.Suspended {
 			available = nil
 		}

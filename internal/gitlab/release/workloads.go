@@ -98,7 +98,7 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 		default:
 			out.count(live)
 			if ready, message := readiness.Check(live); !ready {
-				found = append(found, e.finding(ctx, live, message, len(found) < maxCauses))
+				found = append(found, e.Finding(ctx, live, message, len(found) < maxCauses))
 			}
 		}
 	}
@@ -111,8 +111,8 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 	return out
 }
 
-// finding says what is known of a workload that is not rolled out.
-func (e *Engine) finding(ctx context.Context, live *unstructured.Unstructured, message string, ask bool) readiness.Finding {
+// Finding says what is known of a workload that is not rolled out. Ask looks for the cause.
+func (e *Engine) Finding(ctx context.Context, live *unstructured.Unstructured, message string, ask bool) readiness.Finding {
 	cause := ""
 	if ask {
 		cause = Cause(ctx, e.Client, live)
@@ -125,7 +125,8 @@ func (e *Engine) finding(ctx context.Context, live *unstructured.Unstructured, m
 // checkJob says whether a Job that is part of the release gets to its end. One that failed for good stays as it is until a person
 // deletes it: its name is free then, and the next pass creates it.
 func (e *Engine) checkJob(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, outcome.Outcome) {
-	state, message := readiness.CheckJob(live)
+	result := e.JudgeJob(ctx, live)
+	state, message := result.State, result.Message
 	f := readiness.Finding{Name: "Job " + live.GetName(), Message: message, Stuck: true, Down: true}
 	switch state {
 	case readiness.Failed:
@@ -143,19 +144,25 @@ func (e *Engine) checkJob(ctx context.Context, live *unstructured.Unstructured) 
 
 // JobFailure says why a Job failed for good, and how it runs again.
 func (e *Engine) JobFailure(ctx context.Context, live *unstructured.Unstructured) string {
-	_, message := readiness.CheckJob(live)
-	if last := readiness.LastFailure(e.Pods(ctx, live)); last != "" {
+	return readiness.WithRerun(e.WhyJobFailed(ctx, live), live.GetNamespace(), live.GetName())
+}
+
+// WhyJobFailed says why a Job failed for good.
+func (e *Engine) WhyJobFailed(ctx context.Context, live *unstructured.Unstructured) string {
+	pods := e.Pods(ctx, live)
+	message := readiness.JudgeJob(live, pods).Message
+	if last := readiness.LastFailure(pods); last != "" {
 		message += last
 	} else {
 		message = readiness.Explain(message, Cause(ctx, e.Client, live))
 	}
-	return fmt.Sprintf("%s. To run it again: kubectl delete job -n %s %s", message, live.GetNamespace(), live.GetName())
+	return message
 }
 
 // JobProgress says how far a running Job is, and whether it failed before and is being tried again.
 func (e *Engine) JobProgress(ctx context.Context, live *unstructured.Unstructured) (message string, retrying bool) {
-	_, message = readiness.CheckJob(live)
-	pods, _ := podsOf(ctx, e.Client, live)
+	pods := e.Pods(ctx, live)
+	message = readiness.JudgeJob(live, pods).Message
 	if attempts := readiness.Attempts(live, pods); attempts != "" {
 		return readiness.Explain(message, attempts), true
 	}

@@ -22,6 +22,7 @@ func CheckGitLabCore(fresh, old *v2alpha1.GitLabCore, target string) []finding.F
 		target = spec.Version
 	}
 	faults := append(VersionIsNotSemantic(spec, target), WindowIsInvalid(fresh.Spec.Upgrade)...)
+	faults = append(faults, WindowOpensOnDayOrWeekday(fresh.Spec.Upgrade)...)
 	resolved, err := semver.StrictNewVersion(target)
 	if err == nil {
 		faults = append(faults, NetworkingNeedsNewerChart(fresh.Spec.Networking, resolved)...)

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"fmt"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
@@ -20,6 +22,25 @@ func WindowIsInvalid(spec *v2alpha1.Upgrade) []finding.Fault {
 		})
 	}
 	return faults
+}
+
+// WindowOpensOnDayOrWeekday warns of a schedule such as "0 1 1-7 * SAT", which reads like the first Saturday and is not.
+func WindowOpensOnDayOrWeekday(spec *v2alpha1.Upgrade) []finding.Fault {
+	if spec == nil || spec.Window == nil {
+		return nil
+	}
+	either, meant := version.DayOrWeekday(spec.Window.Schedule)
+	if !either {
+		return nil
+	}
+	advice := "set one of them to *; the first Saturday of the month is the weekday SAT#1"
+	if meant != "" {
+		advice = fmt.Sprintf("to require both, write %q", meant)
+	}
+	return []finding.Fault{finding.Fault{
+		Severity: finding.Warning, Code: finding.WindowDayOrWeekday, Field: "spec.upgrade.window.schedule", Value: finding.Digest(spec.Window.Schedule),
+		Message: "the window opens on each of these days and also on each of these weekdays",
+	}.Advise(advice)}
 }
 
 // BackupNeedsToolbox refuses a backup before upgrades where the values switch off the toolbox that makes it.

@@ -74,7 +74,7 @@ func severityOf(c metav1.Condition) string {
 	}
 	switch c.Reason {
 	case v2alpha1.ReasonSuspended, v2alpha1.ReasonHelmRecordRemains, v2alpha1.ReasonCertificateExpiring, v2alpha1.ReasonRepositoryUnreachable,
-		v2alpha1.ReasonWaitingForSecrets, v2alpha1.ReasonGitLabNotReady, v2alpha1.ReasonSiphonNotReady:
+		v2alpha1.ReasonWaitingForSecrets, v2alpha1.ReasonGitLabNotReady, v2alpha1.ReasonSiphonNotReady, v2alpha1.ReasonWaitingForApproval:
 		return severityWarning
 	}
 	return severity
@@ -127,7 +127,7 @@ func (r *reader) defaultCommands(p Problem, namespace string) []string {
 		return []string{r.kubectl("edit", kind, "-n", namespace, p.Name)}
 	case v2alpha1.ReasonReferenceNotFound, v2alpha1.ReasonValuesReferenceNotFound:
 		return []string{r.kubectl("get", "secrets,configmaps", "-n", namespace)}
-	case v2alpha1.ReasonHooksFailed:
+	case v2alpha1.ReasonHooksFailed, v2alpha1.ReasonInstanceUnhealthy:
 		return []string{r.kubectl("get", "jobs,pods", "-n", namespace)}
 	case v2alpha1.ReasonScaledToZero:
 		return []string{r.kubectl("get", "deployments", "-n", namespace)}

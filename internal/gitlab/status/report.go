@@ -5,6 +5,8 @@ package status
 
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
 
 // Report is the output of portcullis status. It holds no time that is relative to now, so two reports are equal while nothing changes.
@@ -25,9 +27,11 @@ type Instance struct {
 	Follows   string    `json:"follows,omitempty"`
 	Addresses []Address `json:"addresses,omitempty"`
 	Upgrade   *Upgrade  `json:"upgrade,omitempty"`
-	Secrets   Secrets   `json:"secrets"`
-	Addons    []Release `json:"addons,omitempty"`
-	Problems  []Problem `json:"problems"`
+	// Backup is the last one that was made before an upgrade.
+	Backup   *v2alpha1.BackupRecord `json:"backup,omitempty"`
+	Secrets  Secrets                `json:"secrets"`
+	Addons   []Release              `json:"addons,omitempty"`
+	Problems []Problem              `json:"problems"`
 }
 
 // PhaseNotFound is the phase of a GitLabCore that an add-on refers to and that does not exist.

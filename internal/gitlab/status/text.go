@@ -121,6 +121,13 @@ func (p printer) overview(in Instance) {
 	for _, address := range in.Addresses {
 		p.row("Address:", fmt.Sprintf("%s (%s)", address.Host, address.Source))
 	}
+	if b := in.Backup; b != nil && b.Archive != "" {
+		text := fmt.Sprintf("%s (chart %s, %s)", b.Archive, b.Version, b.FinishedAt.In(p.now.Location()).Format(timeFormat))
+		if len(b.Missing) > 0 {
+			text += ", without " + strings.Join(b.Missing, ", ")
+		}
+		p.row("Backup:", text)
+	}
 	if secrets := in.Secrets.summary(); secrets != "" {
 		p.row("Secrets:", secrets)
 	}

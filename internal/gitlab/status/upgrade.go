@@ -1,6 +1,7 @@
 package status
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -67,6 +68,8 @@ func upgradeState(core *v2alpha1.GitLabCore, hops []v2alpha1.UpgradeHop) State {
 		return Retrying
 	case status.BegunHop() != nil && progress == string(status.Upgrade.Step):
 		return Running // A hop that has begun goes on, even if the next one is refused.
+	case progress == v2alpha1.ReasonWaitingForApproval:
+		return Waiting
 	case refused || apimeta.IsStatusConditionTrue(status.Conditions, v2alpha1.ConditionStalled):
 		return Blocked
 	case status.Upgrade != nil && status.Upgrade.Step == v2alpha1.UpgradeWindow:
@@ -74,3 +77,14 @@ func upgradeState(core *v2alpha1.GitLabCore, hops []v2alpha1.UpgradeHop) State {
 	}
 	return Running
 }
+
+// addApproval gives a hop that waits for approval its command. It is built from the status, since a message can quote other text.
+func (r *reader) addApproval(in *Instance, core *v2alpha1.GitLabCore) {
+	at := slices.IndexFunc(in.Problems, func(p Problem) bool { return p.Reason == v2alpha1.ReasonWaitingForApproval })
+	if hop := core.Status.Upgrade; at >= 0 && hop != nil && plainVersion.MatchString(hop.Version) {
+		in.Problems[at].Commands = []string{r.kubectl("annotate", "gitlabcore", "-n", core.Namespace, core.Name, "--overwrite",
+			"--field-manager=flux-client-side-apply", v2alpha1.AnnotationApproveUpgrade+"="+hop.Version)}
+	}
+}
+
+var plainVersion = regexp.MustCompile(`^[0-9][0-9A-Za-z.+-]*$`)

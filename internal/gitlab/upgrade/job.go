@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
 // LabelStep marks the Jobs of an upgrade with their step.
@@ -140,45 +139,6 @@ func mark(job *unstructured.Unstructured, a Attempt) {
 			written[key] = value
 		}
 	}
-}
-
-// Verdict is what the Jobs of a release mean for an attempt.
-type Verdict struct {
-	// Create says that there is none for it, and none is running.
-	Create bool
-	// Done says that one came to its end.
-	Done bool
-	// Running is one that has not ended, for whatever attempt: no other may run beside it.
-	Running *unstructured.Unstructured
-	// Failed is one of this very attempt that failed for good.
-	Failed *unstructured.Unstructured
-	// Outdated are those that failed in an earlier attempt. They are deleted before another one is created.
-	Outdated []*unstructured.Unstructured
-}
-
-// Judge looks at the live Jobs of a release for which Migrates is true.
-func Judge(jobs []*unstructured.Unstructured, a Attempt) Verdict {
-	var v Verdict
-	for _, job := range jobs {
-		state, _ := readiness.CheckJob(job)
-		ofStep := job.GetLabels()[LabelStep] == string(a.Step) && job.GetAnnotations()[annotationVersion] == a.Version
-		switch {
-		case state == readiness.Running:
-			v.Running = job
-		case !ofStep:
-		case state == readiness.Complete:
-			v.Done = true
-		case job.GetAnnotations()[annotationGeneration] == strconv.FormatInt(a.Generation, 10) && job.GetDeletionTimestamp() == nil:
-			v.Failed = job
-		default:
-			v.Outdated = append(v.Outdated, job)
-		}
-	}
-	if v.Done {
-		return Verdict{Done: true}
-	}
-	v.Create = v.Running == nil && v.Failed == nil && len(v.Outdated) == 0
-	return v
 }
 
 // templateDigest identifies the pod template as rendered; the live one has the API server's additions.

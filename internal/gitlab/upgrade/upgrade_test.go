@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -141,52 +140,24 @@ func TestTheChartsOwnWaitForBatchedMigrationsIsUsedInUpgradesOnly(t *testing.T) 
 	}
 }
 
-func TestJudge(t *testing.T) {
-	now := upgrade.Attempt{Step: v2alpha1.UpgradeMigrations, Version: "10.4.1", Generation: 4}
+func TestSuspendingDoesNotChangeTheSpecOfAJob(t *testing.T) {
+	core := &v2alpha1.GitLabCore{}
+	core.Generation = 4
 	parts := upgrade.Parts{Migrations: &unstructured.Unstructured{Object: map[string]any{"kind": "Job", "metadata": map[string]any{"name": "gitlab-migrations-abc"}}}}
-	job := func(change func(*upgrade.Attempt), condition string) *unstructured.Unstructured {
-		a := now
-		if change != nil {
-			change(&a)
+	job := parts.Job(upgrade.Attempt{Step: v2alpha1.UpgradeMigrations, Version: "10.4.1", Generation: 4})
+	check := func(what string, resuming, wantSame, wantPatch bool) {
+		t.Helper()
+		if same, patch := upgrade.SameSpec(job, core, resuming); same != wantSame || (patch != nil) != wantPatch {
+			t.Errorf("%s: got %t and patch %q", what, same, patch)
 		}
-		out := parts.Job(a)
-		if condition != "" {
-			out.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": condition, "status": "True"}}}
-		}
-		return out
 	}
-	earlier := func(a *upgrade.Attempt) { a.Generation = 3 }
-	otherStep := func(a *upgrade.Attempt) { a.Step = v2alpha1.UpgradePreMigrations }
-	otherVersion := func(a *upgrade.Attempt) { a.Version = "10.3.0" }
-	for name, tc := range map[string]struct {
-		jobs []*unstructured.Unstructured
-		want string
-	}{
-		"without a Job one is created":                         {want: "create"},
-		"one that ended well ends the step":                    {jobs: []*unstructured.Unstructured{job(nil, "Complete")}, want: "done"},
-		"one of an earlier generation ends it too":             {jobs: []*unstructured.Unstructured{job(earlier, "Complete")}, want: "done"},
-		"one that ended for another step says nothing":         {jobs: []*unstructured.Unstructured{job(otherStep, "Complete")}, want: "create"},
-		"one that ended for another version says nothing":      {jobs: []*unstructured.Unstructured{job(otherVersion, "Complete")}, want: "create"},
-		"one that failed for another version says nothing":     {jobs: []*unstructured.Unstructured{job(otherVersion, "Failed")}, want: "create"},
-		"one that runs is waited for":                          {jobs: []*unstructured.Unstructured{job(nil, "")}, want: "wait"},
-		"one that runs for another version is waited for":      {jobs: []*unstructured.Unstructured{job(otherVersion, "")}, want: "wait"},
-		"one that failed is told":                              {jobs: []*unstructured.Unstructured{job(nil, "Failed")}, want: "failed"},
-		"one that failed before the spec changed goes first":   {jobs: []*unstructured.Unstructured{job(earlier, "Failed")}, want: "delete"},
-		"a new one runs beside none that failed before":        {jobs: []*unstructured.Unstructured{job(earlier, "Failed"), job(nil, "")}, want: "wait delete"},
-		"a failure counts no more once another try ended well": {jobs: []*unstructured.Unstructured{job(earlier, "Failed"), job(nil, "Complete")}, want: "done"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			v := upgrade.Judge(tc.jobs, now)
-			var got []string
-			for word, is := range map[string]bool{"create": v.Create, "done": v.Done, "wait": v.Running != nil, "failed": v.Failed != nil, "delete": len(v.Outdated) > 0} {
-				if is {
-					got = append(got, word)
-				}
-			}
-			slices.SortFunc(got, func(a, b string) int { return strings.Compare(b, a) })
-			if diff := cmp.Diff(tc.want, strings.Join(got, " ")); diff != "" {
-				t.Errorf("verdict (-want +got):\n%s", diff)
-			}
-		})
-	}
+	check("an earlier operator's, in its generation", false, true, true)
+	core.Generation = 6
+	check("an earlier operator's, when the resource is resumed", true, true, true)
+	check("an earlier operator's, after an edit", false, false, false)
+	upgrade.MarkSpec(job, core.Spec)
+	core.Generation, core.Spec.Suspend = 7, true
+	check("suspended", false, true, false)
+	core.Spec.Hostname = "git.example.com"
+	check("edited while suspended", true, false, false)
 }

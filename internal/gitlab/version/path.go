@@ -39,11 +39,14 @@ func Path(from, begun, to string, available []string) ([]string, error) {
 		return nil, nil
 	}
 	versions := releases(available)
+	var path []string
 	if v, err := semver.StrictNewVersion(begun); err == nil {
 		versions = append([]*semver.Version{v}, versions...)
+		if LaterPatch(begun, from) && !sameMinor(at, target) {
+			path = append(path, begun) // The hop to a patch ends before the next minor begins.
+		}
 	}
 	broken := &PathError{From: from, To: to}
-	var path []string
 	for next := minorAfter(at); !sameMinor(at, target) && !sameMinor(next, target) && next.LessThan(target); next = minorAfter(next) {
 		if newest := newestOf(versions, next); newest != nil {
 			path = append(path, newest.Original())

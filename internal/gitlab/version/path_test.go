@@ -19,12 +19,13 @@ func TestPath(t *testing.T) {
 		want            []string
 		missing         []string
 	}{
-		"what runs is the target":                    {from: "10.4.1", to: "10.4.1"},
-		"what runs is newer":                         {from: "10.5.0", to: "10.4.1"},
-		"a patch is one hop":                         {from: "10.4.0", to: "10.4.1", want: []string{"10.4.1"}},
-		"the next minor is one hop":                  {from: "10.4.0", to: "10.5.0", want: []string{"10.5.0"}},
-		"each minor in between, by its newest patch": {from: "10.2.0", to: "10.5.0", want: []string{"10.3.0", "10.4.1", "10.5.0"}},
-		"the hop that began stays what it is":        {from: "10.3.0", begun: "10.4.0", to: "10.5.0", want: []string{"10.4.0", "10.5.0"}},
+		"what runs is the target":                     {from: "10.4.1", to: "10.4.1"},
+		"what runs is newer":                          {from: "10.5.0", to: "10.4.1"},
+		"a patch is one hop":                          {from: "10.4.0", to: "10.4.1", want: []string{"10.4.1"}},
+		"the next minor is one hop":                   {from: "10.4.0", to: "10.5.0", want: []string{"10.5.0"}},
+		"each minor in between, by its newest patch":  {from: "10.2.0", to: "10.5.0", want: []string{"10.3.0", "10.4.1", "10.5.0"}},
+		"the hop that began stays what it is":         {from: "10.3.0", begun: "10.4.0", to: "10.5.0", want: []string{"10.4.0", "10.5.0"}},
+		"a hop to a patch ends before the next minor": {from: "10.4.0", begun: "10.4.1", to: "10.5.0", want: []string{"10.4.1", "10.5.0"}},
 		"a hop to the target's own minor is given up for the target": {
 			from: "10.3.0", begun: "10.4.0", to: "10.4.1", want: []string{"10.4.1"}},
 		"a major ends with its minor 11":                 {from: "9.10.0", to: "10.0.0", want: []string{"9.11.2", "10.0.0"}},

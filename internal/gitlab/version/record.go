@@ -27,11 +27,13 @@ type Record struct {
 	// Target is where Upgrade leads. Both are empty outside upgrades.
 	Target  string
 	Upgrade *v2alpha1.UpgradeStatus
+	// Backup is the last one that was made before an upgrade, nil for none.
+	Backup *v2alpha1.BackupRecord
 }
 
 // RecordOf returns the record of a status.
 func RecordOf(s *v2alpha1.GitLabCoreStatus) Record {
-	r := Record{Version: s.Version, GitLabVersion: s.GitLabVersion, Attempted: s.LastAttemptedVersion, Upgrade: s.BegunHop()}
+	r := Record{Version: s.Version, GitLabVersion: s.GitLabVersion, Attempted: s.LastAttemptedVersion, Upgrade: s.BegunHop(), Backup: s.LastBackup}
 	if r.Upgrade != nil {
 		r.Target = s.TargetVersion
 	}
@@ -42,6 +44,7 @@ func RecordOf(s *v2alpha1.GitLabCoreStatus) Record {
 func (r Record) Restore(s *v2alpha1.GitLabCoreStatus) {
 	s.Version, s.GitLabVersion, s.LastAttemptedVersion = r.Version, r.GitLabVersion, r.Floor()
 	s.Upgrade, s.TargetVersion = r.Upgrade, cmp.Or(r.Target, r.Floor())
+	s.LastBackup = cmp.Or(r.Backup, s.LastBackup)
 }
 
 // Floor is the lowest chart version that the instance may run, empty where nothing ran.
@@ -73,6 +76,7 @@ const (
 	keyAttempted = "lastAttemptedVersion"
 	keyTarget    = "targetVersion"
 	keyUpgrade   = "upgrade"
+	keyBackup    = "backup"
 )
 
 // Data returns the record as the data of its ConfigMap.
@@ -80,6 +84,9 @@ func (r Record) Data() map[string]string {
 	data := map[string]string{keyVersion: r.Version, keyGitLab: r.GitLabVersion, keyAttempted: r.Attempted, keyTarget: r.Target}
 	if text, err := json.Marshal(r.Upgrade); err == nil && r.Upgrade != nil {
 		data[keyUpgrade] = string(text)
+	}
+	if text, err := json.Marshal(r.Backup); err == nil && r.Backup != nil {
+		data[keyBackup] = string(text)
 	}
 	maps.DeleteFunc(data, func(_, value string) bool { return value == "" })
 	return data
@@ -102,6 +109,10 @@ func ParseRecord(data map[string]string) (Record, error) {
 		if json.Unmarshal([]byte(text), r.Upgrade) != nil || !validUpgrade(r.Upgrade) {
 			return Record{}, fmt.Errorf("key %s must hold status.upgrade as JSON", keyUpgrade)
 		}
+	}
+	// It only informs, so one that cannot be read does not make the version unknown.
+	if backup := new(v2alpha1.BackupRecord); json.Unmarshal([]byte(read(keyBackup)), backup) == nil && !backup.FinishedAt.IsZero() {
+		r.Backup = backup
 	}
 	return r, nil
 }

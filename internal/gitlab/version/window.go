@@ -52,7 +52,7 @@ func parseSchedule(text string) (schedule cron.Schedule, problem string) {
 	if strings.Contains(text, "TZ=") {
 		return nil, "must not name a time zone; set timeZone instead"
 	}
-	schedule, err := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow).Parse(text)
+	schedule, err := parseWeekdays(text)
 	if err != nil {
 		return nil, fmt.Sprintf(`must be a cron expression of minute, hour, day, month and weekday, such as "0 2 * * SAT": %q`, err.Error())
 	}

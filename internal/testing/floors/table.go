@@ -103,6 +103,7 @@ func table() []room {
 
 		{path: "internal/chart/pull/once", floor: 3, nature: mixed},
 		{path: "internal/gitlab/settings", floor: 3, nature: pure},
+		{path: "internal/gitlab/decision", floor: 3, nature: pure},
 		{path: "internal/harbor/rules", floor: 3, nature: pure},
 		{path: "internal/kube/gitopscrds", floor: 3, nature: pure},
 		{path: "internal/kube/objectcheck", floor: 3, nature: pure},

@@ -163,7 +163,7 @@ var _ = Describe("An existing instance", func() {
 	DescribeTable("finishes the hop that a backup was taken in", func(ctx context.Context, withRecord bool) {
 		i := old(ctx)
 		i.asks(ctx, "10.5.0")
-		i.pass(ctx)
+		i.begin(ctx)
 		first := i.job(ctx).Name
 		i.restore(ctx, func(u *unstructured.Unstructured) bool { return withRecord || u.GetName() != versionRecord })
 		Expect(i.webservice(ctx).Spec.Paused).To(BeTrue())

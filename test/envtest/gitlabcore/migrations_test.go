@@ -48,7 +48,7 @@ var _ = Describe("Migrations", func() {
 		Expect(i.pass(ctx).Status.LastAttemptedVersion).To(Equal("10.4.0"))
 		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", first.UID)))
 		i.ended(ctx, nil)
-		i.pass(ctx)
+		i.begin(ctx)
 		Expect(i.allJobs(ctx)).To(ContainElement(Not(HaveField("UID", first.UID))))
 	}, Entry("in an upgrade", "10.4.1"), Entry("after a change of values", "10.4.0"))
 
@@ -59,7 +59,7 @@ var _ = Describe("Migrations", func() {
 		first := i.allJobs(ctx)[0]
 		i.podOf(ctx, first, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}})
 		i.asks(ctx, "10.4.1")
-		i.pass(ctx)
+		i.begin(ctx)
 		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", first.UID)))
 	})
 
@@ -69,7 +69,7 @@ var _ = Describe("Migrations", func() {
 		i.pass(ctx)
 		i.podOf(ctx, i.allJobs(ctx)[0], noImage)
 		i.asks(ctx, "10.4.1")
-		i.pass(ctx)
+		i.begin(ctx)
 		Expect(i.allJobs(ctx)).To(ConsistOf(HaveField("UID", i.job(ctx).UID)))
 	})
 
@@ -77,7 +77,7 @@ var _ = Describe("Migrations", func() {
 		i := old(ctx)
 		i.asks(ctx, "10.5.0")
 		i.setValues(ctx, `{"gitlab":{"sidekiq":{"enabled":false}}}`)
-		i.pass(ctx)
+		i.begin(ctx)
 		calls := i.counts.Log()
 		Expect(calls[:slices.Index(calls, "apply "+i.job(ctx).Name)]).To(ContainElement(HavePrefix("delete instance-sidekiq")))
 	})
@@ -85,7 +85,7 @@ var _ = Describe("Migrations", func() {
 	DescribeTable("get a new Job for new values", func(ctx context.Context, state corev1.ContainerState, replaced bool) {
 		i := old(ctx)
 		i.asks(ctx, "10.4.1")
-		i.pass(ctx)
+		i.begin(ctx)
 		first := i.job(ctx)
 		i.podOf(ctx, first, state)
 		i.restart()

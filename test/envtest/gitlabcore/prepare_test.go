@@ -24,7 +24,8 @@ func prepared(ctx context.Context) *instance {
 	i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
 		core := small(namespace)
 		core.Spec.Version.Version, core.Spec.Upgrade = "10.3.0", &v2alpha1.Upgrade{}
-		core.Spec.Chart.Values.Raw = []byte(`{"shared-secrets":{"enabled":false},"prometheus":{"install":false}}`)
+		core.Spec.Chart.Values.Raw = []byte(`{"shared-secrets":{"enabled":false},"prometheus":{"install":false},
+			"gitlab":{"toolbox":{"backups":{"objectStorage":{"config":{"secret":"storage","key":"connection"}}}}}}`)
 		return core
 	})
 	i.serverSecrets(ctx)
@@ -145,6 +146,8 @@ var _ = Describe("A hop that has not begun", func() {
 		i.setValues(ctx, `{"global":{"extraEnv":{"URGENT":"x"}}}`)
 		i.pass(ctx)
 		Expect(i.webservice(ctx).Spec.Template.Spec.Containers[0].Env).To(ContainElement(HaveField("Name", "URGENT")), "a later change does not wait")
+		i.ended(ctx, nil)
+		i.rolledOut(ctx)
 		before := i.untouched(ctx)
 
 		i.now = opens
@@ -190,6 +193,8 @@ var _ = Describe("A hop that has not begun", func() {
 	It("leaves a Helm release alone until its preflight has passed", func(ctx context.Context) {
 		i := prepared(ctx)
 		i.restore(ctx, world.AsHelm)
+		i.ended(ctx, nil)
+		i.rolledOut(ctx)
 		i.serverSecrets(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			core.Spec.Version.Version, core.Spec.AdoptHelmRelease = "10.4.1", true

@@ -66,6 +66,14 @@ func (i *instance) upgraded(ctx context.Context) *v2alpha1.GitLabCore {
 	return nil
 }
 
+// begin takes a hop to its first Job, which waits for Gitaly.
+func (i *instance) begin(ctx context.Context) {
+	GinkgoHelper()
+	i.pass(ctx)
+	i.rolledOut(ctx)
+	i.pass(ctx)
+}
+
 // dependencies returns the variables of the init container that checks the database schema.
 func dependencies(d *appsv1.Deployment) []string {
 	var out []string
@@ -128,7 +136,7 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 	It("names a Job that failed for good, and tries again when the spec changes, never beside a running one", func(ctx context.Context) {
 		i := old(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
-		i.pass(ctx)
+		i.begin(ctx)
 		first := i.job(ctx)
 		i.ends(ctx, first.Name, batchv1.JobFailed)
 		core := i.pass(ctx)

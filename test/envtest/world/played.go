@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -48,11 +49,16 @@ func RollOut(ctx context.Context, c client.Client, namespace string, names ...st
 
 // EndJob plays the Job controller: a Job ends with the condition Complete or Failed.
 func EndJob(ctx context.Context, c client.Client, key client.ObjectKey, how batchv1.JobConditionType) error {
+	return EndJobAt(ctx, c, key, how, time.Now())
+}
+
+// EndJobAt is EndJob at another time than now.
+func EndJobAt(ctx context.Context, c client.Client, key client.ObjectKey, how batchv1.JobConditionType, at time.Time) error {
 	job := &batchv1.Job{}
 	if err := c.Get(ctx, key, job); err != nil {
 		return fmt.Errorf("read the Job that ends: %w", err)
 	}
-	now, first := metav1.Now(), batchv1.JobSuccessCriteriaMet
+	now, first := metav1.NewTime(at), batchv1.JobSuccessCriteriaMet
 	job.Status.StartTime = &now
 	if how == batchv1.JobComplete {
 		job.Status.CompletionTime, job.Status.Succeeded = &now, 1

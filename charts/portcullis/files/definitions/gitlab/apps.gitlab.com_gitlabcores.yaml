@@ -653,6 +653,10 @@ spec:
                     required:
                     - enabled
                     type: object
+                  requireApproval:
+                    description: RequireApproval makes each hop wait until the annotation
+                      operator.gitlab.com/approve-upgrade names its chart version.
+                    type: boolean
                   skipBatchedMigrationCheck:
                     description: |-
                       SkipBatchedMigrationCheck lets a step advance without waiting for the batched background migrations of the
@@ -673,8 +677,9 @@ spec:
                         minLength: 1
                         type: string
                       schedule:
-                        description: 'Schedule says when the window opens, as a cron
-                          expression of five fields: "0 2 * * SAT".'
+                        description: |-
+                          Schedule says when the window opens, as a cron expression of five fields: "0 2 * * SAT". The weekday SAT#1 is the
+                          first Saturday of the month, and SAT#L the last.
                         maxLength: 256
                         minLength: 1
                         type: string
@@ -889,11 +894,45 @@ spec:
                 description: HooksVersion is the chart version whose pre-install hooks
                   completed. The reconciler reads it back.
                 type: string
+              lastAppliedDigest:
+                description: |-
+                  LastAppliedDigest identifies the content of the Secret NAME-last-applied, from which the running version is repaired while a
+                  change waits. The reconciler reads it back.
+                type: string
               lastAttemptedVersion:
                 description: |-
                   LastAttemptedVersion is the chart version that was begun to be applied last, whether or not all of it arrived. Its
                   migrations may have changed the database, so nothing below it is applied. It is written after the hooks and before the first object.
                 type: string
+              lastBackup:
+                description: LastBackup is the last backup that was made before an
+                  upgrade.
+                properties:
+                  archive:
+                    description: Archive is the address of the archive in the object
+                      store. It is absent where an earlier operator started the backup.
+                    type: string
+                  finishedAt:
+                    description: FinishedAt is when the backup ended.
+                    format: date-time
+                    type: string
+                  gitlabVersion:
+                    description: GitLabVersion is the version of GitLab in that chart.
+                    type: string
+                  missing:
+                    description: Missing is what the archive leaves out, such as artifacts.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  version:
+                    description: Version is the chart version that made the archive
+                      and can restore it.
+                    type: string
+                required:
+                - finishedAt
+                - version
+                type: object
               lastHandledReconcileAt:
                 description: LastHandledReconcileAt is the value of the annotation
                   reconcile.fluxcd.io/requestedAt that was last acted on.

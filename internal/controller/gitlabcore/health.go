@@ -1,0 +1,105 @@
+package gitlabcore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+)
+
+// maxCauses is how many workloads are asked for a cause in one observation.
+const maxCauses = 4
+
+// observeHealth returns the workloads and Jobs that are missing or not done. Before a hop these are all of the instance, Helm's
+// included. Within one they are those that its step has applied, and the workloads that it has yet to prune.
+func (u *upgrader) observeHealth(ctx context.Context) ([]decision.Component, error) {
+	var err error
+	if u.workloads, err = u.listOfInstance(ctx, workloadLists()...); err != nil {
+		return nil, err
+	}
+	applied, err := u.appliedWorkloads(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var out []decision.Component
+	for _, live := range u.workloads {
+		if ready, message := readiness.Check(live); !ready && (!u.stepApplied || !apply.HelmOwns(u.p.Owner.Release, live)) {
+			out = append(out, decision.Component{App: appOf(live), Finding: u.Engine.Finding(ctx, live, message, len(out) < maxCauses)})
+		}
+	}
+	for _, live := range u.jobs {
+		ofStep := slices.ContainsFunc(applied, func(ref object.Ref) bool { return ref.GVK.Kind == "Job" && ref.Name == live.GetName() })
+		if ofStep || !u.stepApplied && ordinaryJob(live) {
+			out = append(out, u.jobHealth(ctx, live)...)
+		}
+	}
+	for _, ref := range applied {
+		if byName(slices.Concat(u.workloads, u.jobs), ref.GVK.Kind, ref.Name) != nil {
+			continue
+		}
+		if u.stepApplied {
+			// Its labels, which say what waits for it, are gone with it. The next pass recreates it.
+			u.Engine.Memory.ForceFullPass(u.p.core.UID)
+			return nil, fmt.Errorf("%s %s was deleted after the step applied it", ref.GVK.Kind, ref.Name)
+		}
+		out = append(out, decision.Component{Finding: readiness.Finding{Name: ref.GVK.Kind + " " + ref.Name, Message: readiness.Missing(ref), Down: true}})
+	}
+	if !u.stepApplied && scaledToZero(u.workloads) {
+		out = append(out, decision.Component{Finding: readiness.Finding{Name: "webservice", Message: "webservice is scaled to zero replicas", Stuck: true}})
+	}
+	return out, nil
+}
+
+// appliedWorkloads returns the workloads and Jobs that were applied last.
+func (u *upgrader) appliedWorkloads(ctx context.Context) ([]object.Ref, error) {
+	if digest, known := u.Engine.Memory.Last(u.p.core.UID); digest != "" {
+		return known, nil
+	}
+	objects, err := u.Engine.LastApplied(ctx, u.p.Pass)
+	return slices.DeleteFunc(release.RefsOf(objects), func(ref object.Ref) bool {
+		return !slices.Contains([]string{"Deployment", "StatefulSet", "Job"}, ref.GVK.Kind) || ref.Namespace != "" && ref.Namespace != u.p.core.Namespace
+	}), err
+}
+
+// ordinaryJob reports whether a Job is one that the chart renders for the running version.
+func ordinaryJob(job *unstructured.Unstructured) bool {
+	return upgrade.VersionOf(job) == "" && job.GetAnnotations()["helm.sh/hook"] == "" && !upgrade.WaitsForBatched(job)
+}
+
+// jobHealth is empty for a Job that has succeeded.
+func (u *upgrader) jobHealth(ctx context.Context, live *unstructured.Unstructured) []decision.Component {
+	result, name := u.Engine.JudgeJob(ctx, live), live.GetName()
+	switch result.State {
+	case readiness.Failed:
+		return []decision.Component{{
+			FailedJob: name, Finding: readiness.Finding{Name: "Job " + name, Message: u.Engine.WhyJobFailed(ctx, live), Stuck: true, Down: true},
+		}}
+	case readiness.Running:
+		return []decision.Component{{Finding: u.Engine.Finding(ctx, live, result.Message, true)}}
+	case readiness.Complete:
+	}
+	return nil
+}
+
+// scaledToZero reports whether there are Deployments of webservice and none has a replica.
+func scaledToZero(workloads []*unstructured.Unstructured) bool {
+	found := false
+	for _, w := range workloads {
+		if appOf(w) != "webservice" {
+			continue
+		}
+		if replicas, set, _ := unstructured.NestedInt64(w.Object, "spec", "replicas"); !set || replicas > 0 {
+			return false
+		}
+		found = true
+	}
+	return found
+}

@@ -1,0 +1,150 @@
+package decision
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// preparation decides about a hop that has changed nothing yet.
+type preparation struct {
+	decider
+	// nextWindow is zero while the window is open, or a person has asked to upgrade now.
+	nextWindow time.Time
+	// permitted says that the hop is approved and in its window, and clear that the instance is also healthy.
+	permitted, clear bool
+}
+
+// decidePreparation returns no action once the hop may begin: it is approved, its window is open, the instance is healthy, its
+// preflight has passed and its backup is made. All of that is asked again in every reconcile until the hop has begun.
+func (d decider) decidePreparation() (action Action, passed []v2alpha1.UpgradeStep) {
+	p := preparation{decider: d}
+	window, problems := version.ParseWindow(d.spec.Window)
+	if len(problems) > 0 {
+		return p.hold(v2alpha1.UpgradeWindow, outcome.Refuse{
+			Reason: v2alpha1.ReasonAdmissionRefused, Message: "spec.upgrade.window." + problems[0].Field + ": " + problems[0].Message,
+		}), nil
+	}
+	open, next := window.At(d.Now)
+	if open = open || slices.Contains(d.Path, strings.TrimSpace(d.Core.Annotations[v2alpha1.AnnotationUpgradeNow])); !open {
+		p.nextWindow = next
+	}
+	p.permitted = open && d.approved()
+	p.clear = p.permitted && d.healthy()
+
+	// A failed preflight is repeated at any time, so that a person sees whether their fix works.
+	preflight, exists := d.jobOf(v2alpha1.UpgradePreflight)
+	if p.clear || d.lastPreflightFailure() != nil || exists && preflight.State == readiness.Failed && !preflight.Evicted {
+		if action = p.decidePreflight(); action.Kind != "" {
+			return action, nil
+		}
+		if p.clear && !d.spec.SkipPreflight {
+			passed = append(passed, v2alpha1.UpgradePreflight)
+		}
+	}
+	if action = p.decideBackup(); action.Kind != "" {
+		return action, passed
+	}
+	if !p.clear {
+		return p.holdAtGate(), nil
+	}
+	if _, made := d.jobOf(v2alpha1.UpgradeBackup); made {
+		passed = append(passed, v2alpha1.UpgradeBackup)
+	}
+	return Action{}, passed
+}
+
+func (d decider) approved() bool {
+	listed := strings.FieldsFunc(d.Core.Annotations[v2alpha1.AnnotationApproveUpgrade], func(r rune) bool { return r == ',' || r == ' ' })
+	return !d.spec.RequireApproval || slices.Contains(listed, d.hop.Version)
+}
+
+// healthy reports whether the state of the instance lets the hop begin. A later patch always may: it is how a broken release is repaired.
+func (d decider) healthy() bool {
+	return len(d.Unhealthy) == 0 || version.LaterPatch(d.hop.Version, d.Core.Status.Version) || d.ignoresHealth(v2alpha1.UpgradePreflight)
+}
+
+// holdAtGate names the first of approval, window and health that is missing.
+func (p preparation) holdAtGate() Action {
+	if p.permitted {
+		return p.hold(v2alpha1.UpgradePreflight, wait(v2alpha1.ReasonInstanceUnhealthy, fmt.Sprintf(
+			"the instance is not healthy: %s. Repair it, with other values or a later patch of chart %s. To begin anyway: %s",
+			p.describe(p.Unhealthy), p.Core.Status.Version, p.ignoreCommand(v2alpha1.UpgradePreflight))))
+	}
+	// The next window gets a preflight of its own. One that has cleared a failure stays until the status says so.
+	if preflight, exists := p.jobOf(v2alpha1.UpgradePreflight); exists && p.lastPreflightFailure() == nil {
+		return p.deleteJob(preflight)
+	}
+	if !p.approved() {
+		return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForApproval,
+			"it waits for approval. To approve it: "+p.annotate(v2alpha1.AnnotationApproveUpgrade, p.hop.Version)))
+	}
+	message := "it waits for the maintenance window at " + p.nextWindow.Format(time.RFC3339)
+	if backup, exists := p.jobOf(v2alpha1.UpgradeBackup); exists && backup.State == readiness.Complete {
+		message += "; the last window closed before the backup ended, so consider a longer one"
+	}
+	if !p.healthy() {
+		message += "; it will not begin while " + p.describe(p.Unhealthy)
+	}
+	message += ". To upgrade now: " + p.annotate(v2alpha1.AnnotationUpgradeNow, p.Path[len(p.Path)-1])
+	return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForWindow, message))
+}
+
+// hold keeps the hop in a step, and says what happens to the running version meanwhile.
+func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action {
+	action, status := p.action(HoldAndApplyValues), &p.Core.Status
+	action.Upgrade.Step, action.Upgrade.ValuesHeld = step, p.holdsValues()
+	if before := status.Upgrade; before != nil && before.Version == p.hop.Version && before.Step == step {
+		action.Upgrade.StepStartedAt = before.StepStartedAt
+	}
+	if !p.nextWindow.IsZero() {
+		action.Upgrade.NextWindow = new(metav1.NewTime(p.nextWindow))
+	}
+	if action.Upgrade.ValuesHeld || p.RunningChartMissing || JobRuns(why) {
+		action.Kind = Hold
+	}
+	intro := fmt.Sprintf("the upgrade %s has changed nothing yet", FromTo(status.Version, p.hop.Version))
+	if action.Upgrade.ValuesHeld {
+		intro += fmt.Sprintf(" (the changed values wait with it; to apply them first, write version %s)", status.Version)
+	}
+	action.Outcome = introduced(intro, why)
+	return action
+}
+
+// JobRuns reports whether a hop is held only because its preflight or backup is under way.
+func JobRuns(why outcome.Outcome) bool {
+	w, waits := why.(outcome.Wait)
+	return waits && w.Reason == v2alpha1.ReasonUpgrading
+}
+
+// holdsValues reports whether the values came with the version. They may be meant for the new chart alone, so they are not applied
+// to the running one. Values that change during the wait are.
+func (d decider) holdsValues() bool {
+	status := &d.Core.Status
+	if before := status.Upgrade; before != nil && before.Step.Prepares() && !before.ValuesHeld && status.TargetVersion == d.Path[len(d.Path)-1] {
+		return false
+	}
+	// A restored instance that follows releases starts at its recorded version instead of staying down until the window.
+	return d.ValuesChanged && (status.EffectiveValuesDigest != "" || d.Core.Spec.Version.Type == v2alpha1.VersionStatic)
+}
+
+// introduced puts a phrase before the message of an outcome.
+func introduced(intro string, o outcome.Outcome) outcome.Outcome {
+	switch o := o.(type) {
+	case outcome.Wait:
+		o.Message = intro + ": " + o.Message
+		return o
+	case outcome.Refuse:
+		o.Message = intro + ": " + o.Message
+		return o
+	}
+	return o
+}

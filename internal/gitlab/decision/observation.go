@@ -1,0 +1,83 @@
+package decision
+
+import (
+	"time"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// Observation is everything that the next action depends on.
+type Observation struct {
+	// Core is the resource, with the status that it had when the reconcile began.
+	Core *v2alpha1.GitLabCore
+	// Path are the chart versions from the applied one to the target. It is not empty.
+	Path []string
+	// Now is the time of the reconcile.
+	Now time.Time
+	// Requested says that the reconcile annotation asks to retry at once.
+	Requested bool
+
+	// Jobs are the preflight, backup and migrations Jobs of the instance, from any creator.
+	Jobs []Job
+	// Unhealthy are its workloads that are not rolled out, and its other Jobs that have not succeeded.
+	Unhealthy []Component
+
+	// Unresolved names an object that the spec refers to and that is missing, with the remedy.
+	Unresolved string
+	// LastBackup is when an earlier hop of this upgrade was backed up, zero for never.
+	LastBackup time.Time
+	// ValuesChanged says that the values are not those that the running version was applied with.
+	ValuesChanged bool
+	// RunningChartMissing says that the running version cannot be rendered.
+	RunningChartMissing bool
+
+	// NotStarted says why StartPreflight or StartBackup created no Job in this reconcile. Continue means that there is nothing to run.
+	NotStarted map[v2alpha1.UpgradeStep]outcome.Outcome
+	// StepApplied says that ApplyStep has succeeded in this reconcile.
+	StepApplied bool
+}
+
+// Job is a live Job.
+type Job struct {
+	Name string
+	// Step and Version are what it was created for. Both are empty for the chart's own migrations Job.
+	Step    v2alpha1.UpgradeStep
+	Version string
+	// State is that of its main container.
+	State readiness.State
+	// At is when a preflight or a backup ended, or else when it was created.
+	At time.Time
+	// Message says how far it is, or why it failed. Logs says where the log of a failed preflight or backup is.
+	Message, Logs string
+	// Obstacle is what holds up its pod, if the cluster says.
+	Obstacle string
+
+	// Outdated says that a person has changed the spec since it was created, or is deleting it. Suspending is no such change.
+	Outdated bool
+	// OtherPod says that the step would now be run with another pod template.
+	OtherPod bool
+	// Evicted says that its last pod was evicted.
+	Evicted bool
+	// Working says that a container runs, and NeverStarted that none has although its pods are there or cannot be created.
+	Working, NeverStarted bool
+	// Retrying says that a pod has failed and Kubernetes starts another.
+	Retrying bool
+	// Batched says that it only waits for batched background migrations.
+	Batched bool
+	// Helm says that Helm owns it, so that it is never deleted.
+	Helm bool
+}
+
+// migrating reports whether it is an unfinished Job on the database.
+func (j Job) migrating() bool { return j.State == readiness.Running && !j.Step.Prepares() }
+
+// Component is a workload or a Job that is not healthy.
+type Component struct {
+	readiness.Finding
+	// App is the label app of a workload, such as gitaly. It is empty for a Job.
+	App string
+	// FailedJob is the name of a Job that failed for good.
+	FailedJob string
+}

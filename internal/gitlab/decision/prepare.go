@@ -1,0 +1,157 @@
+package decision
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+const (
+	// preflightRetry is when a failed preflight Job is replaced, and how long a pod may wait for a node before that is a failure.
+	preflightRetry = 5 * time.Minute
+	// maxResultAge is how long a preflight or a backup that succeeded counts, and when a failed backup is tried again.
+	maxResultAge = 12 * time.Hour
+
+	retrySentence = ". It is checked again every 5 minutes"
+)
+
+// jobOf returns the preflight or the backup Job of this hop.
+func (d decider) jobOf(step v2alpha1.UpgradeStep) (Job, bool) {
+	return d.findJob(func(job Job) bool { return d.ofStep(job, step) })
+}
+
+// succeeded returns the steps before the hop whose Job is complete.
+func (d decider) succeeded() []v2alpha1.UpgradeStep {
+	return slices.DeleteFunc([]v2alpha1.UpgradeStep{v2alpha1.UpgradePreflight, v2alpha1.UpgradeBackup}, func(step v2alpha1.UpgradeStep) bool {
+		job, exists := d.jobOf(step)
+		return !exists || job.State != readiness.Complete
+	})
+}
+
+// decidePreflight returns no action once the references are resolved and the Job has passed.
+func (p preparation) decidePreflight() Action {
+	job, exists := p.jobOf(v2alpha1.UpgradePreflight)
+	age := p.Now.Sub(job.At)
+	switch {
+	case p.Unresolved != "":
+		return p.preflightFailed(p.Unresolved)
+	case !exists && p.spec.SkipPreflight:
+		return Action{}
+	case !exists:
+		return p.start(StartPreflight, v2alpha1.UpgradePreflight)
+	case p.spec.SkipPreflight || job.Outdated,
+		job.State == readiness.Failed && (age >= preflightRetry || p.Requested || job.Evicted),
+		job.State == readiness.Complete && age >= maxResultAge:
+		return p.deleteJob(job)
+	case job.State == readiness.Complete:
+		return Action{}
+	case job.State == readiness.Failed:
+		return p.preflightFailed(job.Message + retrySentence + job.Logs)
+	}
+	if obstacle := p.obstacle(job); obstacle != "" {
+		return p.preflightFailed(obstacle + "; check the image, its pull secrets and the pod's other settings")
+	}
+	// A failure stays in the status while it is checked again, so that its alert keeps firing.
+	last := p.lastPreflightFailure()
+	if last != nil && (last.ObservedGeneration == p.Core.Generation && strings.Contains(last.Message, retrySentence) || !p.clear) {
+		return p.preflightFailed(FindingOf(last) + retrySentence + ", and Job " + job.Name + " does so now")
+	}
+	return p.running(job)
+}
+
+func (p preparation) preflightFailed(message string) Action {
+	return p.hold(v2alpha1.UpgradePreflight, outcome.Refuse{Reason: v2alpha1.ReasonPreflightFailed, Message: message})
+}
+
+// lastPreflightFailure returns the condition of the last reconcile if the preflight of the same hop failed in it.
+func (d decider) lastPreflightFailure() *metav1.Condition {
+	before, c := d.Core.Status.Upgrade, apimeta.FindStatusCondition(d.Core.Status.Conditions, v2alpha1.ConditionUpgradeable)
+	if before == nil || before.Version != d.hop.Version || c == nil || c.Reason != v2alpha1.ReasonPreflightFailed {
+		return nil
+	}
+	return c
+}
+
+// FindingOf is what a condition about a failed preflight or backup says, without the parts that change with each retry.
+func FindingOf(c *metav1.Condition) string {
+	text, _, _ := strings.Cut(c.Message, retrySentence)
+	text, _, _ = strings.Cut(text, "; container ")
+	if _, finding, explained := strings.Cut(text, ": "); explained {
+		return finding
+	}
+	return text
+}
+
+// decideBackup returns no action once the upgrade has a recent backup, or needs none. Unless the hop is clear to begin it starts
+// none, and only reports one that runs or has failed. One that is at work is never replaced.
+func (p preparation) decideBackup() Action {
+	job, exists := p.jobOf(v2alpha1.UpgradeBackup)
+	enabled := p.spec.Backup != nil && p.spec.Backup.Enabled
+	switch {
+	case exists && !enabled:
+		return p.deleteJob(job)
+	case !exists && enabled && p.clear && !p.backedUpEarlier():
+		return p.start(StartBackup, v2alpha1.UpgradeBackup)
+	case !exists:
+		return Action{}
+	}
+	old, retry := p.Now.Sub(job.At) >= maxResultAge, job.Outdated || p.Requested
+	failure := p.obstacle(job)
+	switch job.State {
+	case readiness.Complete:
+		if old && p.clear {
+			return p.deleteJob(job)
+		}
+		return Action{}
+	case readiness.Failed:
+		failure, retry = job.Message+job.Logs, retry || old
+	case readiness.Running:
+		if failure == "" {
+			return p.running(job)
+		}
+	}
+	if job.State == readiness.Failed && job.Evicted || retry && p.clear {
+		return p.deleteJob(job)
+	}
+	return p.hold(v2alpha1.UpgradeBackup, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: readiness.WithRerun(failure, p.Core.Namespace, job.Name)})
+}
+
+// backedUpEarlier reports whether the backup of an earlier hop counts for this one. A new major gets its own, since it may remove the
+// store of that one, as chart 10 does with the bundled MinIO.
+func (d decider) backedUpEarlier() bool {
+	from, _, _ := strings.Cut(d.Core.Status.Version, ".")
+	return d.Now.Sub(d.LastBackup) < maxResultAge && strings.HasPrefix(d.hop.Version, from+".")
+}
+
+// start creates the Job of a step, unless that was tried in this reconcile.
+func (p preparation) start(kind Kind, step v2alpha1.UpgradeStep) Action {
+	switch why := p.NotStarted[step]; {
+	case why == nil:
+		return p.action(kind)
+	case why.Stops():
+		return p.hold(step, why)
+	}
+	return Action{}
+}
+
+func (p preparation) running(job Job) Action {
+	return p.hold(job.Step, wait(v2alpha1.ReasonUpgrading, fmt.Sprintf("Job %s is %s", job.Name, upgrade.Describe(job.Step))))
+}
+
+// obstacle is why the pod of an unfinished Job cannot start. It may first wait a while for a node.
+func (p preparation) obstacle(job Job) string {
+	waitsForNode := !strings.HasPrefix(job.Obstacle, "container ") && p.Now.Sub(job.At) < preflightRetry
+	if job.Obstacle == "" || !job.NeverStarted || waitsForNode {
+		return ""
+	}
+	return fmt.Sprintf("Job %s cannot start; %s", job.Name, job.Obstacle)
+}

@@ -1,0 +1,101 @@
+package upgradesim
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+)
+
+var (
+	deleteCommand   = regexp.MustCompile(`kubectl delete job -n gitlab (\S*[^\s;.])`)
+	annotateCommand = regexp.MustCompile(`kubectl annotate gitlabcore -n gitlab instance --overwrite \S+ (\S+)=(\S+)$`)
+	windowTime      = regexp.MustCompile(`maintenance window at (\S+Z)`)
+)
+
+// CheckWayOut lets a person take a copy of the instance to its target, knowing nothing but the status. A patient one removes the
+// causes that it names, and waits for the window. The other one uses each annotation that it offers.
+func (m *Model) CheckWayOut(patient bool) {
+	c := m.clone()
+	if c.core.Spec.Suspend {
+		c.Do(Event{Kind: Toggle, Text: "suspend"})
+	}
+	for range 40 * len(c.history.Charts) {
+		if c.settle(); c.Violation != "" {
+			m.violate("while following the advice: %s", c.Violation)
+			return
+		}
+		if c.core.Status.Version == c.target() {
+			return
+		}
+		c.follow(c.message, patient)
+		c.progress()
+	}
+	m.violate("G4: no way out of %s for a person (patient: %t) who reads %q", c.reason, patient, c.message)
+}
+
+func (m *Model) follow(message string, patient bool) {
+	if strings.Contains(message, "kubectl annotate") {
+		command := annotateCommand.FindStringSubmatch(message)
+		if !patient || command[1] == v2alpha1.AnnotationApproveUpgrade {
+			m.Do(Event{Kind: Annotate, Key: command[1], Text: command[2]})
+			return
+		}
+	}
+	if strings.Contains(message, "kubectl delete") {
+		for _, command := range deleteCommand.FindAllStringSubmatch(message, -1) {
+			m.deleteByHand(func(j job) bool { return j.name == command[1] })
+		}
+	}
+	if strings.Contains(message, "maintenance window") {
+		m.now, _ = time.Parse(time.RFC3339, windowTime.FindStringSubmatch(message)[1])
+	}
+	if strings.Contains(message, "checked again every 5 minutes") {
+		m.now = m.now.Add(5 * time.Minute)
+	}
+	m.mend(func(name string) bool { return strings.Contains(message, name) })
+}
+
+// Run plays a history and returns the first law that it breaks. Visit is called after each event.
+func Run(h History, visit func(*Model, Event)) string {
+	m := New(h)
+	for _, e := range h.Events {
+		m.Do(e)
+		if visit(m, e); m.Violation != "" {
+			break
+		}
+	}
+	return m.Violation
+}
+
+// Shrink removes events from a history as long as it breaks a law.
+func Shrink(h History, visit func(*Model, Event)) History {
+	for i := len(h.Events) - 1; i >= 0; i-- {
+		shorter := h
+		if shorter.Events = slices.Delete(slices.Clone(h.Events), i, i+1); Run(shorter, visit) != "" {
+			h = shorter
+		}
+	}
+	return h
+}
+
+// Situation is equal for two states in which a person reads the same kind of status about the same causes.
+func (m *Model) Situation() string {
+	var b strings.Builder
+	if u := m.core.Status.Upgrade; u != nil {
+		fmt.Fprint(&b, u.Step, u.ValuesHeld, m.reason, m.core.Spec.Suspend, m.copyKept)
+	}
+	for _, w := range m.workloads {
+		fmt.Fprint(&b, w.broken)
+	}
+	for _, j := range m.jobs {
+		if j.pod != "" || j.state == readiness.Failed {
+			fmt.Fprint(&b, j.step, j.registry, j.state, j.pod)
+		}
+	}
+	return b.String()
+}

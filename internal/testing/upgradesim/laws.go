@@ -1,0 +1,119 @@
+package upgradesim
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+)
+
+// facts are what has happened, whatever the operator has seen or deleted. The laws are checked against them.
+type facts struct {
+	successes []job
+	// failures are the migrations that have failed since a person last asked for another try.
+	failures []job
+}
+
+func (f *facts) clone() facts { return facts{slices.Clone(f.successes), slices.Clone(f.failures)} }
+
+func (f *facts) succeeded(j job) { f.successes = append(f.successes, j) }
+
+func (f *facts) failed(j job) { f.failures = append(f.failures, j) }
+
+func (f *facts) mayRetry() { f.failures = nil }
+
+func (m *Model) ignores(hop string, step v2alpha1.UpgradeStep) bool {
+	return m.core.Annotations[v2alpha1.AnnotationIgnoreHealth] == hop+"/"+string(step)
+}
+
+func (m *Model) recently(matches func(job) bool) bool {
+	return slices.ContainsFunc(m.facts.successes, func(s job) bool { return matches(s) && m.now.Sub(s.at) < 12*time.Hour })
+}
+
+// checkBeginning is called before the floor rises.
+func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
+	status, spec, to := m.core.Status, m.core.Spec.Upgrade, hop.Version
+	if slices.ContainsFunc(m.jobs, func(j job) bool { return j.migrating() && j.pod == Hang }) {
+		m.violate("G3: %s begins under running migrations", to)
+	}
+	if status.RanVersion() != status.Version {
+		if !version.LaterPatch(to, status.RanVersion()) {
+			m.violate("G3: %s begins although %s is not complete", to, status.RanVersion())
+		}
+		return
+	}
+	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return !w.healthy() }) ||
+		slices.ContainsFunc(m.jobs, func(j job) bool { return j.step == "" && j.state != readiness.Complete })
+	major := func(v string) string { return v[:strings.Index(v, ".")] }
+	switch hour := m.now.Hour(); {
+	case unwell && !version.LaterPatch(to, status.Version) && !m.ignores(to, v2alpha1.UpgradePreflight):
+		m.violate("G3: %s begins on an instance that is unwell", to)
+	case spec.RequireApproval && m.core.Annotations[v2alpha1.AnnotationApproveUpgrade] != to:
+		m.violate("G3: %s begins without approval", to)
+	case spec.Window != nil && (hour < 1 || hour >= 9) && !slices.Contains(path, m.core.Annotations[v2alpha1.AnnotationUpgradeNow]):
+		m.violate("G3: %s begins outside the window", to)
+	case !spec.SkipPreflight && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradePreflight && s.version == to && s.spec == m.spec }):
+		m.violate("G3: %s begins without a preflight of this spec", to)
+	case spec.Backup != nil && spec.Backup.Enabled && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradeBackup && major(s.version) == major(to) }):
+		m.violate("G3: %s begins without a recent backup that outlasts it", to)
+	}
+}
+
+// checkMigration is called before the Job of a step is created.
+func (m *Model) checkMigration(hop v2alpha1.UpgradeStatus) {
+	runs := func(app string) bool {
+		w := m.workload(app)
+		return w.version == hop.Version && w.rolled && !w.down || m.ignores(hop.Version, hop.Step)
+	}
+	prepared := slices.ContainsFunc(m.facts.successes, func(s job) bool { return s.step == v2alpha1.UpgradePreMigrations && s.version == hop.Version })
+	switch {
+	case slices.ContainsFunc(m.jobs, job.migrating):
+		m.violate("G3: %s starts beside another Job on the database", hop.Step)
+	case hop.Step != v2alpha1.UpgradeBatchedMigrations && !runs("gitaly"):
+		m.violate("G3: %s starts before Gitaly is rolled out", hop.Step)
+	case hop.Step == v2alpha1.UpgradeMigrations && (!runs("webservice") || !prepared):
+		m.violate("G3: all migrations start before the new pods run")
+	case slices.ContainsFunc(m.facts.failures, func(j job) bool { return j.step == hop.Step && j.version == hop.Version && j.spec == m.spec }):
+		m.violate("G3: the failed Job of %s runs again although nobody asked for that", hop.Step)
+	}
+}
+
+// checkDeletion is called before the decision deletes a Job.
+func (m *Model) checkDeletion(name string) {
+	j := m.jobs[slices.IndexFunc(m.jobs, func(j job) bool { return j.name == name })]
+	backup := m.core.Spec.Upgrade.Backup
+	needed := j.migrating() && j.step != v2alpha1.UpgradeBatchedMigrations || j.step == v2alpha1.UpgradeBackup && backup != nil && backup.Enabled
+	if needed && j.state == readiness.Running && j.pod == Hang {
+		m.violate("G3: Job %s is deleted while it is at work", name)
+	}
+}
+
+// checkCompletion is called before a hop counts as complete.
+func (m *Model) checkCompletion(hop v2alpha1.UpgradeStatus) {
+	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return w.version != hop.Version || !w.rolled || w.down }) ||
+		slices.ContainsFunc(m.jobs, func(j job) bool {
+			return j.state != readiness.Complete && slices.ContainsFunc(m.appliedJobs, func(a job) bool { return a.name == j.name })
+		})
+	if unwell && !m.ignores(hop.Version, hop.Step) {
+		m.violate("G3: %s is complete although a workload or a Job is not", hop.Version)
+	}
+	if !slices.ContainsFunc(m.facts.successes, func(s job) bool { return s.step == v2alpha1.UpgradeMigrations && s.version == hop.Version }) {
+		m.violate("G3: %s is complete without its migrations", hop.Version)
+	}
+}
+
+// checkRepaired is called after each reconcile that ran to its end.
+func (m *Model) checkRepaired() {
+	if !m.service && (m.copyKept || !m.outage) {
+		m.violate("G5: the Service stays deleted while the status says %s", m.reason)
+	}
+	for _, j := range m.jobs {
+		hop := m.core.Status.Upgrade
+		if j.pod == Evict && hop != nil && j.version == hop.Version && j.step == hop.Step && strings.Contains(m.message, j.name) {
+			m.violate("G4: the evicted Job of %s is reported instead of being tried again", j.step)
+		}
+	}
+}

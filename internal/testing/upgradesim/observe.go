@@ -1,0 +1,64 @@
+package upgradesim
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+)
+
+func (p *pass) observe() decision.Observation {
+	o := decision.Observation{
+		Core: p.core, Path: p.path, Now: p.now, StepApplied: p.applied, LastBackup: p.hops.LastBackup(p.path[0]),
+		ValuesChanged: p.core.Status.EffectiveValuesDigest != strconv.Itoa(p.values),
+	}
+	step := decision.Hop(&p.core.Status, p.path, p.now).Step
+	for _, j := range p.jobs {
+		if !j.registry {
+			o.Jobs = append(o.Jobs, p.observeJob(j, step))
+		}
+		rendered := slices.ContainsFunc(p.appliedJobs, func(a job) bool { return a.name == j.name })
+		if j.step == "" && j.state != readiness.Complete && (rendered || !p.applied) {
+			c := decision.Component{Finding: readiness.Finding{Name: "Job " + j.name, Message: j.message(), Stuck: j.pod == NoImage}}
+			if j.state == readiness.Failed {
+				c.FailedJob, c.Stuck, c.Down = j.name, true, true
+			}
+			o.Unhealthy = append(o.Unhealthy, c)
+		}
+	}
+	for _, j := range p.appliedJobs {
+		if p.copyKept && !p.hasJob(j.name) {
+			o.Unhealthy = append(o.Unhealthy, decision.Component{Finding: readiness.Finding{Name: "Job " + j.name, Message: "Job " + j.name + " does not exist"}})
+		}
+	}
+	for _, w := range p.workloads {
+		if name := "Deployment instance-" + w.app; !w.healthy() {
+			o.Unhealthy = append(o.Unhealthy, decision.Component{App: w.app, Finding: readiness.Finding{Name: name, Message: name + " is not rolled out", Down: w.down}})
+		}
+	}
+	return o
+}
+
+func (p *pass) observeJob(j job, step v2alpha1.UpgradeStep) decision.Job {
+	out := decision.Job{
+		Name: j.name, Step: j.step, Version: j.version, State: j.state, At: j.at, Message: j.message(),
+		Outdated: j.spec != p.spec, Evicted: j.pod == Evict, Batched: j.step == v2alpha1.UpgradeBatchedMigrations,
+	}
+	if j.state == readiness.Running {
+		out.Working, out.NeverStarted = j.pod == Hang, j.pod == NoImage
+		out.OtherPod = p.applied && (j.step != step || j.version != p.path[0] || j.values != p.values)
+		if out.NeverStarted {
+			out.Obstacle = "container migrations: ImagePullBackOff"
+		}
+	}
+	return out
+}
+
+func (j job) message() string {
+	if j.state == readiness.Failed {
+		return "Job " + j.name + " failed"
+	}
+	return "Job " + j.name + " is not complete"
+}
