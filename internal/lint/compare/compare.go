@@ -111,6 +111,7 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportStepRefusals,
 		(*Comparison).reportSelectors,
 		(*Comparison).reportEmptyVolumes,
+		(*Comparison).reportDetachedData,
 		(*Comparison).reportVolumeUse,
 		(*Comparison).reportUnlisted,
 		(*Comparison).reportBrokenReferences,

@@ -1,0 +1,34 @@
+package gitlabcore_test
+
+import (
+	"context"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+)
+
+var _ = Describe("A setting that GitLab refuses", func() {
+	It("is a warning on an instance that runs, which is still repaired", func(ctx context.Context) {
+		i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
+			core := small(namespace)
+			core.Annotations = map[string]string{plan.AnnotationExternalRoutes: "http"}
+			return core
+		})
+		i.serverSecrets(ctx)
+		i.patchSecret(ctx, "storage", `{"stringData": {"password": "s3: {secretkey: hunter2}"}}`)
+		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "SecretFormat")).To(
+			And(ContainSubstring("spec.objectStorage.connectionSecretRef"), Not(ContainSubstring("hunter2"))))
+		i.patchSecret(ctx, "storage", `{"stringData": {"password": "provider: AWS"}}`)
+		Expect(apimeta.FindStatusCondition(i.pass(ctx).Status.Conditions, v2alpha1.ConditionConfigWarning)).To(BeNil())
+
+		i.setValues(ctx, `{"registry": {"enabled": true, "storage": {"secret": "storage", "key": "password"}}}`)
+		Expect(w.Live.Delete(ctx, i.webservice(ctx))).To(Succeed())
+		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "SecretFormat")).To(ContainSubstring("same Secret key"))
+		Expect(i.webservice(ctx).DeletionTimestamp).To(BeNil())
+	})
+})
