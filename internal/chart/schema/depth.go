@@ -40,7 +40,11 @@ func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Pa
 	if len(at) == 1 && s.hasSubcharts(at) {
 		groups = append(groups, s.inGlobals(path, isTable, 0))
 	}
-	if key != "enabled" && key != "name" {
+	switch key {
+	case "enabled", "name":
+	case "port": // Any other map with a port describes another server.
+		groups = append(groups, []values.Path{join(at, "service", key)})
+	default:
 		groups = append(groups, withKeys(s.below(at, 1), key))
 	}
 	// A short word, such as host, stands in many places by chance.

@@ -4,7 +4,7 @@ import "testing"
 
 func TestAKeyAtTheWrongDepthNamesItsPlace(t *testing.T) {
 	probe := "{livenessProbe: {periodSeconds: 1}}"
-	web := made{name: "web", values: decode(t, `{image: w, replicaCount: 1, resources: {}, ingress: {enabled: true}, metrics: {port: 1},
+	web := made{name: "web", values: decode(t, `{image: w, replicaCount: 1, resources: {}, ingress: {enabled: true}, metrics: {port: 1}, upstream: {port: 1},
 		deployment: `+probe+`, proxy: `+probe+`, jobs: {config: ""}, storage: {volume: {accessMode: a}}, backup: {cron: {at: x}}, vacuum: {cron: {at: x}}}`),
 		templates: map[string]string{"a.yaml": "{{ .Values.storage.className }}{{ if .Values.global.removed.enabled }}{{ end }}"}}
 	c := made{
