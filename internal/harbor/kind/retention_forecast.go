@@ -1,7 +1,6 @@
 package kind
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -33,7 +32,10 @@ func forecastRun(
 	if next, scheduled := rules.NextRun(f.Schedule, now); scheduled {
 		f.NextRun = &metav1.Time{Time: next}
 	}
-	return &f, cmp.Or(err, t.matcher.Err())
+	if err != nil {
+		return &f, err
+	}
+	return &f, t.matcher.Err()
 }
 
 // renewalOf returns when to renew a forecast: hourly, shortly before the run, and after it. A large project is read less often.
@@ -68,7 +70,7 @@ func exceeds(f *v1alpha1.RetentionForecast, o *v1alpha1.RetentionPolicy) bool {
 }
 
 func limited(o *v1alpha1.RetentionPolicy) bool {
-	return o.Spec.MaxDeletions != nil && cronOf(o) != "" && !(o.Spec.DryRun && o.Status.PreviewOnly)
+	return o.Spec.MaxDeletions != nil && cronOf(o) != "" && (!o.Spec.DryRun || !o.Status.PreviewOnly)
 }
 
 func suchAs(names []string) string {

@@ -2,6 +2,7 @@ package kind
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -56,7 +57,12 @@ func (a artifact) lastUse(template string) int64 {
 type matcher struct{ rules.Matcher }
 
 func newMatcher(ctx context.Context) *matcher {
-	return &matcher{rules.Matcher{Stop: func(float64) error { return ctx.Err() }}}
+	return &matcher{rules.Matcher{Stop: func(float64) error {
+		if err := ctx.Err(); err != nil {
+			return fmt.Errorf("match the patterns: %w", err)
+		}
+		return nil
+	}}}
 }
 
 // covers reports whether a rule applies to a repository, which is named without its project.

@@ -48,7 +48,7 @@ func cronParser() cron.Parser {
 
 // NextRun returns when Harbor next runs a schedule, which it reads in UTC. It is false for one that never runs.
 func NextRun(text string, after time.Time) (time.Time, bool) {
-	if len(strings.Fields(text)) != 6 { //nolint:mnd // the parser panics on a time zone without fields
+	if len(strings.Fields(text)) != 6 { // The parser panics on a time zone without fields
 		return time.Time{}, false
 	}
 	schedule, err := cronParser().Parse(strings.Join(strings.Fields(text), " "))

@@ -84,7 +84,7 @@ func expandBraces(pattern string) []string {
 		for i, part := range parts {
 			parts[i] = next[:at[0]] + part + next[at[1]:]
 		}
-		open = append(parts, open[:min(len(open), maxSamples)]...)
+		open = slices.Concat(parts, open[:min(len(open), maxSamples)])
 	}
 	return done
 }
