@@ -141,8 +141,8 @@ func randomEvent(r *rand.Rand, charts []string) Event {
 // Values returns the chart values of a number.
 func Values(n int) *apiextensionsv1.JSON {
 	return &apiextensionsv1.JSON{Raw: fmt.Appendf(nil,
-		`{"shared-secrets":{"enabled":false},"prometheus":{"install":false},"global":{"extraEnv":{"N":"v%[1]d"}},`+
-			`"gitlab":{"gitaly":{"nodeSelector":{"n":"v%[1]d"}},"toolbox":{"backups":{"objectStorage":{"config":{"secret":"storage","key":"connection"}}}}}}`, n)}
+		`{"shared-secrets":{"enabled":false},"prometheus":{"install":false},"global":{"extraEnv":{"NUMBER":"v%[1]d"}},`+
+			`"gitlab":{"gitaly":{"nodeSelector":{"number":"v%[1]d"}},"toolbox":{"backups":{"objectStorage":{"config":{"secret":"storage","key":"connection"}}}}}}`, n)}
 }
 
 // Edit makes the change of an event to a resource, and reports whether the event is one.

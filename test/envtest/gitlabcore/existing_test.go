@@ -199,6 +199,8 @@ var _ = Describe("An existing instance", func() {
 	It("of Helm is left alone without the opt-in, and upgraded hop by hop with it", func(ctx context.Context) {
 		i := old(ctx)
 		i.restore(ctx, world.AsHelm)
+		i.ended(ctx, nil)
+		i.rolledOut(ctx)
 		i.asks(ctx, "10.5.0")
 		before := i.webservice(ctx)
 		Expect(says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonHelmReleaseExists)).To(ContainSubstring("spec.adoptHelmRelease"))
