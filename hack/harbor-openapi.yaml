@@ -24,8 +24,12 @@ paths:
       responses: {"200": {description: OK, content: {text/plain: {schema: {type: string}}}}}
   /systeminfo:
     get:
-      description: Gives the registry host for a pull Secret.
+      description: Gives the registry host for a pull Secret, and the address by which a Registry stands for this Harbor.
       responses: {"200": {description: OK, content: {application/json: {schema: {$ref: "#/components/schemas/SystemInfo"}}}}}
+  /users/current:
+    get:
+      description: Gives the user_id that owns the projects which the account creates. A robot account gets 412, and its projects belong to admin.
+      responses: {"200": {description: OK, content: {application/json: {schema: {type: object}}}}}
   /users/current/permissions:
     get:
       description: Checks a login. Unlike /users/current, it works for robot accounts.
@@ -507,6 +511,7 @@ components:
         project_name: {type: string}
         name: {type: string}
         project_id: {type: integer}
+        owner_id: {type: integer}
         registry_id: {type: integer}
         storage_limit: {type: integer}
         metadata: {type: object}
@@ -806,3 +811,4 @@ components:
       type: object
       properties:
         registry_url: {type: string}
+        external_url: {type: string}

@@ -86,6 +86,8 @@ func (s *settings) flags() *flag.FlagSet {
 	flags.StringVar(&s.creation, "default-creation-policy", string(v1alpha1.CreationCreate), "what Harbor resources do that name no creationPolicy: Create, Adopt or CreateOrAdopt")
 	flags.BoolVar(&s.options.Harbor.CrossNamespace, "allow-cross-namespace-references", false, "let Harbor resources refer to projects and registries of other namespaces")
 	flags.DurationVar(&s.options.Harbor.DriftInterval, "default-drift-detection-interval", 0, "how often Harbor is compared with resources that name no driftDetectionInterval; 0 is never")
+	flags.DurationVar(&s.options.Harbor.RenameGrace, "harbor-rename-grace", 10*time.Second,
+		"how long a deleted Harbor resource waits for one that names the same object; 0 deletes at once")
 	flags.DurationVar(&s.options.Harbor.RequestTimeout, "harbor-request-timeout", 30*time.Second, "how long a request to Harbor may take")
 	s.log.BindFlags(flags)
 	bindKubeconfig(flags)
@@ -206,6 +208,9 @@ func (s *settings) checkHarbor() []error {
 	}
 	if d := s.options.Harbor.DriftInterval; d < 0 {
 		mistakes = append(mistakes, fmt.Errorf("--default-drift-detection-interval must not be negative, such as %s", d))
+	}
+	if d := s.options.Harbor.RenameGrace; d < 0 {
+		mistakes = append(mistakes, fmt.Errorf("--harbor-rename-grace must not be negative, such as %s", d))
 	}
 	if d := s.options.Harbor.RequestTimeout; d <= 0 {
 		mistakes = append(mistakes, fmt.Errorf("--harbor-request-timeout must be longer than %s", d))

@@ -6,9 +6,6 @@ import (
 	"io/fs"
 	"time"
 
-	harborv1alpha1 "github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
-	"github.com/portcullis-operator/portcullis/config/crd"
-	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
@@ -51,7 +48,7 @@ type Env struct {
 	Lookup func(name string) (string, bool)
 	// Connect opens the cluster that status reads; nil in a program that reaches none.
 	Connect func(ClusterFlags) (Cluster, error)
-	// Now is the clock of status. It is needed where Connect is set.
+	// Now is the clock of status and plan harbor.
 	Now func() time.Time
 	// Build is what version prints.
 	Build Build
@@ -84,7 +81,7 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 
 // operators returns the checkers of the GitLab and Harbor kinds that this build has.
 func operators(w *workspace.Workspace) lint.Checkers {
-	return append(gitlabCheckers(w), harborChecker{lint.Admitted(harborv1alpha1.Kinds(), rules.NewReviewer, crd.Harbor, "ClusterHarborConnection")})
+	return append(gitlabCheckers(w), newHarborChecker())
 }
 
 // Build holds the versions of the program and of what it was built with.

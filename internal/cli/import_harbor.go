@@ -38,6 +38,18 @@ func (c *command) importHarborCommand() *cobra.Command {
 		Example: "  portcullis import harbor --url https://harbor.example.com --namespace registry > harbor.yaml",
 		RunE:    c.run(func(ctx context.Context, _ []string) (int, error) { return c.importHarbor(ctx, f) }),
 	}
+	f.addConnectionFlags(cmd)
+	flags := cmd.Flags()
+	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the resources")
+	flags.StringSliceVar(&f.Projects, "project", nil, "import only the projects in `LIST` and what they refer to")
+	flags.StringVar(&f.connection, "connection", "", "refer to the HarborConnection `NAME` instead of writing one")
+	flags.StringVar(&f.clusterConnection, "cluster-connection", "", "refer to the ClusterHarborConnection `NAME` instead")
+	cmd.MarkFlagsMutuallyExclusive("connection", "cluster-connection")
+	return cmd
+}
+
+// addConnectionFlags adds the flags that reach a Harbor.
+func (f *harborImportFlags) addConnectionFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.URL, "url", "", "`URL` of Harbor (default $HARBOR_URL)")
 	flags.StringVarP(&f.Username, "username", "u", "", "`NAME` of the account (default $HARBOR_USERNAME, or admin)")
@@ -45,12 +57,6 @@ func (c *command) importHarborCommand() *cobra.Command {
 	flags.BoolVar(&f.Bearer, "bearer", false, "send the password as a bearer token, without a username")
 	flags.StringVar(&f.headersFile, "headers-file", "", "`FILE` with further HTTP headers, one \"Name: value\" a line")
 	flags.StringVar(&f.caFile, "ca-file", "", "PEM `FILE` with the CA of Harbor's certificate")
-	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the resources")
-	flags.StringSliceVar(&f.Projects, "project", nil, "import only the projects in `LIST` and what they refer to")
-	flags.StringVar(&f.connection, "connection", "", "refer to the HarborConnection `NAME` instead of writing one")
-	flags.StringVar(&f.clusterConnection, "cluster-connection", "", "refer to the ClusterHarborConnection `NAME` instead")
-	cmd.MarkFlagsMutuallyExclusive("connection", "cluster-connection")
-	return cmd
 }
 
 func (c *command) importHarbor(ctx context.Context, f harborImportFlags) (int, error) {

@@ -80,6 +80,7 @@ func (c *command) root() *cobra.Command {
 		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
 		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),
+		c.group("plan", "Show what the operator would do in a running system", c.planHarborCommand()),
 		c.group("import", "Write resources for an existing installation", c.importHarborCommand(), c.importGitLabCommand()),
 		c.statusCommand(), c.initCommand(), c.explainCommand(), c.schemaCommand(), c.versionCommand())
 	return root

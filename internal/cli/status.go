@@ -1,27 +1,27 @@
-//go:build bridge
-
 package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/status"
+	harborstatus "github.com/portcullis-operator/portcullis/internal/harbor/status"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
 const (
-	// statusRefresh is how often --watch reads although no GitLabCore changed: a pod or an add-on may have.
+	// statusRefresh is how often --watch reads although no GitLabCore changed: a pod, an add-on or a Harbor resource may have.
 	statusRefresh = 5 * time.Second
 	// statusPause is the least time between two reads.
 	statusPause = 250 * time.Millisecond
@@ -33,11 +33,39 @@ type statusFlags struct {
 	watch, allNamespaces bool
 }
 
+// statusQuery selects what status shows.
+type statusQuery harborstatus.Query
+
+// clusterStatus is the output of status.
+type clusterStatus struct {
+	gitlabStatus
+
+	Harbor []harborstatus.Resource `json:"harbor,omitempty"`
+}
+
+func (s clusterStatus) empty() bool { return len(s.Instances)+len(s.Harbor) == 0 }
+
+// readStatus reads both products. Missing CRDs or rights for one of them are no failure while the other one can be read.
+func readStatus(ctx context.Context, cluster Cluster, q statusQuery) (clusterStatus, error) {
+	gitlab, absent, err := readGitLab(ctx, cluster, q)
+	read := clusterStatus{gitlabStatus: gitlab}
+	if err != nil && !absent || q.Name != "" && !read.empty() {
+		return read, err
+	}
+	harbor := harborstatus.Read(ctx, cluster, harborstatus.Query(q))
+	if !harbor.Served || harbor.Forbidden && (!absent || err != nil) || err != nil && q.Name == "" && len(harbor.Resources)+len(harbor.Unread) == 0 {
+		return read, err
+	}
+	read.Harbor, read.Unread = harbor.Resources, append(read.Unread, harbor.Unread...)
+	return read, nil
+}
+
 func (c *command) statusCommand() *cobra.Command {
 	var f statusFlags
 	cmd := &cobra.Command{
-		Use: "status [NAME]", Short: "Show the GitLab instances of a cluster, their upgrades and what is wrong", Args: cobra.MaximumNArgs(1),
+		Use: "status [NAME]", Short: "Show the GitLab instances and Harbor resources of a cluster, and what is wrong", Args: cobra.MaximumNArgs(1),
 		Long: "Shows a GitLabCore, or all in the namespace: version, address, Secrets, upgrade, components, Siphon and Orbit.\n" +
+			"It also shows the Harbor resources, or the one named NAME or KIND/NAME, with what each retention policy will delete.\n" +
 			"Each problem has its cause and the next command to run. It finds the cluster as kubectl does, and reads no Secret.\n\n" +
 			"Exit codes: 0 the status was read, whatever it says, 2 all or part of it could not be read.",
 		Example: "  portcullis status gitlab -n gitlab --watch\n  kubectl portcullis status --all-namespaces -o json",
@@ -74,20 +102,24 @@ func (c *command) status(ctx context.Context, f statusFlags, args []string) (int
 	if err != nil {
 		return ExitFailure, err
 	}
-	query, where := status.Query{KubectlFlags: f.forKubectl()}, "in any namespace"
+	query, where := statusQuery{KubectlFlags: f.forKubectl()}, "in any namespace"
 	if !f.allNamespaces {
 		query.Namespace, where = cluster.Namespace(), fmt.Sprintf("in namespace %q; use --namespace or --all-namespaces", cluster.Namespace())
 	}
 	if len(args) > 0 {
-		query.Name = strings.TrimPrefix(args[0], "gitlabcore/")
+		query.Name = args[0]
 	}
-	read, err := status.Read(ctx, cluster, query)
+	read, err := readStatus(ctx, cluster, query)
 	switch {
 	case err != nil:
 		return ExitFailure, err
-	case len(read.Instances) == 0 && query.Name != "":
-		return ExitFailure, fmt.Errorf("GitLabCore %q not found %s", query.Name, where)
-	case len(read.Instances) == 0:
+	case read.empty() && query.Name != "" && len(read.Unread) == 0:
+		kind, name, hasKind := strings.Cut(query.Name, "/")
+		if !hasKind || kind == "gitlabcore" {
+			kind, name = "GitLabCore", cmp.Or(name, kind)
+		}
+		return ExitFailure, fmt.Errorf("%s %q not found %s", kind, name, where)
+	case read.empty():
 		c.logf("no GitLabCore found %s", where)
 	}
 	if err := c.printStatus(read, f.watch); err != nil {
@@ -103,19 +135,17 @@ func (c *command) status(ctx context.Context, f statusFlags, args []string) (int
 }
 
 // watchStatus runs until ctx ends. An upgrade can outlast a connection, so a failed read is reported and tried again.
-func (c *command) watchStatus(ctx context.Context, cluster Cluster, query status.Query, last status.Report) error {
+func (c *command) watchStatus(ctx context.Context, cluster Cluster, query statusQuery, last clusterStatus) error {
 	failing, redraws := false, c.StdoutTerminal && c.output == outputText
 	for {
-		resource, options := query.GitLabCores()
-		options.ResourceVersion = last.ResourceVersion
 		waiting, stop := context.WithTimeout(ctx, statusRefresh)
-		cluster.WaitForChange(waiting, resource, query.Namespace, options)
+		waitForGitLab(waiting, cluster, query, last.gitlabStatus)
 		stop()
 		select {
 		case <-ctx.Done():
 		case <-time.After(statusPause):
 		}
-		read, err := status.Read(ctx, cluster, query)
+		read, err := readStatus(ctx, cluster, query)
 		select {
 		case <-ctx.Done():
 			return nil
@@ -141,7 +171,7 @@ func (c *command) watchStatus(ctx context.Context, cluster Cluster, query status
 // clearScreen moves the cursor of a terminal home and erases what follows.
 const clearScreen = "\x1b[H\x1b[J"
 
-func (c *command) printStatus(read status.Report, watching bool) error {
+func (c *command) printStatus(read clusterStatus, watching bool) error {
 	var out bytes.Buffer
 	if c.output == outputJSON {
 		encoder := json.NewEncoder(&out)
@@ -158,10 +188,11 @@ func (c *command) printStatus(read status.Report, watching bool) error {
 		if watching {
 			fmt.Fprintf(&out, "--- %s\n", now.Format(time.DateTime))
 		}
-		if watching && len(read.Instances) == 0 {
+		if watching && read.empty() {
 			out.WriteString("No GitLabCore found.\n")
 		}
-		out.WriteString(report.Plain(read.Text(now)))
+		parts := slices.DeleteFunc([]string{read.Text(now), harborstatus.Text(read.Harbor)}, func(part string) bool { return part == "" })
+		out.WriteString(report.Plain(strings.Join(parts, "\n")))
 	}
 	_, err := out.WriteTo(c.Stdout)
 	if buffered, ok := c.Stdout.(interface{ Flush() error }); ok && err == nil {

@@ -3,16 +3,29 @@
 package cli
 
 import (
+	"context"
 	"errors"
-
-	"github.com/spf13/cobra"
+	"strings"
+	"time"
 )
 
-func (*command) statusCommand() *cobra.Command {
-	return &cobra.Command{
-		Use: "status", Short: "Show the GitLab instances of a cluster (needs a build with -tags bridge)", DisableFlagParsing: true,
-		RunE: func(*cobra.Command, []string) error {
-			return errors.New("GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge")
-		},
-	}
+// gitlabStatus is empty in a build without the GitLab kinds.
+type gitlabStatus struct {
+	Instances       []struct{} `json:"instances"`
+	Unread          []string   `json:"unread,omitempty"`
+	ResourceVersion string     `json:"-"`
 }
+
+// Text names what could not be read.
+func (s gitlabStatus) Text(time.Time) string {
+	if len(s.Unread) == 0 {
+		return ""
+	}
+	return "Not read:\n  " + strings.Join(s.Unread, "\n  ") + "\n"
+}
+
+func readGitLab(context.Context, Cluster, statusQuery) (read gitlabStatus, absent bool, err error) {
+	return gitlabStatus{Instances: []struct{}{}}, true, errors.New("GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge")
+}
+
+func waitForGitLab(ctx context.Context, _ Cluster, _ statusQuery, _ gitlabStatus) { <-ctx.Done() }

@@ -38,6 +38,8 @@ type HarborOptions struct {
 	CrossNamespace bool
 	// DriftInterval is how often Harbor is compared with resources that do not say it; 0 is never.
 	DriftInterval time.Duration
+	// RenameGrace is how long a deleted resource waits for one that names the same object.
+	RenameGrace time.Duration
 	// RequestTimeout bounds each request to Harbor.
 	RequestTimeout time.Duration
 	// Jitter is a random number from 0 to 1, which keeps comparisons with Harbor apart.
@@ -181,7 +183,7 @@ func (h *harbor) addReconcilers(ctx context.Context, mgr manager.Manager) error 
 	settings := lifecycle.Settings{
 		Client: live, Cached: mgr.GetClient(), Connections: connections, Events: mgr.GetEventRecorder("harbor"),
 		CreationPolicy: h.options.Harbor.CreationPolicy, Drift: h.options.Harbor.DriftInterval, CrossNamespace: h.options.Harbor.CrossNamespace,
-		Now: h.options.Now, Jitter: h.options.Harbor.Jitter,
+		Now: h.options.Now, Jitter: h.options.Harbor.Jitter, RenameGrace: h.options.Harbor.RenameGrace,
 		Wake: tracker, Namespace: h.options.Namespace, CountLeft: func(kind string) { left.WithLabelValues(kind).Inc() },
 	}
 	for _, k := range kind.All() {

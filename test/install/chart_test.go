@@ -246,6 +246,21 @@ func TestOnlyWatchedNamespacesAreReached(t *testing.T) {
 	}
 }
 
+func TestTheHarborChartRefusesValuesThatItWouldIgnore(t *testing.T) {
+	chart, err := loader.LoadDir(root + "/charts/harbor-operator")
+	if err != nil {
+		t.Fatal(err)
+	}
+	values, err := chartutil.ToRenderValues(chart, map[string]any{"image": map[string]any{"registry": "registry.example.com"}},
+		chartutil.ReleaseOptions{Name: "harbor", Namespace: install.Namespace}, chartutil.DefaultCapabilities)
+	if err == nil {
+		_, err = engine.Render(chart, values)
+	}
+	if err == nil || !strings.Contains(err.Error(), "portcullis.image.registry") {
+		t.Errorf("image.registry: got %v", err)
+	}
+}
+
 func TestTheHarborChartIsTheSameWithoutTheGitLabKinds(t *testing.T) {
 	chart, err := loader.LoadDir(root + "/charts/harbor-operator")
 	if err != nil {

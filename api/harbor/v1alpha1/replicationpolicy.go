@@ -37,9 +37,10 @@ type ReplicationPolicyList struct {
 }
 
 // ReplicationPolicySpec says what is copied, where and when. The side without a Registry is this Harbor.
+// Where both are named, one of them must have the address of this Harbor.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.sourceRegistryRef) != has(self.destinationRegistryRef)",fieldPath=".sourceRegistryRef",message="exactly one of sourceRegistryRef and destinationRegistryRef is needed: the other side is this Harbor"
-// +kubebuilder:validation:XValidation:rule="has(self.sourceRegistryRef) == has(oldSelf.sourceRegistryRef)",fieldPath=".sourceRegistryRef",message="cannot be changed: create another ReplicationPolicy"
+// +kubebuilder:validation:XValidation:rule="has(self.sourceRegistryRef) || has(self.destinationRegistryRef)",fieldPath=".sourceRegistryRef",message="one of sourceRegistryRef and destinationRegistryRef is needed: the other side is this Harbor"
+// +kubebuilder:validation:XValidation:rule="has(self.sourceRegistryRef) && has(oldSelf.sourceRegistryRef) || has(self.destinationRegistryRef) && has(oldSelf.destinationRegistryRef)",fieldPath=".sourceRegistryRef",message="cannot be changed: create another ReplicationPolicy"
 // +kubebuilder:validation:XValidation:rule="!has(self.singleActiveReplication) || !self.singleActiveReplication || !has(self.trigger) || self.trigger.type != 'event_based'",fieldPath=".singleActiveReplication",message="does not go with a trigger of type event_based"
 // +kubebuilder:validation:XValidation:rule="has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)",fieldPath=".name",message="cannot be changed: create another ReplicationPolicy"
 type ReplicationPolicySpec struct {
@@ -114,7 +115,7 @@ type ReplicationTrigger struct {
 
 // ReplicationFilter chooses images.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.decoration) || self.type in ['tag', 'label']",fieldPath=".decoration",message="belongs to the types tag and label"
+// +kubebuilder:validation:XValidation:rule="!has(self.decoration) || self.decoration == 'matches' || self.type in ['tag', 'label']",fieldPath=".decoration",message="excludes belongs to the types tag and label"
 type ReplicationFilter struct {
 	// Type is resource, name, tag or label.
 	// +kubebuilder:validation:Enum=resource;name;tag;label

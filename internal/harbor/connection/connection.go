@@ -41,6 +41,9 @@ type Resolver struct {
 	// Now times the pause after Harbor refused a password. Nil makes no pause.
 	Now func() time.Time
 
+	// Fixed, if set, is the client of every connection. A plan brings its own credentials.
+	Fixed *harborclient.Client
+
 	transports transports
 	sessions   sessions
 }
@@ -100,17 +103,21 @@ func (r *Resolver) Bound(ctx context.Context, to *v1alpha1.ResolvedConnection) (
 	if to == nil {
 		return Connection{}, false
 	}
-	_, _, d, err := read(ctx, r.Cached, client.ObjectKey{Namespace: to.Namespace, Name: to.Name})
+	stored, _, d, err := read(ctx, r.Cached, client.ObjectKey{Namespace: to.Namespace, Name: to.Name})
+	d.deleting = err == nil && stored.GetDeletionTimestamp() != nil
 	return d.with(nil), err == nil && d.identity == *to
+}
+
+// Describe returns the connection of a resource, without a client, if its namespace may use it. It asks the cache alone.
+func (r *Resolver) Describe(ctx context.Context, namespace string, ref *v1alpha1.HarborConnectionReference) (Connection, bool) {
+	found, o := r.describe(ctx, namespace, ref)
+	return found.with(nil), !o.Stops()
 }
 
 // BaseURL returns the address behind the connection of a resource, empty where it cannot be told. It asks the cache alone.
 func (r *Resolver) BaseURL(ctx context.Context, namespace string, ref *v1alpha1.HarborConnectionReference) string {
-	found, o := r.describe(ctx, namespace, ref)
-	if o.Stops() {
-		return ""
-	}
-	return Normal(found.spec.BaseURL)
+	found, _ := r.Describe(ctx, namespace, ref)
+	return Normal(found.BaseURL)
 }
 
 func (r *Resolver) describe(ctx context.Context, namespace string, ref *v1alpha1.HarborConnectionReference) (described, outcome.Outcome) {
@@ -166,6 +173,9 @@ func missing(kind v1alpha1.ConnectionKind, name string, err error) outcome.Outco
 
 // dial makes the client of a connection. Credentials are optional here: a connection is checked without them as well.
 func (r *Resolver) dial(ctx context.Context, d described) (*harborclient.Client, outcome.Outcome) {
+	if r.Fixed != nil {
+		return r.Fixed, outcome.Continue{}
+	}
 	options := harborclient.Options{BaseURL: d.spec.BaseURL, Timeout: r.Timeout, Observe: r.Observe}
 	if d.identity.Kind == v1alpha1.KindHarborConnection && r.Guard != nil {
 		options.Conceal = func(ctx context.Context, cause error) {

@@ -16,8 +16,19 @@ import (
 
 const requestTimeout = 30 * time.Second
 
-// connect checks the login first: Harbor answers some lists with only the public entries when the password is wrong.
-func connect(ctx context.Context, options Options) (*harborclient.Client, error) {
+// readOnly sends no request that could change Harbor.
+type readOnly struct{ http.RoundTripper }
+
+func (t readOnly) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method != http.MethodGet && r.Method != http.MethodHead {
+		return nil, errors.New("this command only reads")
+	}
+	return t.RoundTripper.RoundTrip(r) //nolint:wrapcheck // the client looks at the cause
+}
+
+// Connect returns a client that only reads. It checks the login first: Harbor answers some lists with only the public entries when the
+// password is wrong.
+func Connect(ctx context.Context, options Options) (*harborclient.Client, error) {
 	if strings.ContainsAny(options.URL, "@?#") {
 		return nil, errors.New("the URL of Harbor must not contain credentials, a query or a fragment")
 	}
@@ -43,7 +54,7 @@ func connect(ctx context.Context, options Options) (*harborclient.Client, error)
 		return nil, err
 	}
 	client, err := harborclient.New(harborclient.Options{
-		BaseURL: options.URL, Username: options.Username, Password: options.Password, Timeout: requestTimeout, Transport: transport,
+		BaseURL: options.URL, Username: options.Username, Password: options.Password, Timeout: requestTimeout, Transport: readOnly{transport},
 	})
 	if err == nil {
 		err = client.CheckLogin(ctx)

@@ -42,7 +42,7 @@ type reader struct {
 }
 
 func read(ctx context.Context, options Options) (*state, error) {
-	client, err := connect(ctx, options)
+	client, err := Connect(ctx, options)
 	if err != nil {
 		return nil, err
 	}

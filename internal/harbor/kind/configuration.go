@@ -56,7 +56,7 @@ func configuration() lifecycle.Registrable {
 		},
 		Identity:       func(*v1alpha1.Configuration) string { return "" },
 		Administrative: func(*v1alpha1.Configuration) bool { return true },
-		Publish:        publishAllowlist,
+		Publish:        publishSettings,
 		Keeps:          true,
 		Shared:         true,
 		SecretField:    "a password in settings",
@@ -76,6 +76,18 @@ func configuration() lifecycle.Registrable {
 			return out
 		},
 	}
+}
+
+// publishSettings tells the Robots of a new prefix, which renames their accounts. A new generation counts too: the answer to its update may
+// have been lost.
+func publishSettings(
+	ctx context.Context, s *lifecycle.Scope[*v1alpha1.Configuration, configurationBody], id string, want configurationBody,
+) (lifecycle.Again, outcome.Outcome) {
+	prefix, named := want[robotPrefix]
+	if named && (!sameSetting(s.Live[robotPrefix].Value, prefix.Value) || s.Object.Status.ObservedGeneration != s.Object.Generation) {
+		s.References.SettingChanged(robotPrefix)
+	}
+	return publishAllowlist(ctx, s, id, want)
 }
 
 // Desired returns the settings that the resource names.

@@ -70,6 +70,7 @@ func member() lifecycle.Registrable {
 			}}
 		},
 		Identity:    memberIdentity,
+		Names:       namesMember,
 		Fingerprint: memberBody.fingerprint,
 		Project:     func(o *v1alpha1.Member) string { return o.Spec.ProjectRef.Name },
 	}

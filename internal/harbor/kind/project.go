@@ -24,6 +24,8 @@ type projectBody struct {
 	ID          int64  `json:"project_id,omitempty"`
 	Name        string `json:"name,omitempty"`
 	ProjectName string `json:"project_name,omitempty"`
+	// OwnerID is the user who created it.
+	OwnerID int64 `json:"owner_id,omitempty"`
 	// RegistryID and StorageLimit count when the project is created, and never again.
 	RegistryID   int64             `json:"registry_id,omitempty"`
 	StorageLimit *int64            `json:"storage_limit,omitempty"`
@@ -58,8 +60,12 @@ func project() lifecycle.Registrable {
 			return projects{harbor: c}
 		},
 		Fingerprint: projectBody.fingerprint,
+		Preview:     previewStorageLimit,
 		Publish:     publishStorageLimit,
 		Identity:    func(o *v1alpha1.Project) string { return o.HarborName() },
+		Replaces: func(old, next *v1alpha1.Project) bool {
+			return old.Spec.RegistryRef == nil && next.Spec.RegistryRef != nil
+		},
 		Incompatible: func(live, want projectBody) string {
 			if want.RegistryID == 0 || live.RegistryID == want.RegistryID {
 				return ""

@@ -25,7 +25,10 @@ func publishStorageLimit(ctx context.Context, s *projectScope, id string, want p
 	if status.StorageLimit != nil && *status.StorageLimit == limit && !ignored {
 		return 0, outcome.Continue{}
 	}
-	message, err := applyStorageLimit(ctx, s.Harbor.Client, id, status.StorageLimit, limit)
+	quota, message, err := quotaToChange(ctx, s.Harbor.Client, id, status.StorageLimit, limit)
+	if quota != "" {
+		err = s.Harbor.Client.Put(ctx, "/quotas/"+quota, quotaBody{Hard: quotaHardBody{limit}})
+	}
 	if err != nil {
 		return 0, connection.Outcome(err)
 	}
@@ -34,36 +37,36 @@ func publishStorageLimit(ctx context.Context, s *projectScope, id string, want p
 	return 0, outcome.Continue{}
 }
 
-// applyStorageLimit changes the quota if the limit was edited and nothing else has set the quota. It returns why the limit is not in effect.
-func applyStorageLimit(ctx context.Context, harbor *harborclient.Client, id string, before *int64, limit int64) (string, error) {
+// quotaToChange returns the id of the quota if the limit was edited and nothing else has set the quota, or else why the limit is not in effect.
+func quotaToChange(ctx context.Context, harbor *harborclient.Client, id string, before *int64, limit int64) (quota, why string, err error) {
 	if limit == 0 {
-		return "", nil
+		return "", "", nil
 	}
 	found, err := harborclient.List[quotaBody](ctx, harbor, "/quotas", url.Values{"reference": {"project"}, "reference_id": {id}})
 	switch {
 	case harborclient.Is(err, harborclient.Forbidden):
-		return "the account may not read quotas, so spec.storage_limit is neither checked nor changed", nil
+		return "", "the account may not read quotas, so spec.storage_limit is neither checked nor changed", nil
 	case err != nil:
-		return "", err
+		return "", "", err
 	case len(found) == 0:
-		return "the project has no quota, because it was created while quotas were turned off in Harbor", nil
+		return "", "the project has no quota, because it was created while quotas were turned off in Harbor", nil
 	case found[0].Hard.Storage == limit:
-		return "", nil
+		return "", "", nil
 	}
 	ignored := fmt.Sprintf("the quota in Harbor is %d bytes, not spec.storage_limit; set it with a Quota and remove this field", found[0].Hard.Storage)
 	if before == nil || *before == limit {
-		return ignored, nil
+		return "", ignored, nil
 	}
 	foreign := found[0].Hard.Storage != *before
 	if *before == 0 {
 		what, err := quotas{collection: collection[quotaBody]{harbor: harbor}}.Foreign(ctx, found[0], quotaBody{}, nil)
 		if err != nil {
-			return "", err
+			return "", "", err
 		}
 		foreign = what != ""
 	}
 	if foreign {
-		return ignored, nil
+		return "", ignored, nil
 	}
-	return "", harbor.Put(ctx, "/quotas/"+strconv.FormatInt(found[0].ID, 10), quotaBody{Hard: quotaHardBody{limit}})
+	return strconv.FormatInt(found[0].ID, 10), "", nil
 }

@@ -59,6 +59,7 @@ func registry() lifecycle.Registrable {
 		},
 		Fingerprint:    registryBody.fingerprint,
 		Identity:       func(o *v1alpha1.Registry) string { return o.HarborName() },
+		Replaces:       func(old, next *v1alpha1.Registry) bool { return old.Spec.Type != next.Spec.Type },
 		Administrative: func(*v1alpha1.Registry) bool { return true },
 		Secrets:        func(want registryBody) []string { return known(want.credential().AccessSecret, want.CA) },
 		SecretField:    "credential or caCertificate",

@@ -85,6 +85,9 @@ func replicationPolicy() lifecycle.Registrable {
 
 // Desired returns the policy that the resource asks for.
 func (r replications) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.ReplicationPolicy) (replicationBody, outcome.Outcome) {
+	if o.Spec.SourceRegistryRef != nil && o.Spec.DestinationRegistryRef != nil {
+		return r.bothSides(ctx, refs, o)
+	}
 	want := replicationOf(o)
 	field, ref, side := "spec.sourceRegistryRef", o.Spec.SourceRegistryRef, &want.Source
 	if ref == nil {
@@ -114,6 +117,9 @@ func replicationOf(o *v1alpha1.ReplicationPolicy) replicationBody {
 	}
 	for _, f := range o.Spec.Filters {
 		filter := replicationFilter{Type: f.Type, Decoration: f.Decoration}
+		if f.Type != "tag" && f.Type != "label" {
+			filter.Decoration = "" // Harbor refuses one here, and always matches.
+		}
 		_ = json.Unmarshal(f.Value.Raw, &filter.Value) // The API server has parsed it.
 		want.Filters = append(want.Filters, filter)
 	}

@@ -31,6 +31,7 @@ func retentionPolicy() lifecycle.Registrable {
 		Identity:    func(*v1alpha1.RetentionPolicy) string { return "" },
 		Fingerprint: retentionBody.fingerprint,
 		BeforeWrite: checkRetentionChange,
+		Preview:     previewRetention,
 		Publish:     publishRetention,
 		Borrowed:    func(o *v1alpha1.RetentionPolicy) bool { return o.Status.PreviewOnly },
 		Unfinished: func(o *v1alpha1.RetentionPolicy) bool {

@@ -17,6 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
+// robotPrefix is the setting that Harbor puts before the name of every robot account.
+const robotPrefix = "robot_name_prefix"
+
 // robots remembers what Harbor said in this pass: a token is shown once.
 type robots struct {
 	collection[robotBody]
@@ -51,7 +54,9 @@ func robot() lifecycle.Registrable {
 			}
 			return o.Spec.Permissions[0].ProjectRef.Name
 		},
+		Preview:         previewToken,
 		Publish:         publishToken,
+		Depart:          handOverSecrets,
 		Interval:        tokenInterval,
 		OutlivesProject: true,
 	}
@@ -69,6 +74,7 @@ func robotQuery(want robotBody) url.Values {
 // Desired returns the robot that the resource asks for.
 func (*robots) Desired(ctx context.Context, refs *lifecycle.References, o *v1alpha1.Robot) (robotBody, outcome.Outcome) {
 	want := robotBody{Name: o.HarborName(), Description: o.Spec.Description, Level: o.Spec.Level, Disable: o.Spec.Disable, Duration: cmp.Or(o.Spec.Duration, -1)}
+	refs.FollowSetting(ctx, robotPrefix)
 	if o.Status.LastRotatedAt != nil {
 		want.made = o.Status.LastRotatedAt.Time
 	}

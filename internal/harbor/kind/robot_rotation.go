@@ -32,6 +32,11 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 	name, key := tokenSecret(k.Object)
 	secret, writable := ownSecret(ctx, k.robotScope, name, corev1.SecretTypeOpaque)
 	k.secret, k.key = secret, key
+	if !writable.Stops() && k.account.token == "" {
+		if o := k.moveToken(ctx); o.Stops() {
+			return "", o
+		}
+	}
 	status := &k.Object.Status
 	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil || k.Object.Spec.TokenNonce != ""
 	switch {
@@ -44,7 +49,7 @@ func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 	case !mayRevoke:
 		return k.adopt(ctx, !writable.Stops())
 	}
-	token := string(secret.Data[key])
+	token := string(k.secret.Data[key])
 	if why := k.due(token); why != "" {
 		return k.rotate(ctx, why)
 	}
@@ -185,5 +190,5 @@ func (k *tokenKeeper) store(ctx context.Context, token string, made time.Time) o
 }
 
 func (k *tokenKeeper) write(ctx context.Context, c client.Client, token string) outcome.Outcome {
-	return writeSecret(ctx, c, k.secret, map[string][]byte{k.key: []byte(token), "username": []byte(k.account.live.Name)}, k.Object.Spec.TokenNonce)
+	return writeSecret(ctx, c, k.secret, map[string][]byte{k.key: []byte(token), usernameKey: []byte(k.account.live.Name)}, k.Object.Spec.TokenNonce)
 }

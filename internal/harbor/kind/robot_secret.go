@@ -35,11 +35,7 @@ func ownSecret(ctx context.Context, s *robotScope, name string, kind corev1.Secr
 	if err != nil {
 		return nil, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("read Secret %s: %w", name, err)}
 	}
-	own := secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && secret.Type == kind
-	for key, value := range owner {
-		own = own && secret.Annotations[key] == value
-	}
-	if !own {
+	if !writtenFor(secret, s.Object) || secret.Type != kind {
 		return secret, outcome.Refuse{Reason: v1alpha1.ReasonConflict, Message: fmt.Sprintf(
 			"Secret %s exists and does not belong to this Robot: delete it, or choose another name", name)}
 	}
@@ -48,10 +44,11 @@ func ownSecret(ctx context.Context, s *robotScope, name string, kind corev1.Secr
 
 // writeSecret gives a Secret these data. It writes over what it has read, and nothing newer.
 func writeSecret(ctx context.Context, c client.Client, before *corev1.Secret, data map[string][]byte, nonce string) outcome.Outcome {
-	if reflect.DeepEqual(before.Data, data) {
+	if reflect.DeepEqual(before.Data, data) && before.Annotations[v1alpha1.AnnotationTokenMovedTo] == "" {
 		return outcome.Continue{}
 	}
 	secret := before.DeepCopy()
+	delete(secret.Annotations, v1alpha1.AnnotationTokenMovedTo)
 	if nonce != "" {
 		secret.Annotations[v1alpha1.AnnotationTokenNonce] = nonce
 	}
@@ -89,7 +86,12 @@ func writePullSecret(ctx context.Context, s *robotScope, username, token string)
 	login := dockerLogin{Username: username, Password: token, Auth: base64.StdEncoding.EncodeToString([]byte(username + ":" + token))}
 	var is dockerConfig
 	_ = json.Unmarshal(secret.Data[corev1.DockerConfigJsonKey], &is)
-	good := len(is.Auths) > 0
+	host := ""
+	if at, err := url.Parse(s.Harbor.BaseURL); err == nil {
+		host = at.Host
+	}
+	// Harbor is asked for its own address once per generation, so a new reconcileNonce asks again.
+	good := is.Auths[host] == login && s.Object.Status.ObservedGeneration == s.Object.Generation
 	for _, has := range is.Auths {
 		good = good && has == login
 	}
@@ -102,10 +104,7 @@ func writePullSecret(ctx context.Context, s *robotScope, username, token string)
 	if err := s.Harbor.Client.Get(ctx, "/systeminfo", &info); err != nil {
 		return connection.Outcome(err)
 	}
-	want := dockerConfig{Auths: map[string]dockerLogin{}}
-	if at, err := url.Parse(s.Harbor.BaseURL); err == nil {
-		want.Auths[at.Host] = login
-	}
+	want := dockerConfig{Auths: map[string]dockerLogin{host: login}}
 	if info.RegistryURL != "" {
 		want.Auths[info.RegistryURL] = login
 	}

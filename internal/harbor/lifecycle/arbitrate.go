@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -23,31 +25,41 @@ func (r *Reconciler[P, R]) arbitrate(ctx context.Context, p *pass[P, R]) outcome
 	if err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonOwnedByAnother, Err: err}
 	}
-	if rival == "" {
+	if rival == nil {
 		return outcome.Continue{}
 	}
+	name := client.ObjectKeyFromObject(rival)
+	if rival.GetDeletionTimestamp() != nil {
+		r.Wake.Enqueue(wake.Key{Kind: r.Kind.Name, Namespace: name.Namespace, Name: name.Name})
+		return outcome.Wait{Reason: v1alpha1.ReasonOwnedByAnother, After: time.Second, Message: fmt.Sprintf(
+			"waiting for the deleted %s %s to hand over this object", r.Kind.Name, name)}
+	}
+	advice := "delete this resource, the object stays"
+	if old, ok := rival.(P); ok && r.succeeds(ctx, old, p.object) {
+		advice = "delete either resource, the other one keeps the object"
+	}
 	return outcome.Wait{Reason: v1alpha1.ReasonOwnedByAnother, After: reconciler.Interval, Message: fmt.Sprintf(
-		"%s %s already manages this object in Harbor; delete this resource, the object stays", r.Kind.Name, rival)}
+		"%s %s already manages this object in Harbor; %s", r.Kind.Name, name, advice)}
 }
 
-// rival names the resource with a better right to the object, empty for none.
-func (r *Reconciler[P, R]) rival(ctx context.Context, p *pass[P, R]) (string, error) {
+// rival returns the resource with a better right to the object, nil for none.
+func (r *Reconciler[P, R]) rival(ctx context.Context, p *pass[P, R]) (Managed, error) {
 	if r.Kind.Identity == nil {
-		return "", nil
+		return nil, nil
 	}
 	list := r.Kind.List()
 	if err := r.Cached.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-		return "", fmt.Errorf("list every %s: %w", r.Kind.Name, err)
+		return nil, fmt.Errorf("list every %s: %w", r.Kind.Name, err)
 	}
-	rival := ""
+	var rival Managed
 	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
 		other, ok := item.(P)
-		if !ok || other.GetUID() == p.object.GetUID() || !r.active(other) || !before(other, p.object) || !r.sameObject(p, other) {
+		if !ok || other.GetUID() == p.object.GetUID() || !before(other, p.object) || !r.sameObject(p, other) || !r.active(other) && !r.handsOverTo(ctx, other, p) {
 			return nil
 		}
 		bound, ok := r.Connections.Bound(ctx, other.GetHarborStatus().ResolvedHarborConnection)
 		if ok && connection.Normal(bound.BaseURL) == connection.Normal(p.harbor.BaseURL) {
-			rival = client.ObjectKeyFromObject(other).String()
+			rival = other
 		}
 		return nil
 	})

@@ -24,7 +24,9 @@ func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Out
 	}
 	p.acquired = !owns(p.object)
 	if p.acquired {
-		r.recoverOwn(p)
+		if err := r.recoverOwn(ctx, p); err != nil {
+			return connection.Outcome(err)
+		}
 	}
 	if !owns(p.object) || r.Kind.Shared {
 		if o := r.takeOver(ctx, p); o.Stops() {
@@ -36,14 +38,18 @@ func (r *Reconciler[P, R]) claim(ctx context.Context, p *pass[P, R]) outcome.Out
 }
 
 // recoverOwn recognizes an object of the resource that its status does not name.
-func (r *Reconciler[P, R]) recoverOwn(p *pass[P, R]) {
-	if r.createdByRequest(p) {
+func (r *Reconciler[P, R]) recoverOwn(ctx context.Context, p *pass[P, R]) error {
+	switch created, err := r.createdByRequest(ctx, p); {
+	case err != nil:
+		return err
+	case created:
 		p.own().Origin = v1alpha1.OriginCreated
 		p.object.SetRemoteID(p.id)
-		return
+	default:
+		p.forget()
+		r.resume(p)
 	}
-	p.forget()
-	r.resume(p)
+	return nil
 }
 
 // takeOver applies the creation policy to what the resource did not create.
@@ -112,11 +118,13 @@ func (r *Reconciler[P, R]) store(o P, harbor connection.Connection) ownership.St
 	return ownership.Store{Client: r.Client, Home: harbor.Home, Harbor: connection.Normal(harbor.BaseURL), Kind: r.Kind.Name, Namespace: o.GetNamespace()}
 }
 
+func (p *pass[P, R]) ownershipRecord() ownership.Record {
+	return ownership.Record{Ownership: *p.own(), ID: p.object.GetRemoteID(), SecretsHash: p.object.GetHarborStatus().AppliedSecretsHash}
+}
+
 // saveOwnership copies the ownership from the status into its Secret. A failure, such as a full quota, does not stop the resource.
 func (r *Reconciler[P, R]) saveOwnership(ctx context.Context, p *pass[P, R]) {
-	err := r.store(p.object, p.harbor).Save(ctx, p.object.GetName(), ownership.Record{
-		Ownership: *p.own(), ID: p.id, SecretsHash: p.object.GetHarborStatus().AppliedSecretsHash,
-	})
+	err := r.store(p.object, p.harbor).Save(ctx, p.object.GetName(), p.ownershipRecord())
 	if err != nil {
 		p.again = 5 * time.Minute
 		r.emit(p.object, corev1.EventTypeWarning, v1alpha1.EventOwnershipNotSaved, err.Error())

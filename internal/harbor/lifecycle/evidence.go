@@ -32,7 +32,15 @@ func (r *Reconciler[P, R]) harborTime(p *pass[P, R]) time.Time {
 
 // createdByRequest reports whether there is evidence that the request on record created the object of the pass: the object has the mark of
 // the resource, or it equals what was sent and dates from that request.
-func (r *Reconciler[P, R]) createdByRequest(p *pass[P, R]) bool {
+func (r *Reconciler[P, R]) createdByRequest(ctx context.Context, p *pass[P, R]) (bool, error) {
+	fits := r.fitsRequest(p)
+	if witness, ok := p.adapter.(Witness[R]); ok && fits {
+		return witness.OnlyAsRequested(ctx, p.live, p.want)
+	}
+	return fits, nil
+}
+
+func (r *Reconciler[P, R]) fitsRequest(p *pass[P, R]) bool {
 	if !p.object.GetHarborStatus().CreationStarted || differ(p.own().ProjectFingerprint, p.refs.project.fingerprint) {
 		return false
 	}

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
@@ -35,6 +36,9 @@ func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Re
 	if !slices.Contains(p.object.GetFinalizers(), v1alpha1.Finalizer) {
 		return ctrl.Result{}, nil
 	}
+	if o := r.awaitSuccessor(ctx, p); o.Stops() {
+		return r.report(ctx, p, o)
+	}
 	o := r.delete(ctx, p)
 	cause := condition.Rule{}.From(o)
 	if o.Stops() && !r.givesUp(p, o) {
@@ -47,6 +51,9 @@ func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Re
 		}
 		return r.report(ctx, p, wait)
 	}
+	if err := r.handOver(ctx, p); err != nil {
+		return r.report(ctx, p, outcome.Fail{Reason: v1alpha1.ReasonDeletionBlocked, Err: err})
+	}
 	if bound, ok := r.Connections.Bound(ctx, p.object.GetHarborStatus().ResolvedHarborConnection); ok && bound.Home != "" {
 		if err := r.store(p.object, bound).Remove(ctx, p.object.GetName()); err != nil && !apierrors.IsForbidden(err) {
 			return ctrl.Result{}, err
@@ -55,7 +62,9 @@ func (r *Reconciler[P, R]) finalize(ctx context.Context, p *pass[P, R]) (ctrl.Re
 	if err := reconciler.RemoveFinalizer(ctx, r.Client, p.object, v1alpha1.Finalizer); err != nil {
 		return ctrl.Result{}, fmt.Errorf("finish the deletion: %w", err)
 	}
-	if o.Stops() {
+	if p.successor != "" {
+		r.reportHandOver(p)
+	} else if o.Stops() {
 		r.reportLeft(ctx, p, cause.Message)
 	}
 	return ctrl.Result{}, nil
@@ -104,7 +113,7 @@ func (r *Reconciler[P, R]) reportLeft(ctx context.Context, p *pass[P, R], cause 
 
 func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	policy := p.object.GetPolicy()
-	keeps := r.Kind.Keeps || policy.Deletion != v1alpha1.DeletionDelete || r.Kind.Borrowed != nil && r.Kind.Borrowed(p.object)
+	keeps := r.keeps(p)
 	unfinished := r.Kind.Unfinished != nil && r.Kind.Unfinished(p.object)
 	if keeps && !unfinished || p.object.GetHarborStatus().ResolvedHarborConnection == nil || !p.mayHaveObject() {
 		return outcome.Continue{}
@@ -112,10 +121,7 @@ func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Ou
 	if policy.Harbor.Suspend {
 		return outcome.Refuse{Reason: v1alpha1.ReasonSuspended, Message: "spec.suspend is set"}
 	}
-	var namespace corev1.Namespace
-	if r.Client.Get(ctx, client.ObjectKey{Name: p.object.GetNamespace()}, &namespace) == nil {
-		p.namespaceDeleted = namespace.DeletionTimestamp
-	}
+	p.namespaceDeleted = r.namespaceDeletion(ctx, p.object)
 	if o := r.connect(ctx, p); o.Stops() || !p.mayHaveObject() {
 		return o
 	}
@@ -124,13 +130,25 @@ func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Ou
 	} else if err != nil {
 		return connection.Outcome(err)
 	}
-	if rival, err := r.rival(ctx, p); rival != "" || err != nil {
+	if rival, err := r.rival(ctx, p); rival != nil || err != nil {
 		return connection.Outcome(err)
 	}
 	if keeps {
 		return connection.Outcome(r.Kind.Undo(ctx, p.harbor.Client, p.id, p.live))
 	}
 	return r.deleteObject(ctx, p)
+}
+
+// keeps reports whether the object of a deleted resource stays in Harbor.
+func (r *Reconciler[P, R]) keeps(p *pass[P, R]) bool {
+	return p.successor != "" || r.Kind.Keeps || p.object.GetPolicy().Deletion != v1alpha1.DeletionDelete || r.Kind.Borrowed != nil && r.Kind.Borrowed(p.object)
+}
+
+// namespaceDeletion is when the namespace of a resource was deleted, nil if it was not or cannot be read.
+func (r *Reconciler[P, R]) namespaceDeletion(ctx context.Context, o P) *metav1.Time {
+	var namespace corev1.Namespace
+	_ = r.Client.Get(ctx, client.ObjectKey{Name: o.GetNamespace()}, &namespace)
+	return namespace.DeletionTimestamp
 }
 
 // mayHaveObject reports whether Harbor may have an object of the resource.
@@ -155,6 +173,7 @@ func (r *Reconciler[P, R]) deleteObject(ctx context.Context, p *pass[P, R]) outc
 		return connection.Outcome(err)
 	}
 	if p.namespaceDeleted == nil {
+		p.deleted = true
 		r.emit(p.object, corev1.EventTypeNormal, v1alpha1.EventDeleted, "deleted the object with id "+id)
 	}
 	return outcome.Continue{}
@@ -187,8 +206,8 @@ func (r *Reconciler[P, R]) findRequested(ctx context.Context, p *pass[P, R]) err
 	if !incomplete.Stops() {
 		p.want = complete
 	}
-	if r.createdByRequest(p) {
-		return nil
+	if created, err := r.createdByRequest(ctx, p); created || err != nil {
+		return err
 	}
 	r.reportLeft(ctx, p, "an object with its name exists, but nothing proves that this resource created it")
 	return harborclient.Missing(p.id)

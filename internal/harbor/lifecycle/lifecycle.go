@@ -78,6 +78,12 @@ type Marker[R any] interface {
 	Marked(live, want R) bool
 }
 
+// Witness is an Adapter whose objects show more about their creation than the fields that a spec names.
+type Witness[R any] interface {
+	// OnlyAsRequested reports whether nothing else about the object contradicts that the request for want created it.
+	OnlyAsRequested(ctx context.Context, live, want R) (bool, error)
+}
+
 // Staged is an Adapter whose Create leaves fields to the Update after it.
 type Staged interface {
 	// SetAfterCreation names those fields as Diff does.
@@ -108,6 +114,12 @@ type Kind[P Managed, R any] struct {
 	// Identity is what the object is called in Harbor, within its project. Two resources with one identity on one Harbor cannot both manage it: the older one
 	// does. Nil means that no two can be meant.
 	Identity func(P) string
+	// Names reports whether a resource names the object of a fingerprint, for kinds whose Identity has names of other resources. It may be nil.
+	Names func(ctx context.Context, resources client.Reader, o P, fingerprint string) bool
+	// Replaces says that next needs a new object although it has the identity of old. It may be nil.
+	Replaces func(old, next P) bool
+	// Depart passes on what Publish wrote, once the object is handed over or deleted. It may be nil.
+	Depart func(ctx context.Context, d Departure[P]) error
 	// Fingerprint tells an object from another with the same id and name. Nil means that Harbor shows nothing that does.
 	Fingerprint func(R) string
 	// Incompatible says why an existing object can never become what is wanted, empty if it can.
@@ -135,6 +147,8 @@ type Kind[P Managed, R any] struct {
 	WithoutSecrets func(R) R
 	// BeforeWrite may stop the creation or an update of the object. The id is empty for a creation. It may be nil.
 	BeforeWrite func(ctx context.Context, s *Scope[P, R], id string, want R) outcome.Outcome
+	// Preview adds to a plan what BeforeWrite and Publish would do, and only reads. The id is empty for a creation. It may be nil.
+	Preview func(ctx context.Context, s *Scope[P, R], id string, want R, planned *Planned) outcome.Outcome
 	// Borrowed says that the resource has not changed its object for good, so that deleting it leaves the object. It may be nil.
 	Borrowed func(P) bool
 	// Unfinished says that the object may have a temporary change, which Undo takes back before the object is left in Harbor. Both may be nil.
@@ -190,6 +204,8 @@ type Settings struct {
 	CreationPolicy v1alpha1.CreationPolicy
 	// Drift is how often Harbor is compared with resources that do not say it; 0 is never.
 	Drift Again
+	// RenameGrace is how long a deleted resource waits for one that names the same object.
+	RenameGrace Again
 	// CrossNamespace lets resources refer to projects and registries of other namespaces.
 	CrossNamespace bool
 	// Now is the clock, and Jitter a number from 0 to 1.

@@ -39,6 +39,11 @@ type pass[P Managed, R any] struct {
 	id         string
 	// created and acquired say that this pass made the object, or began to manage an existing one.
 	created, acquired bool
+	// successor names the resource that gets the object of a deleted one. deleted says that the object was deleted instead.
+	successor string
+	deleted   bool
+	// planned is nil unless the pass only plans.
+	planned *Planned
 	// namespaceDeleted is set while the resource is deleted with its namespace.
 	namespaceDeleted *metav1.Time
 	// events are sent once the status is written.
@@ -151,7 +156,7 @@ func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.O
 	}
 	status, found := p.object.GetHarborStatus(), p.harbor.Identity
 	bound := status.ResolvedHarborConnection
-	if bound != nil && *bound != found && p.object.GetAnnotations()[v1alpha1.AnnotationRebind] != found.UID {
+	if bound != nil && *bound != found && p.object.GetAnnotations()[v1alpha1.AnnotationRebind] != found.UID && !r.connectionRenamed(ctx, p) {
 		return outcome.Refuse{Reason: v1alpha1.ReasonHarborConnectionChanged, Message: fmt.Sprintf(
 			"this was reconciled with %s %s (UID %s), and %s %s (UID %s) is another one; if both are the same Harbor, allow it: kubectl annotate --overwrite -n %s %s %s %s=%s",
 			bound.Kind, bound.Name, bound.UID, found.Kind, found.Name, found.UID,

@@ -26,6 +26,9 @@ var errGone = errors.New("the resource is gone")
 
 // record writes the status ahead of the end of a pass.
 func (r *Reconciler[P, R]) record(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if p.planned != nil {
+		return outcome.Continue{}
+	}
 	written, err := reconciler.WriteStatus(ctx, r.Client, p.before, p.object)
 	if apierrors.IsConflict(err) {
 		return outcome.Wait{Reason: v1alpha1.ReasonReconciled, Message: "the resource changed meanwhile", After: reconciler.FirstRetry}
@@ -76,7 +79,7 @@ func (r *Reconciler[P, R]) report(ctx context.Context, p *pass[P, R], o outcome.
 	}
 	was := apimeta.FindStatusCondition(p.before.GetHarborStatus().Conditions, condition.Ready)
 	is := apimeta.FindStatusCondition(status.Conditions, condition.Ready)
-	if o.Stops() && is.Reason != v1alpha1.ReasonDryRunRunning && (was == nil || was.Reason != is.Reason || was.Message != is.Message) {
+	if o.Stops() && is.Reason != v1alpha1.ReasonDryRunRunning && is.Reason != v1alpha1.ReasonAwaitingSuccessor && (was == nil || was.Reason != is.Reason || was.Message != is.Message) {
 		r.emit(p.object, corev1.EventTypeWarning, is.Reason, is.Message)
 	}
 	if err != nil {

@@ -6,11 +6,17 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harbor/rules"
 	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -35,6 +41,9 @@ type References struct {
 	// deleting makes every reference resolve, to nothing if need be.
 	deleting   bool
 	unverified []reference
+	// standIn is the value of a missing Secret in a plan, and usedStandIn says that one was missing.
+	standIn     string
+	usedStandIn bool
 }
 
 // Parent describes the target of a reference.
@@ -82,7 +91,7 @@ func (r *References) recordedID(ctx context.Context, field string, ref v1alpha1.
 	}
 	err := r.settings.Cached.Get(ctx, client.ObjectKey{Namespace: namespace, Name: ref.Name}, into)
 	if apierrors.IsNotFound(err) {
-		return "", wait("%s/%s does not exist", namespace, ref.Name)
+		return "", wait("%s/%s does not exist%s", namespace, ref.Name, r.suggestion(ctx, into, namespace, ref.Name))
 	}
 	if err != nil {
 		return "", outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("read %s: %w", field, err)}
@@ -100,6 +109,46 @@ func (r *References) recordedID(ctx context.Context, field string, ref v1alpha1.
 	return into.GetRemoteID(), outcome.Continue{}
 }
 
+// suggestion names the resource that a missing one was probably meant to be. It tells nothing of another namespace.
+func (r *References) suggestion(ctx context.Context, like Managed, namespace, name string) string {
+	scheme := r.settings.Client.Scheme()
+	gvk, _ := apiutil.GVKForObject(like, scheme)
+	empty, _ := scheme.New(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
+	list, ok := empty.(client.ObjectList)
+	if !ok || namespace != r.namespace || r.settings.Cached.List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy) != nil {
+		return ""
+	}
+	known := map[string]string{}
+	_ = apimeta.EachListItem(list, func(item runtime.Object) error {
+		o, _ := item.(client.Object)
+		known[o.GetName()] = ""
+		if named, ok := item.(interface{ HarborName() string }); ok {
+			known[o.GetName()] = named.HarborName()
+		}
+		return nil
+	})
+	if meant := rules.Meant(name, known); meant != "" {
+		return "; " + finding.DidYouMean(meant)
+	}
+	return ""
+}
+
+// BaseURL is the address of the resource's Harbor.
+func (r *References) BaseURL() string { return r.harbor.BaseURL }
+
+// settingKey stands for a setting of the Harbor of the resource.
+func (r *References) settingKey(name string) wake.Key {
+	return wake.Key{Kind: "Setting", Namespace: connection.Normal(r.harbor.BaseURL), Name: name}
+}
+
+// FollowSetting has the resource reconciled again when a Configuration changes a setting of its Harbor.
+func (r *References) FollowSetting(ctx context.Context, name string) {
+	wake.On(ctx, r.settingKey(name))
+}
+
+// SettingChanged wakes the resources that follow a setting.
+func (r *References) SettingChanged(name string) { r.settings.Wake.Changed(r.settingKey(name)) }
+
 // Secret reads a key of a Secret, which has to be in the namespace of the resource.
 func (r *References) Secret(ctx context.Context, field string, ref v1alpha1.SecretReference, key string) (string, outcome.Outcome) {
 	if r.deleting {
@@ -107,6 +156,10 @@ func (r *References) Secret(ctx context.Context, field string, ref v1alpha1.Secr
 	}
 	if ref.Namespace != "" && ref.Namespace != r.namespace {
 		return "", outcome.Refuse{Reason: v1alpha1.ReasonReferenceRefused, Message: fmt.Sprintf("%s: the Secret must be in namespace %s", field, r.namespace)}
+	}
+	if r.standIn != "" && r.settings.Client.Get(ctx, client.ObjectKey{Namespace: r.namespace, Name: ref.Name}, &corev1.Secret{}) != nil {
+		r.usedStandIn = true
+		return r.standIn, outcome.Continue{}
 	}
 	return connection.Secret(ctx, r.settings.Client, r.namespace, ref, key)
 }

@@ -27,6 +27,8 @@ type Registrable interface {
 	Setup(ctx context.Context, mgr manager.Manager, settings Settings, concurrency int) error
 	// Reconciler returns what looks after resources of the kind.
 	Reconciler(settings Settings) reconcile.Reconciler
+	// Plan tells what a reconcile of a resource would do.
+	Plan(ctx context.Context, settings Settings, key client.ObjectKey, statusUnknown bool) Planned
 	// KindName is the kind.
 	KindName() string
 }
@@ -85,7 +87,7 @@ func (r *Reconciler[P, R]) wakeChildren(_ context.Context, o client.Object) []re
 	return nil
 }
 
-// connectionIndex finds resources by the NAMESPACE/NAME of their connection. A ClusterHarborConnection has an empty namespace.
+// connectionIndex finds resources by the NAMESPACE/NAME of the connection in their spec or status. A ClusterHarborConnection has an empty namespace.
 const connectionIndex = "spec.harborConnectionRef"
 
 func (r *Reconciler[P, R]) connectionOf(o client.Object) []string {
@@ -93,15 +95,19 @@ func (r *Reconciler[P, R]) connectionOf(o client.Object) []string {
 	if !ok {
 		return nil
 	}
+	var keys []string
+	if bound := resource.GetHarborStatus().ResolvedHarborConnection; bound != nil {
+		keys = append(keys, bound.Namespace+"/"+bound.Name)
+	}
 	switch ref := resource.GetPolicy().Harbor.HarborConnectionRef; {
 	case r.Connections.Forced != "":
-		return []string{"/" + r.Connections.Forced}
+		return append(keys, "/"+r.Connections.Forced)
 	case ref == nil:
-		return nil
+		return keys
 	case ref.Kind == v1alpha1.KindClusterHarborConnection:
-		return []string{"/" + ref.Name}
+		return append(keys, "/"+ref.Name)
 	default:
-		return []string{o.GetNamespace() + "/" + ref.Name}
+		return append(keys, o.GetNamespace()+"/"+ref.Name)
 	}
 }
 

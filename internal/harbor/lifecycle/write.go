@@ -13,12 +13,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
 
-// create makes the object. The attempt is recorded first, so that the next reconcile recognizes the object if the answer is lost.
-func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+func (r *Reconciler[P, R]) mayCreate(p *pass[P, R]) outcome.Outcome {
 	if r.creation(p) == v1alpha1.CreationAdopt {
 		return outcome.Wait{Reason: v1alpha1.ReasonNotFound, Message: "Harbor has no such object to adopt (creationPolicy Adopt)", After: reconciler.Interval}
 	}
-	if o := refuseMisread(p.object); o.Stops() {
+	return refuseMisread(p.object)
+}
+
+// create makes the object. The attempt is recorded first, so that the next reconcile recognizes the object if the answer is lost.
+func (r *Reconciler[P, R]) create(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	if o := r.mayCreate(p); o.Stops() {
 		return o
 	}
 	if o := r.beforeWrite(ctx, p); o.Stops() {
@@ -69,20 +73,28 @@ func (r *Reconciler[P, R]) hasSecrets(p *pass[P, R]) bool {
 	return r.Kind.HasSecrets != nil && r.Kind.HasSecrets(p.live, p.want)
 }
 
-// update changes the object where it differs from what is wanted.
-func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	status, hash := p.object.GetHarborStatus(), r.hash(p, p.want)
+// differences completes what is wanted of an existing object, and names the fields to change. The hash is that of the wanted secrets.
+func (r *Reconciler[P, R]) differences(p *pass[P, R], hash string) Fields {
 	if p.own().Origin == v1alpha1.OriginAdopted {
 		p.want = r.preserved(p, p.own().Fields)
 	}
 	r.resetRemoved(p)
-	changed, want := Fields(p.adapter.Diff(p.live, p.want)), p.want
-	switch {
-	case status.AppliedSecretsHash != hash:
-		changed = changed.union(Fields{r.Kind.SecretField})
-	case len(changed) == 0:
+	changed := Fields(p.adapter.Diff(p.live, p.want))
+	if p.object.GetHarborStatus().AppliedSecretsHash != hash {
+		return changed.union(Fields{r.Kind.SecretField})
+	}
+	return changed
+}
+
+// update changes the object where it differs from what is wanted.
+func (r *Reconciler[P, R]) update(ctx context.Context, p *pass[P, R]) outcome.Outcome {
+	status, hash := p.object.GetHarborStatus(), r.hash(p, p.want)
+	changed := r.differences(p, hash)
+	if len(changed) == 0 {
 		return outcome.Continue{}
-	case r.Kind.WithoutSecrets != nil && r.hasSecrets(p):
+	}
+	want := p.want
+	if status.AppliedSecretsHash == hash && r.Kind.WithoutSecrets != nil && r.hasSecrets(p) {
 		want = r.Kind.WithoutSecrets(want)
 	}
 	if o := p.refs.Verify(ctx); o.Stops() {

@@ -16,7 +16,7 @@ import (
 func NewReviewer() (*definition.Reviewer, error) {
 	set, err := definition.Load(crd.Harbor)
 	return &definition.Reviewer{
-		Set: set, Changes: RetentionChange,
+		Set: set, Changes: Changes,
 		Rules: func(u *unstructured.Unstructured) ([]finding.Fault, error) { return check(u), nil },
 	}, err
 }

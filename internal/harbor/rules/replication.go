@@ -18,6 +18,10 @@ func checkReplication(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
 	for i, filter := range spec.Filters {
 		out = append(out, checkFilter(fmt.Sprintf("spec.filters[%d].value", i), filter)...)
 	}
+	if spec.SourceRegistryRef != nil && spec.DestinationRegistryRef != nil {
+		out = append(out, advise(warn(finding.HarborValueInvalid, "spec.destinationRegistryRef", "Harbor refuses two registries, so one of them must have its own address"),
+			"remove the reference that stands for this Harbor")...)
+	}
 	if spec.DestNamespace != "" && !repositoryName.MatchString(spec.DestNamespace) {
 		out = append(out, reject(finding.HarborValueInvalid, "spec.destNamespace",
 			`must be a repository path of lower-case letters and digits, such as "team-a/mirror" (found %q)`, spec.DestNamespace)...)
@@ -28,7 +32,7 @@ func checkReplication(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
 func checkTrigger(spec v1alpha1.ReplicationPolicySpec) []finding.Fault {
 	switch t := spec.Trigger; {
 	case t == nil:
-	case t.Type == "event_based" && spec.SourceRegistryRef != nil:
+	case t.Type == "event_based" && spec.SourceRegistryRef != nil && spec.DestinationRegistryRef == nil:
 		return advise(warn(finding.RuleMisread, "spec.trigger.type", "Harbor gets no events from a source registry, so this never triggers"),
 			"use scheduled")
 	case t.Type != "scheduled" && t.Settings != nil && t.Settings.Cron != "":

@@ -10,12 +10,8 @@ func (c *CRD) Default(u *unstructured.Unstructured) (*unstructured.Unstructured,
 		return u, false
 	}
 	set, err := version.Compiled()
-	if err != nil || !set.Knows(u.GroupVersionKind()) {
-		return u, false
-	}
-	p, err := set.kinds[u.GroupVersionKind()].prepare(u)
 	if err != nil {
 		return u, false
 	}
-	return &unstructured.Unstructured{Object: p.content}, true
+	return set.Stored(u)
 }

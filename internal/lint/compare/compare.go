@@ -107,6 +107,7 @@ func changeChecks() []func(*Comparison, context.Context) {
 		(*Comparison).reportRemediations,
 		(*Comparison).reportTakeovers,
 		(*Comparison).reportDeletions,
+		(*Comparison).reportResourceChanges,
 		(*Comparison).reportSelfUpdates,
 		(*Comparison).reportStepRefusals,
 		(*Comparison).reportSelectors,

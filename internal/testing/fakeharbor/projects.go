@@ -22,6 +22,13 @@ func (h *Harbor) projects() {
 		}
 	})
 	h.handle("POST /projects", h.createProject)
+	h.handle("GET /users/current", func(w http.ResponseWriter, r *http.Request) {
+		if name, _, _ := r.BasicAuth(); name == Robot {
+			refuse(w, http.StatusPreconditionFailed, "get current user not available for security context: robot")
+			return
+		}
+		send(w, Object{"user_id": 1.0, "username": Admin})
+	})
 	h.handle("GET /projects/{project}", func(w http.ResponseWriter, r *http.Request) {
 		if o, _, ok := h.project(w, r); ok {
 			send(w, h.shown(o))
@@ -95,6 +102,7 @@ func (h *Harbor) createProject(w http.ResponseWriter, r *http.Request) {
 	}
 	id := h.add("projects", Object{"name": name, "metadata": metadata, "repo_count": 0.0, "registry_id": o["registry_id"], "cve_allowlist": Object{"items": []any{}}})
 	h.objects["projects"][id]["project_id"] = float64(id)
+	h.objects["projects"][id]["owner_id"] = 1.0
 	h.projectCreated(id, o)
 	created(w, r, id)
 }

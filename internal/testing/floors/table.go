@@ -65,6 +65,7 @@ func table() []room {
 		{path: "internal/gitlab/version", floor: 1, nature: pure},
 		{path: "internal/gitops/applicationset", floor: 1, nature: pure},
 		{path: "internal/gitops/fluxversion", floor: 1, nature: pure},
+		{path: "internal/harbor/status", floor: 2, nature: pure},
 		{path: "internal/harbor/ownership", floor: 1, nature: mixed},
 		{path: "internal/kube/diff", floor: 1, nature: pure},
 		{path: "internal/kube/readiness", floor: 1, nature: pure},
@@ -140,6 +141,7 @@ func table() []room {
 		{path: "internal/lint/report", floor: 8, nature: pure},
 
 		{path: "internal/lint/checks", floor: 9, nature: pure},
+		{path: "internal/harbor/plan", floor: 9, nature: mixed},
 		{path: "internal/lint/compare", floor: 9, nature: pure},
 
 		{path: "internal/controller/*", floor: 10, nature: mixed},
@@ -171,7 +173,8 @@ type cone struct {
 
 // sealedCones are the packages from which no effect may be reached, however many imports lie between: the webhook cannot pull a chart,
 // and the offline command cannot touch a cluster even by mistake. Its program alone may pull charts, when a flag says so,
-// run git, keep a cache and list a cluster for status; import harbor reads a Harbor.
+// run git, keep a cache and list a cluster for status; import harbor and plan harbor read a Harbor. The latter links the Harbor
+// reconcilers, and gives them a cluster in memory.
 func sealedCones() []cone {
 	return []cone{
 		{root: "webhooks"},
@@ -179,8 +182,8 @@ func sealedCones() []cone {
 		{root: "internal/gitlab/plan"},
 		{root: "internal/gitops"},
 		{root: "internal/lint"},
-		{root: "internal/cli", reaches: []string{"internal/harborclient"}},
-		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs", "internal/runtime/kubeconfig"}},
+		{root: "internal/cli", reaches: []string{"internal/harborclient", "internal/runtime/reconciler", "internal/runtime/refs"}},
+		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs", "internal/runtime/kubeconfig", "internal/runtime/reconciler", "internal/runtime/refs"}},
 	}
 }
 

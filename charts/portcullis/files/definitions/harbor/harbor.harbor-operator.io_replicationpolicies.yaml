@@ -63,8 +63,9 @@ spec:
           metadata:
             type: object
           spec:
-            description: ReplicationPolicySpec says what is copied, where and when.
-              The side without a Registry is this Harbor.
+            description: |-
+              ReplicationPolicySpec says what is copied, where and when. The side without a Registry is this Harbor.
+              Where both are named, one of them must have the address of this Harbor.
             properties:
               copyByChunk:
                 description: CopyByChunk copies large layers in parts.
@@ -163,8 +164,9 @@ spec:
                   type: object
                   x-kubernetes-validations:
                   - fieldPath: .decoration
-                    message: belongs to the types tag and label
-                    rule: '!has(self.decoration) || self.type in [''tag'', ''label'']'
+                    message: excludes belongs to the types tag and label
+                    rule: '!has(self.decoration) || self.decoration == ''matches''
+                      || self.type in [''tag'', ''label'']'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
@@ -269,12 +271,13 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .sourceRegistryRef
-              message: 'exactly one of sourceRegistryRef and destinationRegistryRef
-                is needed: the other side is this Harbor'
-              rule: has(self.sourceRegistryRef) != has(self.destinationRegistryRef)
+              message: 'one of sourceRegistryRef and destinationRegistryRef is needed:
+                the other side is this Harbor'
+              rule: has(self.sourceRegistryRef) || has(self.destinationRegistryRef)
             - fieldPath: .sourceRegistryRef
               message: 'cannot be changed: create another ReplicationPolicy'
-              rule: has(self.sourceRegistryRef) == has(oldSelf.sourceRegistryRef)
+              rule: has(self.sourceRegistryRef) && has(oldSelf.sourceRegistryRef)
+                || has(self.destinationRegistryRef) && has(oldSelf.destinationRegistryRef)
             - fieldPath: .singleActiveReplication
               message: does not go with a trigger of type event_based
               rule: '!has(self.singleActiveReplication) || !self.singleActiveReplication

@@ -1,0 +1,155 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/importer"
+	"github.com/portcullis-operator/portcullis/internal/harbor/plan"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+)
+
+// harborPlanFlags are the flags of plan harbor.
+type harborPlanFlags struct {
+	harborImportFlags
+
+	cluster, creationPolicy string
+	prune, crossNamespace   bool
+}
+
+func (c *command) planHarborCommand() *cobra.Command {
+	var f harborPlanFlags
+	cmd := &cobra.Command{
+		Use: "harbor [flags] PATH...", Short: "Show what the operator would create, adopt, change or hold in a running Harbor",
+		Long: "Compares the Harbor resources in files and directories with a Harbor, as the operator does, and forecasts what retention policies\n" +
+			"would delete. It only reads. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
+			"Exit codes: 0 every resource would apply, 1 one is held or blocked, 2 the command failed or something was not planned.",
+		Example: "  portcullis plan harbor --url https://harbor.example.com registry/\n" +
+			"  kubectl get harbor -A -o yaml | portcullis plan harbor --existing - --prune -o markdown .",
+		Args: needsPaths("must specify a file or directory, or - for standard input"),
+		RunE: c.run(func(ctx context.Context, paths []string) (int, error) { return c.planHarbor(ctx, f, paths) }),
+	}
+	f.addConnectionFlags(cmd)
+	c.addChartsFlag(cmd)
+	c.addOutputFlag(cmd, outputText, "markdown", outputJSON)
+	flags := cmd.Flags()
+	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of resources that name none")
+	flags.StringVar(&f.cluster, "cluster", "", "`NAME` of the cluster to plan, in a repository that has several")
+	flags.StringArrayVar(&c.existing, "existing", nil, "`PATH` of the cluster's resources, as \"kubectl get harbor -A -o yaml\" prints them; repeatable")
+	flags.BoolVar(&f.prune, "prune", false, "plan the deletion of existing resources that the paths do not have, in the namespaces that they use")
+	flags.StringVar(&f.creationPolicy, "default-creation-policy", string(v1alpha1.CreationCreate), "`POLICY` of resources that name none, as the operator has it")
+	flags.BoolVar(&f.crossNamespace, "allow-cross-namespace-references", false, "plan for an operator that has this flag")
+	return cmd
+}
+
+func (c *command) checkHarborPlanFlags(f harborPlanFlags, paths []string) error {
+	inputs := slices.DeleteFunc(slices.Concat(paths, c.existing), func(path string) bool { return path != "-" })
+	policies := []v1alpha1.CreationPolicy{v1alpha1.CreationCreate, v1alpha1.CreationAdopt, v1alpha1.CreationCreateOrAdopt}
+	switch {
+	case len(inputs) > 1 || len(inputs) == 1 && f.passwordStdin:
+		return errors.New("standard input can be only one of the resources, --existing and the password")
+	case f.prune && len(c.existing) == 0:
+		return errors.New("--prune needs --existing")
+	case !slices.Contains(policies, v1alpha1.CreationPolicy(f.creationPolicy)):
+		return fmt.Errorf("invalid --default-creation-policy %q; use Create, Adopt or CreateOrAdopt", f.creationPolicy)
+	}
+	return nil
+}
+
+func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []string) (int, error) {
+	if err := c.checkHarborPlanFlags(f, paths); err != nil {
+		return ExitFailure, err
+	}
+	login, err := c.harborImportOptions(f.harborImportFlags)
+	if err != nil {
+		return ExitFailure, err
+	}
+	options := plan.Options{
+		URL: login.URL, Namespace: f.Namespace, Prune: f.prune, CreationPolicy: v1alpha1.CreationPolicy(f.creationPolicy), CrossNamespace: f.crossNamespace, Now: c.Now,
+	}
+	built, err := c.work.Build(ctx, paths, slices.DeleteFunc([]string{f.cluster}, func(name string) bool { return name == "" }))
+	if err != nil {
+		return ExitFailure, err
+	}
+	report.WriteLines(c.Stderr, report.Lines(built.Result.Entries...), false)
+	incomplete := c.exitCode(report.Summarize(built.Result, report.Options{}))
+	if incomplete != ExitOK && f.prune {
+		return ExitFailure, errors.New("--prune needs a complete build; a resource that was not built would be planned as deleted")
+	}
+	if options.Resources, err = harborResources(built, paths); err != nil {
+		return ExitFailure, err
+	}
+	if options.Existing, err = c.existingObjects(); err != nil {
+		return ExitFailure, err
+	}
+	if options.Harbor, err = importer.Connect(ctx, login); err != nil {
+		return ExitFailure, err
+	}
+	planned, err := plan.Make(ctx, options)
+	if err == nil {
+		planned.Mask(built.Objects[0].Source.Entry.Secrets().Clean)
+		err = c.printHarborPlan(planned)
+	}
+	switch {
+	case err != nil || planned.Incomplete():
+		return ExitFailure, err
+	case planned.Summary[plan.Hold]+planned.Summary[plan.Blocked] > 0:
+		return max(ExitFaults, incomplete), nil
+	}
+	return incomplete, nil
+}
+
+// harborResources returns the Harbor resources of a build, which must be those of one cluster.
+func harborResources(built *lint.Built, paths []string) ([]*unstructured.Unstructured, error) {
+	var resources []*unstructured.Unstructured
+	clusters := map[string]bool{}
+	for _, a := range built.Objects {
+		if a.Sent.GroupVersionKind().Group == v1alpha1.GroupName {
+			resources, clusters[a.Destination] = append(resources, a.Sent), true
+		}
+	}
+	if delete(clusters, ""); len(clusters) > 1 {
+		return nil, fmt.Errorf("several clusters have Harbor resources; choose one with --cluster: %q", slices.Sorted(maps.Keys(clusters)))
+	}
+	if len(resources) == 0 {
+		return nil, fmt.Errorf("no Harbor resources found in %s", strings.Join(paths, ", "))
+	}
+	return resources, nil
+}
+
+// existingObjects reads --existing. The result is nil only without that flag.
+func (c *command) existingObjects() ([]*unstructured.Unstructured, error) {
+	if len(c.existing) == 0 {
+		return nil, nil
+	}
+	documents, err := c.work.Read(c.existing)
+	objects := make([]*unstructured.Unstructured, 0, len(documents))
+	for _, d := range documents {
+		if d.Problem != nil {
+			return nil, fmt.Errorf("--existing: %s: %s", d.File, d.Problem.Message)
+		}
+		objects = append(objects, &d.Unstructured)
+	}
+	return objects, err
+}
+
+func (c *command) printHarborPlan(planned *plan.Plan) error {
+	switch c.output {
+	case outputJSON:
+		return report.WriteJSON(c.Stdout, planned)
+	case outputText:
+		printf(c.Stdout, "%s", report.Plain(planned.Text()))
+	default:
+		printf(c.Stdout, "%s", report.Plain(planned.Markdown()))
+	}
+	return nil
+}

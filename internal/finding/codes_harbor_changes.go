@@ -1,0 +1,13 @@
+package finding
+
+// The codes of a change to Harbor resources.
+const (
+	// TokenRevoked is a change after which a robot account's token no longer works.
+	TokenRevoked Code = "TokenRevoked"
+	// TokenSecretRenamed is a renamed Robot whose Secret gets another name with it.
+	TokenSecretRenamed Code = "TokenSecretRenamed"
+	// ProjectMadePublic is a private project that becomes public.
+	ProjectMadePublic Code = "ProjectMadePublic"
+	// ImmutabilityRemoved is an immutable tag rule that is deleted or disabled.
+	ImmutabilityRemoved Code = "ImmutabilityRemoved"
+)

@@ -1,0 +1,67 @@
+package kind
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/connection"
+	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// previewStorageLimit adds what publishStorageLimit would do.
+func previewStorageLimit(ctx context.Context, s *projectScope, id string, want projectBody, planned *lifecycle.Planned) outcome.Outcome {
+	if id == "" {
+		return outcome.Continue{}
+	}
+	quota, message, err := quotaToChange(ctx, s.Harbor.Client, id, s.Object.Status.StorageLimit, *cmp.Or(want.StorageLimit, new(int64)))
+	switch {
+	case quota != "":
+		planned.Change("storage_limit")
+	case message != "" && planned.Assumed:
+		planned.NotCompared = append(planned.NotCompared, "storage_limit") // Only the status tells an edit from a quota set in Harbor.
+	case message != "":
+		planned.Warnings = append(planned.Warnings, message)
+	}
+	return connection.Outcome(err)
+}
+
+// previewToken adds what publishToken would do with the lifetime of an account.
+func previewToken(_ context.Context, s *robotScope, id string, want robotBody, planned *lifecycle.Planned) outcome.Outcome {
+	if id == "" || s.Object.Status.Ownership.Origin == v1alpha1.OriginAdopted && want.made.IsZero() {
+		return outcome.Continue{}
+	}
+	account := &robots{live: s.Live}
+	if want.made.IsZero() {
+		want.made = want.issued(s.Live, s.Now())
+	}
+	if account.live.Duration = want.days(s.Live); account.live.Duration != s.Live.Duration {
+		planned.Change("duration")
+	}
+	if left, expires := account.left(want, s.Now()); expires && left <= 0 && s.Object.Spec.TokenFrom == nil {
+		planned.Change("token")
+		planned.Warnings = append(planned.Warnings, "the token is about to expire, so it is replaced")
+	}
+	return outcome.Continue{}
+}
+
+// previewRetention adds the forecast, and what checkRetentionChange and publishRetention would make of it.
+func previewRetention(ctx context.Context, s *retentionScope, _ string, want retentionBody, planned *lifecycle.Planned) outcome.Outcome {
+	d := decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
+	planned.Forecast, planned.ForecastFailed = d.Forecast, d.Forecast == nil
+	if planned.Warnings = append(planned.Warnings, d.Warnings...); want.dryRun {
+		planned.Warnings = append(planned.Warnings, "dryRun is set, so the rules in Harbor stay as they are")
+	}
+	if d.Disarm && s.Live.Trigger.cron() != "" {
+		planned.Change("trigger")
+	}
+	switch {
+	case d.Held != nil:
+		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: d.Message}
+	case d.Forecast != nil && !want.dryRun && exceeds(d.Forecast, s.Object):
+		planned.Warnings = nil
+		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(d.Forecast, s.Object)}
+	}
+	return outcome.Continue{}
+}

@@ -1,0 +1,106 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// The actions of a resource that the operator would not bring into effect, beside those of package lifecycle.
+const (
+	// Hold is a retention policy that waits for acceptance.
+	Hold lifecycle.Action = "hold"
+	// Blocked is refused by admission, or would not become Ready.
+	Blocked lifecycle.Action = "blocked"
+	// Skipped is suspended or belongs to another Harbor.
+	Skipped lifecycle.Action = "skipped"
+	// Failed could not be planned.
+	Failed lifecycle.Action = "failed"
+)
+
+// Plan is the output of portcullis plan harbor.
+type Plan struct {
+	URL     string  `json:"url"`
+	Entries []Entry `json:"resources"`
+	// Summary counts the entries by action.
+	Summary map[lifecycle.Action]int `json:"summary"`
+	// Notes say what was assumed.
+	Notes []string `json:"notes,omitempty"`
+}
+
+// Entry is what happens for one resource. It names fields and never their values, which may be credentials.
+type Entry struct {
+	Kind      string           `json:"kind"`
+	Namespace string           `json:"namespace,omitempty"`
+	Name      string           `json:"name"`
+	Action    lifecycle.Action `json:"action"`
+	// Fields would change. NotCompared depend on what only the cluster has.
+	Fields      []string `json:"fields,omitempty"`
+	NotCompared []string `json:"notCompared,omitempty"`
+	// Assumed says that the resource is taken to manage its object already.
+	Assumed bool `json:"assumed,omitempty"`
+	// Successor names the resource that gets the object.
+	Successor string `json:"successor,omitempty"`
+	// Reason and Message are those of the condition Ready, or of the finding that refuses the resource.
+	Reason   string   `json:"reason,omitempty"`
+	Message  string   `json:"message,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+	// Forecast is what the rules of a retention policy would delete now. ForecastFailed says that the artifacts could not be read.
+	Forecast       *v1alpha1.RetentionForecast `json:"forecast,omitempty"`
+	ForecastFailed bool                        `json:"forecastFailed,omitempty"`
+}
+
+func (e *Entry) describe(planned lifecycle.Planned) {
+	e.Action, e.Fields, e.NotCompared, e.Assumed, e.Successor = planned.Action, planned.Fields, planned.NotCompared, planned.Assumed, planned.Successor
+	e.Warnings, e.Forecast, e.ForecastFailed = slices.Concat(e.Warnings, planned.Warnings), planned.Forecast, planned.ForecastFailed
+	switch o := planned.Outcome.(type) {
+	case outcome.Continue:
+		return
+	case outcome.Fail:
+		e.Action, e.Reason, e.Message = Failed, string(o.Reason), o.Err.Error()
+		return
+	case outcome.Wait:
+		e.Reason, e.Message = string(o.Reason), o.Message
+	case outcome.Refuse:
+		e.Reason, e.Message = string(o.Reason), o.Message
+	}
+	switch e.Reason {
+	case v1alpha1.ReasonRetentionHeld:
+		e.Action = Hold
+	case v1alpha1.ReasonSuspended:
+		e.Action = Skipped
+	case v1alpha1.ReasonHarborUnavailable, v1alpha1.ReasonUnauthorized, v1alpha1.ReasonForbidden:
+		e.Action = Failed
+	default:
+		e.Action, e.NotCompared = Blocked, nil
+	}
+}
+
+func (e *Entry) title() string {
+	if e.Namespace == "" {
+		return e.Kind + " " + e.Name
+	}
+	return e.Kind + " " + e.Namespace + "/" + e.Name
+}
+
+// Incomplete reports whether Harbor kept a resource or a forecast from being planned.
+func (p *Plan) Incomplete() bool {
+	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Action == Failed || e.ForecastFailed })
+}
+
+// Mask passes every text that may quote a resource through clean.
+func (p *Plan) Mask(clean func(string) string) {
+	each := func(texts []string) {
+		for i := range texts {
+			texts[i] = clean(texts[i])
+		}
+	}
+	each(p.Notes)
+	for i := range p.Entries {
+		e := &p.Entries[i]
+		e.Namespace, e.Name, e.Successor, e.Message = clean(e.Namespace), clean(e.Name), clean(e.Successor), clean(e.Message)
+		each(e.Warnings)
+	}
+}

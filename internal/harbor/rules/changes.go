@@ -1,0 +1,121 @@
+package rules
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Changes returns the warnings about what is lost when an object goes from one resource to its next revision or its successor.
+func Changes(before, after *unstructured.Unstructured) []finding.Fault {
+	switch after.GetKind() {
+	case "Robot":
+		return robotChanges(before, after)
+	case "RetentionPolicy":
+		return RetentionChange(before, after)
+	case "Project":
+		if specFlag(after, "public") && !specFlag(before, "public") {
+			return advise(warn(finding.ProjectMadePublic, "spec.public", "project %q becomes public: anyone who reaches Harbor can pull its images", harborName(after)),
+				"to let only some clients pull, keep it private and give them a Robot")
+		}
+	case "ImmutableTagRule":
+		if specFlag(after, "disabled") && !specFlag(before, "disabled") {
+			return advise(warn(finding.ImmutabilityRemoved, "spec.disabled", unprotected, "disabled"), "enable it again once the tags are corrected")
+		}
+	}
+	return nil
+}
+
+const unprotected = "the rule is %s, so the tags that only it protects can be overwritten, and deleted by people and retention policies"
+
+// TokenReplacedBy names the field of a Robot whose change replaces the token, empty for none.
+func TokenReplacedBy(before, after *unstructured.Unstructured) string {
+	given := func(u *unstructured.Unstructured) any { return values.At(u.Object, "spec", "tokenFrom") }
+	switch nonce := specText(after, "tokenNonce"); {
+	case nonce != "" && nonce != specText(before, "tokenNonce"):
+		return "tokenNonce"
+	case given(after) != nil && !reflect.DeepEqual(given(before), given(after)):
+		return "tokenFrom"
+	}
+	return ""
+}
+
+func robotChanges(before, after *unstructured.Unstructured) []finding.Fault {
+	secret := func(u *unstructured.Unstructured) string {
+		return cmp.Or(specText(u, "secretRef", "name"), u.GetName()+"-secret")
+	}
+	var out []finding.Fault
+	switch TokenReplacedBy(before, after) {
+	case "tokenNonce":
+		out = advise(warn(finding.TokenRevoked, "spec.tokenNonce", "the token of account %q is revoked and replaced", harborName(after)),
+			"afterwards, update every copy of it from Secret %q", secret(after))
+	case "tokenFrom":
+		out = advise(warn(finding.TokenRevoked, "spec.tokenFrom", "the token of account %q is revoked, unless this Secret has the same one", harborName(after)),
+			"to keep it, first copy it there from Secret %q", secret(before))
+	}
+	if before.GetName() != after.GetName() && specText(after, "secretRef", "name") == "" && secret(before) != secret(after) {
+		out = append(out, advise(warn(finding.TokenSecretRenamed, "metadata.name",
+			"the token moves to Secret %q, and Secret %q is no longer updated when the token is replaced", secret(after), secret(before)),
+			"to keep using it, set spec.secretRef.name to %q", secret(before))...)
+	}
+	return out
+}
+
+// Compare returns the warnings about a change to the resources of one cluster. Deleted says which earlier ones are deleted by it.
+// A warning belongs to a new resource, or to an earlier one whose object goes.
+func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructured.Unstructured) bool) map[*unstructured.Unstructured][]finding.Fault {
+	old, next := newRevision(before), newRevision(after)
+	added := slices.DeleteFunc(slices.Clone(after), func(u *unstructured.Unstructured) bool { return old[nameOf(u)] != nil })
+	successors := map[objectName]*unstructured.Unstructured{}
+	for _, u := range slices.Backward(added) {
+		successors[next.objectOf(u)] = u
+	}
+	out := map[*unstructured.Unstructured][]finding.Fault{}
+	for _, u := range before {
+		switch same, successor := next[nameOf(u)], successors[old.objectOf(u)]; {
+		case !deleted(u) && same != nil:
+			out[same] = Changes(u, same)
+		case !deleted(u):
+		case successor != nil:
+			out[successor] = Changes(u, successor)
+		case specText(u, "deletionPolicy") != string(v1alpha1.DeletionOrphan) && !specFlag(u, "suspend"):
+			project := old[resourceName{"Project", u.GetNamespace(), ProjectOf(u.Object).Name}]
+			out[u] = removal(u, project != nil && deleted(project) && successors[old.objectOf(project)] == nil)
+		}
+	}
+	return out
+}
+
+// removal returns the warnings about an object that is deleted in Harbor.
+func removal(u *unstructured.Unstructured, withProject bool) []finding.Fault {
+	const orphan = "to keep it in Harbor, first deploy deletionPolicy: Orphan"
+	switch {
+	case u.GetKind() == "Robot":
+		return advise(warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", harborName(u)),
+			"to rename the resource, keep its namespace and project and set spec.name to %q; "+orphan, harborName(u))
+	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled") && !withProject:
+		return advise(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
+	}
+	return nil
+}
+
+// RefusedUpdate returns the changes to immutable fields of a resource.
+func RefusedUpdate(ctx context.Context, set *definition.Set, before, after *unstructured.Unstructured) []finding.Fault {
+	refused := slices.DeleteFunc(set.Check(ctx, after, before), func(f finding.Fault) bool { return !f.Transition })
+	for i := range refused {
+		refused[i].Code = finding.UpdateRefused
+		if strings.HasSuffix(refused[i].Field, "Ref") || refused[i].Field == "spec.permissions" || strings.HasPrefix(refused[i].Field, "spec.member") {
+			refused[i].Remedy = "if only the referenced resource is renamed, rename this one too and keep its name in Harbor; the object is handed over"
+		}
+	}
+	return refused
+}
