@@ -89,7 +89,7 @@ func TestAnEditThatDetachesDataIsReportedAtItsValue(t *testing.T) {
 			"other host keys":        {after: "global: {shell: {hostKeys: {secret: other}}}", want: "warning global.shell.hostKeys.secret"},
 			"another image store":    {after: "registry: {storage: {secret: other}}", want: "warning registry.storage.secret"},
 			"no registry":            {after: "registry: {enabled: false}"},
-			"images without MinIO":   {
+			"images without MinIO": {
 				version: "9.11.4", before: "registry: {enabled: true}", after: "registry: {enabled: true}, global: {minio: {enabled: false}}",
 				want: "error global.minio.enabled",
 			},
@@ -104,6 +104,16 @@ func TestEditsOfWhatOnlyThePublishedChartHas(t *testing.T) {
 	const three = "[{name: default, gitalyReplicas: 3, maxUnavailable: 1}]"
 	metadata := func(more string) string { return "registry: {database: {configure: true, " + more + "}}" }
 	checkEdits(t, reviewerOf(t, published(t)), map[string]edit{
+		"a cluster domain":  {after: "global: {clusterDomain: cluster.example}"},
+		"Gitaly is renamed": {after: "gitlab: {gitaly: {nameOverride: git}}", want: "error gitlab.gitaly.nameOverride"},
+		"Pages without a store": {
+			before: "global: {pages: {enabled: true}}", after: "global: {pages: {enabled: true, objectStore: {enabled: false}}}",
+			want: "error global.pages.objectStore.enabled",
+		},
+		"another backup store": {
+			after: "gitlab: {toolbox: {backups: {objectStorage: {config: {secret: other}}}}}",
+			want:  "warning gitlab.toolbox.backups.objectStorage.config.secret",
+		},
 		"another environment": {after: "shared-secrets: {env: staging}", want: "error shared-secrets.env"},
 		"Gitaly gets TLS":     {after: "global: {gitaly: {tls: {enabled: true, secretName: tls}}}"},
 		"another folder":      {after: "gitlab: {gitaly: {persistence: {subPath: data}}}", want: "error gitlab.gitaly.persistence.subPath"},

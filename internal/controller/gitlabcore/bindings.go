@@ -32,13 +32,17 @@ func (r *Reconciler) guardBindings(ctx context.Context, core *v2alpha1.GitLabCor
 		}
 		before = binding.Of(live, core.Namespace)
 	}
-	verdict := finding.Verdict{Faults: pl.BindingFaults(binding.Compare(before, pl.Bindings()), nil)}
+	next := pl.Bindings()
+	verdict := finding.Verdict{Faults: pl.BindingFaults(binding.Compare(before, next), nil)}
+	if len(before.Places) > 0 {
+		verdict.Add(binding.NotRead(before, next, "spec")...)
+	}
 	if verdict.Refused() {
 		_, message := admit.Explain(verdict)
 		return outcome.Refuse{Reason: v2alpha1.ReasonDataDetached, Message: message}
 	}
 	for _, f := range verdict.Warnings() {
-		r.Engine.Events.Eventf(core, nil, corev1.EventTypeWarning, v2alpha1.ReasonDataDetached, "Reconcile", "%.1000s", f.Field+": "+f.Text())
+		r.Engine.Events.Eventf(core, nil, corev1.EventTypeWarning, string(f.Code), "Reconcile", "%.1000s", f.Field+": "+f.Text())
 	}
 	return outcome.Continue{}
 }

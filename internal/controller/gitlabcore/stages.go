@@ -129,6 +129,9 @@ func (r *Reconciler) plan(ctx context.Context, p *pass, in plan.Inputs) (plan.Pl
 	if o := r.guardDatabase(ctx, p, &review.Plan); o.Stops() {
 		return review.Plan, o
 	}
+	if o := holdNewSettings(p, review); o.Stops() {
+		return review.Plan, o
+	}
 	o := review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
 	p.NoteWarnings(review.Verdict, review.Plan.Missing, o)
 	return review.Plan, o

@@ -39,6 +39,9 @@ func (r *Reviewer) checkBindings(ctx context.Context, c *check, stored func() (c
 		before := old.plan.Bindings()
 		changes = slices.DeleteFunc(binding.Compare(before, next), recorded.Restores)
 		found = append(c.plan.BindingFaults(changes, &old.plan), binding.NotRead(before, next, "spec")...)
+		if len(recorded.Places) == 0 {
+			found = old.plan.WithoutCertainty(found)
+		}
 	} else if !c.plan.Incomplete() {
 		found = c.plan.BindingFaults(changes, nil)
 	}

@@ -35,6 +35,8 @@ const (
 // Places that rules look at.
 const (
 	podDisk    = "the pod's own disk"
+	noStorage  = "no storage"
+	ownClaims  = "the claims"
 	inDatabase = "the database"
 	inStorage  = "the storage"
 	// preferred is the database for a new registry, and the storage for one that has metadata there.
@@ -83,7 +85,7 @@ func Compare(before, after Set) []Change {
 		kind, name, _ := strings.Cut(id, "/")
 		c := Change{Kind: Kind(kind), Name: name, From: before.Places[id], To: after.Places[id]}
 		rule, known := all[c.Kind]
-		if !known || c.From == c.To || c.From == podDisk || (c.To == "" && !after.drops(c.Kind)) {
+		if !known || c.From == c.To || c.From == podDisk || c.From == noStorage || (c.To == "" && !after.drops(c.Kind)) {
 			continue
 		}
 		if verdict := rule.judge(c); verdict != harmless {

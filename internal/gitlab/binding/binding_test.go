@@ -23,14 +23,14 @@ func TestCompare(t *testing.T) {
 		"images leave the pod":          {places{"registry-storage": podDisk}, places{"registry-storage": "x"}, harmless},
 		"images go into the pod":        {places{"registry-storage": "x"}, places{"registry-storage": podDisk}, lost},
 		"MinIO gets another claim":      {places{"volume/gitlab-minio": "x"}, places{"volume/gitlab-minio": "y"}, moved},
-		"Gitaly gets another folder":    {places{"volume/gitlab-gitaly": "x"}, places{"volume/gitlab-gitaly": "y"}, lost},
+		"Gitaly gets another folder":    {places{"volume/gitlab-gitaly": ownClaims}, places{"volume/gitlab-gitaly": "y"}, lost},
 		"metadata leaves the database":  {places{"registry-metadata": inDatabase}, places{"registry-metadata": inStorage}, lost},
 		"metadata enters the database":  {places{"registry-metadata": inStorage}, places{"registry-metadata": inDatabase}, moved},
 		"the database is preferred":     {places{"registry-metadata": inStorage}, places{"registry-metadata": preferred}, harmless},
 		"another unseal key":            {places{"unseal-key": "x"}, places{"unseal-key": "y"}, lost},
 		"the seal is rotated":           {places{"seal": key1}, places{"seal": key2 + afterKey + key1}, harmless},
 		"the rotation is finished":      {places{"seal": key2 + afterKey + key1}, places{"seal": key2}, harmless},
-		"the seal is replaced":          {places{"seal": key1}, places{"seal": key2}, moved},
+		"the seal is replaced":          {places{"seal": key1}, places{"seal": key2}, lost},
 		"a later operator knows a kind": {places{"new/a": "x"}, places{"new/a": "y"}, harmless},
 	} {
 		got := harmless

@@ -92,6 +92,8 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 		what = "is dropped"
 	case c.Hidden:
 		what = "changes"
+	case len(c.Before.Values()) == 0: // The old place may have come from a Secret.
+		what = "changes to " + first.To
 	}
 	if c.Hidden {
 		names = []string{"(name not shown)"}

@@ -60,6 +60,16 @@ func (r *reader) workloads(apps ...string) []*unstructured.Unstructured {
 	return out
 }
 
+const repositories = "/home/git/repositories"
+
+// gitalies returns Gitaly's StatefulSets. Values can change their names and labels, but not their container.
+func (r *reader) gitalies() []*unstructured.Unstructured {
+	return slices.DeleteFunc(slices.Clone(r.objects), func(u *unstructured.Unstructured) bool {
+		containers := values.MapsAt(u.Object, "spec", "template", "spec", "containers")
+		return u.GetKind() != "StatefulSet" || !slices.ContainsFunc(containers, func(c map[string]any) bool { return c["name"] == "gitaly" })
+	})
+}
+
 // secret returns the first Secret that some components mount and that fits.
 func (r *reader) secret(fits func(mounted) bool, apps ...string) (mounted, bool) {
 	for _, u := range r.workloads(apps...) {
@@ -90,7 +100,14 @@ func (r *reader) readPods() {
 			r.add(row.kind, "", m.wholeSecret())
 		}
 	}
-	for app, folder := range map[string]string{"gitaly": "/home/git/repositories", "minio": "/export", "postgresql": "/bitnami/postgresql"} {
+	for _, u := range r.gitalies() {
+		r.add(Volume, u.GetName(), volumeAt(u, repositories))
+	}
+	backups := func(m mounted) bool { return m.path == "objectstorage/.s3cfg" || m.path == "objectstorage/azure_config" }
+	if m, found := r.secret(backups, "toolbox"); found {
+		r.add(ObjectStore, "backups", m.secretKey())
+	}
+	for app, folder := range map[string]string{"minio": "/export", "postgresql": "/bitnami/postgresql"} {
 		for _, u := range r.workloads(app) {
 			r.add(Volume, u.GetName(), volumeAt(u, folder))
 		}
@@ -125,7 +142,7 @@ func volumeAt(u *unstructured.Unstructured, folder string) string {
 	}
 	for _, claim := range values.MapsAt(u.Object, "spec", "volumeClaimTemplates") {
 		if values.StringAt(claim, "metadata", "name") == name {
-			return fmt.Sprintf("%sthe claims %q", below, name)
+			return fmt.Sprintf("%s%s %q", below, ownClaims, name)
 		}
 	}
 	for _, volume := range values.MapsAt(pod.Spec, "volumes") {

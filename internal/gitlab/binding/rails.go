@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -54,9 +56,11 @@ func (r *reader) gitaly(storage, text string) string {
 	if at.Host == "" { // As in dns:///host:8075.
 		at.Host = strings.Trim(cmp.Or(at.Path, at.Opaque), "/")
 	}
-	host := at.Hostname()
+	host := r.withoutClusterDomain(at.Hostname())
 	own := strings.HasSuffix(host, "."+r.namespace+".svc")
 	switch pod := podHost.FindStringSubmatch(host); {
+	case own && pod != nil && r.renamed(pod[1]):
+		return fmt.Sprintf("pod %q, whose StatefulSet has another name", pod[1])
 	case own && pod != nil:
 		return fmt.Sprintf("pod %q", pod[1])
 	case own && slices.Contains(r.virtual, storage):
@@ -67,11 +71,17 @@ func (r *reader) gitaly(storage, text string) string {
 	return r.host(host) + ":" + at.Port()
 }
 
+// renamed reports whether the release has a Gitaly, and none that a pod belongs to.
+func (r *reader) renamed(pod string) bool {
+	all := r.gitalies()
+	return len(all) > 0 && !slices.ContainsFunc(all, func(u *unstructured.Unstructured) bool { return u.GetName() == pod[:strings.LastIndex(pod, "-")] })
+}
+
 // readStores finds the bucket and the connection of each type of object, in the consolidated form or in its own.
 func (r *reader) readStores(settings map[string]any) {
 	common := table(settings, "object_store")
 	for name, section := range settings {
-		if values.At(section, "enabled") == false {
+		if values.At(section, "enabled") == false && name != "uploads" { // GitLab always takes uploads.
 			continue
 		}
 		own := table(section, "object_store")
@@ -82,6 +92,10 @@ func (r *reader) readStores(settings map[string]any) {
 		case bucket != nil && common["enabled"] == true:
 			r.add(Bucket, name, references.Text(bucket))
 			r.add(ObjectStore, name, r.connection(common["connection"]))
+		case values.At(section, "local_store", "enabled") == true:
+			r.add(ObjectStore, name, "a local store")
+		case name == "uploads" || name == "pages":
+			r.add(ObjectStore, name, podDisk)
 		}
 	}
 }

@@ -82,11 +82,20 @@ func DecodeERB(text string) (map[string]any, error) {
 
 // host returns one name for a host: a Service has several.
 func (r *reader) host(name string) string {
-	name = strings.ToLower(name)
+	name = r.withoutClusterDomain(strings.ToLower(name))
 	for _, suffix := range []string{".", ".cluster.local", ".svc", "." + r.namespace} {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	return name
+}
+
+// withoutClusterDomain ends the name of a Service of the release's namespace at ".svc".
+func (r *reader) withoutClusterDomain(host string) string {
+	suffix := "." + r.namespace + ".svc"
+	if service, _, found := strings.Cut(host, suffix+"."); found {
+		return service + suffix
+	}
+	return host
 }
 
 // database describes a database on a server, and is empty without a host.

@@ -26,14 +26,14 @@ type rule struct {
 func always(v verdict) func(Change) verdict { return func(Change) verdict { return v } }
 
 func lostOnPodDisk(c Change) verdict {
-	if c.To == podDisk {
+	if c.To == podDisk || c.To == noStorage {
 		return lost
 	}
 	return moved
 }
 
 func judgeVolume(c Change) verdict {
-	if strings.Contains(c.Name, "gitaly") {
+	if strings.Contains(c.From, ownClaims) {
 		return lost
 	}
 	return lostOnPodDisk(c)
@@ -54,6 +54,9 @@ func judgeSeal(c Change) verdict {
 	current, _, _ := strings.Cut(c.From, afterKey)
 	if strings.HasSuffix(c.To, afterKey+current) || c.To == current {
 		return harmless
+	}
+	if strings.HasPrefix(c.From, "static ") && strings.HasPrefix(c.To, "static ") {
+		return lost
 	}
 	return moved
 }
@@ -114,9 +117,10 @@ func rules() map[Kind]rule {
 			values: "global.appConfig.*.bucket global.pages.objectStore.bucket",
 		},
 		ObjectStore: {
-			subject: "the object store for %s", judge: always(moved), first: "copy the objects",
+			subject: "the object store for %s", judge: lostOnPodDisk, first: "copy the objects",
 			effect: "if that is another store, existing objects are out of reach",
-			values: "global.appConfig.*.connection global.pages.objectStore.connection global.appConfig.object_store global.minio",
+			values: "global.appConfig.*.connection global.pages.objectStore global.appConfig.object_store global.minio " +
+				"gitlab.toolbox.backups.objectStorage global.appConfig.uploads",
 		},
 		UnsealKey: {
 			subject: "the source of OpenBao's unseal key", judge: always(lost), first: copySecret,

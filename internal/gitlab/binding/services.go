@@ -3,6 +3,7 @@ package binding
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -51,6 +52,8 @@ func (r *reader) readRegistry() {
 		r.add(RegistryStorage, "", fmt.Sprintf("bucket %q of %s", references.Text(values.At(storage, "s3", "bucket")), bundledMinIO))
 	case storage["filesystem"] != nil:
 		r.add(RegistryStorage, "", volumeAt(pods[0], values.StringAt(storage, "filesystem", "rootdirectory")))
+	case len(storage) > 0 && storage["gcs"] == nil && storage["azure"] == nil && storage["s3_v2"] == nil && storage["azure_v2"] == nil:
+		r.add(RegistryStorage, "", noStorage)
 	}
 	db := table(settings, "database")
 	switch fmt.Sprint(db["enabled"]) {
@@ -73,10 +76,16 @@ func (r *reader) readOpenBao() {
 
 	seals := table(settings, "seal")
 	for _, kind := range slices.Sorted(maps.Keys(seals)) {
-		named := func(id string) string { return fmt.Sprintf("%s key %q", kind, id) }
-		place := named(values.StringAt(seals[kind], "current_key_id") + values.StringAt(seals[kind], "kms_key_id"))
-		if previous := values.StringAt(seals[kind], "previous_key_id"); previous != "" {
-			place += afterKey + named(previous)
+		named := func(which string) string {
+			id := values.StringAt(seals[kind], which+"_key_id") + values.StringAt(seals[kind], "kms_key_id")
+			if file := values.StringAt(seals[kind], which+"_key"); strings.HasPrefix(file, "file://") { // Anything else is the key itself.
+				return fmt.Sprintf("%s key %q in %s", kind, id, path.Base(file))
+			}
+			return fmt.Sprintf("%s key %q", kind, id)
+		}
+		place := named("current")
+		if values.StringAt(seals[kind], "previous_key_id") != "" {
+			place += afterKey + named("previous")
 		}
 		r.add(Seal, "", place)
 	}

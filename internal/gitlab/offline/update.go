@@ -57,7 +57,7 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	}
 	ran.Render(ctx, reviewer.Tools) // Its findings are those of the base revision.
 	was, is := ran.Bindings(), review.Plan.Bindings()
-	return slices.Concat(faults, review.Plan.BindingFaults(binding.Compare(was, is), &ran), binding.NotRead(was, is, "spec")), nil
+	return slices.Concat(faults, ran.WithoutCertainty(review.Plan.BindingFaults(binding.Compare(was, is), &ran)), binding.NotRead(was, is, "spec")), nil
 }
 
 // planOf returns the version and the values of a GitLabCore, and an empty plan for one that cannot be read.

@@ -35,8 +35,22 @@ func sidekiqRules() []rule {
 			problem: "asks for an unknown attribute of workers, so GitLab drops all routing rules",
 			remedy:  "use feature_category, has_external_dependencies, name, resource_boundary, tags, urgency or worker_name", source: matcherSource,
 		},
-		unservedBy("gitlab.sidekiq.pods", func(s setting) bool { return s.written() }),
-		unservedBy("gitlab.sidekiq.queues", func(s setting) bool { return !s.sibling("pods").written() }),
+		unservedBy("gitlab.sidekiq.pods", setting.written), unservedBy("gitlab.sidekiq.queues", withoutPods),
+		ignoredAt("gitlab.sidekiq.pods", setting.written), ignoredAt("gitlab.sidekiq.queues", withoutPods),
+	}
+}
+
+func withoutPods(s setting) bool { return !s.sibling("pods").written() }
+
+// ignoredAt is the rule that lists of queues which leave one out have routing rules. Without those Sidekiq does not read the lists.
+func ignoredAt(at string, decides func(setting) bool) rule {
+	return rule{
+		at: at, severity: finding.Warning,
+		broken: when(func(s setting) bool {
+			return !s.top(routingRules).on() && decides(s) && len(unservedQueues(s.top("gitlab.sidekiq"))) > 0
+		}),
+		problem: "selects queues, which has no effect without routing rules: every pod serves default and mailers",
+		remedy:  "remove the queues, or set " + routingRules + " and let the pods serve every queue", source: "GitLab, sidekiq_cluster/cli.rb",
 	}
 }
 
@@ -46,7 +60,7 @@ func unservedBy(at string, decides func(setting) bool) rule {
 		at: at, severity: finding.Warning,
 		broken: func(s setting) (bool, string) {
 			queues := unservedQueues(s.top("gitlab.sidekiq"))
-			if len(queues) == 0 || !decides(s) {
+			if len(queues) == 0 || !decides(s) || !s.top(routingRules).on() {
 				return false, ""
 			}
 			if slices.ContainsFunc(queues, func(q string) bool { return !oneOf(q, "default", "mailers") }) && s.top(routingRules).origin().Sensitive {

@@ -41,6 +41,7 @@ global:
       enabled: true
       secret: null
       key: null
+  time_zone: UTC
   railsSecrets: {}
   gitaly:
     internal:

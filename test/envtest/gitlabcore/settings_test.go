@@ -31,4 +31,13 @@ var _ = Describe("A setting that GitLab refuses", func() {
 		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "SecretFormat")).To(ContainSubstring("same Secret key"))
 		Expect(i.webservice(ctx).DeletionTimestamp).To(BeNil())
 	})
+
+	It("is held when it newly comes through valuesFrom", func(ctx context.Context) {
+		i := old(ctx)
+		Expect(w.Live.Create(ctx, i.configMap("more", map[string]string{"values.yaml": "global: {time_zone: Mars}"}))).To(Succeed())
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "more"}}
+		})
+		Expect(says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)).To(ContainSubstring("global.time_zone"))
+	})
 })
