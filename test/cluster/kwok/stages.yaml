@@ -330,6 +330,23 @@ spec:
         lastState: {terminated: {exitCode: 1, reason: Error, startedAt: {{ $now | Quote }}, finishedAt: {{ $now | Quote }}}}
       {{ end }}
 ---
+# A kubelet fails an evicted pod before it deletes it, and a Job with a podFailurePolicy waits for that. The weight puts this first.
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata:
+  name: pod-evicted
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+    - {key: '.metadata.deletionTimestamp', operator: Exists}
+    - {key: '.status.phase', operator: In, values: [Pending, Running]}
+    - {key: '.status.conditions.[] | select(.type == "DisruptionTarget") | .status', operator: In, values: ["True"]}
+  weight: 1
+  next:
+    statusTemplate: |
+      phase: Failed
+---
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata:

@@ -75,6 +75,15 @@ func TestARunningPodCanBeBrokenAndMended(t *testing.T) {
 	}
 }
 
+func TestAnEvictedPodFailsBeforeItGoes(t *testing.T) {
+	p := pod("hang", corev1.RestartPolicyNever, true)
+	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
+	end, visited := live(t, podStages(t), p)
+	if !slices.Equal(visited, []string{"pod-evicted", "pod-delete"}) || end.Status.Phase != corev1.PodFailed {
+		t.Errorf("got the stages %v and the phase %s", visited, end.Status.Phase)
+	}
+}
+
 func TestDelays(t *testing.T) {
 	cases := map[string]struct {
 		annotations map[string]string
