@@ -79,9 +79,6 @@ func checkEntry(t *testing.T, code, text, shelf string) {
 			want = strings.TrimSpace(content)
 		}
 	}
-	if want == "" && files == 0 {
-		t.Skip("the entry has no example yet")
-	}
 	if want == "" || !strings.Contains(text, "\nFix: ") {
 		t.Fatal(`the entry needs a text block with the message, and a paragraph that starts with "Fix: "`)
 	}

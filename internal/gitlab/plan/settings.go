@@ -35,7 +35,7 @@ func secretFaults(ctx context.Context, facts Facts, in Inputs) []finding.Fault {
 	}
 	var out []finding.Fault
 	for _, use := range settings.New(values.Merge(layers...), nil).SecretUses() {
-		problem := ""
+		var problem string
 		if remembering, ok := facts.(SecretFormats); ok {
 			problem = remembering.SecretProblem(ctx, release.Namespace, use)
 		} else {
