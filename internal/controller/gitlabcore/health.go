@@ -64,6 +64,13 @@ func (u *upgrader) appliedWorkloads(ctx context.Context) ([]object.Ref, error) {
 		return known, nil
 	}
 	objects, err := u.Engine.LastApplied(ctx, u.p.Pass)
+	if err == nil && len(objects) == 0 && !u.stepApplied {
+		// The inventory also lists Jobs that were never created or are rightly gone.
+		listed, unread := u.Engine.Inventory(ctx, u.p.Pass)
+		return slices.DeleteFunc(listed, func(ref object.Ref) bool {
+			return ref.GVK.Group != "apps" || ref.GVK.Kind != "Deployment" && ref.GVK.Kind != "StatefulSet"
+		}), unread
+	}
 	return slices.DeleteFunc(release.RefsOf(objects), func(ref object.Ref) bool {
 		return !slices.Contains([]string{"Deployment", "StatefulSet", "Job"}, ref.GVK.Kind) || ref.Namespace != "" && ref.Namespace != u.p.core.Namespace
 	}), err

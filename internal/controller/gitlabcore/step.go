@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -41,6 +42,12 @@ func (u *upgrader) applyStep(ctx context.Context) (o outcome.Outcome, ends bool)
 // applied as a whole, which ends the pass.
 func (u *upgrader) renderStep(ctx context.Context) (o outcome.Outcome, ends bool) {
 	p := u.p
+	defer func() {
+		// A hop that waits for its hooks can still be held, and the digest then decides whether the running chart gets these values.
+		if decision.Cancelable(&p.core.Status) && p.NewStatus.LastAttemptedVersion != p.Version {
+			p.NewStatus.EffectiveValuesDigest = p.OldStatus.EffectiveValuesDigest
+		}
+	}()
 	rendering, before, o := u.render(ctx, p, u.in)
 	if o.Stops() {
 		return o, true

@@ -31,6 +31,16 @@ func (e *Engine) readInventory(ctx context.Context, of object.ReleaseKey) (*core
 	return e.ReadRecord(ctx, of.Namespace, of.Name+"-"+of.Kind+"-inventory")
 }
 
+// Inventory returns the objects on record for the release, none where the record is another resource's. During an upgrade they
+// include those that were pruned.
+func (e *Engine) Inventory(ctx context.Context, p *Pass) ([]object.Ref, error) {
+	inventory, err := e.readInventory(ctx, p.Owner.Release)
+	if err != nil || !metav1.IsControlledBy(inventory, p.Object) {
+		return nil, err
+	}
+	return parseInventory(inventory), nil
+}
+
 // writeInventory lists the objects that the pass is about to apply.
 func (e *Engine) writeInventory(ctx context.Context, p *Pass, objects []*unstructured.Unstructured) error {
 	live, err := e.readInventory(ctx, p.Owner.Release)

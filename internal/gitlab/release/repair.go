@@ -51,8 +51,8 @@ func (e *Engine) Repair(ctx context.Context, p *Pass) {
 
 // checkInventory names the deleted objects that the release cannot serve without. It is nil where there is none, or that is not known.
 func (e *Engine) checkInventory(ctx context.Context, p *Pass) outcome.Outcome {
-	inventory, err := e.readInventory(ctx, p.Owner.Release)
-	if err != nil || !metav1.IsControlledBy(inventory, p.Object) {
+	inventory, err := e.Inventory(ctx, p)
+	if err != nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
@@ -60,7 +60,7 @@ func (e *Engine) checkInventory(ctx context.Context, p *Pass) outcome.Outcome {
 	reader := cmp.Or[client.Reader](e.Metadata, e.Client)
 	needed := []string{"Deployment", "StatefulSet", "Service", "ConfigMap", "Ingress", "Gateway", "HTTPRoute", "TCPRoute"}
 	var missing []string
-	for _, ref := range parseInventory(inventory) {
+	for _, ref := range inventory {
 		live := &metav1.PartialObjectMetadata{}
 		live.SetGroupVersionKind(ref.GVK)
 		if slices.Contains(needed, ref.GVK.Kind) && apierrors.IsNotFound(reader.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, live)) {

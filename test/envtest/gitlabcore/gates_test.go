@@ -45,7 +45,9 @@ func (i *instance) follows(ctx context.Context, message string) {
 	GinkgoHelper()
 	command := regexp.MustCompile(`kubectl annotate gitlabcore -n ` + i.namespace + ` instance .* (\S+)=(\S+)$`).FindStringSubmatch(message)
 	Expect(command).NotTo(BeNil(), message)
-	i.edit(ctx, func(core *v2alpha1.GitLabCore) { metav1.SetMetaDataAnnotation(&core.ObjectMeta, command[1], command[2]) })
+	i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+		metav1.SetMetaDataAnnotation(&core.ObjectMeta, command[1], command[2])
+	})
 }
 
 func (i *instance) stepJobs(ctx context.Context) []batchv1.Job {
@@ -97,6 +99,16 @@ var _ = Describe("An instance that is not healthy", func() {
 		Expect(i.pass(ctx).Status.Version).To(Equal("10.4.1"))
 		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("registry-migrations failed"))
 	})
+
+	It("begins no hop without a deleted workload, also where no copy of what was applied is left", func(ctx context.Context) {
+		i := old(ctx)
+		Expect(w.Live.Delete(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: lastApplied}})).To(Succeed())
+		Expect(w.Live.Delete(ctx, i.webservice(ctx))).To(Succeed())
+		i.restart()
+		i.asks(ctx, "10.4.1")
+		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring(webservice))
+		Expect(i.read(ctx).Status.RanVersion()).To(Equal("10.3.0"))
+	})
 })
 
 var _ = Describe("Values that wait with a version", func() {
@@ -119,6 +131,19 @@ var _ = Describe("Values that wait with a version", func() {
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Upgrade.RequireApproval = true })
 		i.follows(ctx, i.blocked(ctx, v2alpha1.ReasonWaitingForApproval))
 		Expect(i.pass(ctx).Status.RanVersion()).To(Equal("10.4.1"))
+	})
+
+	It("stay away from the running chart when a gate closes while the hooks of the hop run", func(ctx context.Context) {
+		i := old(ctx)
+		before := i.webservice(ctx).Spec
+		i.asks(ctx, "10.4.1")
+		i.setValues(ctx, `{"shared-secrets":null,"global":{"extraEnv":{"NEW":"x"}}}`)
+		says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonHooksRunning)
+		i.takeDown(ctx, "gitaly")
+		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("the changed values wait"))
+		i.ended(ctx, nil)
+		Expect(i.pass(ctx).Status.Upgrade.ValuesHeld).To(BeTrue())
+		Expect(i.webservice(ctx).Spec).To(Equal(before))
 	})
 
 	It("report the outage where the copy of what was applied is not the operator's", func(ctx context.Context) {
