@@ -70,6 +70,7 @@ func (u *upgrader) observePreparation(ctx context.Context, live *unstructured.Un
 	job := decision.Job{
 		Name: live.GetName(), Step: step, Version: upgrade.VersionOf(live), State: result.State, At: result.At, Message: result.Message,
 		Evicted: result.Evicted, Outdated: !u.preparation(step).SameInputs(live),
+		Unverified: step == v2alpha1.UpgradeBackup && !upgrade.VerifiesArchive(live),
 	}
 	switch result.State {
 	case readiness.Running:

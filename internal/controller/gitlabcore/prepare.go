@@ -62,7 +62,7 @@ func (u *upgrader) startBackup(ctx context.Context) (o outcome.Outcome, ends boo
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
 	}
-	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects}
+	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects, Running: u.workloads}
 	for _, schedule := range schedules {
 		if p.ofInstance(schedule) && upgrade.IsBackupCronJob(schedule) {
 			backup.CronJob = schedule

@@ -75,9 +75,13 @@ func (d decider) healthy() bool {
 // holdAtGate names the first of approval, window and health that is missing.
 func (p preparation) holdAtGate() Action {
 	if p.permitted {
+		means := "other values or a later patch"
+		if p.holdsValues() {
+			means = "a later patch" // Further changes of the values would wait too.
+		}
 		return p.hold(v2alpha1.UpgradePreflight, wait(v2alpha1.ReasonInstanceUnhealthy, fmt.Sprintf(
-			"the instance is not healthy: %s. Repair it, with other values or a later patch of chart %s. To begin anyway: %s",
-			p.describe(p.Unhealthy), p.Core.Status.Version, p.ignoreCommand(v2alpha1.UpgradePreflight))))
+			"the instance is not healthy: %s. Repair it, for example with %s of chart %s. To begin anyway: %s",
+			p.describe(p.Unhealthy), means, p.Core.Status.Version, p.ignoreCommand(v2alpha1.UpgradePreflight))))
 	}
 	// The next window gets a preflight of its own. One that has cleared a failure stays until the status says so.
 	if preflight, exists := p.jobOf(v2alpha1.UpgradePreflight); exists && p.lastPreflightFailure() == nil {

@@ -14,6 +14,9 @@ const (
 	maxFindings = 480
 )
 
+// maxBlamed is how many workloads are named beside the failure of a Job.
+const maxBlamed = 3
+
 // repositories are the components that migrations read and write repositories through.
 func repositories() []string { return []string{"gitaly", "praefect"} }
 
@@ -55,4 +58,22 @@ func (d decider) describe(components []Component) string {
 		text += "; " + next
 	}
 	return text
+}
+
+// blame names the unhealthy workloads as the possible cause of a failed preflight or backup, and the way on without them. A later
+// patch that would repair them waits for those Jobs too. It is empty where every workload is healthy.
+func (d decider) blame(wayOn string) string {
+	var names []string
+	for _, c := range d.Unhealthy {
+		if !strings.HasPrefix(c.Name, "Job ") {
+			names = append(names, c.Name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	if len(names) > maxBlamed {
+		names = append(names[:maxBlamed], "more")
+	}
+	return ". The cause may be what is not healthy: " + strings.Join(names, ", ") + ". Repair that, or " + wayOn
 }

@@ -58,6 +58,8 @@ type Job struct {
 	Outdated bool
 	// OtherPod says that the step would now be run with another pod template.
 	OtherPod bool
+	// Unverified says that an earlier operator created this backup, which checks neither its store nor its archive.
+	Unverified bool
 	// Evicted says that its last pod was evicted.
 	Evicted bool
 	// Working says that a container runs, and NeverStarted that none has although its pods are there or cannot be created.

@@ -55,9 +55,16 @@ func (p preparation) decidePreflight() Action {
 	case job.State == readiness.Complete:
 		return Action{}
 	case job.State == readiness.Failed:
+		if strings.Contains(job.Message, upgrade.BatchedPendingRemedy) {
+			job.Message += p.blame("set spec.upgrade.skipBatchedMigrationCheck until the hop has begun")
+		}
 		return p.preflightFailed(job.Message + retrySentence + job.Logs)
 	}
-	if obstacle := p.obstacle(job); obstacle != "" {
+	switch obstacle := p.obstacle(job); {
+	case strings.Contains(obstacle, " per Container"): // The words of a LimitRange.
+		return p.preflightFailed(obstacle + "; the containers that pull the new images request 10m of CPU and 32Mi of memory: " +
+			"allow that in the LimitRange, or set spec.upgrade.skipPreflight")
+	case obstacle != "":
 		return p.preflightFailed(obstacle + "; check the image, its pull secrets and the pod's other settings")
 	}
 	// A failure stays in the status while it is checked again, so that its alert keeps firing.
@@ -108,7 +115,7 @@ func (p preparation) decideBackup() Action {
 	failure := p.obstacle(job)
 	switch job.State {
 	case readiness.Complete:
-		if old && p.clear {
+		if (old || job.Unverified) && p.clear {
 			return p.deleteJob(job)
 		}
 		return Action{}
@@ -122,6 +129,11 @@ func (p preparation) decideBackup() Action {
 	if job.State == readiness.Failed && job.Evicted || retry && p.clear {
 		return p.deleteJob(job)
 	}
+	wayOn := "set spec.upgrade.backup.enabled to false to go on without a backup"
+	if len(p.unhealthyOf(repositories()...)) > 0 {
+		wayOn = "leave out the repositories with [--skip, repositories] in spec.upgrade.backup.extraArgs, or " + wayOn
+	}
+	failure += p.blame(wayOn)
 	return p.hold(v2alpha1.UpgradeBackup, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: readiness.WithRerun(failure, p.Core.Namespace, job.Name)})
 }
 

@@ -57,6 +57,8 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 	}
 	if len(p.Path) > 0 && running().Rendered != nil {
 		switch before := upgrade.BackupSetupOf(running().Rendered.Objects, spec.ExtraArgs); {
+		case before.ByEndpoint && !target.HasMinIO:
+			return refuse("the backup before this upgrade goes to the bundled MinIO, which the upgrade removes", upgrade.EndpointRemedy)
 		case before.Bundled && !target.HasMinIO:
 			return refuse("the backup before this upgrade goes to the bundled MinIO, which the upgrade removes", upgrade.StorageFirstRemedy)
 		case before.NoStorage:

@@ -30,7 +30,10 @@ backup-utility() { exec ruby -e "$PORTCULLIS_BACKUP_SCRIPT" -- "$report" $# "$@"
 %s
 grep -qs '^complete ' "$report"`
 
-const backupUtility = "backup-utility"
+const (
+	backupUtility  = "backup-utility"
+	scriptVariable = "PORTCULLIS_BACKUP_SCRIPT"
+)
 
 // Backup says how the backup before an upgrade is made.
 type Backup struct {
@@ -41,6 +44,8 @@ type Backup struct {
 	CronJob *unstructured.Unstructured
 	// Next are the objects of the hop's chart, nil where they are not known.
 	Next []*unstructured.Unstructured
+	// Running are the live workloads of the release.
+	Running []*unstructured.Unstructured
 }
 
 // Job returns a Job that runs backup-utility in a copy of the pod of the CronJob, or else of the toolbox. Both are the live ones: a
@@ -57,13 +62,24 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 	if b.Next != nil && !hasMinIO(b.Next) && needsS3Config(pod.Spec, *main) && !usesOtherTool(*main, b.Args) {
 		return nil, errors.New("the running toolbox has no backup storage that outlasts the upgrade; " + StorageFirstRemedy)
 	}
+	if b.Next != nil && !hasMinIO(b.Next) && endpointIsMinIO(b.Running, *main, b.Args) {
+		return nil, errors.New("the backup goes to the bundled MinIO, which the upgrade removes; " + EndpointRemedy)
+	}
 	main.Name = ComponentToolbox
 	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", corev1.TerminationMessagePathDefault}, b.Args...)
-	main.Env = append(main.Env, corev1.EnvVar{Name: "PORTCULLIS_BACKUP_SCRIPT", Value: backupScript}) // The image logs its arguments.
+	main.Env = append(main.Env, corev1.EnvVar{Name: scriptVariable, Value: backupScript}) // The image logs its arguments.
 	reports(pod, main)
 	selector, _, _ := unstructured.NestedStringMap(toolbox.Object, "spec", "selector", "matchLabels")
 	placeByClaims(pod, held, selector)
 	return encode(b.job(v2alpha1.UpgradeBackup, toolbox, pod))
+}
+
+// VerifiesArchive reports whether a backup Job checks that its archive has arrived. Those of earlier operators do not.
+func VerifiesArchive(job *unstructured.Unstructured) bool {
+	pod, err := templateOf(job)
+	return err == nil && slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == scriptVariable })
+	})
 }
 
 // podFrom returns the pod to back up in, its main container, and the chart's command line that calls backup-utility there.

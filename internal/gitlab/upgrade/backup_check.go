@@ -2,6 +2,7 @@ package upgrade
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,8 @@ import (
 const (
 	// StorageFirstRemedy is for a running release without lasting backup storage.
 	StorageFirstRemedy = "set gitlab.toolbox.backups.objectStorage.config with the running version first, and change the version once that is applied"
+	// EndpointRemedy is for an endpoint of awscli that names the bundled MinIO.
+	EndpointRemedy = "set --aws-s3-endpoint-url in spec.upgrade.backup.extraArgs to a store that outlasts the upgrade"
 	// PoolerRemedy is for a database behind PgBouncer.
 	PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitlab.toolbox.extraEnv to PostgreSQL itself"
 )
@@ -87,6 +90,8 @@ func checkBackupOption(option, value string) string {
 type BackupSetup struct {
 	// NoStorage says that it has nowhere to go, and Bundled that it goes to the MinIO of the release.
 	NoStorage, Bundled bool
+	// ByEndpoint says that it is Bundled because the endpoint of awscli names that MinIO.
+	ByEndpoint bool
 	// HasMinIO says that the release has that MinIO, whether or not backups go there.
 	HasMinIO bool
 	// MayDumpDirectly says that its variables may give pg_dump another address than GitLab's.
@@ -119,6 +124,8 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 		setup.Bundled = setup.HasMinIO && !other
 		setup.NoStorage = !setup.HasMinIO && (!other || !written)
 	}
+	setup.ByEndpoint = endpointIsMinIO(objects, *main, args)
+	setup.Bundled = setup.Bundled || setup.ByEndpoint
 	setup.MayDumpDirectly = len(main.EnvFrom) > 0 || slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool {
 		return strings.HasPrefix(e.Name, "GITLAB_BACKUP_") && (strings.HasSuffix(e.Name, "PGHOST") || strings.HasSuffix(e.Name, "PGPORT"))
 	})
@@ -134,8 +141,35 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 }
 
 func hasMinIO(objects []*unstructured.Unstructured) bool {
+	return slices.ContainsFunc(objects, isMinIO)
+}
+
+func isMinIO(o *unstructured.Unstructured) bool {
+	return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == "minio"
+}
+
+// endpointIsMinIO reports whether awscli is sent to the Service of the MinIO among the objects. The last endpoint counts.
+func endpointIsMinIO(objects []*unstructured.Unstructured, main corev1.Container, args []string) bool {
+	endpoint := ""
+	for _, e := range main.Env {
+		if e.Name == "AWS_ENDPOINT_URL" || e.Name == "AWS_ENDPOINT_URL_S3" {
+			endpoint = e.Value
+		}
+	}
+	words := slices.Concat(strings.Fields(commandLine(main)), args)
+	for i := 1; i < len(words); i++ {
+		if words[i-1] == "--aws-s3-endpoint-url" {
+			endpoint = strings.Trim(words[i], `"'`)
+		}
+	}
+	address, err := url.Parse(endpoint)
+	if err != nil || !usesOtherTool(main, args) {
+		return false
+	}
+	service, domain, _ := strings.Cut(strings.ToLower(address.Hostname()), ".")
+	namespace, _, _ := strings.Cut(domain, ".")
 	return slices.ContainsFunc(objects, func(o *unstructured.Unstructured) bool {
-		return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == "minio"
+		return isMinIO(o) && service == o.GetName()+"-svc" && (namespace == "" || o.GetNamespace() == "" || namespace == o.GetNamespace())
 	})
 }
 

@@ -140,3 +140,51 @@ func TestABackupThatFillsItsNodesIsEnded(t *testing.T) {
 		t.Errorf("after three: %+v", got)
 	}
 }
+
+func TestTheArchiveIsKnownAfterThePodOfACompleteJobIsDeleted(t *testing.T) {
+	const archive = "s3://backups/1_gitlab_backup.tar"
+	job := backupJob(t, upgrade.Backup{})
+	job.Object["status"] = map[string]any{"conditions": []any{map[string]any{"type": "Complete", "status": "True"}}}
+	pods := []corev1.Pod{podOf(map[string]corev1.ContainerState{"toolbox": exited(0, "hunter2\nmissing lfs 0\narchive "+archive)})}
+	sent := upgrade.ResultOf(job, pods).Stop
+	var patch struct {
+		Metadata struct{ Annotations map[string]string }
+	}
+	if err := json.Unmarshal(sent, &patch); err != nil || strings.Contains(string(sent), "hunter2") || strings.Contains(string(sent), "suspend") {
+		t.Fatalf("the patch is %s: %v", sent, err)
+	}
+	job.SetAnnotations(patch.Metadata.Annotations)
+	for _, got := range []upgrade.Result{upgrade.ResultOf(job, pods), upgrade.ResultOf(job, nil)} {
+		if got.Archive != archive || !slices.Equal(got.Missing, []string{"lfs"}) || got.Stop != nil {
+			t.Errorf("got %+v", got)
+		}
+	}
+}
+
+func TestAnEndpointThatNamesTheBundledMinIOIsThatStore(t *testing.T) {
+	toolbox := manifest(t, toolboxYAML)
+	running := []*unstructured.Unstructured{
+		toolbox, manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-minio, namespace: git, labels: {app: minio}}}`),
+	}
+	for endpoint, want := range map[string]bool{
+		"http://gitlab-minio-svc:9000":                       true,
+		"http://gitlab-minio-svc.git.svc.cluster.local:9000": true,
+		"http://gitlab-minio-svc.other:9000":                 false,
+		"https://minio.example.com":                          false,
+	} {
+		args := []string{"--s3tool", "awscli", "--aws-s3-endpoint-url", endpoint}
+		_, err := upgrade.Backup{Args: args, Running: running, Next: running[:1]}.Job(toolbox)
+		if setup := upgrade.BackupSetupOf(running, args); setup.Bundled != want || (err != nil) != want {
+			t.Errorf("%s: got %+v and %v", endpoint, setup, err)
+		}
+		backupJob(t, upgrade.Backup{Args: args, Running: running, Next: running})
+		backupJob(t, upgrade.Backup{Args: args, Running: running[:1], Next: running[:1]})
+	}
+}
+
+func TestOnlyABackupWithTheScriptVerifiesItsArchive(t *testing.T) {
+	earlier := manifest(t, `{apiVersion: batch/v1, kind: Job, spec: {template: {spec: {containers: [{name: toolbox, args: [backup-utility]}]}}}}`)
+	if upgrade.VerifiesArchive(earlier) || !upgrade.VerifiesArchive(backupJob(t, upgrade.Backup{})) {
+		t.Error("the two are not told apart")
+	}
+}

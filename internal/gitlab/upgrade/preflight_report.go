@@ -12,6 +12,9 @@ import (
 // exitNotFound is the exit code of an entry point that does not find its command.
 const exitNotFound = 127
 
+// BatchedPendingRemedy ends the finding that batched background migrations are pending.
+const BatchedPendingRemedy = "wait for them, and resume paused ones"
+
 // reportLine is a line of the script's report. Other text is dropped: what a container writes may hold secrets.
 var reportLine = regexp.MustCompile(`^([a-z-]+) ([a-z_]{1,32}) ([0-9]{1,9})$`)
 
@@ -69,7 +72,7 @@ func failure(code, which, number string, minimum int) string {
 	case "clickhouse-unreachable":
 		return "ClickHouse" + which + " does not answer: check its URL, certificates and network policies"
 	case "batched-pending":
-		return fmt.Sprintf("batched background migrations%s are pending (%s): wait for them, and resume paused ones", which, number)
+		return fmt.Sprintf("batched background migrations%s are pending (%s): %s", which, number, BatchedPendingRemedy)
 	case "batched-failed":
 		return fmt.Sprintf("batched background migrations%s have failed (%s): retry them under Admin > Monitoring > Background migrations", which, number)
 	}

@@ -1,6 +1,8 @@
 package upgrade
 
 import (
+	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
-// annotationReport keeps the report of a Job whose pod is deleted to stop its sidecars.
+// annotationReport keeps the report of a Job that has succeeded, since its pod may be deleted.
 const annotationReport = "operator.gitlab.com/upgrade-report"
 
 // Result is how far a Job that runs before a hop has come.
@@ -26,7 +28,7 @@ type Result struct {
 	NoInterpreter bool
 	// Evicted says that its last pod was evicted. A Job that has failed for that reason can be replaced at once.
 	Evicted bool
-	// Stop is a JSON merge patch that ends what is left of the Job, nil where nothing is.
+	// Stop is a JSON merge patch that ends what is left of the Job and keeps its report, nil where both are done.
 	Stop []byte
 	// Message says why it is not complete, and how to read the log of a failure.
 	Message string
@@ -59,6 +61,9 @@ func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 	switch {
 	case out.State == readiness.Complete && judged.Stop != nil:
 		out.Stop = readiness.StopPatch(ended, map[string]string{annotationReport: knownLines(out.Report)})
+	case out.State == readiness.Complete && knownLines(out.Report) != job.GetAnnotations()[annotationReport]:
+		report, _ := json.Marshal(knownLines(out.Report)) // Strings always encode.
+		out.Stop = fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, annotationReport, report)
 	case out.State == readiness.Failed && judged.Pod != nil:
 		out.Message += readiness.LastFailure([]corev1.Pod{withoutPulls(*judged.Pod)})
 	}

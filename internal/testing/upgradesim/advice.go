@@ -18,7 +18,7 @@ var (
 )
 
 // CheckWayOut lets a person take a copy of the instance to its target, knowing nothing but the status. A patient one removes the
-// causes that it names, and waits for the window. The other one uses each annotation that it offers.
+// causes that it names, and waits for the window. The other one uses each annotation and switch that it offers.
 func (m *Model) CheckWayOut(patient bool) {
 	c := m.clone()
 	if c.core.Spec.Suspend {
@@ -45,6 +45,10 @@ func (m *Model) follow(message string, patient bool) {
 			m.Do(Event{Kind: Annotate, Key: command[1], Text: command[2]})
 			return
 		}
+	}
+	if !patient && strings.Contains(message, "spec.upgrade.backup.enabled to false") {
+		m.Do(Event{Kind: Toggle, Text: "backup"})
+		return
 	}
 	if strings.Contains(message, "kubectl delete") {
 		for _, command := range deleteCommand.FindAllStringSubmatch(message, -1) {

@@ -150,7 +150,11 @@ func (m *Model) progress() {
 		}
 	}
 	for i, j := range m.jobs {
-		if j.state == readiness.Running && (j.pod == "" || j.mended) {
+		switch {
+		case j.state != readiness.Running || j.pod != "" && !j.mended:
+		case j.step == v2alpha1.UpgradeBackup && m.workload("gitaly").down:
+			m.jobs[i].state, m.jobs[i].at = readiness.Failed, m.now
+		default:
 			m.jobs[i].state, m.jobs[i].at = readiness.Complete, m.now
 			m.facts.succeeded(m.jobs[i])
 		}

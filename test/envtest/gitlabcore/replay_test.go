@@ -113,7 +113,11 @@ func (r *replay) progress(ctx context.Context) {
 	Expect(world.RollOut(ctx, w.Live, r.namespace, names...)).To(Succeed())
 	for _, job := range r.allJobs(ctx) {
 		if fault := r.pods[string(job.UID)]; stateOf(job) == readiness.Running && (fault == "" || fault == sim.Mend) {
-			r.endNow(ctx, job, batchv1.JobComplete)
+			how := batchv1.JobComplete
+			if r.broken["gitaly"] && job.Labels[upgrade.LabelPreparation] == string(v2alpha1.UpgradeBackup) {
+				how = batchv1.JobFailed
+			}
+			r.endNow(ctx, job, how)
 		}
 	}
 }

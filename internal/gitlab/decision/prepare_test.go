@@ -1,0 +1,74 @@
+package decision_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/testing/upgradesim"
+)
+
+// beforePatch observes an instance that has one Job for its hop to a later patch, and whose named components are down.
+func beforePatch(job decision.Job, down ...string) decision.Observation {
+	o := decision.Observation{Core: &v2alpha1.GitLabCore{}, Path: []string{"10.4.1"}, Now: upgradesim.Start()}
+	o.Core.Status.Version, o.Core.Status.EffectiveValuesDigest = "10.4.0", "applied"
+	o.Core.Spec.Upgrade = &v2alpha1.Upgrade{SkipPreflight: job.Step != v2alpha1.UpgradePreflight, Backup: &v2alpha1.BackupBeforeUpgrade{Enabled: true}}
+	job.Name, job.Version, job.At = "job", "10.4.1", o.Now.Add(-1)
+	o.Jobs = []decision.Job{job}
+	for _, app := range down {
+		o.Unhealthy = append(o.Unhealthy, decision.Component{App: app, Finding: readiness.Finding{Name: "Deployment " + app, Message: "down"}})
+	}
+	return o
+}
+
+func TestAHeldHopNamesAWayOnThatWorks(t *testing.T) {
+	backup := decision.Job{Step: v2alpha1.UpgradeBackup, State: readiness.Failed}
+	pending := decision.Job{Step: v2alpha1.UpgradePreflight, State: readiness.Failed, Message: upgrade.BatchedPendingRemedy}
+	limited := beforePatch(decision.Job{
+		Step: v2alpha1.UpgradePreflight, NeverStarted: true, Obstacle: "minimum cpu usage per Container is 100m, but request is 10m",
+	})
+	limited.Now = limited.Now.AddDate(0, 0, 1)
+	minor := beforePatch(backup, "gitaly")
+	minor.Path = []string{"10.5.0"}
+	held := minor
+	held.ValuesChanged = true
+	for name, tc := range map[string]struct {
+		observed      decision.Observation
+		says, without string
+	}{
+		"a backup without Gitaly":      {beforePatch(backup, "gitaly"), "Deployment gitaly. Repair that, or leave out the repositories", "LimitRange"},
+		"a backup without the toolbox": {beforePatch(backup, "toolbox"), "Deployment toolbox. Repair that, or set spec.upgrade.backup.enabled", "--skip"},
+		"a backup of a sound instance": {beforePatch(backup), "kubectl delete job", "backup.enabled"},
+		"migrations without Sidekiq":   {beforePatch(pending, "sidekiq"), "Deployment sidekiq. Repair that, or set spec.upgrade.skipBatched", "backup"},
+		"migrations that are at work":  {beforePatch(pending), "wait for them", "skipBatched"},
+		"a LimitRange":                 {limited, "LimitRange, or set spec.upgrade.skipPreflight", "pull secrets"},
+		"values that are applied":      {minor, "other values", "values wait"},
+		"values that are held":         {held, "write version 10.4.0", "other values"},
+	} {
+		var message string
+		switch o := decision.Decide(tc.observed).Outcome.(type) {
+		case outcome.Refuse:
+			message = o.Message
+		case outcome.Wait:
+			message = o.Message
+		}
+		if !strings.Contains(message, tc.says) || strings.Contains(message, tc.without) {
+			t.Errorf("%s: got %q", name, message)
+		}
+	}
+}
+
+func TestAnUnverifiedBackupIsReplacedOnlyBeforeItsHop(t *testing.T) {
+	o := beforePatch(decision.Job{Step: v2alpha1.UpgradeBackup, State: readiness.Complete, Unverified: true})
+	if got := decision.Decide(o); got.Kind != decision.DeleteJob || len(got.Passed) > 0 {
+		t.Errorf("before the hop: %+v", got)
+	}
+	o.Core.Status.LastAttemptedVersion = "10.4.1"
+	if got := decision.Decide(o); got.Kind != decision.ApplyStep {
+		t.Errorf("once it has begun: %+v", got)
+	}
+}
