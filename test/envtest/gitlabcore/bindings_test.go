@@ -41,11 +41,18 @@ var _ = Describe("Values that are bound to stored data", func() {
 			return ContainElement(HaveField("Projected", And(Not(BeNil()), HaveField("Sources", ContainElement(HaveField("Secret.Name", secret))))))
 		}
 
-		message := says(set("global: {railsSecrets: {secret: other}}"), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
+		message := says(set("global: {railsSecrets: {secret: other}}"), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
 		Expect(message).To(And(ContainSubstring("spec.chart.valuesFrom[0]"), ContainSubstring("second factors")))
 		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("instance-rails-secret"))
 
+		By("repairing what runs meanwhile")
+		Expect(w.Live.Delete(ctx, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: webservice}})).To(Succeed())
+		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
+		Expect(i.exists(ctx, &corev1.Service{}, webservice)).To(BeTrue())
+		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("instance-rails-secret"))
+
 		accepted := regexp.MustCompile(`rails-keys\.\w+`).FindString(message)
+		Expect(accepted).NotTo(BeEmpty(), message)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
 			metav1.SetMetaDataAnnotation(&core.ObjectMeta, binding.AnnotationAccept, accepted)
 		})
