@@ -113,6 +113,7 @@ func examples() []example {
 		sidekiq("queues: default", "warning queues", "queues: 'default, mailers'"),
 		sidekiq("pods: [{queues: a}]", "warning pods", "enabled: false, pods: [{queues: a}]"),
 		{routed + "gitlab: {sidekiq: {pods: [{queues: 'default,mailers'}]}}", "warning pods", routed + "gitlab: {sidekiq: {pods: [{queues: 'default,mailers,urgent'}]}}"},
+		{routed + "gitlab: {sidekiq: {queues: 'default,mailers'}}", "warning queues", routed + "gitlab: {sidekiq: {queues: 'default,mailers,urgent'}}"},
 		global("pages: {enabled: true, host: GitLab.example.com}", "warning host", "pages: {host: gitlab.example.com}"),
 		global("pages: {enabled: true}, hosts: {gitlab: {name: a.b}, pages: {name: a.b}}", "warning name", "pages: {enabled: true}, hosts: {pages: {name: a.b}}"),
 		sidekiq("pods: [{resources: {limits: {memory: 4000m}}}]", "warning memory", "resources: {limits: {cpu: 500m, memory: 1181116006400m}}"),
