@@ -103,7 +103,9 @@ func (r *reader) readPods() {
 	for _, u := range r.gitalies() {
 		r.add(Volume, u.GetName(), volumeAt(u, repositories))
 	}
-	backups := func(m mounted) bool { return m.path == "objectstorage/.s3cfg" || m.path == "objectstorage/azure_config" }
+	backups := func(m mounted) bool {
+		return m.path == "objectstorage/.s3cfg" || m.path == "objectstorage/azure_config"
+	}
 	if m, found := r.secret(backups, "toolbox"); found {
 		r.add(ObjectStore, "backups", m.secretKey())
 	}
