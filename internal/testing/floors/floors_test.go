@@ -137,12 +137,12 @@ func TestCheckFinds(t *testing.T) {
 		"an effect below a sealed package, two imports away": {
 			tree: fstest.MapFS{
 				"cmd/portcullis/a.go":          file("@internal/gitlab/facts"),
-				"internal/gitlab/facts/a.go":   file("@internal/runtime/refs"),
-				"internal/runtime/refs/a.go":   file(),
+				"internal/gitlab/facts/a.go":   file("@internal/runtime/certs"),
+				"internal/runtime/certs/a.go":   file(),
 				"internal/cli/a.go":            file(),
-				"internal/gitlab/release/a.go": file("@internal/runtime/refs"),
+				"internal/gitlab/release/a.go": file("@internal/runtime/certs"),
 			},
-			want: []string{"cmd/portcullis must not reach the effect internal/runtime/refs: cmd/portcullis -> internal/gitlab/facts -> internal/runtime/refs"},
+			want: []string{"cmd/portcullis must not reach the effect internal/runtime/certs: cmd/portcullis -> internal/gitlab/facts -> internal/runtime/certs"},
 		},
 		"the one effect that a sealed package may reach": {
 			tree: fstest.MapFS{
