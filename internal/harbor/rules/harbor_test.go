@@ -35,7 +35,7 @@ func TestVerdict(t *testing.T) {
 		"a month of thirteen":          {kind: "ScanAllSchedule", spec: `{schedule: {type: Custom, cron: "0 0 3 * 13 *"}}`, want: []string{"error spec.schedule.cron CronInvalid"}},
 		"a right schedule":             {kind: "ScanAllSchedule", spec: `{schedule: {type: Custom, cron: "0 0 3 * * *"}}`},
 		"a replication every minute":   {kind: "ReplicationPolicy", spec: `{sourceRegistryRef: {name: hub}, trigger: {type: scheduled, settings: {cron: "0 * * * * *"}}}`, want: []string{"error spec.trigger.settings.cron CronInvalid"}},
-		"a replication with two sides": {kind: "ReplicationPolicy", spec: `{sourceRegistryRef: {name: a}, destinationRegistryRef: {name: b}}`, want: []string{"error spec.sourceRegistryRef RuleViolated"}},
+		"a replication with two sides": {kind: "ReplicationPolicy", spec: `{sourceRegistryRef: {name: a}, destinationRegistryRef: {name: b}}`, want: []string{"warning spec.destinationRegistryRef HarborValueInvalid"}},
 		"a label needs its project":    {kind: "Label", spec: "{scope: p}", want: []string{"error spec.projectRef RuleViolated"}},
 		"a label is global by default": {kind: "Label", spec: "{}"},
 		"a registry with a Secret":     {kind: "Registry", spec: "{type: docker-registry, url: 'https://r.example.com', caCertificateRef: {name: ca}}"},
