@@ -8,6 +8,6 @@ const (
 	TokenSecretRenamed Code = "TokenSecretRenamed"
 	// ProjectMadePublic is a private project that becomes public.
 	ProjectMadePublic Code = "ProjectMadePublic"
-	// ImmutabilityRemoved is an immutable tag rule that is deleted or disabled.
+	// ImmutabilityRemoved is an immutable tag rule that is deleted, disabled or narrowed.
 	ImmutabilityRemoved Code = "ImmutabilityRemoved"
 )

@@ -31,6 +31,9 @@ func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 		if specFlag(after, "disabled") && !specFlag(before, "disabled") {
 			return advise(warn(finding.ImmutabilityRemoved, "spec.disabled", unprotected, "disabled"), "enable it again once the tags are corrected")
 		}
+		return withSpec(before, func(old v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
+			return withSpec(after, func(next v1alpha1.ImmutableTagRuleSpec) []finding.Fault { return checkProtectsLess(old, next) })
+		})
 	}
 	return nil
 }

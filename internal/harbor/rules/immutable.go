@@ -33,3 +33,35 @@ func checkSingleSelector(l selectorList) []finding.Fault {
 	return advise(reject(finding.RuleMisread, l.at(1), "Harbor ignores every %s selector of an immutable tag rule but the first", l.of),
 		"%s", fix)
 }
+
+// checkProtectsLess warns if a made-up tag shows that a rule no longer protects all that it did.
+func checkProtectsLess(before, after v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
+	if before.Disabled || after.Disabled {
+		return nil
+	}
+	both := []v1alpha1.RetentionRule{
+		{TagSelectors: before.TagSelectors, ScopeSelectors: before.ScopeSelectors},
+		{TagSelectors: after.TagSelectors, ScopeSelectors: after.ScopeSelectors},
+	}
+	s := samplesOf(both)
+	sampled := s.apply(both)
+	if s.matcher.Err() != nil {
+		return nil
+	}
+	was, is := sampled[0], sampled[1]
+	for i, repository := range s.repositories {
+		for j, tag := range s.tags {
+			if tag == "" || !was.covers[i] || !was.selects[j] || is.covers[i] && is.selects[j] {
+				continue
+			}
+			field := "spec.tagSelectors"
+			if is.selects[j] {
+				field = "spec.scopeSelectors"
+			}
+			return advise(warn(finding.ImmutabilityRemoved, field,
+				"the rule no longer protects tags such as %q, so they can be overwritten and deleted unless another rule does", repository+":"+tag),
+				"unless that is meant, keep this rule and add another one")
+		}
+	}
+	return nil
+}
