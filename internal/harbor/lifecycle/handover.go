@@ -48,7 +48,15 @@ func (r *Reconciler[P, R]) succeeds(ctx context.Context, old, next P) bool {
 	bound, ok := r.canHandOver(ctx, old)
 	theirs, allowed := r.Connections.Describe(ctx, next.GetNamespace(), next.GetPolicy().Harbor.HarborConnectionRef)
 	return ok && allowed && r.store(next, theirs).Key() == r.store(old, bound).Key() &&
-		(theirs.Administrative || r.Kind.Administrative == nil || !r.Kind.Administrative(next))
+		(theirs.Administrative || r.Kind.Administrative == nil || !r.Kind.Administrative(next)) && !r.endangersOrphan(old, next, theirs)
+}
+
+// endangersOrphan reports whether next would come to delete an object that old leaves in Harbor, and that next may not adopt.
+func (r *Reconciler[P, R]) endangersOrphan(old, next P, theirs connection.Connection) bool {
+	if r.Kind.Keeps || old.GetPolicy().Deletion != v1alpha1.DeletionOrphan || next.GetPolicy().Deletion != v1alpha1.DeletionDelete {
+		return false
+	}
+	return cmp.Or(next.GetPolicy().Creation, r.CreationPolicy) == v1alpha1.CreationCreate || !theirs.Administrative && r.project(next) == ""
 }
 
 func (r *Reconciler[P, R]) sameName(ctx context.Context, old, next P) bool {
@@ -100,8 +108,11 @@ func (r *Reconciler[P, R]) handsOverTo(ctx context.Context, old P, p *pass[P, R]
 
 // awaitSuccessor finds the successor of a deleted resource. Without one it waits for the grace period, since Argo CD prunes before it creates.
 func (r *Reconciler[P, R]) awaitSuccessor(ctx context.Context, p *pass[P, R]) outcome.Outcome {
-	var err error
-	if p.successor, err = r.successor(ctx, p.object); err != nil {
+	err := r.inherit(ctx, p)
+	if err == nil {
+		p.successor, err = r.successor(ctx, p.object)
+	}
+	if err != nil {
 		return outcome.Fail{Reason: v1alpha1.ReasonDeletionBlocked, Err: err}
 	}
 	left := min(p.object.GetDeletionTimestamp().Add(r.RenameGrace).Sub(r.Now()), r.RenameGrace)

@@ -97,6 +97,57 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		Expect(s.harbor.Objects("robots")).To(BeEmpty())
 	})
 
+	It("is not handed from an Orphan to a resource that deletes and may not adopt", func(ctx context.Context) {
+		s, o, token := established(ctx, `"deletionPolicy":"Orphan"`)
+		next := s.successor("")
+		s.attempt(ctx, next)
+		s.discard(ctx, o)
+		Expect(s.step(ctx, next)).To(Equal(v1alpha1.ReasonConflict))
+		s.discard(ctx, next)
+		Expect(s.tokenWorks(ctx)).To(Equal(token))
+	})
+
+	Describe("whose successor is deleted before it has taken the account", func() {
+		stuck := func(ctx context.Context, fields string) (*stage, lifecycle.Managed, string) {
+			GinkgoHelper()
+			s, o, token := established(ctx, "")
+			next := s.successor(fields)
+			next.Spec.Permissions[0].ProjectRef.Namespace = "elsewhere"
+			Expect(w.Live.Create(ctx, next)).To(Succeed())
+			s.step(ctx, next)
+			s.discard(ctx, o)
+			Expect(s.drainEvents()).To(ContainSubstring(v1alpha1.EventHandedOver))
+			return s, next, token
+		}
+
+		It("is deleted", func(ctx context.Context) {
+			s, next, _ := stuck(ctx, "")
+			s.discard(ctx, next)
+			Expect(s.harbor.Objects("robots")).To(BeEmpty())
+		})
+
+		It("is reported if the successor is suspended", func(ctx context.Context) {
+			s, next, _ := stuck(ctx, `,"suspend":true`)
+			s.readsOnly(func() { s.discard(ctx, next) })
+			Expect(s.drainEvents()).To(ContainSubstring(v1alpha1.EventLeftInHarbor))
+		})
+
+		It("is handed on", func(ctx context.Context) {
+			s, next, token := stuck(ctx, "")
+			third := withSpec(s.robot("third"), `"name":"puller","secretRef":{"name":"puller-secret"}`)
+			s.attempt(ctx, third)
+			s.discard(ctx, next)
+			s.ready(ctx, "Robot", third)
+			Expect(s.tokenWorks(ctx)).To(Equal(token))
+		})
+
+		It("stays with a resource that has adopted it", func(ctx context.Context) {
+			s, next, _ := stuck(ctx, "")
+			s.establish(ctx, withSpec(s.robot("third"), `"name":"puller","creationPolicy":"Adopt"`))
+			s.readsOnly(func() { s.discard(ctx, next) })
+		})
+	})
+
 	It("gets the Secret of another account only when that one is deleted", func(ctx context.Context) {
 		s, o, token := established(ctx, "")
 		next := withSpec(s.robot("another"), `"secretRef":{"name":"puller-secret"}`)
