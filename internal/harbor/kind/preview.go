@@ -55,6 +55,8 @@ func previewRetention(ctx context.Context, s *retentionScope, _ string, want ret
 	}
 	if d.Disarm && s.Live.Trigger.cron() != "" {
 		planned.Change("trigger")
+	} else if want.dryRun || d.Held != nil {
+		previewStoredLimit(ctx, s, storedPolicy(s.Live, want), planned)
 	}
 	switch {
 	case d.Held != nil:
@@ -64,4 +66,18 @@ func previewRetention(ctx context.Context, s *retentionScope, _ string, want ret
 		return outcome.Refuse{Reason: v1alpha1.ReasonRetentionHeld, Message: limitMessage(d.Forecast, s.Object)}
 	}
 	return outcome.Continue{}
+}
+
+// previewStoredLimit adds what watchSchedule would do with the schedule of rules that stay in Harbor.
+func previewStoredLimit(ctx context.Context, s *retentionScope, stored retentionBody, planned *lifecycle.Planned) {
+	if stored.Trigger.cron() == "" || !limited(s.Object) {
+		return
+	}
+	switch f, err := forecastRun(ctx, s.Harbor.Client, stored, s.Now()); {
+	case err != nil:
+		planned.ForecastFailed = true
+	case exceeds(f, s.Object):
+		planned.Change("trigger")
+		planned.Warnings = append(planned.Warnings, "the schedule of the rules in Harbor is removed: "+limitMessage(f, s.Object))
+	}
 }

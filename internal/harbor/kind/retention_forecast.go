@@ -13,14 +13,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harborclient"
 )
 
-// forecastRun returns what a run of a policy would delete now, and which of that the earlier rules keep. It only reads.
-// With an error, the forecast covers what was read before it.
+// forecastRun returns what the next run of a policy would delete, or without a schedule a run now, and which of that the earlier rules keep.
+// It only reads. With an error, the forecast covers what was read before it.
 func forecastRun(
 	ctx context.Context, harbor *harborclient.Client, policy retentionBody, now time.Time, earlier ...[]retentionRuleBody,
 ) (*v1alpha1.RetentionForecast, error) {
 	ctx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
-	t := newTally(newMatcher(ctx), now, policy.Rules, earlier...)
+	runAt, scheduled := rules.NextRun(policy.Trigger.cron(), now)
+	if !scheduled {
+		runAt = now
+	}
+	t := newTally(newMatcher(ctx), runAt, policy.Rules, earlier...)
 	var err error
 	t.immutable, err = harborclient.List[tagRuleBody](ctx, harbor, "/projects/"+policy.project+"/immutabletagrules", nil)
 	// An account that may not list the immutable tag rules gets a forecast that is too high, never too low.
@@ -29,8 +33,8 @@ func forecastRun(
 	}
 	f := t.forecast()
 	f.Schedule, f.Time = policy.Trigger.cron(), metav1.NewTime(now)
-	if next, scheduled := rules.NextRun(f.Schedule, now); scheduled {
-		f.NextRun = &metav1.Time{Time: next}
+	if scheduled {
+		f.NextRun = &metav1.Time{Time: runAt}
 	}
 	if err != nil {
 		return &f, err

@@ -31,6 +31,9 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 	forgetRulesThatRan(status, s.Now())
 	change := &v1alpha1.RetentionChange{Schedule: want.Trigger.cron()}
 	if inEffect := rulesInEffect(s.Live, want); !keepsAll(inEffect, want.Rules) {
+		if o := disarmFirst(ctx, s, id, want); o.Stops() {
+			return o
+		}
 		d := decideOnce(ctx, s, want)
 		if d.Held != nil {
 			return holdChange(ctx, s, id, want, d)
@@ -43,6 +46,18 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 	}
 	status.Pending, status.NextForecast = change, nil
 	return s.Record(ctx)
+}
+
+// disarmFirst applies a removed trigger before the project is read, which may take until after the next run.
+func disarmFirst(ctx context.Context, s *retentionScope, id string, want retentionBody) outcome.Outcome {
+	if !disarms(s.Live, want) {
+		return outcome.Continue{}
+	}
+	s.Object.Status.Pending = &v1alpha1.RetentionChange{} // The answer may be lost.
+	if o := s.Record(ctx); o.Stops() {
+		return o
+	}
+	return disarm(ctx, s, id, "the spec has no trigger")
 }
 
 // decideOnce does not read a large project again for each attempt to write the same change.
@@ -67,15 +82,10 @@ func announce(s *retentionScope, d retentionDecision) {
 	}
 }
 
-// holdChange leaves the rules as they are. A removed trigger is applied all the same, and what stays armed is still watched.
+// holdChange leaves the rules as they are. What stays armed is still watched.
 func holdChange(ctx context.Context, s *retentionScope, id string, want retentionBody, d retentionDecision) outcome.Outcome {
 	armed := storedPolicy(s.Live, want)
 	s.Object.Status.Pending = nil
-	if d.Disarm {
-		if o := disarm(ctx, s, id, "the spec has no trigger"); o.Stops() {
-			return o
-		}
-	}
 	if _, o := watchSchedule(ctx, s, id, &armed); o.Stops() {
 		return o
 	}

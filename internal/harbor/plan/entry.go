@@ -47,7 +47,7 @@ type Entry struct {
 	Reason   string   `json:"reason,omitempty"`
 	Message  string   `json:"message,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
-	// Forecast is what the rules of a retention policy would delete now. ForecastFailed says that the artifacts could not be read.
+	// Forecast is what the next run of a retention policy would delete. ForecastFailed says that the artifacts could not be read.
 	Forecast       *v1alpha1.RetentionForecast `json:"forecast,omitempty"`
 	ForecastFailed bool                        `json:"forecastFailed,omitempty"`
 }

@@ -216,5 +216,11 @@ func (p *planner) assumptions(entries []Entry) []string {
 		notes = append(notes, fmt.Sprintf("Resources with fields that depend on the cluster and were not compared: %d. "+
 			"Pass the resources and their Secrets with --existing.", partly))
 	}
+	if slices.ContainsFunc(entries, func(e Entry) bool { return e.Forecast != nil }) && slices.ContainsFunc(entries, func(e Entry) bool {
+		return e.Kind == "ImmutableTagRule" && (e.Action == lifecycle.Update || e.Action == lifecycle.Delete)
+	}) {
+		notes = append(notes, "Retention forecasts use the immutable tag rules that Harbor has now. "+
+			"This plan changes or deletes one, so a run may delete more.")
+	}
 	return notes
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"os"
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -122,6 +123,28 @@ var _ = Describe("On any Harbor, the forecast", func() {
 		}
 		Expect(edit(ctx, o, retentionSpec(newYear, newest(1), all("release-*")))).To(Equal(v1alpha1.ReasonReconciled))
 		expectRun(ctx, o, "web:m1")
+	})
+
+	It("does not delay the removal of the trigger", func(ctx context.Context) {
+		push(ctx, "v1", "v2")
+		o := policy(retentionSpec(newYear, newest(2)))
+		s.establish(ctx, o)
+		s.harbor.Requests()
+		Expect(edit(ctx, o, retentionSpec("", newest(1)))).To(Equal(v1alpha1.ReasonReconciled))
+		Expect(strings.Join(s.harbor.Requests(), " ")).To(MatchRegexp("PUT .*/artifacts.*PUT "))
+		Expect(armed()).To(BeEmpty())
+	})
+
+	It("disarms before the run if tags have lost their immutability and exceed the limit", func(ctx context.Context) {
+		push(ctx, "v1", "v2", "v3")
+		rule, o := s.samples()["ImmutableTagRule"].object, policy(`"maxDeletions":1,`+retentionSpec(newYear, newest(1)))
+		s.establish(ctx, rule, o)
+		s.discard(ctx, rule)
+		wait(ctx, o)
+		Expect(armed()).To(Equal(newYear))
+		Expect(now).To(BeTemporally("<", nextRun))
+		Expect(s.step(ctx, o)).To(Equal(v1alpha1.ReasonRetentionHeld))
+		Expect(armed()).To(BeEmpty())
 	})
 
 	It("shows the schedule that runs during a dry run, and removes it with the trigger", func(ctx context.Context) {

@@ -112,14 +112,14 @@ func passes(s v1alpha1.Selector, names ...string) bool {
 	})
 }
 
-// deletedBy is a run of Harbor written plainly, with all images at hand. On a real Harbor, judge compares it with a dry run.
-func deletedBy(rules []keepRule, images []image, immutable string) []string {
+// deletedBy is a run of Harbor after a wait, written plainly, with all images at hand. On a real Harbor, judge compares it with a dry run.
+func deletedBy(rules []keepRule, images []image, immutable string, wait time.Duration) []string {
 	var names []string
 	for _, i := range images {
 		covered, kept := false, immutable != "" && i.tags != "" && passes(v1alpha1.Selector{Pattern: immutable}, i.tagNames()...)
 		for _, r := range rules {
 			if !r.Disabled && passes(r.Scope["repository"][0], i.repository) {
-				covered, kept = true, kept || slices.Contains(r.retained(images, i.repository), i)
+				covered, kept = true, kept || slices.Contains(r.retained(images, i.repository, wait), i)
 			}
 		}
 		if covered && !kept {
@@ -129,7 +129,7 @@ func deletedBy(rules []keepRule, images []image, immutable string) []string {
 	return sortedTags(names)
 }
 
-func (r keepRule) retained(images []image, repository string) []image {
+func (r keepRule) retained(images []image, repository string, wait time.Duration) []image {
 	age := func(i image) time.Duration {
 		pulled := cmp.Or(i.pulled, math.MaxInt64)
 		switch {
@@ -142,7 +142,7 @@ func (r keepRule) retained(images []image, repository string) []image {
 	}
 	n := r.Params[r.Template]
 	selected := slices.DeleteFunc(slices.Clone(images), func(i image) bool {
-		return i.repository != repository || !passes(r.Tags[0], i.tagNames()...) || strings.Contains(r.Template, "Days") && age(i) > time.Duration(n)*24*time.Hour
+		return i.repository != repository || !passes(r.Tags[0], i.tagNames()...) || strings.Contains(r.Template, "Days") && age(i) > time.Duration(n)*24*time.Hour-wait
 	})
 	if !strings.HasPrefix(r.Template, "latest") {
 		return selected

@@ -35,7 +35,7 @@ var _ = Describe("On any Harbor", func() {
 			for len(policies) < 8 {
 				policies = append(policies, run.edited(policies[len(policies)-1]))
 			}
-			run.judge(ctx, run.alpha, policies, run.deleted)
+			run.judge(ctx, run.alpha, policies, func(rules []keepRule) []string { return run.deleted(rules, "") })
 			for _, rules := range policies {
 				run.change(ctx, rules)
 			}
@@ -83,6 +83,8 @@ type retentionRun struct {
 	policy    *v1alpha1.RetentionPolicy
 	images    []image
 	immutable string
+	// schedules run a whole number of days after the images were pushed.
+	schedules []string
 	// toldFirst says that the stored resource had the condition DeletesMore when Harbor got the last write.
 	toldFirst atomic.Bool
 }
@@ -101,6 +103,9 @@ func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 		run.images = append(run.images, img)
 	}
 	run.push(ctx, run.images...)
+	for days := range 2 {
+		run.schedules = append(run.schedules, time.Now().UTC().AddDate(0, 0, days+1).Format("0 4 15 2 1 *"))
+	}
 	if run.immutable = oneOf(run.random, "", "v2*"); run.immutable != "" {
 		rule := run.samples()["ImmutableTagRule"].object
 		run.establish(ctx, withSpec(rule, `"tagSelectors":[{"pattern":"`+run.immutable+`"}]`))
@@ -119,8 +124,10 @@ func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 	return run
 }
 
-func (run *retentionRun) deleted(rules []keepRule) []string {
-	return deletedBy(rules, run.images, run.immutable)
+// deleted returns what the next run of a schedule deletes, or without one a run now.
+func (run *retentionRun) deleted(rules []keepRule, cron string) []string {
+	wait := time.Duration(slices.Index(run.schedules, cron)+1) * 24 * time.Hour
+	return deletedBy(rules, run.images, run.immutable, wait)
 }
 
 func (run *retentionRun) rule() keepRule {
@@ -154,17 +161,17 @@ func (run *retentionRun) edited(rules []keepRule) []keepRule {
 
 // change applies rules with a random trigger, limit and dryRun, and asserts the laws.
 func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
-	o, cron := run.policy, oneOf(run.random, "", newYear, newYear, newYear, midsummer)
+	o, cron := run.policy, oneOf(run.random, "", run.schedules[0], run.schedules[0], run.schedules[0], run.schedules[1])
 	limit, dryRun := oneOf(run.random, "null", "null", "null", "2", "5"), run.random.IntN(8) == 0
 	fields := fmt.Sprintf(`"maxDeletions":%s,"dryRun":%t,%s`, limit, dryRun, retentionSpec(cron, rules...))
 	GinkgoWriter.Println(fields)
 
 	before, wasArmed := run.storedRetention()
-	inEffect := run.deleted(before)
+	inEffect := run.deleted(before, cron)
 	if wasArmed == "" && cron != "" {
 		inEffect = nil
 	}
-	more := slices.DeleteFunc(run.deleted(rules), func(name string) bool { return slices.Contains(inEffect, name) })
+	more := slices.DeleteFunc(run.deleted(rules, cron), func(name string) bool { return slices.Contains(inEffect, name) })
 	run.drainEvents()
 	toldBefore := conditionOf(o, v1alpha1.ConditionDeletesMore).Message
 	patch(ctx, o, `{"spec":{`+fields+`}}`)
@@ -187,12 +194,12 @@ func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
 		Expect(run.drainEvents() + toldBefore).To(ContainSubstring(fmt.Sprintf("; %d of them were kept", len(more))))
 	}
 	if o.Status.Held != nil && !applied {
-		Expect(sortedTags(o.Status.Held.Artifacts)).To(Equal(run.deleted(rules)))
+		Expect(sortedTags(o.Status.Held.Artifacts)).To(Equal(run.deleted(rules, cron)))
 	}
 	if run.expectScheduleShown(o); armed != "" {
-		Expect(sortedTags(o.Status.Forecast.Artifacts)).To(Equal(run.deleted(after)), "the status shows what the next run deletes")
+		Expect(sortedTags(o.Status.Forecast.Artifacts)).To(Equal(run.deleted(after, armed)), "the status shows what the next run deletes")
 		if o.Spec.MaxDeletions != nil {
-			Expect(len(run.deleted(after))).To(BeNumerically("<=", *o.Spec.MaxDeletions))
+			Expect(len(run.deleted(after, armed))).To(BeNumerically("<=", *o.Spec.MaxDeletions))
 		}
 	}
 	AddReportEntry("retention", strings.Join([]string{conditionOf(o, "Ready").Reason, conditionOf(o, v1alpha1.ConditionDeletesMore).Reason}, " "), ReportEntryVisibilityFailureOrVerbose)
