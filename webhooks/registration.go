@@ -78,7 +78,8 @@ func rule(version schema.GroupVersion, resources []string) []admissionregistrati
 func conditions() []admissionregistrationv1.MatchCondition {
 	return []admissionregistrationv1.MatchCondition{
 		{Name: "not-being-deleted", Expression: "!has(object.metadata.deletionTimestamp)"},
-		{Name: "spec-changed", Expression: "request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec) || object.spec != oldObject.spec"},
+		{Name: "spec-changed", Expression: "request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec) || object.spec != oldObject.spec" +
+			" && !(" + onlySuspends + ")"},
 	}
 }
 
@@ -93,7 +94,6 @@ func ownConditions() []admissionregistrationv1.MatchCondition {
 		return "['Force=true', 'Replace=true'].all(option, " + object + ".metadata.?annotations[?'" + kubeobject.AnnotationSyncOptions + "'].orValue('').contains(option))"
 	}
 	out := conditions()
-	out[1].Expression = strings.Replace(out[1].Expression, "object.spec != oldObject.spec", "object.spec != oldObject.spec && !("+onlySuspends+")", 1)
 	out[1].Expression += " || " + recreated("object") + " && !" + recreated("oldObject") + " || " + badMetadata
 	return append(out, admissionregistrationv1.MatchCondition{
 		Name: "not-rendered", Expression: "request.kind.kind != 'GitLabSecrets' || !has(object.metadata.ownerReferences)",
