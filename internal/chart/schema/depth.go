@@ -51,7 +51,7 @@ func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Pa
 	if isTable || key != strings.ToLower(key) || strings.Contains(key, "_") {
 		groups = append(groups, s.above(path, 1), withKeys(s.below(at, 2), key), s.above(path, 2))
 	}
-	for i := len(at) - 1; i >= 0; i-- {
+	for i := range slices.Backward(at) {
 		groups = append(groups, s.inSubchart(path, i))
 	}
 	return append(groups, s.inGlobals(path, isTable, 0), s.inGlobals(path, isTable, 1))

@@ -106,7 +106,8 @@ func replaceable(job Job) bool {
 func neededBy(step v2alpha1.UpgradeStep) []string {
 	if step == v2alpha1.UpgradePreMigrations {
 		return repositories()
-	} else if step == v2alpha1.UpgradeMigrations {
+	}
+	if step == v2alpha1.UpgradeMigrations {
 		return append(repositories(), upgrade.Components()...)
 	}
 	return nil

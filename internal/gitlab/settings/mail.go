@@ -13,7 +13,7 @@ const (
 )
 
 func mailRules() []rule {
-	rules := []rule{
+	return []rule{
 		{
 			at: smtp + "address", severity: finding.Warning, absent: true,
 			broken: when(func(s setting) bool {
@@ -69,19 +69,21 @@ func mailRules() []rule {
 			}),
 			problem: "OpenSSL has no such mode, so no mail is sent", remedy: `use "peer" or "none"`, source: smtpLibrary,
 		},
+		mailboxRule("incomingEmail"),
+		mailboxRule("serviceDeskEmail"),
 	}
-	for _, mailbox := range []string{"incomingEmail", "serviceDeskEmail"} {
-		rules = append(rules, rule{
-			at: "global.appConfig." + mailbox + ".port", severity: finding.Warning, absent: true,
-			broken: when(func(s setting) bool {
-				reads := s.sibling("enabled").on() && s.sibling("inboxMethod").text() != "microsoft_graph"
-				return reads && (s.text() == "143" && s.sibling("ssl").value == true || s.text() == "993" && s.sibling("ssl").off())
-			}),
-			problem: "does not fit ssl, so no mail is fetched", remedy: "use port 993 with ssl: true, or port 143 with ssl: false",
-			source: "GitLab manual, Incoming email",
-		})
+}
+
+func mailboxRule(mailbox string) rule {
+	return rule{
+		at: "global.appConfig." + mailbox + ".port", severity: finding.Warning, absent: true,
+		broken: when(func(s setting) bool {
+			reads := s.sibling("enabled").on() && s.sibling("inboxMethod").text() != "microsoft_graph"
+			return reads && (s.text() == "143" && s.sibling("ssl").value == true || s.text() == "993" && s.sibling("ssl").off())
+		}),
+		problem: "does not fit ssl, so no mail is fetched", remedy: "use port 993 with ssl: true, or port 143 with ssl: false",
+		source: "GitLab manual, Incoming email",
 	}
-	return rules
 }
 
 // whenSending is when for a key of global.smtp that matters only while that is enabled.

@@ -70,7 +70,8 @@ func decideOnce(ctx context.Context, s *retentionScope, want retentionBody) rete
 
 // announce tells what a change newly deletes, or that this is not known.
 func announce(s *retentionScope, d retentionDecision) {
-	conditionType, reason, message := v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed, ""
+	var message string
+	conditionType, reason := v1alpha1.ConditionArtifactsUnchecked, v1alpha1.ReasonReadFailed
 	if d.Forecast == nil {
 		message = d.Warnings[0]
 	} else {

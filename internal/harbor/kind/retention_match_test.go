@@ -58,13 +58,13 @@ func TestRetentionRulesAreEvaluatedAsInHarbor(t *testing.T) {
 			selectorsBody: selectorsOf([]v1alpha1.Selector{c.tags}, map[string][]v1alpha1.Selector{repository: {{Pattern: c.repository}}}),
 		}
 		f := tallied(t, "team/web", artifacts, now, []retentionRuleBody{rule})
-		got := ""
+		var deleted []string
 		for _, a := range artifacts {
 			if slices.Contains(f.Artifacts, artifactName("team/web", a.Digest, strings.Join(a.tagNames(), ","))) {
-				got += a.Digest
+				deleted = append(deleted, a.Digest)
 			}
 		}
-		if got != c.deleted {
+		if got := strings.Join(deleted, ""); got != c.deleted {
 			t.Errorf("%+v: deletes %q", c, got)
 		}
 	}

@@ -87,7 +87,7 @@ func Make(ctx context.Context, options Options) (*Plan, error) {
 			out.Summary[entry.Action]++
 		}
 	}
-	out.Notes = append(p.notes, p.assumptions(out.Entries)...)
+	out.Notes = slices.Concat(p.notes, p.assumptions(out.Entries))
 	return out, nil
 }
 

@@ -19,14 +19,14 @@ func TestAnImmutableRuleThatProtectsLessGetsAWarning(t *testing.T) {
 		{"v*", "web", "{v*,latest}", "**", ""},
 		{"v*", "team/*", "**", "team/**", ""},
 	} {
-		got := ""
+		var texts []string
 		for _, f := range rules.Changes(
 			resource(t, "ImmutableTagRule", fmt.Sprintf(spec, c.tags, c.repositories)),
 			resource(t, "ImmutableTagRule", fmt.Sprintf(spec, c.nextTags, c.nextRepositories)),
 		) {
-			got += f.Text()
+			texts = append(texts, f.Text())
 		}
-		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
+		if got := strings.Join(texts, ""); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: got %s", c, got)
 		}
 	}

@@ -51,13 +51,13 @@ func TestAnUpdateThatKeepsLessGetsAWarning(t *testing.T) {
 		{"latestPushedK=5 ** web", "latestPushedK=5 ** web; always ** api", ""},
 		{"always " + strings.Repeat("{a,b}", 200), "always x", ""},
 	} {
-		got := ""
+		var texts []string
 		for _, f := range review(t, resource(t, "RetentionPolicy", retaining(c[1])), resource(t, "RetentionPolicy", retaining(c[0]))).Faults {
 			if f.Code == finding.RetentionKeepsLess && f.Severity == finding.Warning {
-				got += f.Text()
+				texts = append(texts, f.Text())
 			}
 		}
-		if !strings.Contains(got, c[2]) || c[2] == "" && got != "" {
+		if got := strings.Join(texts, ""); !strings.Contains(got, c[2]) || c[2] == "" && got != "" {
 			t.Errorf("%.80s to %s:\n got %s\nwant %s", c[0], c[1], got, c[2])
 		}
 	}

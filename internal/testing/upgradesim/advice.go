@@ -78,7 +78,7 @@ func Run(h History, visit func(*Model, Event)) string {
 
 // Shrink removes events from a history as long as it breaks a law.
 func Shrink(h History, visit func(*Model, Event)) History {
-	for i := len(h.Events) - 1; i >= 0; i-- {
+	for i := range slices.Backward(h.Events) {
 		shorter := h
 		if shorter.Events = slices.Delete(slices.Clone(h.Events), i, i+1); Run(shorter, visit) != "" {
 			h = shorter

@@ -47,7 +47,7 @@ func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
 	}
 	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return !w.healthy() }) ||
 		slices.ContainsFunc(m.jobs, func(j job) bool { return j.step == "" && j.state != readiness.Complete })
-	major := func(v string) string { return v[:strings.Index(v, ".")] }
+	major := func(v string) string { first, _, _ := strings.Cut(v, "."); return first }
 	switch hour := m.now.Hour(); {
 	case unwell && !version.LaterPatch(to, status.Version) && !m.ignores(to, v2alpha1.UpgradePreflight):
 		m.violate("G3: %s begins on an instance that is unwell", to)

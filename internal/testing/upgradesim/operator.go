@@ -179,7 +179,7 @@ func (p *pass) applyVersion(waiting bool) {
 	}
 	p.apply(version, "", jobs)
 	obsolete := func(j job) bool {
-		return !standsIn(j) && !(waiting && j.step.Prepares()) && !slices.ContainsFunc(kept, func(k job) bool { return k.name == j.name })
+		return !standsIn(j) && (!waiting || !j.step.Prepares()) && !slices.ContainsFunc(kept, func(k job) bool { return k.name == j.name })
 	}
 	if slices.ContainsFunc(p.jobs, obsolete) {
 		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, obsolete) })

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -171,7 +172,7 @@ func (r *repository) edit() {
 			}}, "rules")
 		case choice == 4 && m.sort == "robots":
 			m.content = m.content.DeepCopy()
-			withField(m.content, fmt.Sprint(r.random.Int()), "tokenNonce")
+			withField(m.content, strconv.Itoa(r.random.Int()), "tokenNonce")
 		case choice == 5 && i >= referenced:
 			m.content = m.content.DeepCopy()
 			withField(m.content, "Orphan", "deletionPolicy")
