@@ -20,7 +20,9 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec
+      || object.spec != oldObject.spec && !(has(object.spec.suspend) && object.spec.suspend
+      == true && oldObject.spec.all(key, key in object.spec) && object.spec.all(key,
+      key == 'suspend' || key in oldObject.spec && object.spec[key] == oldObject.spec[key]))
     name: spec-changed
   matchPolicy: Equivalent
   name: validate.argoproj.io
@@ -57,7 +59,9 @@ webhooks:
   - expression: '!has(object.metadata.deletionTimestamp)'
     name: not-being-deleted
   - expression: request.operation == 'CREATE' || !has(object.spec) || !has(oldObject.spec)
-      || object.spec != oldObject.spec
+      || object.spec != oldObject.spec && !(has(object.spec.suspend) && object.spec.suspend
+      == true && oldObject.spec.all(key, key in object.spec) && object.spec.all(key,
+      key == 'suspend' || key in oldObject.spec && object.spec[key] == oldObject.spec[key]))
     name: spec-changed
   matchPolicy: Equivalent
   name: validate.helm.toolkit.fluxcd.io
