@@ -49,7 +49,7 @@ func (e *Engine) Repair(ctx context.Context, p *Pass) {
 	e.remember(p, Applied{Changes: changes, Outcome: o})
 }
 
-// checkInventory names the deleted objects that the release cannot serve without. It is nil where there is none, or that is not known.
+// checkInventory names the deleted objects that the release cannot serve without. It is nil if no such object is known.
 func (e *Engine) checkInventory(ctx context.Context, p *Pass) outcome.Outcome {
 	inventory, err := e.Inventory(ctx, p)
 	if err != nil {

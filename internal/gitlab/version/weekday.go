@@ -18,7 +18,7 @@ type nthWeekday struct {
 	position int
 }
 
-// Next returns the first opening after a time, zero where there is none within 40 years: the longest gap, of a fifth weekday in February.
+// Next returns the first opening after a time, or zero if the window does not open within 40 years: the longest gap, of a fifth weekday in February.
 func (s nthWeekday) Next(after time.Time) time.Time {
 	limit := after.AddDate(41, 0, 0)
 	for next := s.Schedule.Next(after); !next.IsZero() && next.Before(limit); next = s.Schedule.Next(after) {
@@ -80,7 +80,7 @@ func parseWeekdays(text string) (cron.Schedule, error) {
 }
 
 // DayOrWeekday reports whether a schedule restricts both the day and the weekday, so that cron opens on either. Meant is the
-// schedule for both at once, empty where there is none.
+// schedule for both at once, or "" if no such schedule exists.
 func DayOrWeekday(text string) (either bool, meant string) {
 	const star = 1 << 63 // The library's mark of a field that is not restricted.
 	schedule, _ := parseSchedule(text)

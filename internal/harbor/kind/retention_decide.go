@@ -65,7 +65,7 @@ func decideByForecast(f *v1alpha1.RetentionForecast, o *v1alpha1.RetentionPolicy
 	return d
 }
 
-// runnable is false for a first policy without a schedule: nothing runs it, and nobody is used to running it by hand.
+// runnable is false for a first policy without a schedule: nothing runs it, and it has no earlier manual runs.
 func runnable(live, want retentionBody) bool { return want.Trigger.cron() != "" || len(live.Rules) > 0 }
 
 // decideUnchecked decides with the part of a forecast that was made before an error. It holds what the whole one might have held.

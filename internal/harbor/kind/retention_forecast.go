@@ -100,7 +100,7 @@ func deletesMoreMessage(f *v1alpha1.RetentionForecast) string {
 		run, f.WouldDelete, f.Total, f.NewlyDeleted, suchAs(f.NewlyDeletedArtifacts), remedy)
 }
 
-// unmatchedMessage tells of a rule that matches nothing while the policy deletes artifacts, empty if there is none or it was accepted.
+// unmatchedMessage tells of a rule that matches nothing while the policy deletes artifacts, or is empty if every rule matches or the change was accepted.
 func unmatchedMessage(f *v1alpha1.RetentionForecast, o *v1alpha1.RetentionPolicy) string {
 	if len(f.UnmatchedRules) == 0 || f.WouldDelete == 0 || o.Spec.AcceptRules == f.Digest {
 		return ""

@@ -37,7 +37,7 @@ const (
 // What the cluster does. A fault of Jobs hits each one that has no pod yet.
 const (
 	Progress Kind = "Progress" // rolls out the workloads and ends the Jobs that can run. A backup fails while Gitaly is down
-	Break    Kind = "Break"    // takes the workload Text down until it is mended
+	Break    Kind = "Break"    // takes the workload Text down until it is repaired
 	Mend     Kind = "Mend"     // removes every cause, so that Progress gets through
 	Fail     Kind = "Fail"
 	Hang     Kind = "Hang"
