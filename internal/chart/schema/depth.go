@@ -72,7 +72,8 @@ func (s *unknownFinder) below(at values.Path, levels int) []values.Path {
 	var out []values.Path
 	table, _ := values.At(s.known.defaults, at...).(map[string]any)
 	for _, key := range sortedKeys(table) {
-		if isMap(table[key]) && key != "metrics" && !freeFormKey(key) && (key != chartutil.GlobalKey || len(at) == 0) {
+		copyOfGlobals := key == chartutil.GlobalKey && len(at) > 0
+		if isMap(table[key]) && key != "metrics" && !freeFormKey(key) && !copyOfGlobals {
 			out = append(out, s.below(join(at, key), levels-1)...)
 		}
 	}
@@ -86,7 +87,8 @@ func (s *unknownFinder) above(path values.Path, levels int) []values.Path {
 	ofPods := slices.Contains([]string{"resources", "image", "affinity", "tolerations", "securityContext"}, key) || freeFormKey(key)
 	for ; levels > 0; levels-- {
 		table, _ := values.At(s.known.defaults, at...).(map[string]any)
-		if s.isChart(at) || table["image"] != nil || table["resources"] != nil || ofPods && !isWorkload(at[len(at)-1]) {
+		isComponent := s.isChart(at) || table["image"] != nil || table["resources"] != nil
+		if isComponent || ofPods && !isWorkload(at[len(at)-1]) {
 			return nil
 		}
 		at = at[:len(at)-1]
@@ -114,7 +116,9 @@ func (s *unknownFinder) inSubchart(path values.Path, index int) []values.Path {
 func (s *unknownFinder) inGlobals(path values.Path, isTable bool, levels int) []values.Path {
 	var out []values.Path
 	for i := range min(len(path), 2) {
-		if (isTable || i < len(path)-1) && (i == 0 && !s.isChart(path[:1]) || i == 1 && s.hasSubcharts(path[:1])) {
+		namesMap := isTable || i < len(path)-1
+		outsideComponents := i == 0 && !s.isChart(path[:1]) || i == 1 && s.hasSubcharts(path[:1])
+		if namesMap && outsideComponents {
 			out = append(out, withKeys(s.below(values.Path{chartutil.GlobalKey}, levels), path[i:]...)...)
 		}
 	}
@@ -141,7 +145,8 @@ func (s *unknownFinder) takes(place values.Path, value any) bool {
 	}
 	table, isTable := value.(map[string]any)
 	if !isTable {
-		return fallback == nil || values.IsScalar(fallback) && values.IsScalar(value) || values.TypeName(fallback) == values.TypeName(value)
+		bothScalars := values.IsScalar(fallback) && values.IsScalar(value)
+		return fallback == nil || bothScalars || values.TypeName(fallback) == values.TypeName(value)
 	}
 	defaults, _ := fallback.(map[string]any)
 	names := append(sortedKeys(defaults), s.plan.reads().Keys(place)...)
