@@ -112,7 +112,7 @@ tasks:
 
   retrieve-charts:
     desc: Retrieve the chart archives of CHART_VERSIONS into charts/. CHART_REPOSITORY names another repository.
-    cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts
+    cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts {{.CLI_ARGS}}
 
   install_v2alpha1_crds:
     desc: Install the CRDs of the GitLab kinds and of policies, and the role they need.

@@ -30,6 +30,11 @@ from_debian() {
   fi
 }
 
+# required NAME ends a run on GitHub, where a skipped test would let a release through.
+required() {
+  [[ -z ${GITHUB_ACTIONS:-} ]] || { echo "$1 could not be installed, so its tests would skip" >&2 && exit 1; }
+}
+
 # from_conda_forge FOLDER PACKAGE ... installs packages into a folder. It fails without micromamba.
 from_conda_forge() {
   command -v micromamba >/dev/null && micromamba create -y -q -p "$1" -c conda-forge "${@:2}"
@@ -49,9 +54,13 @@ if from_conda_forge "$programs/site" mkdocs-material=9.7 mkdocs=1.6; then
 fi
 if from_conda_forge "$servers/redis" redis-server; then
   export PATH=$PATH:$servers/redis/bin
+else
+  required Redis
 fi
 for major in 16 17; do
   if from_conda_forge "$servers/postgresql-$major" "postgresql=$major"; then
     export "POSTGRESQL_$major=$servers/postgresql-$major/bin"
+  else
+    required "PostgreSQL $major"
   fi
 done

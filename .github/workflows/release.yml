@@ -38,7 +38,7 @@ jobs:
           echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
       - name: Check the examples against the charts that the image bundles
         run: |
-          task retrieve-charts
+          task retrieve-charts -- -require-pins
           task release:check
       - name: Make the release
         run: task release:snapshot

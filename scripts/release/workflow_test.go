@@ -65,6 +65,13 @@ func TestOnlyTheStepsThatPublishHaveTheToken(t *testing.T) {
 	}
 }
 
+func TestAReleaseChecksPinnedChartsBeforeItBundlesThem(t *testing.T) {
+	order := regexp.MustCompile(`(?s)task retrieve-charts -- -require-pins\n.*task release:check\n.*task release:snapshot\n`)
+	if !order.MatchString(testfile.Text(t, "../../.github/workflows/release.yml")) {
+		t.Errorf("the workflow does not match %s", order)
+	}
+}
+
 func TestReleasesUseTheNewestPatchOfTheGoInGoMod(t *testing.T) {
 	minor := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(testfile.Text(t, "../../go.mod"))[1]
 	want := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minor) + `".*\n +check-latest: true`)

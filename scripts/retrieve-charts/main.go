@@ -26,10 +26,13 @@ const defaultRepository = "https://charts.gitlab.io"
 // errNotPinned is an archive the repository stands by and the list of versions does not.
 var errNotPinned = errors.New("the archive is not the one the list of versions pins")
 
+// errNoPin is a chart whose line has no digest, where every line must have one.
+var errNoPin = errors.New("a release bundles only pinned charts")
+
 type retrieval struct {
 	// repository has the charts whose line names none.
 	repository, versionsFile, folder string
-	allowHTTP                        bool
+	allowHTTP, requirePins           bool
 	log                              io.Writer
 	// indexes are those that were read, by address and chart.
 	indexes map[[2]string]source
@@ -51,6 +54,7 @@ func main() {
 	flag.StringVar(&r.versionsFile, "versions", "CHART_VERSIONS", "file with one chart version a line, each with the digest of its archive where one is pinned")
 	flag.StringVar(&r.folder, "to", "charts", "folder the archives are written to")
 	flag.BoolVar(&r.allowHTTP, "allow-http", false, "allow repositories without TLS")
+	flag.BoolVar(&r.requirePins, "require-pins", false, "fail if the list does not pin every chart")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := r.run(ctx)
@@ -101,10 +105,15 @@ func (r retrieval) retrieve(ctx context.Context, asked wanted) error {
 	if err == nil && archive != nil {
 		present, err = digest(archive), write(target, archive)
 	}
-	if err == nil && asked.digest == "" {
-		r.say("not pinned; to pin it, add to " + r.versionsFile + ": " + asked.pinned(present))
+	if err != nil || asked.digest != "" {
+		return err
 	}
-	return err
+	advice := "to pin it, add to " + r.versionsFile + ": " + asked.pinned(present)
+	if r.requirePins {
+		return fmt.Errorf("%w; %s", errNoPin, advice)
+	}
+	r.say("not pinned; " + advice)
+	return nil
 }
 
 // source reads an index, once.

@@ -148,6 +148,26 @@ func TestOtherChartsComeFromTheirOwnRepositories(t *testing.T) {
 	}
 }
 
+func TestAReleaseStopsAtAChartWithoutAPin(t *testing.T) {
+	archive, dir := []byte("an archive"), t.TempDir()
+	r := retrieval{repository: repository(t, archive), versionsFile: filepath.Join(dir, "VERSIONS"), folder: dir, log: io.Discard, allowHTTP: true, requirePins: true}
+	run := func(list string) error {
+		if err := os.WriteFile(r.versionsFile, []byte(list), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return r.run(t.Context())
+	}
+	pin := "10.4.1 sha256:" + digest(archive)
+	for range 2 { // The second run finds the archive in the folder.
+		if err := run("10.4.1\n"); !errors.Is(err, errNoPin) || !strings.HasSuffix(err.Error(), pin) {
+			t.Errorf("without a pin: %v", err)
+		}
+	}
+	if err := run("10.4.1\n" + pin + "\n"); err != nil {
+		t.Errorf("with the line from the message: %v", err)
+	}
+}
+
 func TestTheDefaultListHasEveryChartOfTheOperator(t *testing.T) {
 	list, err := readVersions("../../CHART_VERSIONS")
 	if err != nil {
