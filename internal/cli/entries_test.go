@@ -37,6 +37,7 @@ func TestCodeEntries(t *testing.T) {
 	for _, chart := range charts.All() {
 		noError(t, chart.WriteArchives(shelf, chart.Versions()...))
 	}
+	noError(t, charts.GitLab().WriteArchives(shelf, charts.Published()...))
 	pages, err := filepath.Glob(docs + "/reference/codes/*.md")
 	noError(t, err)
 	for _, page := range pages {
@@ -49,6 +50,11 @@ func TestCodeEntries(t *testing.T) {
 
 func checkEntry(t *testing.T, code, text, shelf string) {
 	t.Helper()
+	if strings.Contains(text, "<!-- needs the published chart") {
+		if shelf = os.Getenv("PUBLISHED_CHARTS"); shelf == "" {
+			t.Skip("PUBLISHED_CHARTS is not set")
+		}
+	}
 	dir := t.TempDir()
 	args, want, files := []string{"validate", "-o", "json", "--charts", shelf}, "", 0
 	for _, revision := range []string{"old", "new"} {
