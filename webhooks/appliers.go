@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	kubeobject "github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // StagedReviewer is a reviewer whose verdict depends on other objects, which one commit can change together with the checked one.
@@ -37,7 +37,7 @@ func becomesRecreated(next, stored *unstructured.Unstructured) bool {
 	if stored == nil || next.GetDeletionTimestamp() != nil {
 		return false
 	}
-	return kubeobject.RecreatedOnSync(next.GetAnnotations()) && !kubeobject.RecreatedOnSync(stored.GetAnnotations())
+	return argocd.RecreatedOnSync(next.GetAnnotations()) && !argocd.RecreatedOnSync(stored.GetAnnotations())
 }
 
 // With force, Flux deletes an object if the refusal of its update has one of these phrases, whatever the reason.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
-	kubeobject "github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 )
 
 // ConfigurationName is the name of both webhook configurations.
@@ -91,7 +91,7 @@ const onlySuspends = "has(object.spec.suspend) && object.spec.suspend == true &&
 // with which Argo CD deletes the object. The operator does not wait for its own webhook to update the GitLabSecrets that it renders.
 func ownConditions() []admissionregistrationv1.MatchCondition {
 	recreated := func(object string) string {
-		return "['Force=true', 'Replace=true'].all(option, " + object + ".metadata.?annotations[?'" + kubeobject.AnnotationSyncOptions + "'].orValue('').contains(option))"
+		return "['Force=true', 'Replace=true'].all(option, " + object + ".metadata.?annotations[?'" + argocd.AnnotationSyncOptions + "'].orValue('').contains(option))"
 	}
 	out := conditions()
 	out[1].Expression += " || " + recreated("object") + " && !" + recreated("oldObject") + " || " + badMetadata

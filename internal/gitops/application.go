@@ -14,16 +14,12 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
-)
-
-const (
-	groupArgo       = "argoproj.io"
-	kindApplication = "Application"
 )
 
 // application is what the sources of an Application have in common.
@@ -46,7 +42,7 @@ type application struct {
 
 // isBuilt tells a resource of the repository from one that a chart renders.
 func isBuilt(u *unstructured.Unstructured, facts Facts) bool {
-	return facts.Resource(groupArgo, u.GetKind(), u.GetNamespace(), u.GetName()) != nil
+	return facts.Resource(argocd.Group, u.GetKind(), u.GetNamespace(), u.GetName()) != nil
 }
 
 func (a application) hasMark(text string) bool { return a.generated && applicationset.HasMark(text) }

@@ -16,8 +16,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-const kindApplicationSet = "ApplicationSet"
-
 // applicationSetReleases returns what the Applications of an ApplicationSet install, with the fields of its template.
 func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
 	expanded := Generated(u, facts)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
@@ -55,7 +56,7 @@ func mayBeAmong(clusters []applicationset.Cluster, name, server string) bool {
 	if clusters == nil || name+server == "" || argosource.Undecided(name+server) {
 		return true
 	}
-	local := applicationset.Cluster{Name: applicationset.LocalName, Server: applicationset.LocalServer}
+	local := applicationset.Cluster{Name: argocd.LocalName, Server: argocd.LocalServer}
 	return slices.ContainsFunc(append(slices.Clip(clusters), local), func(c applicationset.Cluster) bool {
 		return c.Name == name || server != "" && (applicationset.HasMark(c.Server) || strings.TrimRight(c.Server, "/") == strings.TrimRight(server, "/"))
 	})

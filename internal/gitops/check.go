@@ -7,8 +7,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -25,7 +25,7 @@ type Request struct {
 	// KubeVersionAssumed says that the Kubernetes version is a default, not that of the cluster.
 	KubeVersionAssumed bool
 	// Flux is the release of helm-controller, for a HelmRelease.
-	Flux fluxversion.Version
+	Flux flux.Version
 	// NoRender leaves the templates out.
 	NoRender bool
 }

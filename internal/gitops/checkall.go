@@ -9,6 +9,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
@@ -35,7 +37,7 @@ func CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, ch
 
 // CheckAll is the function of the same name with a cache.
 func (c *Cache) CheckAll(ctx context.Context, u *unstructured.Unstructured, facts Facts, charts Charts, req Request, skip func(Outcome) bool) ([]Outcome, []finding.Fault, error) {
-	if u.GetKind() == kindHelmRelease {
+	if deploy.KindOf(u) == flux.KindHelmRelease {
 		facts = underFlux{facts, req.Flux}
 	}
 	releases, own := Releases(u, facts)

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
@@ -14,10 +14,10 @@ import (
 // underFlux are the facts of a HelmRelease in a cluster whose Flux may be known.
 type underFlux struct {
 	Facts
-	version fluxversion.Version
+	version flux.Version
 }
 
-func fluxOf(facts Facts) fluxversion.Version {
+func fluxOf(facts Facts) flux.Version {
 	known, _ := facts.(underFlux)
 	return known.version
 }

@@ -5,12 +5,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // skippedHooks returns the events whose hooks a HelmRelease disables. There are none for any other resource.
 func skippedHooks(u *unstructured.Unstructured) []string {
-	if u == nil || u.GetKind() != kindHelmRelease {
+	if deploy.KindOf(u) != flux.KindHelmRelease {
 		return nil
 	}
 	var out []string

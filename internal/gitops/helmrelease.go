@@ -14,16 +14,11 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
-)
-
-const (
-	groupHelm       = "helm.toolkit.fluxcd.io"
-	groupSource     = "source.toolkit.fluxcd.io"
-	kindHelmRelease = "HelmRelease"
 )
 
 // maxReleaseName is the longest name that Helm takes.
@@ -45,7 +40,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 		Fields:      chartcheck.Fields{Spec: "spec", Chart: "spec.chart"},
 		ValuesField: "spec.values",
 		Resource:    u,
-		PostRender:  fluxPostRender(spec, fluxOf(facts)),
+		PostRender:  fluxPostRender(flux.HelmRelease{Resource: u, Version: fluxOf(facts)}),
 		Applier:     chartcheck.Flux,
 	}
 	if spec.sub("chartRef") != nil {
@@ -105,7 +100,7 @@ func fluxChart(spec fields, namespace string, facts Facts) (Source, error) {
 
 // chartOfSource is the chart of a source that holds nothing else.
 func chartOfSource(kind, namespace, name string, facts Facts) (Source, error) {
-	resource := fields(facts.Resource(groupSource, kind, namespace, name))
+	resource := fields(facts.Resource(flux.GroupSource, kind, namespace, name))
 	switch {
 	case resource == nil:
 		return Source{Unresolved: unknownResource(kind, namespace, name)}, nil
@@ -145,7 +140,7 @@ func artifact(url string) Source {
 func chartOfTemplate(spec fields, namespace string, facts Facts) (source Source, refused error) {
 	ref, folder := spec.sub("sourceRef"), relative(spec.text("chart"))
 	kind, name, in := ref.text("kind"), ref.text("name"), cmp.Or(ref.text("namespace"), namespace)
-	resource := fields(facts.Resource(groupSource, kind, in, name))
+	resource := fields(facts.Resource(flux.GroupSource, kind, in, name))
 	switch {
 	case kind == "HelmRepository":
 		source = Source{Repository: strings.TrimSuffix(resource.sub("spec").text("url"), "/"), Name: spec.text("chart"), Version: spec.text("version")}

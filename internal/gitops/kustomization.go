@@ -3,6 +3,7 @@ package gitops
 import (
 	"cmp"
 	"path"
+	"sigs.k8s.io/kustomize/api/types"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -14,7 +15,7 @@ import (
 
 const (
 	groupKustomize    = "kustomize.config.k8s.io"
-	kindKustomization = "Kustomization"
+	kindKustomization = types.KustomizationKind
 	kindComponent     = "Component"
 )
 

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/policy/enforce"
@@ -20,7 +21,7 @@ func (r Release) PolicySubject(resource *unstructured.Unstructured) *unstructure
 		return resource
 	}
 	app := r.Resource.DeepCopy()
-	app.SetGroupVersionKind(resource.GroupVersionKind().GroupVersion().WithKind("Application"))
+	app.SetGroupVersionKind(resource.GroupVersionKind().GroupVersion().WithKind(argocd.KindApplication.Name()))
 	app.SetNamespace(resource.GetNamespace())
 	return app
 }

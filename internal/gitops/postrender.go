@@ -15,8 +15,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -48,11 +48,9 @@ type PostRenderStep struct {
 
 func (p PostRender) changes() bool { return len(p.Steps) > 0 || !p.Metadata.Empty() }
 
-func fluxPostRender(spec fields, flux fluxversion.Version) PostRender {
-	out := PostRender{SkipsHooks: flux.PostRendersHooks() == fluxversion.No, HooksForCertain: flux.PostRendersHooks() == fluxversion.Yes}
-	if strategy := spec.text("postRenderStrategy"); strategy != "" {
-		out.SkipsHooks, out.HooksForCertain = strategy == "nohooks", strategy != "nohooks"
-	}
+func fluxPostRender(release flux.HelmRelease) PostRender {
+	spec, hooks := fields(release.Resource.Object).sub("spec"), release.PostRendersHooks()
+	out := PostRender{SkipsHooks: hooks == flux.No, HooksForCertain: hooks == flux.Yes}
 	var common build.CommonMetadata
 	if data, err := json.Marshal(spec["commonMetadata"]); err == nil && json.Unmarshal(data, &common) == nil {
 		out.Metadata = common.Valid()

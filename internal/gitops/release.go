@@ -12,6 +12,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
@@ -160,10 +162,10 @@ func (r Release) Values(c *chart.Chart) Values {
 // Kinds are the resources of a cluster that Releases reads.
 func Kinds() []schema.GroupVersionKind {
 	return []schema.GroupVersionKind{
-		{Group: groupHelm, Version: "v2", Kind: kindHelmRelease},
-		{Group: groupHelm, Version: "v2beta2", Kind: kindHelmRelease},
-		{Group: groupHelm, Version: "v2beta1", Kind: kindHelmRelease},
-		{Group: groupArgo, Version: "v1alpha1", Kind: kindApplication},
+		{Group: flux.GroupHelm, Version: "v2", Kind: flux.KindHelmRelease.Name()},
+		{Group: flux.GroupHelm, Version: "v2beta2", Kind: flux.KindHelmRelease.Name()},
+		{Group: flux.GroupHelm, Version: "v2beta1", Kind: flux.KindHelmRelease.Name()},
+		{Group: argocd.Group, Version: "v1alpha1", Kind: argocd.KindApplication.Name()},
 	}
 }
 
@@ -171,7 +173,7 @@ func Kinds() []schema.GroupVersionKind {
 // charts. The name of a file is its folder.
 func FileKinds() []schema.GroupVersionKind {
 	return []schema.GroupVersionKind{
-		{Group: groupArgo, Version: "v1alpha1", Kind: kindApplicationSet},
+		{Group: argocd.Group, Version: "v1alpha1", Kind: argocd.KindApplicationSet.Name()},
 		{Group: groupKustomize, Version: "v1beta1", Kind: kindKustomization},
 		{Group: groupKustomize, Version: "v1alpha1", Kind: kindComponent},
 		ChartKind(),
@@ -193,9 +195,9 @@ func releasesOfKind(u *unstructured.Unstructured, facts Facts) ([]Release, []fin
 	switch u.GetKind() {
 	case kindChart:
 		return []Release{folderRelease(u, facts)}, nil
-	case kindApplicationSet:
+	case argocd.KindApplicationSet.Name():
 		return applicationSetReleases(u, facts)
-	case kindApplication:
+	case argocd.KindApplication.Name():
 		return application{resource: u, field: "spec", facts: facts, built: isBuilt(u, facts)}.releases()
 	case kindKustomization, kindComponent:
 		return kustomizationReleases(u, facts), misspelled(u)

@@ -12,7 +12,7 @@ import (
 
 // Replaced names the objects of the later sources of an Application. Of those with one name, Argo CD applies only the last.
 type Replaced struct {
-	Names []object.AppliedName
+	Names []object.ID
 	// Namespace is that of the destination.
 	Namespace string
 }
@@ -23,7 +23,7 @@ func (r *Release) replaceWith(objects []*unstructured.Unstructured) {
 	for _, u := range objects {
 		if u.GetName() != "" {
 			replaced.Namespace = values.StringAt(r.Resource.Object, "spec", "destination", "namespace")
-			replaced.Names = append(replaced.Names, object.NameIn(u, replaced.Namespace))
+			replaced.Names = append(replaced.Names, object.IDIn(u, replaced.Namespace))
 		}
 	}
 }
@@ -33,11 +33,11 @@ func (r Replaced) drop(rendered render.Result) render.Result {
 	if len(r.Names) == 0 {
 		return rendered
 	}
-	names := make(map[object.AppliedName]bool, len(r.Names))
+	names := make(map[object.ID]bool, len(r.Names))
 	for _, name := range r.Names {
 		names[name] = true
 	}
-	isReplaced := func(u *unstructured.Unstructured) bool { return names[object.NameIn(u, r.Namespace)] }
+	isReplaced := func(u *unstructured.Unstructured) bool { return names[object.IDIn(u, r.Namespace)] }
 	rendered.Objects = slices.DeleteFunc(slices.Clone(rendered.Objects), isReplaced)
 	rendered.Definitions = slices.DeleteFunc(slices.Clone(rendered.Definitions), isReplaced)
 	rendered.Hooks = slices.DeleteFunc(slices.Clone(rendered.Hooks), func(hook render.Hook) bool { return isReplaced(hook.Object) })

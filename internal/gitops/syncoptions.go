@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 )
@@ -55,7 +56,7 @@ func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 	case strings.Contains(written, ","):
 		return problem, "write each option as an item of its own"
 	case name == "serversidediff":
-		return problem, "it belongs in the annotation argocd.argoproj.io/compare-options"
+		return problem, "it belongs in the annotation " + argocd.AnnotationCompareOptions
 	case distance(option) > typos:
 		return problem, "remove it"
 	case !slices.Contains(allowed, value):

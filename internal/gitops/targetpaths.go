@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -49,8 +49,8 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 
 // orderTargets reports the values that two sources set, and leaves the target paths on top unless an older Flux is known to take the
 // other value.
-func (l *layers) orderTargets(files []values.Layer, written values.Layer, targets []target, flux fluxversion.Version) {
-	inline, older := values.Merge(written), flux.Before(targetPathsWin)
+func (l *layers) orderTargets(files []values.Layer, written values.Layer, targets []target, version flux.Version) {
+	inline, older := values.Merge(written), version.Before(targetPathsWin)
 	var below, above []values.Layer
 	placed := 0
 	for i, t := range targets {
@@ -59,16 +59,16 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 		for _, leaf := range values.Merge(t.layer).Leaves() {
 			_, isInline := inline.Lookup(leaf.Path)
 			_, inLaterFile := later.Lookup(leaf.Path)
-			wins = wins || (flux.AtLeast(1) && changesInline(leaf.Path, inline, values.Merge(below...), i == 0))
+			wins = wins || (version.AtLeast(1) && changesInline(leaf.Path, inline, values.Merge(below...), i == 0))
 			switch {
 			case isInline && wins:
-				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value"+unlessOlder(flux, "this one"))
+				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value"+unlessOlder(version, "this one"))
 			case isInline:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since %s prefers %s", flux, leaf.Path.Under("spec.values")))
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since %s prefers %s", version, leaf.Path.Under("spec.values")))
 			case inLaterFile && !wins:
 				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("has no effect, since a later file sets %s too; move it to the end", leaf.Path))
-			case inLaterFile && flux.Since(targetPathsWin) == fluxversion.Unknown:
-				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("a later file sets %s too%s; move this entry to the end", leaf.Path, unlessOlder(flux, "that value")))
+			case inLaterFile && version.Since(targetPathsWin) == flux.Unknown:
+				l.fault(finding.Warning, finding.ShadowedField, t.field, fmt.Sprintf("a later file sets %s too%s; move this entry to the end", leaf.Path, unlessOlder(version, "that value")))
 			}
 		}
 		if below = append(below, t.layer); wins {
@@ -80,8 +80,8 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 	}
 }
 
-func unlessOlder(flux fluxversion.Version, other string) string {
-	if flux.Since(targetPathsWin) != fluxversion.Unknown {
+func unlessOlder(version flux.Version, other string) string {
+	if version.Since(targetPathsWin) != flux.Unknown {
 		return ""
 	}
 	return "; helm-controller before 1.7 may take " + other + " instead"

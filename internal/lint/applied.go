@@ -10,8 +10,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Applied is an object in the form in which its applier sends it to the API server.
@@ -29,8 +32,8 @@ type Applied struct {
 	// Implied says that no file or chart has this Namespace: the applier creates it on request.
 	Implied bool
 
-	part     releasePart
-	tracking argoTracking
+	tool    deploy.Tool
+	written deploy.Object
 }
 
 // Applied returns what the appliers send to all sites of the cluster.
@@ -44,8 +47,7 @@ func (c *Cluster) Applied() []Applied {
 
 // AppliedAt returns what the appliers send to one site.
 func (c *Cluster) AppliedAt(at *Site) []Applied {
-	tracking := c.argoTracking()
-	parts := map[*Entry]map[*unstructured.Unstructured]releasePart{}
+	installed := c.Tools()
 	namespaces := map[string]bool{"": true}
 	for _, o := range at.Objects {
 		if o.GetKind() == "Namespace" {
@@ -54,16 +56,16 @@ func (c *Cluster) AppliedAt(at *Site) []Applied {
 	}
 	out := make([]Applied, 0, len(at.Objects))
 	for _, o := range at.Objects {
-		if o.Rendered && parts[o.Entry] == nil {
-			parts[o.Entry] = partsOf(o.Entry.Release)
-		}
-		by, part := applierOf(o), parts[o.Entry][o.Unstructured]
-		destination := c.destination(at.Name, by)
-		if namespace := impliedNamespace(by); namespace != nil && !namespaces[namespace.GetName()] {
+		by := applierOf(o)
+		tool, destination := installed.Of(by), c.destination(at.Name, by)
+		if namespace := tool.Destination().Created; namespace != nil && !namespaces[namespace.GetName()] {
 			namespaces[namespace.GetName()] = true
 			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
 		}
-		a := Applied{Source: o, By: by, Destination: destination, Hook: cmp.Or(argoHook(o, by), part.hook), part: part, tracking: tracking}
+		a := Applied{Source: o, By: by, Destination: destination, tool: tool, written: o.Deployed()}
+		if tool.Role(a.written) == deploy.Hook {
+			a.Hook = describeHook(o.Unstructured, by)
+		}
 		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
 	}
 	return out
@@ -73,37 +75,35 @@ func (c *Cluster) AppliedAt(at *Site) []Applied {
 func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *Site) Applied {
 	a.Source.Unstructured, a.Sent = u, withOwnMetadata(u)
 	c.setNamespace(a.Sent, a.Source, a.By, at)
-	addApplierMetadata(a.Sent, a.Source, a.By, a.part, a.tracking)
+	a.written.Unstructured = a.Sent
+	if byOperator := a.Source.Rendered && a.Source.Entry.Release.Applier == chartcheck.Operator; !byOperator {
+		marks := a.tool.Marks(a.written)
+		addMetadata(a.Sent, "labels", marks.Labels)
+		addMetadata(a.Sent, "annotations", marks.Annotations)
+	}
 	return a
 }
 
-// releasePart tells the hooks and the crds folder of a chart from its ordinary objects, for which it is zero.
-type releasePart struct {
-	hook       string
-	definition bool
+// addMetadata replaces the map of labels or annotations, which other objects share. Values of the wrong type stay as they are.
+func addMetadata(sent *unstructured.Unstructured, field string, added map[string]string) {
+	metadata, ok := sent.Object["metadata"].(map[string]any)
+	if !ok || len(added) == 0 {
+		return
+	}
+	written, _ := metadata[field].(map[string]any)
+	pairs := make(map[string]any, len(written)+len(added))
+	maps.Copy(pairs, written)
+	for key, value := range added {
+		pairs[key] = value
+	}
+	metadata[field] = pairs
 }
 
-func partsOf(r *Release) map[*unstructured.Unstructured]releasePart {
-	parts := map[*unstructured.Unstructured]releasePart{}
-	for _, u := range r.Rendered.Definitions {
-		parts[u] = releasePart{definition: true}
+func describeHook(hook, by *unstructured.Unstructured) string {
+	if phases := deploy.Annotation(hook, argocd.AnnotationHook); phases != "" && (by == nil || isApplication(by)) {
+		return phases + " hook"
 	}
-	for _, h := range r.Rendered.Hooks {
-		parts[h.Object] = releasePart{hook: fmt.Sprintf("%s hook, weight %d", strings.Join(h.Events, ", "), h.Weight)}
-	}
-	return parts
-}
-
-// argoHook describes a hook of Argo CD, which also takes Helm's annotation on a plain manifest for one.
-func argoHook(o Object, by *unstructured.Unstructured) string {
-	phases := values.StringAt(o.Object, "metadata", "annotations", "argocd.argoproj.io/hook")
-	if !o.Rendered {
-		phases = cmp.Or(phases, values.StringAt(o.Object, "metadata", "annotations", "helm.sh/hook"))
-	}
-	if phases == "" || !isApplication(by) {
-		return ""
-	}
-	return phases + " hook"
+	return fmt.Sprintf("%s hook, weight %d", strings.Join(helm.Events(hook), ", "), helm.Weight(hook))
 }
 
 // applierOf looks through a kustomization file that renders a chart, to what applies that file.
@@ -128,7 +128,7 @@ func (c *Cluster) destination(site string, by *unstructured.Unstructured) string
 }
 
 func isApplication(u *unstructured.Unstructured) bool {
-	return u != nil && u.GroupVersionKind().GroupKind().String() == "Application.argoproj.io"
+	return deploy.KindOf(u) == argocd.KindApplication
 }
 
 // withOwnMetadata returns a copy whose metadata can be changed.
@@ -150,28 +150,6 @@ func (c *Cluster) setNamespace(sent *unstructured.Unstructured, o Object, by *un
 	case o.Rendered && o.Entry.Release.Applier != chartcheck.Kustomize && !isApplication(by):
 		sent.SetNamespace(o.Entry.Release.Key.Namespace)
 	default:
-		sent.SetNamespace(DestinationOf(by).Namespace)
+		sent.SetNamespace(tools.Of(by).Destination().Namespace)
 	}
-}
-
-// impliedNamespace returns the Namespace that a HelmRelease or an Application creates if it does not exist, or nil.
-func impliedNamespace(by *unstructured.Unstructured) *unstructured.Unstructured {
-	if by == nil {
-		return nil
-	}
-	spec := by.Object["spec"]
-	options, _ := values.At(spec, "syncPolicy", "syncOptions").([]any)
-	metadata := map[string]any{}
-	switch {
-	case by.GetKind() == "HelmRelease" && values.At(spec, "install", "createNamespace") == true:
-		name := values.StringAt(spec, "targetNamespace")
-		metadata["name"], metadata["labels"] = name, map[string]any{"name": name}
-	case isApplication(by) && slices.Contains(options, any("CreateNamespace=true")):
-		managed, _ := values.At(spec, "syncPolicy", "managedNamespaceMetadata").(map[string]any)
-		maps.Copy(metadata, managed)
-		metadata["name"] = DestinationOf(by).Namespace
-	default:
-		return nil
-	}
-	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": metadata}}
 }

@@ -4,21 +4,16 @@ import (
 	"cmp"
 	"path"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/gitops/appproject"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// IsGitOps reports whether an object is a resource of Flux or Argo CD.
-func IsGitOps(u *unstructured.Unstructured) bool {
-	group := u.GroupVersionKind().Group
-	return strings.HasSuffix(group, ".toolkit.fluxcd.io") || (group == "argoproj.io" && strings.HasPrefix(u.GetKind(), "App"))
-}
 
 // Applier returns the resource that applies the document of an entry, or nil.
 func (e *Entry) Applier() *unstructured.Unstructured {
@@ -31,7 +26,7 @@ func (e *Entry) Applier() *unstructured.Unstructured {
 // Literal reports whether Flux applies the document of an entry without replacing its variables.
 func (e *Entry) Literal() bool {
 	by, d := e.Applier(), e.Document
-	return by != nil && by.GetKind() == "Kustomization" && d.Built != nil && !d.Built.Substituted
+	return deploy.KindOf(by) == flux.KindKustomization && d.Built != nil && !d.Built.Substituted
 }
 
 // InstalledCRDs returns the content of the crds folders, unless the release skips them.
@@ -44,30 +39,6 @@ func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
 		return nil
 	}
 	return e.Release.Rendered.Definitions
-}
-
-// DestinationOf returns where an Application deploys to. The Application may be nil.
-func DestinationOf(application *unstructured.Unstructured) appproject.Destination {
-	if application == nil {
-		return appproject.Destination{}
-	}
-	d := values.At(application.Object, "spec", "destination")
-	return appproject.Destination{Server: values.StringAt(d, "server"), Name: values.StringAt(d, "name"), Namespace: values.StringAt(d, "namespace")}
-}
-
-// remote names the other cluster that a resource applies to, and is empty for its own.
-func remote(u *unstructured.Unstructured) string {
-	if u == nil {
-		return ""
-	}
-	if config := values.At(u.Object, "spec", "kubeConfig"); config != nil {
-		return u.GetNamespace() + "/" + values.StringAt(config, "secretRef", "name") + values.StringAt(config, "configMapRef", "name")
-	}
-	d := DestinationOf(u)
-	if strings.HasPrefix(d.Server, "https://kubernetes.default.svc") || d.Name == "in-cluster" {
-		return ""
-	}
-	return d.Server + d.Name
 }
 
 // documentSite names the site of an entry's resource, and releaseSite that of the objects which it renders.
@@ -96,3 +67,6 @@ func (e *Entry) Scope() string {
 func NamespaceOf(u *unstructured.Unstructured, fallback string) string {
 	return cmp.Or(u.GetNamespace(), fallback, repo.DefaultNamespace)
 }
+
+// remote names the other API server that a resource applies to, and is empty for its own.
+func remote(owner *unstructured.Unstructured) string { return tools.Of(owner).Destination().APIServer }

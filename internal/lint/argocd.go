@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
@@ -57,7 +59,7 @@ func (r *Fleet) placeholderNotes() []string {
 	sets, fields, ofClusters := map[string]bool{}, map[string]bool{}, false
 	seen := map[*unstructured.Unstructured]bool{}
 	for _, e := range slices.Concat(r.entries...) {
-		if e.surveyed || e.Object == nil || seen[e.Object] || ownerKindOf(e.Object) != KindApplicationSet || !applicationset.NeedsCluster(e.Object.Object) {
+		if e.surveyed || e.Object == nil || seen[e.Object] || deploy.KindOf(e.Object) != argocd.KindApplicationSet || !applicationset.NeedsCluster(e.Object.Object) {
 			continue
 		}
 		seen[e.Object] = true

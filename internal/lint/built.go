@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -95,7 +96,7 @@ func (r *Fleet) clusterAround(e *Entry) string {
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.
 func (r *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
 	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, func(d *repo.Document) bool {
-		return IsGitOps(&d.Unstructured) && d.GroupVersionKind().Group == "argoproj.io"
+		return tools.IsResource(&d.Unstructured) && d.GroupVersionKind().Group == "argoproj.io"
 	})
 	return func(cluster string) bool {
 		named := slices.ContainsFunc(destinations, func(name string) bool { return name == cluster || strings.HasPrefix(name, cluster+"/") })

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy"
@@ -76,7 +77,7 @@ func (o Object) AppliedNamespace() string {
 	if o.Rendered && o.Entry.Release.Applier != chartcheck.Kustomize {
 		return NamespaceOf(o.Unstructured, o.Entry.Release.Key.Namespace)
 	}
-	return NamespaceOf(o.Unstructured, DestinationOf(o.Entry.Applier()).Namespace)
+	return NamespaceOf(o.Unstructured, argocd.DestinationOf(o.Entry.Applier()).Namespace)
 }
 
 func (o Object) site() string {

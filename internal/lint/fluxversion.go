@@ -1,7 +1,7 @@
 package lint
 
 import (
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -21,16 +21,16 @@ func WithFlux(snapshot *repo.Snapshot, target func(cluster string) Target) func(
 
 // fluxInstallations holds what the documents of a repository say about the Flux of its clusters.
 type fluxInstallations struct {
-	ofCluster map[string]*fluxversion.Evidence
+	ofCluster map[string]*flux.Evidence
 	// unapplied is from the documents that nothing is known to apply, such as those of a bootstrap script.
-	unapplied fluxversion.Evidence
+	unapplied flux.Evidence
 }
 
 func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
-	f := &fluxInstallations{ofCluster: map[string]*fluxversion.Evidence{}}
+	f := &fluxInstallations{ofCluster: map[string]*flux.Evidence{}}
 	for _, d := range documents {
 		if f.ofCluster[d.Cluster] == nil {
-			f.ofCluster[d.Cluster] = &fluxversion.Evidence{}
+			f.ofCluster[d.Cluster] = &flux.Evidence{}
 		}
 		f.ofCluster[d.Cluster].Add(d.Object)
 		if d.AppliedBy() == nil && !isSample(d.File) {
@@ -40,7 +40,7 @@ func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
 	return f
 }
 
-func (f *fluxInstallations) version(cluster string) fluxversion.Version {
+func (f *fluxInstallations) version(cluster string) flux.Version {
 	if evidence := f.ofCluster[cluster]; evidence != nil && !evidence.Empty() && cluster != "" {
 		return evidence.Version()
 	}

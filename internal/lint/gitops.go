@@ -3,6 +3,7 @@ package lint
 import (
 	"context"
 	"fmt"
+	"sigs.k8s.io/kustomize/api/types"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,7 +28,7 @@ func (GitOps) Kinds() []schema.GroupVersionKind { return append(gitops.Kinds(), 
 
 // Namespaced is false for the kinds that are files, not resources of a cluster.
 func (GitOps) Namespaced(kind string) bool {
-	return !slices.Contains([]string{gitops.ChartKind().Kind, "Kustomization", "Component"}, kind)
+	return !slices.Contains([]string{gitops.ChartKind().Kind, types.KustomizationKind, types.ComponentKind}, kind)
 }
 
 // Check checks every chart that a resource installs. A finding of the resource itself concerns each of its releases.

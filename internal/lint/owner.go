@@ -5,41 +5,17 @@ import (
 	"iter"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// OwnerKind is the kind of a resource that applies others, with its group.
-type OwnerKind string
-
-// The kinds of Flux and Argo CD. An Owner may have another one, such as a GitLabCore or a chart folder.
-const (
-	KindKustomization  OwnerKind = "Kustomization.kustomize.toolkit.fluxcd.io"
-	KindHelmRelease    OwnerKind = "HelmRelease.helm.toolkit.fluxcd.io"
-	KindResourceSet    OwnerKind = "ResourceSet.fluxcd.controlplane.io"
-	KindApplication    OwnerKind = "Application.argoproj.io"
-	KindApplicationSet OwnerKind = "ApplicationSet.argoproj.io"
-)
-
-func ownerKindOf(u *unstructured.Unstructured) OwnerKind {
-	return OwnerKind(u.GroupVersionKind().GroupKind().String())
-}
-
-func (k OwnerKind) isFlux() bool {
-	return k == KindKustomization || k == KindHelmRelease || k == KindResourceSet
-}
-
-func (k OwnerKind) isGitOps() bool {
-	return k.isFlux() || k == KindApplication || k == KindApplicationSet
-}
 
 // Owner is a resource that applies objects, as a node of the graph in Owners.
 type Owner struct {
 	// Object is the resource. Its Entry is nil if the graph knows it only as the applier of something else, as with an Application
 	// that is written outside the cluster.
 	Object Object
-	Kind   OwnerKind
+	Kind   deploy.Kind
 	// Namespace is the one that it gets, whether or not it is written.
 	Namespace, Name string
 	// Parent applies it. It is nil if the repository does not say, and for a resource that applies itself.
@@ -64,7 +40,7 @@ type ownerPlace struct{ cluster, scope, site string }
 // Dependency is an item of spec.dependsOn.
 type Dependency struct {
 	// Kind is empty if the item names something that is not an owner.
-	Kind            OwnerKind
+	Kind            deploy.Kind
 	Namespace, Name string
 	// Owner is nil if the graph does not have it.
 	Owner *Owner
@@ -80,11 +56,6 @@ func (o *Owner) Key() string { return o.Namespace + "/" + o.Name }
 
 // Spec returns the value at a path below spec.
 func (o *Owner) Spec(path ...string) any { return values.At(o.Object.Object["spec"], path...) }
-
-// HasHealthExpression reports whether spec.healthCheckExprs replaces the health check of a kind.
-func (o *Owner) HasHealthExpression(kind string) bool {
-	return slices.ContainsFunc(values.MapsAt(o.Spec(), "healthCheckExprs"), func(expr map[string]any) bool { return expr["kind"] == kind })
-}
 
 // Ancestors yields the parent, then its parent, and so on. The owner may be nil.
 func (o *Owner) Ancestors() iter.Seq[*Owner] {
@@ -112,7 +83,7 @@ func (o *Owner) Beside(other *Owner) bool { return o.place == other.place }
 // Only dependsOn between Kustomizations of one source promises that: Flux compares no other revisions, and Argo CD's waves do not
 // keep a child Application from syncing by itself. Either owner may be nil.
 func (o *Owner) DoneBefore(other *Owner) bool {
-	if o == nil || other == nil || o == other || o.Kind != KindKustomization {
+	if o == nil || other == nil || o == other || o.Kind != flux.KindKustomization {
 		return false
 	}
 	seen, todo := map[*Owner]bool{other: true}, []*Owner{other}

@@ -8,6 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -29,12 +32,12 @@ type Owners struct {
 
 type ownerName struct {
 	place           ownerPlace
-	kind            OwnerKind
+	kind            deploy.Kind
 	namespace, name string
 }
 
 type writtenName struct {
-	kind            OwnerKind
+	kind            deploy.Kind
 	namespace, name string
 }
 
@@ -52,7 +55,7 @@ func NewOwners(entries []*Entry) *Owners {
 	var objects []Object
 	for o := range objectsOf(entries, Layout{}) {
 		objects = append(objects, o)
-		if !o.Rendered && ownerKindOf(o.Unstructured).isGitOps() {
+		if !o.Rendered && tools.IsOwner(deploy.KindOf(o.Unstructured)) {
 			g.declared[o.Entry.Document] = g.add(o)
 		}
 	}
@@ -66,7 +69,7 @@ func NewOwners(entries []*Entry) *Owners {
 		if by != nil {
 			by.Objects = append(by.Objects, o)
 		}
-		if ownerKindOf(o.Unstructured).isGitOps() {
+		if tools.IsOwner(deploy.KindOf(o.Unstructured)) {
 			g.add(o).adopt(by)
 		}
 	}
@@ -108,7 +111,7 @@ func (g *Owners) DeclaredBy(e *Entry) *Owner {
 }
 
 // Find returns the owner that another one means by a name, or nil.
-func (g *Owners) Find(from *Owner, kind OwnerKind, namespace, name string) *Owner {
+func (g *Owners) Find(from *Owner, kind deploy.Kind, namespace, name string) *Owner {
 	return g.byName[ownerName{from.place, kind, namespace, name}]
 }
 
@@ -121,7 +124,7 @@ func resourceOf(e *Entry) Object {
 }
 
 func nameOfOwner(o Object) ownerName {
-	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.site()}, ownerKindOf(o.Unstructured), o.AppliedNamespace(), o.GetName()}
+	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.site()}, deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName()}
 }
 
 // add returns the owner that an object is, and creates it at its first mention.
@@ -167,7 +170,7 @@ func (g *Owners) applier(e *Entry, by *build.Resource) *Owner {
 	u := &unstructured.Unstructured{Object: by.Object}
 	owner := g.asWritten(u, e.Cluster, by.Cluster, "")
 	if owner == nil {
-		owner = g.create(Object{Unstructured: u}, ownerName{ownerPlace{cluster: e.Cluster}, ownerKindOf(u), NamespaceOf(u, ""), u.GetName()})
+		owner = g.create(Object{Unstructured: u}, ownerName{ownerPlace{cluster: e.Cluster}, deploy.KindOf(u), NamespaceOf(u, ""), u.GetName()})
 		owner.adopt(g.applier(e, by.AppliedBy))
 	}
 	g.appliers[key] = owner
@@ -177,7 +180,7 @@ func (g *Owners) applier(e *Entry, by *build.Resource) *Owner {
 // asWritten returns the owner with the name of a resource, from the first of some clusters that has one. Files outside any cluster may
 // repeat a name for each environment, so an Application must have the same spec too.
 func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Owner {
-	candidates := g.written[writtenName{ownerKindOf(u), u.GetNamespace(), u.GetName()}]
+	candidates := g.written[writtenName{deploy.KindOf(u), u.GetNamespace(), u.GetName()}]
 	for _, cluster := range clusters {
 		var namesake *Owner
 		for _, o := range candidates {
@@ -185,7 +188,7 @@ func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Ow
 			case o.place.cluster != cluster:
 			case reflect.DeepEqual(o.Object.Object["spec"], u.Object["spec"]):
 				return o
-			case cluster != "" && o.Kind.isFlux():
+			case cluster != "" && flux.IsOwner(o.Kind):
 				namesake = cmp.Or(namesake, o)
 			}
 		}
@@ -209,35 +212,35 @@ func (o *Owner) adopt(parent *Owner) {
 
 // link resolves the names in dependsOn and healthChecks.
 func (g *Owners) link(o *Owner) {
-	if !o.Kind.isFlux() {
+	if !flux.IsOwner(o.Kind) {
 		return
 	}
 	for _, ref := range values.MapsAt(o.Object.Object, "spec", "dependsOn") {
 		d := Dependency{Kind: o.Kind, Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.Namespace), Name: values.StringAt(ref, "name")}
-		d.Ready = ref["readyExpr"] == nil && (o.Kind != KindResourceSet || ref["ready"] == true)
+		d.Ready = ref["readyExpr"] == nil && (o.Kind != flux.KindResourceSet || ref["ready"] == true)
 		if ref["kind"] != nil {
-			d.Kind = ownerKindOf(&unstructured.Unstructured{Object: ref})
+			d.Kind = deploy.KindIn(ref)
 		}
-		if !d.Kind.isFlux() {
+		if !flux.IsOwner(d.Kind) {
 			d.Kind = ""
 		}
 		d.Owner = g.Find(o, d.Kind, d.Namespace, d.Name)
 		o.DependsOn = append(o.DependsOn, d)
 	}
-	if o.Kind == KindHelmRelease {
+	if o.Kind == flux.KindHelmRelease {
 		return
 	}
 	awaited := o.Children
 	if o.Spec("wait") != true {
 		awaited = nil
 		for _, ref := range values.MapsAt(o.Object.Object, "spec", "healthChecks") {
-			kind := ownerKindOf(&unstructured.Unstructured{Object: ref})
+			kind := deploy.KindIn(ref)
 			if named := g.Find(o, kind, values.StringAt(ref, "namespace"), values.StringAt(ref, "name")); named != nil && remote(o.Object.Unstructured) == "" {
 				awaited = append(awaited, named)
 			}
 		}
 	}
 	o.Awaits = slices.DeleteFunc(slices.Clone(awaited), func(other *Owner) bool {
-		return other == o || !other.Kind.isFlux() || o.HasHealthExpression(other.Object.GetKind())
+		return other == o || !flux.IsOwner(other.Kind) || flux.HasHealthExpression(o.Object.Unstructured, other.Object.GetKind())
 	})
 }

@@ -5,12 +5,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Plan is how an owner applies its objects for the first time. Packages flux and argocd make the plans of their kinds.
+// Plan is how an owner applies its objects for the first time.
 type Plan struct {
 	// Inputs are what the owner reads before it applies anything.
 	Inputs []references.Need
@@ -40,10 +42,30 @@ type Stage struct {
 	Awaits func(*unstructured.Unstructured) bool
 }
 
-// IsNamespaceOrCRD reports whether an object is a Namespace or a CRD. Other API groups have kinds of those names too.
-func IsNamespaceOrCRD(u *unstructured.Unstructured) bool {
-	kind := u.GroupVersionKind().GroupKind().String()
-	return kind == "Namespace" || kind == "CustomResourceDefinition.apiextensions.k8s.io"
+// Plan returns what the owner's tool does with its objects. The caller adds what the owner itself waits for.
+func (o *Owner) Plan(installed tools.Installed) Plan {
+	deployed, original := make([]deploy.Object, len(o.Objects)), make(map[deploy.Object]Object, len(o.Objects))
+	for i, applied := range o.Objects {
+		deployed[i] = applied.Deployed()
+		original[deployed[i]] = applied
+	}
+	originals := func(objects []deploy.Object) []Object {
+		out := make([]Object, len(objects))
+		for i, d := range objects {
+			out[i] = original[d]
+		}
+		return out
+	}
+	tool := installed.Of(o.Object.Unstructured)
+	order := tool.Stages(deployed)
+	plan := Plan{Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
+	for _, s := range order.Stages {
+		plan.Stages = append(plan.Stages, Stage{s.Name, originals(s.Objects), originals(s.Resolved), s.Atomic, s.Awaits})
+	}
+	if namespace := tool.Destination().Created; namespace != nil {
+		plan.Namespaces = []string{namespace.GetName()}
+	}
+	return plan
 }
 
 // RunsPods reports whether an object is healthy only once its pods have started.
@@ -58,7 +80,7 @@ func RunsPods(u *unstructured.Unstructured) bool {
 // Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given with --crds, or belongs to Flux or
 // Argo CD, which are installed before they apply anything.
 func (s *Site) Preinstalled(u *unstructured.Unstructured) bool {
-	return IsGitOps(u) || ownerKindOf(u).isGitOps() || s.known != nil && len(s.known.given[u.GroupVersionKind().GroupKind()]) > 0
+	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || s.known != nil && len(s.known.given[u.GroupVersionKind().GroupKind()]) > 0
 }
 
 // SiteOf returns where an object is applied.

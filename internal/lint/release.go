@@ -8,6 +8,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -75,5 +77,5 @@ func (r *Release) mayDeclareReleases(cache *memo.Cache) bool {
 
 func namesRelease(text []byte) bool {
 	has := func(part string) bool { return bytes.Contains(text, []byte(part)) }
-	return has("helm.toolkit.fluxcd.io/v") || (has("argoproj.io/v") && has("Application"))
+	return has(flux.GroupHelm+"/v") || (has(argocd.Group+"/v") && has(argocd.KindApplication.Name()))
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -17,7 +18,7 @@ import (
 type Repeat struct {
 	// Document counts the documents of the cluster. It has the later one, or the ApplicationSet that generates it.
 	Document int
-	Name     object.AppliedName
+	Name     object.ID
 	// First and Second apply or generate the two, and may be the same.
 	First, Second map[string]any
 	// File has the first one, if it stands in a file as it is.
@@ -51,7 +52,7 @@ type argoPlace struct{ root, site string }
 
 type repeatKey struct {
 	place argoPlace
-	name  object.AppliedName
+	name  object.ID
 }
 
 type occurrence struct {
@@ -67,12 +68,12 @@ func repeatsOf(snapshot *repo.Snapshot, documents []*repo.Document) map[string][
 		number := counts[d.Cluster]
 		counts[d.Cluster]++
 		for _, use := range snapshot.Uses(d) {
-			if !use.Uncertain && !snapshot.Overridden(d) && isTracked(&d.Unstructured) {
+			if !use.Uncertain && !snapshot.Overridden(d) && argocd.Tracks(&d.Unstructured) {
 				r.add(repeatKey{r.placeOf(use.By), use.Name()}, occurrence{use.By, use.Source, d}, number)
 			}
 		}
 		for _, application := range snapshot.GeneratedBy(d) {
-			set, name := application.AppliedBy, object.NameIn(&unstructured.Unstructured{Object: application.Object}, "")
+			set, name := application.AppliedBy, object.IDIn(&unstructured.Unstructured{Object: application.Object}, "")
 			place := r.placeOf(set)
 			if above := snapshot.Above(set); above != nil {
 				name.Namespace = cmp.Or(name.Namespace, values.StringAt(above.Object, "spec", "destination", "namespace"))
@@ -81,12 +82,6 @@ func repeatsOf(snapshot *repo.Snapshot, documents []*repo.Document) map[string][
 		}
 	}
 	return r.found
-}
-
-// isTracked reports whether Argo CD takes an object for its own.
-func isTracked(u *unstructured.Unstructured) bool {
-	annotations := u.GetAnnotations()
-	return u.GetName() != "" && annotations["argocd.argoproj.io/hook"]+annotations["helm.sh/hook"] == "" && u.GetKind() != "CustomResourceDefinition"
 }
 
 func (r *repeats) add(key repeatKey, second occurrence, number int) {
@@ -140,7 +135,7 @@ func (c *Cluster) RenderedRepeats() []RenderedRepeat {
 	r, manifests := repeats{snapshot: c.snapshot, places: map[*build.Resource]argoPlace{}}, map[repeatKey]repo.Use{}
 	for _, e := range c.Entries {
 		for _, use := range e.Uses() {
-			if !use.Uncertain && isTracked(&e.Document.Unstructured) {
+			if !use.Uncertain && argocd.Tracks(&e.Document.Unstructured) {
 				manifests[repeatKey{r.placeOf(use.By), use.Name()}] = use
 			}
 		}
@@ -157,8 +152,8 @@ func (c *Cluster) RenderedRepeats() []RenderedRepeat {
 		file, _ := c.snapshot.Inside(d.File)
 		place := r.placeOf(&build.Resource{Object: application.Object, AppliedBy: d.AppliedBy(), Cluster: d.Cluster, BuiltBy: file, Inputs: []string{file}})
 		for _, u := range e.Release.Rendered.Objects {
-			other, found := manifests[repeatKey{place, object.NameIn(u, DestinationOf(application).Namespace)}]
-			if found && isTracked(u) && values.StringAt(other.By.Object, "metadata", "name") != application.GetName() && !values.Unknown(place.site) {
+			other, found := manifests[repeatKey{place, object.IDIn(u, argocd.DestinationOf(application).Namespace)}]
+			if found && argocd.Tracks(u) && values.StringAt(other.By.Object, "metadata", "name") != application.GetName() && !values.Unknown(place.site) {
 				out = append(out, RenderedRepeat{Object{Unstructured: u, Entry: e, Rendered: true, Owner: application}, other})
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/gitopscrds"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -130,7 +131,7 @@ func (s *Site) add(o Object) {
 
 func (s *Site) addManagedNamespace(application *unstructured.Unstructured) {
 	labels, found, _ := unstructured.NestedStringMap(application.Object, "spec", "syncPolicy", "managedNamespaceMetadata", "labels")
-	if name := DestinationOf(application).Namespace; found {
+	if name := argocd.DestinationOf(application).Namespace; found {
 		s.namespaces[name] = append(s.namespaces[name], labels)
 	}
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
@@ -17,7 +17,7 @@ type Target struct {
 	// Assumed says that it may serve more APIs, and KubeVersionAssumed that its version is only the default.
 	Assumed, KubeVersionAssumed bool
 	// Flux is the release of the controllers that apply to it.
-	Flux fluxversion.Version
+	Flux flux.Version
 	// Providers are what the configuration says it has besides the objects of the files.
 	Providers []references.Provider
 }

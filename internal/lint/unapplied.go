@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -27,7 +29,7 @@ func layoutOf(documents []*repo.Document) Layout {
 	for _, d := range documents {
 		l.Managed = l.Managed || d.AppliedBy() != nil
 		l.KustomizeCharts = append(l.KustomizeCharts, kustomizeCharts(d)...)
-		if d.ChartFolder != "" || IsGitOps(&d.Unstructured) {
+		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
 			l.releases[path.Dir(d.File)] = true
 		}
 	}
@@ -65,10 +67,11 @@ func (l Layout) Applies(e *Entry) bool {
 	d, annotations := e.Document, e.Document.GetAnnotations()
 	switch group := d.GroupVersionKind().Group; {
 	case e.Parent != nil, d.Problem != nil, d.ChartFolder != "", d.GetKind() == "", d.GetAPIVersion() == "", strings.HasSuffix(group, "config.k8s.io"),
-		annotations["config.kubernetes.io/local-config"] == "true", strings.EqualFold(annotations["kustomize.toolkit.fluxcd.io/ssa"], "ignore"),
-		annotations["argocd.argoproj.io/hook"] == "Skip", e.snapshot.Overridden(d):
+		annotations["config.kubernetes.io/local-config"] == "true", e.snapshot.Overridden(d):
 		return false
-	case d.Built != nil, d.AppliedBy() != nil, IsGitOps(&d.Unstructured):
+	case tools.Of(e.Applier()).Role(deploy.Object{Unstructured: &d.Unstructured}) == deploy.Ignored:
+		return false
+	case d.Built != nil, d.AppliedBy() != nil, tools.IsResource(&d.Unstructured):
 		return true
 	}
 	return d.Object["metadata"] != nil && !l.Managed && (!l.Apart(d) || !isSample(d.File))

@@ -3,6 +3,8 @@ package lint
 import (
 	"io/fs"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -10,7 +12,7 @@ import (
 // dependencyName is an item of dependsOn in a cluster. It has no namespace, which an overlay may still set.
 type dependencyName struct {
 	cluster string
-	kind    OwnerKind
+	kind    deploy.Kind
 	name    string
 }
 
@@ -23,14 +25,14 @@ func undefinedDependencies(documents []*repo.Document) map[dependencyName]bool {
 		if d.Problem != nil {
 			return nil
 		}
-		if kind := ownerKindOf(&d.Unstructured); kind.isFlux() {
+		if kind := deploy.KindOf(&d.Unstructured); flux.IsOwner(kind) {
 			defined[dependencyName{kind: kind, name: d.GetName()}], dependents = true, append(dependents, d)
 		}
 	}
 	out := map[dependencyName]bool{}
 	for _, d := range dependents {
 		for _, ref := range values.MapsAt(d.Object, "spec", "dependsOn") {
-			name := dependencyName{kind: ownerKindOf(&d.Unstructured), name: values.StringAt(ref, "name")}
+			name := dependencyName{kind: deploy.KindOf(&d.Unstructured), name: values.StringAt(ref, "name")}
 			if !defined[name] {
 				name.cluster = d.Cluster
 				out[name] = true

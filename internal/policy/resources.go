@@ -7,16 +7,18 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/policy/v1alpha1"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
 const wildcard = "*"
 
 // gitOpsResources are selected only by a rule that names them: a stored wildcard policy was written for the GitLab kinds.
 func gitOpsResources() []schema.GroupVersionResource {
-	helmReleases := schema.GroupResource{Group: "helm.toolkit.fluxcd.io", Resource: "helmreleases"}
+	helmReleases := schema.GroupResource{Group: flux.GroupHelm, Resource: "helmreleases"}
 	return []schema.GroupVersionResource{
 		helmReleases.WithVersion("v2"), helmReleases.WithVersion("v2beta2"), helmReleases.WithVersion("v2beta1"),
-		{Group: "argoproj.io", Version: "v1alpha1", Resource: "applications"},
+		{Group: argocd.Group, Version: "v1alpha1", Resource: "applications"},
 	}
 }
 
@@ -77,7 +79,7 @@ func (c *compilation) checkResourceRule(field string, r v1alpha1.ResourceRule) {
 		c.fault(field+".operations", fmt.Sprint(r), "must include CREATE or UPDATE: a release is not checked on any other operation")
 	case !slices.ContainsFunc(append(Resources(), gitOpsResources()...), func(known schema.GroupVersionResource) bool { return includes(r, known) }):
 		c.fault(field, fmt.Sprint(r), "matches no resource that has a release; these are gitlabcores, siphons, orbits of apps.gitlab.com/v2alpha1, "+
-			"helmreleases of helm.toolkit.fluxcd.io/v2 and applications of argoproj.io/v1alpha1")
+			"helmreleases of "+flux.GroupHelm+"/v2 and applications of "+argocd.Group+"/v1alpha1")
 	case writeOperations(r) == 1:
 		c.warn(field+".operations", "a release is checked on both CREATE and UPDATE; to tell them apart, compare oldObject with null in a matchCondition")
 	}

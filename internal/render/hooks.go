@@ -2,34 +2,24 @@ package render
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-)
 
-// The annotations that make an object a hook.
-const (
-	annotationHook             = "helm.sh/hook"
-	annotationHookWeight       = "helm.sh/hook-weight"
-	annotationHookDeletePolicy = "helm.sh/hook-delete-policy"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 )
-
-// beforeHookCreation is the policy of a hook that names none.
-const beforeHookCreation = "before-hook-creation"
 
 const eventTest = "test"
 
 // hookOf reads the hook annotations of an object. yes is false for an object that is no hook. A hook without events is
 // one to drop; unknown then names the events that do not exist, and is empty for a test hook.
 func hookOf(u *unstructured.Unstructured) (hook Hook, unknown []string, yes bool) {
-	annotation, yes := annotationText(u, annotationHook)
-	if !yes {
+	if !helm.IsHook(u) {
 		return Hook{}, nil, false
 	}
-	for _, event := range commaList(annotation) {
+	for _, event := range commaList(deploy.Annotation(u, helm.AnnotationHook)) {
 		switch {
 		case event == eventTest || event == "test-success":
 		case knownEvent(event):
@@ -42,14 +32,7 @@ func hookOf(u *unstructured.Unstructured) (hook Hook, unknown []string, yes bool
 		// Helm drops such a hook as a whole, known events included.
 		return Hook{}, unknown, true
 	}
-	weight, _ := annotationText(u, annotationHookWeight)
-	policies, _ := annotationText(u, annotationHookDeletePolicy)
-	hook.Object = u
-	hook.Weight = weightOf(weight)
-	hook.DeletePolicies = slices.DeleteFunc(commaList(policies), func(p string) bool { return p == "" })
-	if len(hook.DeletePolicies) == 0 {
-		hook.DeletePolicies = []string{beforeHookCreation}
-	}
+	hook.Object, hook.Weight, hook.DeletePolicies = u, helm.Weight(u), helm.DeletePolicies(u)
 	return hook, nil, true
 }
 
@@ -64,15 +47,6 @@ func knownEvent(event string) bool {
 	return false
 }
 
-// weightOf reads a weight; one that is no whole number counts as 0.
-func weightOf(text string) int {
-	weight, err := strconv.Atoi(text)
-	if err != nil {
-		return 0
-	}
-	return weight
-}
-
 // commaList takes a list of words apart, without blanks and in lower case.
 func commaList(text string) []string {
 	words := strings.Split(text, ",")
@@ -80,21 +54,6 @@ func commaList(text string) []string {
 		words[i] = strings.ToLower(strings.TrimSpace(word))
 	}
 	return words
-}
-
-// annotationText returns an annotation. A chart may write a weight without quotes, which makes it a number.
-func annotationText(u *unstructured.Unstructured, key string) (string, bool) {
-	metadata, _ := u.Object["metadata"].(map[string]any)
-	annotations, _ := metadata["annotations"].(map[string]any)
-	value, ok := annotations[key]
-	switch v := value.(type) {
-	case nil:
-		return "", ok
-	case string:
-		return v, true
-	default:
-		return fmt.Sprint(v), true
-	}
 }
 
 // sortHooks puts hooks into the order they run in: weight, then name, then the install order they come in.

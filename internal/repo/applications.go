@@ -29,8 +29,8 @@ func keyOfApplication(application map[string]any) applicationKey {
 }
 
 // Name returns that of the object which the Application makes of the document.
-func (u Use) Name() object.AppliedName {
-	return object.NameIn(&u.Document.Unstructured, values.StringAt(u.By.Object, "spec", "destination", "namespace"))
+func (u Use) Name() object.ID {
+	return object.IDIn(&u.Document.Unstructured, values.StringAt(u.By.Object, "spec", "destination", "namespace"))
 }
 
 // Uses returns every source of an Application that applies a document. Document.AppliedBy is one of them.
@@ -74,7 +74,7 @@ func (r *Snapshot) Overridden(d *Document) bool { return r != nil && r.overridde
 func (r *Snapshot) indexApplications() {
 	type applied struct {
 		by   *build.Resource
-		name object.AppliedName
+		name object.ID
 	}
 	r.manifests, r.overridden = map[applicationKey][]Use{}, map[*Document]bool{}
 	keys, last := map[*build.Resource]applicationKey{}, map[applied]int{}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -36,7 +37,7 @@ func (r *Snapshot) argoFiles() []argoFile {
 			return
 		}
 		if i := slices.Index(folders, "templates"); i >= 0 && build.IsChart(r.Files, path.Join(folders[:i]...)) {
-			if bytes.Contains(text, []byte(applicationset.LabelSecretType)) {
+			if bytes.Contains(text, []byte(argocd.LabelSecretType)) {
 				out = append(out, argoFile{name: name, unreadable: text})
 			}
 			return

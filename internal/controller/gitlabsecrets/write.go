@@ -17,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -98,7 +98,7 @@ func (p *pass) missingProtection(name string) map[string]string {
 	if secret := p.live[name]; secret != nil {
 		annotations = secret.Annotations
 	}
-	return object.PruneProtection(p.copiedLabels(), annotations)
+	return argocd.PruneProtection(p.copiedLabels(), annotations)
 }
 
 // write makes the changes. One that fails stops no other, but for the certificate set, which is written whole: its

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
 // +kubebuilder:rbac:groups=helm.toolkit.fluxcd.io,resources=helmreleases,verbs=list
@@ -21,7 +23,7 @@ func (c *Cluster) HelmReleases(ctx context.Context, namespace string) ([]unstruc
 		return nil, nil
 	}
 	var list unstructured.UnstructuredList
-	list.SetGroupVersionKind(schema.GroupVersionKind{Group: "helm.toolkit.fluxcd.io", Version: "v2", Kind: "HelmReleaseList"})
+	list.SetGroupVersionKind(schema.GroupVersionKind{Group: flux.GroupHelm, Version: "v2", Kind: "HelmReleaseList"})
 	err := c.Objects.live.List(ctx, &list)
 	if apierrors.IsForbidden(err) {
 		err = c.Objects.live.List(ctx, &list, client.InNamespace(namespace))

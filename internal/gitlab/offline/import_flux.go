@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -74,7 +76,7 @@ func (m manifests) Resource(group, kind, namespace, name string) map[string]any 
 func (manifests) Repository(_, _ string) (remote.Tree, error) { return remote.Tree{}, fs.ErrNotExist }
 
 func isHelmRelease(d *repo.Document) bool {
-	return d.GetKind() == "HelmRelease" && repo.GroupOf(d.GetAPIVersion()) == "helm.toolkit.fluxcd.io"
+	return deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
 }
 
 // readFlux takes the name, the namespace, the version and the values from a HelmRelease.

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
@@ -33,7 +33,7 @@ func prunableClaims(changes apply.ChangeSet) []string {
 			selector, _, _ := unstructured.NestedStringMap(c.Live.Object, "spec", "selector", "matchLabels")
 			maps.Copy(labels, template.GetLabels())
 			maps.Copy(labels, selector) // A claim gets these too.
-			if len(object.PruneProtection(labels, template.GetAnnotations())) > 0 {
+			if len(argocd.PruneProtection(labels, template.GetAnnotations())) > 0 {
 				out = append(out, template.GetName()+"-"+c.Live.GetName()+"-")
 			}
 		}
@@ -57,7 +57,7 @@ func (e *Engine) protectClaims(ctx context.Context, p *Pass) error {
 		return fmt.Errorf("list the claims of the StatefulSets: %w", err)
 	}
 	for _, claim := range list.Items {
-		missing := object.PruneProtection(claim.Labels, claim.Annotations)
+		missing := argocd.PruneProtection(claim.Labels, claim.Annotations)
 		if len(missing) == 0 || !slices.ContainsFunc(prefixes, func(prefix string) bool {
 			ordinal, ours := strings.CutPrefix(claim.Name, prefix)
 			_, err := strconv.ParseUint(ordinal, 10, 32)

@@ -19,6 +19,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 )
@@ -30,9 +31,6 @@ const (
 	GateEnforce = "enforce"
 	GateOff     = "off"
 )
-
-// labelKustomization is what kustomize-controller puts on all that it applies.
-const labelKustomization = "kustomize.toolkit.fluxcd.io/name"
 
 // Reviewer checks releases. It is safe for concurrent use.
 type Reviewer struct {
@@ -143,7 +141,7 @@ func (r *Reviewer) verdict(ctx context.Context, next, stored *unstructured.Unstr
 // enforced says whose decision a refusal is, and who else waits for it.
 func enforced(u *unstructured.Unstructured) finding.Fault {
 	message := fmt.Sprintf(`rejected because namespace %s is labelled %s=%s; set the label to "warn" to allow the release`, u.GetNamespace(), LabelGate, GateEnforce)
-	if name := u.GetLabels()[labelKustomization]; name != "" {
+	if name := u.GetLabels()[flux.LabelKustomizationName]; name != "" {
 		message += "; until it passes, Flux applies no other resource of Kustomization " + name
 	}
 	return finding.Fault{Code: finding.GateEnforced, Field: "metadata.namespace", Message: message}

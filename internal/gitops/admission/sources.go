@@ -8,11 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
-
-// groupSource is the API group of the sources that Flux gets charts from.
-const groupSource = "source.toolkit.fluxcd.io"
 
 // sources are what a release refers to in the cluster. The content of ConfigMaps and Secrets counts as unknown: none is read.
 type sources struct {
@@ -23,11 +21,11 @@ type sources struct {
 // Resource returns a source, nil for any other resource and for one that cannot be read.
 func (s sources) Resource(group, kind, namespace, name string) map[string]any {
 	// A cache that is asked for a kind which it may not read waits for it.
-	if group != groupSource || name == "" || !slices.Contains([]string{"HelmRepository", "OCIRepository", "HelmChart", "GitRepository", "Bucket"}, kind) {
+	if group != flux.GroupSource || name == "" || !slices.Contains([]string{"HelmRepository", "OCIRepository", "HelmChart", "GitRepository", "Bucket"}, kind) {
 		return nil
 	}
 	found := &unstructured.Unstructured{}
-	found.SetGroupVersionKind(schema.GroupVersionKind{Group: groupSource, Version: "v1", Kind: kind})
+	found.SetGroupVersionKind(schema.GroupVersionKind{Group: flux.GroupSource, Version: "v1", Kind: kind})
 	if err := s.resources.Get(s.ctx, client.ObjectKey{Namespace: namespace, Name: name}, found); err != nil {
 		return nil
 	}

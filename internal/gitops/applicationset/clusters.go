@@ -4,16 +4,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
-)
 
-// The cluster that Argo CD runs in, as it is called without a Secret.
-const (
-	LocalName   = "in-cluster"
-	LocalServer = "https://kubernetes.default.svc"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 )
-
-// LabelSecretType has the value "cluster" on the Secret of a cluster.
-const LabelSecretType = "argocd.argoproj.io/secret-type"
 
 // Controller is what is known about the Argo CD that expands a set. The zero value knows nothing.
 type Controller struct {
@@ -71,7 +64,7 @@ func (e *expansion) knownClusters(selector map[string]any) []parameters {
 		}
 		if matched, certain := matches(selector, parameters{values: labels}); matched {
 			out = append(out, parameters{values: e.clusterValues(cluster), assumed: !certain})
-			hasLocal = hasLocal || cluster.Server == LocalServer || HasMark(cluster.Server)
+			hasLocal = hasLocal || cluster.Server == argocd.LocalServer || HasMark(cluster.Server)
 		}
 	}
 	if !hasLocal && !e.controller.More && len(table(selector["matchLabels"]))+len(list(selector["matchExpressions"])) == 0 {
@@ -79,14 +72,14 @@ func (e *expansion) knownClusters(selector map[string]any) []parameters {
 		if e.hideLocal {
 			local = hiddenParameters("metadata.labels", "metadata.annotations")
 		}
-		local.values = map[string]any{"name": LocalName, "nameNormalized": LocalName, "server": LocalServer, "project": ""}
+		local.values = map[string]any{"name": argocd.LocalName, "nameNormalized": argocd.LocalName, "server": argocd.LocalServer, "project": ""}
 		out = append(out, local)
 	}
 	return out
 }
 
 func (c Cluster) labels() map[string]string {
-	out := map[string]string{LabelSecretType: "cluster"}
+	out := map[string]string{argocd.LabelSecretType: "cluster"}
 	maps.Copy(out, c.Labels)
 	return out
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/budget"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -165,7 +166,7 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 		metadata = map[string]any{}
 	}
 	metadata["namespace"] = table(set["metadata"])["namespace"]
-	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], "Application"
+	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], argocd.KindApplication.Name()
 	e.out.Applications = append(e.out.Applications, application)
 	e.out.Assumed, e.out.Partial = append(e.out.Assumed, p.assumed), append(e.out.Partial, e.partial)
 }

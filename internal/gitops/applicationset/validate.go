@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -34,7 +35,7 @@ func unlessLocalSecret(p parameters) string {
 	if !p.local {
 		return ""
 	}
-	return "; this holds unless cluster " + LocalName + " has a Secret outside the repository"
+	return "; this holds unless cluster " + argocd.LocalName + " has a Secret outside the repository"
 }
 
 // Refusals returns the names, labels and annotations of a generated Application that the API server refuses.

@@ -2,11 +2,10 @@ package hazard
 
 import (
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -25,12 +24,9 @@ type Sync struct {
 // SyncOf reads the options of an Application, of the object that it applies, and of the live one. The first and last may be nil.
 // Argo CD takes Force only from annotations, and no annotation turns the Application's Replace off.
 func SyncOf(application, target, live *unstructured.Unstructured) Sync {
-	var shared []string
-	if application != nil {
-		shared, _, _ = unstructured.NestedStringSlice(application.Object, "spec", "syncPolicy", "syncOptions")
-	}
-	own := annotationList(target, object.AnnotationSyncOptions)
-	annotated := slices.Concat(own, annotationList(live, object.AnnotationSyncOptions))
+	shared := argocd.SyncOptions(application)
+	own := argocd.ObjectOptions(target)
+	annotated := slices.Concat(own, argocd.ObjectOptions(live))
 	s := Sync{
 		Force:        slices.Contains(annotated, "Force=true"),
 		Replace:      slices.Contains(annotated, "Replace=true") || slices.Contains(shared, "Replace=true"),
@@ -71,7 +67,7 @@ func (s Sync) Refusal(u *unstructured.Unstructured) (Refusal, bool) {
 	}
 	r, refused := ReplaceRefusal(u, "Replace=true")
 	if r.Remedy = "set Replace=true only on the objects that need it"; is(u, "Job.batch") {
-		r.Remedy += ", or annotate the Job with " + object.AnnotationSyncOptions + ": Force=true,Replace=true to run it in every sync"
+		r.Remedy += ", or annotate the Job with " + argocd.AnnotationSyncOptions + ": Force=true,Replace=true to run it in every sync"
 	}
 	return r, refused
 }
@@ -88,18 +84,4 @@ func ReplaceRefusal(u *unstructured.Unstructured, setting string) (Refusal, bool
 		return Refusal{Field: "spec", Detail: setting + " would remove what the cluster has added to it, and it is immutable"}, true
 	}
 	return Refusal{}, false
-}
-
-// annotationList returns the comma-separated entries of an annotation. The object may be nil.
-func annotationList(u *unstructured.Unstructured, key string) []string {
-	if u == nil {
-		return nil
-	}
-	var out []string
-	for entry := range strings.SplitSeq(values.StringAt(u.Object, "metadata", "annotations", key), ",") {
-		if entry = strings.TrimSpace(entry); entry != "" {
-			out = append(out, entry)
-		}
-	}
-	return out
 }

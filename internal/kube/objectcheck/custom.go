@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -104,7 +105,7 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 	case p.Path.Within(values.Path{"metadata"}):
 		_, isText := value.(string)
 		return !p.Missing && (!isText || !slices.Contains([]string{"name", "namespace"}, p.Path[min(1, len(p.Path)-1)]))
-	case s.Bundled && slices.Contains([]any{"FluxInstance", "ResourceSet", "ResourceSetInputProvider"}, value):
+	case s.Bundled && flux.IsOperatorKind(value):
 		return u.GetKind() == "Alert" || u.GetKind() == "Receiver" // Flux Operator adds its kinds to these CRDs.
 	case p.Code == finding.RuleViolated: // A rule also reads the fields beside the one that it names.
 		parent, _ := values.Nearest(u.Object, p.Path[:max(0, len(p.Path)-1)])

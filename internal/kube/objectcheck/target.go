@@ -1,12 +1,12 @@
 package objectcheck
 
 import (
-	"slices"
-	"strings"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/builtin"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -50,30 +50,28 @@ type Target struct {
 }
 
 // WithSyncOptions returns the target with Argo CD's sync options applied, such as ServerSideApply=true.
-func (t Target) WithSyncOptions(options []string) Target {
-	has := func(option string) bool {
-		return slices.ContainsFunc(options, func(o string) bool { return strings.TrimSpace(o) == option })
-	}
+func (t Target) WithSyncOptions(options deploy.List) Target {
 	switch {
-	case t.Method == Direct, has("Replace=true"):
+	case t.Method == Direct, options.Has("Replace=true"):
 		t.Method = Direct
-	case has("ServerSideApply=false"):
+	case options.Has("ServerSideApply=false"):
 		t.Method = ClientSide
-	case has("ServerSideApply=true"):
+	case options.Has("ServerSideApply=true"):
 		t.Method = ServerSide
 	}
 	t.SyncOptions = true
-	t.Fragment = t.Fragment || (t.Method == ServerSide && has("Validate=false")) // Argo CD's way to patch an object.
+	t.Fragment = t.Fragment || (t.Method == ServerSide && options.Has("Validate=false")) // Argo CD's way to patch an object.
 	return t
 }
 
 // of returns the target as the annotations of an object change it.
 func (t Target) of(u *unstructured.Unstructured) Target {
-	annotations := u.GetAnnotations()
 	if t.SyncOptions {
-		t = t.WithSyncOptions(strings.Split(annotations["argocd.argoproj.io/sync-options"], ","))
+		t = t.WithSyncOptions(argocd.ObjectOptions(u))
 	}
-	t.Fragment = t.Fragment || strings.EqualFold(annotations["kustomize.toolkit.fluxcd.io/ssa"], "merge")
+	if !t.SyncOptions && flux.Merges(u) {
+		t.Fragment = true
+	}
 	return t
 }
 

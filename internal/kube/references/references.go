@@ -11,21 +11,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
 // ID identifies an object whatever its API version. A cluster-scoped object has no namespace.
-type ID struct {
-	schema.GroupKind
-	Namespace, Name string
-}
-
-// String returns "Kind namespace/name", or "Kind name" without a namespace.
-func (id ID) String() string {
-	if id.Namespace == "" {
-		return id.Kind + " " + id.Name
-	}
-	return id.Kind + " " + id.Namespace + "/" + id.Name
-}
+type ID = object.ID
 
 // Table holds the rows by kind. Make one for many objects; it is safe for concurrent use.
 type Table struct {
@@ -66,7 +57,7 @@ func newID(kind schema.GroupKind, namespace, name string) ID {
 	if clusterScoped(kind) {
 		namespace = ""
 	}
-	return ID{kind, namespace, name}
+	return ID{GroupKind: kind, Namespace: namespace, Name: name}
 }
 
 // clusterScoped is exact for the kinds that a row names.

@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -93,7 +95,7 @@ func (s *site) check(ctx context.Context, running map[identity]*unstructured.Uns
 
 // recreated reports whether an object is created each time it is applied.
 func recreated(a lint.Applied) bool {
-	return a.Hook != "" || a.Sent.GetName() == "" || a.Sent.GetAnnotations()["argocd.argoproj.io/hook"] != ""
+	return a.Hook != "" || a.Sent.GetName() == ""
 }
 
 // report adds a finding about a manifest, or about an object that no value of a chart changes.
@@ -145,7 +147,7 @@ func reportRendered(ctx context.Context, e *lint.Entry, reviews []review) {
 func (s *site) noteLimitedReach() {
 	for _, b := range s.bindings {
 		by := b.written.By
-		if by == nil || by.GetKind() != "Application" || s.cluster.Name == "" {
+		if deploy.KindOf(by) != argocd.KindApplication || s.cluster.Name == "" {
 			continue
 		}
 		if !slices.ContainsFunc(s.objects, func(a lint.Applied) bool { return a.By == nil || a.By.GetName() != by.GetName() }) {

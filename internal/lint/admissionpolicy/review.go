@@ -12,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -64,7 +66,8 @@ func (r review) subject() string {
 
 // dryRuns reports whether an applier sends also unchanged objects through admission, each time it reconciles.
 func dryRuns(by *unstructured.Unstructured) bool {
-	return by != nil && (by.GetKind() == "Kustomization" || by.GetKind() == "ResourceSet")
+	kind := deploy.KindOf(by)
+	return kind == flux.KindKustomization || kind == flux.KindResourceSet
 }
 
 // ask returns the problems that one binding has with a request.

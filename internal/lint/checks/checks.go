@@ -8,8 +8,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
-	"github.com/portcullis-operator/portcullis/internal/lint/argocd"
-	"github.com/portcullis-operator/portcullis/internal/lint/flux"
+	"github.com/portcullis-operator/portcullis/internal/lint/argocdchecks"
+	"github.com/portcullis-operator/portcullis/internal/lint/fluxchecks"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
@@ -30,24 +30,24 @@ func All() []lint.Check {
 		unstableOutput,
 		ownerConflicts,
 		recreatedObjects,
-		argocd.SyncFailures,
-		flux.UnnamedObjects,
-		flux.SharedReleaseNames,
-		flux.RenderedAndApplied,
-		flux.UninstallRemediation,
+		argocdchecks.SyncFailures,
+		fluxchecks.UnnamedObjects,
+		fluxchecks.SharedReleaseNames,
+		fluxchecks.RenderedAndApplied,
+		fluxchecks.UninstallRemediation,
 		dependencies,
-		flux.APIVersions,
-		flux.Settings,
-		flux.AppliedObjects,
-		flux.Variables,
-		flux.Sources,
-		flux.RenamedNamespaces,
-		flux.HealthCheckTargets,
-		flux.SkippedCRDs,
+		fluxchecks.APIVersions,
+		fluxchecks.Settings,
+		fluxchecks.AppliedObjects,
+		fluxchecks.Variables,
+		fluxchecks.Sources,
+		fluxchecks.RenamedNamespaces,
+		fluxchecks.HealthCheckTargets,
+		fluxchecks.SkippedCRDs,
 		order,
-		argocd.ObjectsWithoutNamespace,
-		argocd.RepeatedObjects,
-		argocd.IgnoredOptions,
+		argocdchecks.ObjectsWithoutNamespace,
+		argocdchecks.RepeatedObjects,
+		argocdchecks.IgnoredOptions,
 		objectsFit,
 		projectLimits,
 		admissionpolicy.NewChecker().Check,

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -90,7 +91,7 @@ func cycle(way []lint.Milestone) objectcheck.Problem {
 
 // missingDependency reports a missing name only if the cluster or the whole repository is known, or where a namesake shows what was meant.
 func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) objectcheck.Problem {
-	if d.Kind != o.Kind || o.Kind == lint.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
+	if d.Kind != o.Kind || o.Kind == flux.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
 		return objectcheck.Problem{}
 	}
 	kind, complete := o.Object.GetKind(), (c.Complete && o.Object.Entry.Applier() != nil) || c.Undefined(o, d)
@@ -108,7 +109,7 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 			}
 		case other.Kind == d.Kind:
 			p.Note = max(p.Note, "there is one in namespace "+other.Namespace)
-		case complete && (other.Kind == lint.KindHelmRelease || other.Kind == lint.KindKustomization):
+		case complete && (other.Kind == flux.KindHelmRelease || other.Kind == flux.KindKustomization):
 			p.Note = max(p.Note, fmt.Sprintf("a %s cannot depend on %s", kind, other))
 		}
 	}

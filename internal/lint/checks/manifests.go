@@ -6,9 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -41,11 +43,11 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 	u, t := &d.Unstructured, gitops.TargetOf(by)
 	described := at.Describes(u)
 	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.Literal()
-	t.BundleIsCurrent = c.Flux.Before(fluxversion.Newest+1) && strings.Contains(u.GetAPIVersion(), ".toolkit.fluxcd.io/")
-	if by == nil && (lint.IsGitOps(u) || !described) {
+	t.BundleIsCurrent = c.Flux.Before(flux.Newest+1) && strings.Contains(u.GetAPIVersion(), ".toolkit.fluxcd.io/")
+	if by == nil && (tools.IsResource(u) || !described) {
 		t.Fragment = true
 	}
-	found := o.once(ctx, at, u, lint.DestinationOf(by).Namespace, t, "manifest", func() []objectcheck.Problem {
+	found := o.once(ctx, at, u, argocd.DestinationOf(by).Namespace, t, "manifest", func() []objectcheck.Problem {
 		return slices.Concat(objectcheck.Served(u, t), objectcheck.Check(ctx, u, t))
 	})
 	if by == nil && d.Built == nil && !described { // Backstage and other tools use the same form with more metadata.
@@ -72,7 +74,7 @@ func withoutGuesses(layout lint.Layout, d *repo.Document, problems []objectcheck
 		value, _ := values.Nearest(d.Object, p.Path)
 		text, _ := value.(string)
 		placeholder := strings.ContainsAny(text, "${<") || (strings.Contains(text, "_") && text == strings.ToUpper(text))
-		if placeholder || p.Missing || (layout.Managed && !lint.IsGitOps(&d.Unstructured)) || layout.Apart(d) {
+		if placeholder || p.Missing || (layout.Managed && !tools.IsResource(&d.Unstructured)) || layout.Apart(d) {
 			problems[i] = p.Warn("this holds if the file is applied as it is")
 		}
 	}

@@ -8,15 +8,16 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops/appproject"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // projects are the declarations of each AppProject by name. What any of them permits is permitted.
-type projects map[string][]appproject.Project
+type projects map[string][]argocd.Project
 
 // projectLimits reports what the AppProject of an Application does not permit. These are warnings: global projects, and
 // repositories and clusters scoped to a project, add permissions that only Argo CD knows.
@@ -50,10 +51,10 @@ func projectsOf(c *lint.Cluster) projects {
 	known := projects{}
 	for _, at := range c.Sites {
 		for _, o := range at.Objects {
-			if o.GetKind() != "AppProject" || !lint.IsGitOps(o.Unstructured) || values.Unknown(o.Object["spec"]) {
+			if o.GetKind() != "AppProject" || !tools.IsResource(o.Unstructured) || values.Unknown(o.Object["spec"]) {
 				continue
 			}
-			if p, err := appproject.Read(o.Unstructured); err == nil { // Its schema reports the others.
+			if p, err := argocd.ReadProject(o.Unstructured); err == nil { // Its schema reports the others.
 				known[o.GetName()] = append(known[o.GetName()], p)
 			}
 		}
@@ -62,7 +63,7 @@ func projectsOf(c *lint.Cluster) projects {
 }
 
 // denies returns the problem if the project of an Application is known and does not permit the subject.
-func (known projects) denies(application *unstructured.Unstructured, at values.Path, subject string, permits func(appproject.Project) bool) (objectcheck.Problem, bool) {
+func (known projects) denies(application *unstructured.Unstructured, at values.Path, subject string, permits func(argocd.Project) bool) (objectcheck.Problem, bool) {
 	if application == nil || application.GetKind() != "Application" || values.Unknown(subject) {
 		return objectcheck.Problem{}, false
 	}
@@ -74,9 +75,9 @@ func (known projects) denies(application *unstructured.Unstructured, at values.P
 
 func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.Problem {
 	var out []objectcheck.Problem
-	d := lint.DestinationOf(u)
+	d := argocd.DestinationOf(u)
 	if p, denied := known.denies(u, values.Path{"spec", "destination"}, fmt.Sprintf("namespace %q of %s", d.Namespace, d.Server+d.Name),
-		func(p appproject.Project) bool { return p.PermitsDestination(d) }); denied {
+		func(p argocd.Project) bool { return p.PermitsDestination(d) }); denied {
 		out = append(out, p)
 	}
 	sources := make([]values.Path, len(values.MapsAt(u.Object, "spec", "sources")))
@@ -88,7 +89,7 @@ func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.
 	}
 	for _, at := range sources {
 		url := values.StringAt(u.Object, at...)
-		if p, denied := known.denies(u, at, url, func(p appproject.Project) bool { return url == "" || p.PermitsSource(url) }); denied {
+		if p, denied := known.denies(u, at, url, func(p argocd.Project) bool { return url == "" || p.PermitsSource(url) }); denied {
 			out = append(out, p)
 		}
 	}
@@ -97,13 +98,13 @@ func (known projects) ofApplication(u *unstructured.Unstructured) []objectcheck.
 
 // ofObject gives an object of unknown scope the benefit of both.
 func (known projects) ofObject(application, u *unstructured.Unstructured, namespaced, scoped bool) (objectcheck.Problem, bool) {
-	kind, d := u.GroupVersionKind().GroupKind(), lint.DestinationOf(application)
-	p, denied := known.denies(application, values.Path{"kind"}, kind.String(), func(p appproject.Project) bool {
+	kind, d := u.GroupVersionKind().GroupKind(), argocd.DestinationOf(application)
+	p, denied := known.denies(application, values.Path{"kind"}, kind.String(), func(p argocd.Project) bool {
 		return p.PermitsObject(kind, u.GetName(), namespaced) || (!scoped && p.PermitsObject(kind, u.GetName(), !namespaced))
 	})
 	if denied || !namespaced || u.GetNamespace() == "" || u.GetNamespace() == d.Namespace || values.Unknown(d.Server+d.Name) {
 		return p, denied
 	}
 	d.Namespace = u.GetNamespace()
-	return known.denies(application, values.Path{"metadata", "namespace"}, d.Namespace, func(p appproject.Project) bool { return p.PermitsDestination(d) })
+	return known.denies(application, values.Path{"metadata", "namespace"}, d.Namespace, func(p argocd.Project) bool { return p.PermitsDestination(d) })
 }

@@ -7,9 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -45,7 +46,7 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	at := func(annotation string) values.Path { return values.Path{"metadata", "annotations", annotation} }
 	if o.Rendered && o.Entry.Release.Applier == chartcheck.Flux {
-		h := hazard.HelmHook(o.Unstructured, o.Entry.Release.Check.SkippedHooks)
+		h := helm.HookOf(o.Unstructured, o.Entry.Release.Check.SkippedHooks)
 		return objectcheck.Problem{
 			Path: at(h.Annotation), Rule: "makes Helm delete the object in every upgrade", Remedy: "remove pre-upgrade and post-upgrade from it",
 		}, h.Stays() && h.DeletedOnUpdate()
@@ -54,8 +55,8 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	if !mayBeArgo {
 		return objectcheck.Problem{}, false
 	}
-	h := hazard.ArgoHook(o.Unstructured)
-	if h.Stays() && h.DeletedOnUpdate() && (application != nil || h.Annotation == hazard.AnnotationArgoHook) {
+	h := argocd.HookOf(o.Unstructured)
+	if h.Stays() && h.DeletedOnUpdate() && (application != nil || h.Annotation == argocd.AnnotationHook) {
 		return objectcheck.Problem{
 			Path: at(h.Annotation), Rule: "makes Argo CD delete the object in every sync", Remedy: "remove it; a sync wave orders an object without deleting it",
 		}, true
@@ -65,7 +66,7 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 		when = "whenever it changes"
 	}
 	return objectcheck.Problem{
-		Path: at(object.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when, Remedy: "remove Force=true",
+		Path: at(argocd.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when, Remedy: "remove Force=true",
 	}, s.Recreates(o.Unstructured) && (h.Annotation == "" || h.Stays())
 }
 

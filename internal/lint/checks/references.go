@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
@@ -78,7 +79,7 @@ func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
 func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crosscheck.Input {
 	input := crosscheck.Input{Table: table, Complete: c.Complete, Namespaces: c.Layout.ArgoNamespaces}
 	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
-	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return lint.IsGitOps(o.Unstructured) })
+	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return tools.IsResource(o.Unstructured) })
 	creates := map[object.Ref]string{}
 	// An Application that is generated, or written outside the cluster, creates its namespace too.
 	addApplier := func(u *unstructured.Unstructured) string {
@@ -100,7 +101,7 @@ func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crossch
 	for _, o := range at.Objects {
 		namespaced, known := c.Namespaced(o.Unstructured, at)
 		created := addApplier(o.Owner)
-		namespaced = (namespaced && known) || lint.IsGitOps(o.Unstructured)
+		namespaced = (namespaced && known) || tools.IsResource(o.Unstructured)
 		input.Objects = append(input.Objects, crosscheck.Object{
 			Unstructured: o.Unstructured, Namespace: o.AppliedNamespace(), Group: groupOf(o.Entry), Scope: scopeOf(o.Entry), Creates: created,
 			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced && !createsOwnNamespace(o),

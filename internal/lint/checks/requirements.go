@@ -7,10 +7,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/lint/argocd"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -117,7 +120,7 @@ func (has *supply) providers(id references.ID) []*step {
 		switch {
 		case p.By == nil:
 			return nil
-		case isNamespace && !p.Itself && lint.IsGitOps(p.By) && len(has.namespaces[id.Name]) > 0: // The owner does it when it starts.
+		case isNamespace && !p.Itself && tools.IsResource(p.By) && len(has.namespaces[id.Name]) > 0: // The owner does it when it starts.
 		default:
 			out = append(out, has.steps[p.By]...)
 		}
@@ -209,12 +212,12 @@ func (f *requirementFinder) addOwn(o *lint.Owner, steps *ownerSteps) {
 		return
 	}
 	for _, need := range steps.plan.Checked {
-		if f.cluster.Owners.Find(o, lint.OwnerKind(need.GroupKind.String()), need.Namespace, need.Name) != nil {
+		if f.cluster.Owners.Find(o, deploy.Kind(need.GroupKind.String()), need.Namespace, need.Name) != nil {
 			continue // The graph of owners has it.
 		}
 		steps.ready.require(requirement{providers: f.supplies[at].providers(need.ID), by: o.Object, path: need.Path, what: need.String()})
 		for _, p := range f.supplies[at].index.Find(need.ID) {
-			if checked, found := f.supplies[at].objects[p.By]; found && p.Itself && !o.HasHealthExpression(need.Kind) {
+			if checked, found := f.supplies[at].objects[p.By]; found && p.Itself && !flux.HasHealthExpression(o.Object.Unstructured, need.Kind) {
 				f.requireHealth(steps.ready, checked)
 			}
 		}

@@ -5,9 +5,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/lint/argocd"
-	"github.com/portcullis-operator/portcullis/internal/lint/flux"
+	"github.com/portcullis-operator/portcullis/internal/lint/fluxchecks"
 )
 
 // step is a point that an owner passes on a new cluster: its start, the end of a stage, or readiness.
@@ -51,24 +51,15 @@ type placed struct {
 
 func (s *startup) stepOf(o lint.Object) *step { return s.applies[placed{o.Unstructured, o.Entry}] }
 
-func planOf(o *lint.Owner, customHealth map[string]bool) lint.Plan {
-	switch o.Kind {
-	case lint.KindKustomization, lint.KindResourceSet:
-		return flux.KustomizationPlan(o)
-	case lint.KindHelmRelease:
-		return flux.HelmReleasePlan(o)
-	case lint.KindApplication:
-		return argocd.Plan(o, customHealth)
-	case lint.KindApplicationSet:
-	}
-	return lint.Plan{}
-}
-
 func newStartup(c *lint.Cluster) *startup {
 	s := &startup{owners: map[*lint.Owner]*ownerSteps{}, applies: map[placed]*step{}}
-	customHealth := argocd.CustomHealth(c)
+	installed := c.Tools()
 	for _, o := range c.Owners.All {
-		s.owners[o] = s.addOwner(o, planOf(o, customHealth))
+		plan := o.Plan(installed)
+		if flux.IsOwner(o.Kind) {
+			plan.Inputs, plan.Checked = fluxchecks.AwaitedInputs(o), fluxchecks.HealthChecks(o)
+		}
+		s.owners[o] = s.addOwner(o, plan)
 	}
 	declared := cyclesOf(milestones(c.Owners), lint.Milestone.Prerequisites)
 	for _, m := range milestones(c.Owners) {

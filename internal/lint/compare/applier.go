@@ -8,8 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
@@ -83,7 +82,7 @@ func helmKeep(n *node) string { return annotated(n, object.AnnotationResourcePol
 // byHelmRelease has no recreates: upgrade.force replaces an object with a PUT, which is validated like any update.
 func byHelmRelease(owner, n *node) treatment {
 	kept := object.Kept(n) || owner.text("spec", "commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep"
-	serverSide := gitops.UpgradesServerSide(owner.side.Options.Cluster(owner.entry.Cluster).Flux, owner.Unstructured) != fluxversion.No
+	serverSide := flux.HelmRelease{Resource: owner.Unstructured, Version: owner.side.Options.Cluster(owner.entry.Cluster).Flux}.UpgradesServerSide() != flux.No
 	crds := owner.text("spec", "upgrade", "crds") // With server-side apply, Create updates them too.
 	return treatment{
 		prunes: !kept, cascades: !kept && !owner.enabled("spec", "suspend"), keep: helmKeep(n),

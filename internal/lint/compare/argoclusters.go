@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
@@ -15,7 +17,7 @@ import (
 
 // addFurtherUses adds a document once more for each further Application that applies it, since each makes an object of its own.
 func (s *side) addFurtherUses(e *lint.Entry) {
-	if lint.IsGitOps(&e.Document.Unstructured) {
+	if tools.IsResource(&e.Document.Unstructured) {
 		return // What it applies would have several owners of one name.
 	}
 	applied := []*build.Resource{e.Document.AppliedBy()}
@@ -93,7 +95,7 @@ func unregistered(application, set *node) bool {
 	switch {
 	case i < 0 || slices.ContainsFunc(after, isDestination):
 		return false
-	case before[i].Server == applicationset.LocalServer: // Argo CD always reaches its own cluster, but without any known one it may have a Secret elsewhere.
+	case before[i].Server == argocd.LocalServer: // Argo CD always reaches its own cluster, but without any known one it may have a Secret elsewhere.
 		return len(after) == 0
 	}
 	return true

@@ -11,9 +11,8 @@ import (
 	"github.com/Masterminds/semver/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -67,7 +66,7 @@ func (c *Comparison) reportBump(ctx context.Context, u *upgrade) {
 	}
 	if skipped, serverSide := u.skippedCRDs(); len(skipped) > 0 {
 		which := "which upgrades do not keep up to date"
-		if serverSide == fluxversion.Unknown {
+		if serverSide == flux.Unknown {
 			which += " before Flux 2.8"
 		}
 		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), "set spec.upgrade.crds: CreateReplace")
@@ -90,15 +89,15 @@ func (c *Comparison) reportBump(ctx context.Context, u *upgrade) {
 }
 
 // skippedCRDs names the changed CRDs that Flux may not apply. By default it creates them, which updates one only under server-side apply.
-func (u *upgrade) skippedCRDs() (names []string, serverSide fluxversion.Answer) {
+func (u *upgrade) skippedCRDs() (names []string, serverSide flux.Answer) {
 	resource := u.after.resource
 	policy := resource.text("spec", "upgrade", "crds")
 	managedElsewhere := policy == "Skip" || resource.text("spec", "install", "crds") == "Skip" || resource.enabled("spec", "install", "skipCRDs")
 	if u.after.Applier != chartcheck.Flux || policy == "CreateReplace" || managedElsewhere {
-		return nil, fluxversion.Unknown
+		return nil, flux.Unknown
 	}
-	flux := resource.side.Options.Cluster(u.after.entry.Cluster).Flux
-	if serverSide = gitops.UpgradesServerSide(flux, u.after.entry.Installer()); serverSide == fluxversion.Yes {
+	tool := flux.HelmRelease{Resource: u.after.entry.Installer(), Version: resource.side.Options.Cluster(u.after.entry.Cluster).Flux}
+	if serverSide = tool.UpgradesServerSide(); serverSide == flux.Yes {
 		return nil, serverSide
 	}
 	for _, n := range u.after.objects {

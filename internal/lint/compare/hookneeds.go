@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/lint/argocd"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
 
 // findRandom renders a changed release as it would be at a later time, to learn what differs without any change.
@@ -34,7 +34,7 @@ func (r *release) findRandom(ctx context.Context) {
 // matchRender links the objects of the release with those of another render. Those that may have a random name match by its stem,
 // or else in their order.
 func (r *release) matchRender(others []*node, link func(own, other *node), mayBeRandom func(own *node) bool) {
-	kind := func(n *node) string { return n.id.kind + "/" + n.annotation(hazard.AnnotationHelmHook) }
+	kind := func(n *node) string { return n.id.kind + "/" + n.annotation(helm.AnnotationHook) }
 	exact := func(n *node) string { return n.id.kind + "/" + n.id.namespace + "/" + n.id.name }
 	ifRandom := func(key func(*node) string) func(*node) string {
 		return func(n *node) string {

@@ -6,6 +6,9 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -67,7 +70,7 @@ func recreatedByUpgrade(old, n *node) (recreation, bool) {
 	}
 	how := recreation{
 		why: "it is a hook that Helm deletes in every upgrade, and this change starts one", annotation: h.Annotation,
-		remedy: "remove pre-upgrade and post-upgrade from its annotation " + hazard.AnnotationHelmHook,
+		remedy: "remove pre-upgrade and post-upgrade from its annotation " + helm.AnnotationHook,
 	}
 	if before := old.hook(); before.Annotation != "" && !before.OnInstall {
 		how.unless = firstUpgrade
@@ -76,14 +79,14 @@ func recreatedByUpgrade(old, n *node) (recreation, bool) {
 }
 
 // hook reads the hook annotations as the applier of the object does.
-func (n *node) hook() hazard.Hook {
+func (n *node) hook() deploy.HookRun {
 	switch {
 	case n.syncedByArgo():
-		return hazard.ArgoHook(n.Unstructured)
+		return argocd.HookOf(n.Unstructured)
 	case n.release != nil && n.release.Applier == chartcheck.Flux:
-		return hazard.HelmHook(n.Unstructured, n.release.Check.SkippedHooks)
+		return helm.HookOf(n.Unstructured, n.release.Check.SkippedHooks)
 	}
-	return hazard.Hook{}
+	return deploy.HookRun{}
 }
 
 // predecessor returns the object of the base that has the name of this one in the cluster, as a hook or not.

@@ -11,13 +11,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/lint/flux"
+	"github.com/portcullis-operator/portcullis/internal/lint/fluxchecks"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -90,7 +91,7 @@ func (p *placeChange) lostInputs(n *node) []breakage {
 	if n.id.kind != kindKustomization && n.id.kind != kindHelmRelease {
 		return nil
 	}
-	owner := &lint.Owner{Object: lint.Object{Unstructured: n.Unstructured}, Kind: lint.OwnerKind(n.id.kind), Namespace: n.id.namespace, Name: n.id.name}
+	owner := &lint.Owner{Object: lint.Object{Unstructured: n.Unstructured}, Kind: deploy.Kind(n.id.kind), Namespace: n.id.namespace, Name: n.id.name}
 	var out []breakage
 	add := func(code finding.Code, need references.Need, blocks bool) {
 		if cause := p.loser(need.ID); cause != nil {
@@ -99,10 +100,10 @@ func (p *placeChange) lostInputs(n *node) []breakage {
 			out = append(out, breakage{Problem: problem, user: n, cause: cause, blocks: blocks})
 		}
 	}
-	for _, need := range flux.Inputs(owner) {
+	for _, need := range fluxchecks.Inputs(owner) {
 		add(finding.ReferenceMissing, need, false)
 	}
-	for _, need := range flux.HealthChecks(owner) {
+	for _, need := range fluxchecks.HealthChecks(owner) {
 		add(finding.DependencyMissing, need, false)
 	}
 	for i, ref := range values.MapsAt(n.Object, "spec", "dependsOn") {

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -68,7 +68,7 @@ func (c *Comparison) reportSyncs(ctx context.Context) {
 		}
 		dropWarning(n, finding.UpdateRefused)
 		if !hasFinding(n, finding.UpdateRefused) {
-			c.reportHazard(n, at(object.AnnotationSyncOptions), finding.Fault{
+			c.reportHazard(n, at(argocd.AnnotationSyncOptions), finding.Fault{
 				Code: finding.UpdateRefused, Message: refusal.Message(n.String()), Remedy: refusal.Remedy, Object: finding.Object{Field: refusal.Field},
 			}, cmp.Or(refusal.Unless, syncDoubt(old, n), c.doubt(n, nil)))
 		}
@@ -97,7 +97,7 @@ func recreatedBySync(old, n *node) (recreation, bool) {
 		how.remedy = "remove its annotation " + h.Annotation + "; a sync wave orders it without deleting it"
 		return how, true
 	}
-	how.why, how.annotation = "Force=true with Replace=true deletes it"+everySync, object.AnnotationSyncOptions
+	how.why, how.annotation = "Force=true with Replace=true deletes it"+everySync, argocd.AnnotationSyncOptions
 	how.remedy = "remove Force=true from the manifest and, before that syncs, from the annotation of the live object, where Argo CD reads it too"
 	return how, s.Recreates(n.Unstructured) && n.sent(s)
 }

@@ -7,9 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
@@ -151,7 +150,7 @@ func (n *node) alwaysServerSide() bool {
 }
 
 func (n *node) upgradedServerSide() bool {
-	return gitops.UpgradesServerSide(n.side.Options.Cluster(n.entry.Cluster).Flux, n.owner.Unstructured) == fluxversion.Yes
+	return flux.HelmRelease{Resource: n.owner.Unstructured, Version: n.side.Options.Cluster(n.entry.Cluster).Flux}.UpgradesServerSide() == flux.Yes
 }
 
 func (c *Comparison) catalog(cluster string) *definition.Catalog {

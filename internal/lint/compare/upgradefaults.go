@@ -10,9 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -103,7 +103,7 @@ func (r *release) appliedOnlyOnInstall(o finding.Object) bool {
 }
 
 func (n *node) appliedOnUpgrade() bool {
-	h := hazard.HelmHook(n.Unstructured, n.release.Check.SkippedHooks)
+	h := helm.HookOf(n.Unstructured, n.release.Check.SkippedHooks)
 	return h.Annotation == "" || h.OnUpdate
 }
 
@@ -123,7 +123,7 @@ func (r *release) refusedOnUpgrade(ctx context.Context) []finding.Fault {
 	differing := *r.Rendered
 	differing.Objects = slices.DeleteFunc(slices.Clone(differing.Objects), same)
 	differing.Hooks = slices.DeleteFunc(slices.Clone(differing.Hooks), func(h render.Hook) bool {
-		return same(h.Object) || !hazard.HelmHook(h.Object, r.Check.SkippedHooks).OnUpdate
+		return same(h.Object) || !helm.HookOf(h.Object, r.Check.SkippedHooks).OnUpdate
 	})
 	faults := r.Check.Refused(ctx, r.Tools, differing)
 	if len(faults) == 0 {

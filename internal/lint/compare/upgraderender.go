@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
@@ -169,7 +169,7 @@ func (r *release) liveObjects() map[render.LookupKey]map[string]any {
 		if n.id.kind == kindCRD && !slices.Contains(r.Rendered.Lookups, key) {
 			continue // They are large, and each render copies what it may find.
 		}
-		if h := hazard.HelmHook(n.Unstructured, r.Check.SkippedHooks); n.role != hook || h.OnInstall && h.Stays() {
+		if h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks); n.role != hook || h.OnInstall && h.Stays() {
 			live[key] = n.stored()
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 )
@@ -38,8 +39,8 @@ func (a ArgoCD) Settings() argoinstall.Settings {
 	}
 	for i, c := range a.Clusters {
 		server := applicationset.Placeholder("server of " + c.Name)
-		if c.Name == applicationset.LocalName {
-			server = applicationset.LocalServer
+		if c.Name == argocd.LocalName {
+			server = argocd.LocalServer
 		}
 		out.Clusters[i] = applicationset.Cluster{
 			Name: c.Name, Server: cmp.Or(c.Server, server), Project: c.Project, Labels: c.Labels, Annotations: c.Annotations,

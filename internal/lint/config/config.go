@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -110,12 +110,12 @@ func (c *Config) Target(cluster string) (kubeVersion string, apiVersions []strin
 }
 
 // Flux returns the version of Flux that is configured for a cluster, or the zero value.
-func (c *Config) Flux(cluster string) fluxversion.Version {
+func (c *Config) Flux(cluster string) flux.Version {
 	text := c.FluxVersion
 	if i := slices.IndexFunc(c.Clusters, func(one Cluster) bool { return one.Name == cluster }); i >= 0 {
 		text = cmp.Or(c.Clusters[i].FluxVersion, text)
 	}
-	version, _ := fluxversion.Parse(text) // An invalid one was refused when the file was read.
+	version, _ := flux.ParseVersion(text) // An invalid one was refused when the file was read.
 	return version
 }
 

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops/fluxversion"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
@@ -70,7 +70,7 @@ func (p *parser) target(prefix string, kubeVersion *string, apiVersions []string
 }
 
 func (p *parser) fluxVersion(field, text string) {
-	if _, ok := fluxversion.Parse(text); !ok && text != "" {
+	if _, ok := flux.ParseVersion(text); !ok && text != "" {
 		p.problem(field, "invalid version %q; use one such as 2.9", text)
 	}
 }

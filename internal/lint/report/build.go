@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -40,7 +41,7 @@ func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
 	out := make([]BuiltObject, len(built.Objects))
 	for i, a := range built.Objects {
 		e, o := a.Source.Entry, BuiltObject{Cluster: a.Destination, Hook: a.Hook, Object: a.Sent.Object}
-		o.installs = lint.IsGitOps(a.Sent) || a.Sent.GetKind() == "ResourceSet" || !a.Source.Rendered && e.Release != nil
+		o.installs = tools.IsResource(a.Sent) || a.Sent.GetKind() == "ResourceSet" || !a.Source.Rendered && e.Release != nil
 		clean := func(text string) string { return text }
 		if !showSecrets {
 			if maskers[e] == nil {

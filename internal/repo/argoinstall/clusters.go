@@ -9,11 +9,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-var clusterLabel = regexp.MustCompile(regexp.QuoteMeta(applicationset.LabelSecretType) + `["']?: *["']?cluster\b`)
+var clusterLabel = regexp.MustCompile(regexp.QuoteMeta(argocd.LabelSecretType) + `["']?: *["']?cluster\b`)
 
 // clusterSecret registers a cluster.
 type clusterSecret struct {
@@ -36,7 +37,7 @@ func secretOf(object map[string]any) map[string]any {
 		candidates = []any{values.At(object, "spec", "target", "template"), object}
 	}
 	for _, candidate := range candidates {
-		if secret, _ := candidate.(map[string]any); values.StringAt(secret, "metadata", "labels", applicationset.LabelSecretType) == "cluster" {
+		if secret, _ := candidate.(map[string]any); values.StringAt(secret, "metadata", "labels", argocd.LabelSecretType) == "cluster" {
 			return secret
 		}
 	}
@@ -79,7 +80,7 @@ func (in *Installation) addSecret(scope string, object map[string]any) {
 func makesClusterSecret(object map[string]any) bool {
 	return object["kind"] != "CustomResourceDefinition" && values.Any(object, nil, func(at values.Path, value any) bool {
 		text, _ := value.(string)
-		if len(at) < 2 || at[len(at)-1] != applicationset.LabelSecretType || at[len(at)-2] != "labels" {
+		if len(at) < 2 || at[len(at)-1] != argocd.LabelSecretType || at[len(at)-2] != "labels" {
 			return false
 		}
 		return (text == "cluster" || values.Unknown(text)) && object["secretGenerator"] == nil // Its build has the Secret.

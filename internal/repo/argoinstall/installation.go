@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -85,5 +86,5 @@ func enablesNewGlobbing(object map[string]any) bool {
 
 // Keywords returns words of which a file that says something about Argo CD's installation has one.
 func Keywords() []string {
-	return slices.Concat([]string{applicationset.LabelSecretType, globbingParameter, globbingVariable, globbingFlag}, versionKeywords())
+	return slices.Concat([]string{argocd.LabelSecretType, globbingParameter, globbingVariable, globbingFlag}, versionKeywords())
 }

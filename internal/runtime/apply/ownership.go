@@ -7,18 +7,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-)
-
-// Marks other tools leave on the objects they own.
-const (
-	helmReleaseName      = "meta.helm.sh/release-name"
-	helmReleaseNamespace = "meta.helm.sh/release-namespace"
-	fluxKustomizeName    = "kustomize.toolkit.fluxcd.io/name"
-	fluxKustomizeSpace   = "kustomize.toolkit.fluxcd.io/namespace"
-	fluxHelmName         = "helm.toolkit.fluxcd.io/name"
-	fluxHelmSpace        = "helm.toolkit.fluxcd.io/namespace"
-	argoTracking         = "argocd.argoproj.io/tracking-id"
 )
 
 // What a person can do about an object that the release did not create.
@@ -98,14 +90,14 @@ func releaseLabels(live metav1.Object) (r object.ReleaseKey, found bool) {
 func maker(live metav1.Object) string {
 	labels, annotations := live.GetLabels(), live.GetAnnotations()
 	switch {
-	case annotations[helmReleaseName] != "":
-		return fmt.Sprintf("the Helm release %s/%s", annotations[helmReleaseNamespace], annotations[helmReleaseName])
-	case labels[fluxKustomizeName] != "":
-		return fmt.Sprintf("the Flux Kustomization %s/%s", labels[fluxKustomizeSpace], labels[fluxKustomizeName])
-	case labels[fluxHelmName] != "":
-		return fmt.Sprintf("the Flux HelmRelease %s/%s", labels[fluxHelmSpace], labels[fluxHelmName])
-	case annotations[argoTracking] != "":
-		return "the Argo CD application of " + annotations[argoTracking]
+	case annotations[helm.AnnotationReleaseName] != "":
+		return fmt.Sprintf("the Helm release %s/%s", annotations[helm.AnnotationReleaseNamespace], annotations[helm.AnnotationReleaseName])
+	case labels[flux.LabelKustomizationName] != "":
+		return fmt.Sprintf("the Flux Kustomization %s/%s", labels[flux.LabelKustomizationNamespace], labels[flux.LabelKustomizationName])
+	case labels[flux.LabelHelmReleaseName] != "":
+		return fmt.Sprintf("the Flux HelmRelease %s/%s", labels[flux.LabelHelmReleaseNamespace], labels[flux.LabelHelmReleaseName])
+	case annotations[argocd.AnnotationTrackingID] != "":
+		return "the Argo CD application of " + annotations[argocd.AnnotationTrackingID]
 	}
 	var writers []string
 	for _, entry := range live.GetManagedFields() {
@@ -125,7 +117,7 @@ func HelmOwns(release object.ReleaseKey, live metav1.Object) bool {
 	_, labelled := releaseLabels(live)
 	annotations := live.GetAnnotations()
 	return !labelled && live.GetNamespace() == release.Namespace &&
-		annotations[helmReleaseName] == release.Name && annotations[helmReleaseNamespace] == release.Namespace
+		annotations[helm.AnnotationReleaseName] == release.Name && annotations[helm.AnnotationReleaseNamespace] == release.Namespace
 }
 
 // Adopts reports whether the owner takes an object over from Helm.

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
@@ -33,7 +34,7 @@ func prepare(u *unstructured.Unstructured, owner Owner, at place) *unstructured.
 	}
 	object.StampRelease(out, owner.Release)
 	setController(out, owner, at)
-	if missing := object.PruneProtection(out.GetLabels(), out.GetAnnotations()); len(missing) > 0 && keptWithoutOwner(out, at) {
+	if missing := argocd.PruneProtection(out.GetLabels(), out.GetAnnotations()); len(missing) > 0 && keptWithoutOwner(out, at) {
 		annotations := map[string]string{}
 		maps.Copy(annotations, out.GetAnnotations())
 		maps.Copy(annotations, missing)

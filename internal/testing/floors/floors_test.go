@@ -100,11 +100,11 @@ func TestCheckFinds(t *testing.T) {
 				"internal/gitlab/plan/a.go":  file("@internal/gitlab/admit"),
 				"internal/gitlab/admit/a.go": file(),
 			},
-			want: []string{"internal/gitlab/plan (floor 6) may not import internal/gitlab/admit (floor 8); move the shared type to floor 0"},
+			want: []string{"internal/gitlab/plan (floor 11) may not import internal/gitlab/admit (floor 13); move the shared type to floor 0"},
 		},
 		"an import of the same floor": {
 			tree: fstest.MapFS{"internal/gitlab/derive/a.go": file("@internal/chart"), "internal/chart/a.go": file()},
-			want: []string{"internal/gitlab/derive (floor 1) may not import internal/chart (floor 1); move the shared type to floor 0"},
+			want: []string{"internal/gitlab/derive (floor 6) may not import internal/chart (floor 6); move the shared type to floor 0"},
 		},
 		"an import that goes up in a file behind a build tag": {
 			tree: fstest.MapFS{
@@ -112,7 +112,7 @@ func TestCheckFinds(t *testing.T) {
 				"internal/values/b.go": {Data: []byte("//go:build bridge\n\npackage p\nimport _ \"" + module + "/internal/chart\"\n")},
 				"internal/chart/a.go":  file(),
 			},
-			want: []string{"internal/values (floor 0) may not import internal/chart (floor 1); move the shared type to floor 0"},
+			want: []string{"internal/values (floor 0) may not import internal/chart (floor 6); move the shared type to floor 0"},
 		},
 		"a package that is not in the table": {
 			tree: fstest.MapFS{"internal/util/a.go": file()},

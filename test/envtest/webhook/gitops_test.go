@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
@@ -87,7 +88,7 @@ var _ = Describe("A commit that a GitOps controller applies", func() {
 		in := w.namespace(ctx, "replaced")
 		Expect(w.Live.Create(ctx, good(in))).To(Succeed())
 		Expect(change(ctx, in, func(core *v2alpha1.GitLabCore) {
-			core.Annotations = map[string]string{object.AnnotationSyncOptions: "Force=true,Replace=true"}
+			core.Annotations = map[string]string{argocd.AnnotationSyncOptions: "Force=true,Replace=true"}
 		})).To(Succeed())
 		Expect(w.warned.take()).To(ContainElement(HaveSuffix("[RecreatedOnSync]")))
 	})

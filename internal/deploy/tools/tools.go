@@ -1,0 +1,70 @@
+// Package tools chooses the deploy.Tool of an owner.
+package tools
+
+import (
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+)
+
+// Installed is what is known about the tools of a cluster. The zero value knows nothing.
+type Installed struct {
+	Flux   flux.Version
+	ArgoCD argocd.Settings
+}
+
+// Of returns the tool of the resource that applies an object, which is nil if the repository does not say. A resource of neither
+// Flux nor Argo CD installs a chart as Helm does.
+func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
+	if owner == nil {
+		return unknown{}
+	}
+	switch deploy.KindOf(owner) {
+	case flux.KindKustomization:
+		return flux.Kustomization{Resource: owner}
+	case flux.KindResourceSet:
+		return flux.ResourceSet{Resource: owner}
+	case flux.KindHelmRelease:
+		return flux.HelmRelease{Resource: owner, Version: i.Flux}
+	case argocd.KindApplication:
+		return argocd.Application{Resource: owner, Settings: i.ArgoCD}
+	case argocd.KindApplicationSet:
+		return argocd.ApplicationSet{Resource: owner}
+	default:
+		return helm.Release{}
+	}
+}
+
+// Of returns the tool of an owner, for a question that depends on no version or setting.
+func Of(owner *unstructured.Unstructured) deploy.Tool { return Installed{}.Of(owner) }
+
+// IsOwner reports whether a kind is one of Flux or Argo CD that applies objects.
+func IsOwner(kind deploy.Kind) bool { return flux.IsOwner(kind) || argocd.IsOwner(kind) }
+
+// IsResource reports whether an object is a resource of Flux or Argo CD, without those of the Flux operator.
+func IsResource(u *unstructured.Unstructured) bool {
+	kind := deploy.KindOf(u)
+	return flux.IsGroup(u.GroupVersionKind().Group) || argocd.IsOwner(kind) || kind == argocd.KindAppProject
+}
+
+// APIs returns the kinds of both tools that decide what a cluster gets.
+func APIs() []deploy.API { return append(flux.APIs(), argocd.API()) }
+
+// unknown is the tool of a manifest that no known resource applies. Its annotations are the only hint at the tool, so all of them count.
+type unknown struct{}
+
+func (unknown) Role(o deploy.Object) deploy.Role {
+	if deploy.Annotation(o.Unstructured, argocd.AnnotationHook) != "" {
+		return argocd.RoleOf(o.Unstructured)
+	}
+	return flux.Kustomization{}.Role(o)
+}
+
+func (unknown) Destination() deploy.Destination { return deploy.Destination{} }
+
+func (unknown) Marks(deploy.Object) deploy.Marks { return deploy.Marks{} }
+
+func (unknown) Stages([]deploy.Object) deploy.Order { return deploy.Order{} }

@@ -1,2 +1,0 @@
-// Package argocd has the checks of a cluster that follow from the rules of Argo CD.
-package argocd

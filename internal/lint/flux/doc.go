@@ -1,2 +1,0 @@
-// Package flux has the checks that follow from the rules of Flux's controllers. Package checks lists them.
-package flux

@@ -1,0 +1,111 @@
+package fluxchecks
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// SharedReleaseNames reports two HelmReleases that manage one Helm release. Each upgrades it to its own chart and values.
+func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
+	type stored struct {
+		site  *lint.Site
+		scope string
+		gitops.Storage
+	}
+	managers := map[stored]*lint.Entry{}
+	for _, e := range c.Releases() {
+		if e.Release.Applier != chartcheck.Flux || suspended(e) {
+			continue
+		}
+		key := stored{c.SiteOfDocument(e.Root()), e.Scope(), gitops.StorageOf(e.Installer(), e.Release.Key)}
+		first := managers[key]
+		if first == nil {
+			managers[key] = e
+		}
+		if first == nil || *first.Resource == *e.Resource || values.Unknown(fmt.Sprint(key.Storage)) {
+			continue
+		}
+		f := finding.Fault{
+			Code: finding.OwnerConflict, Field: "spec.releaseName", Remedy: "give it another spec.releaseName, or suspend the HelmRelease that hands the release over",
+			Message: fmt.Sprintf("%s has the release name %q in the storage namespace %q too; each replaces the release of the other, and deletes its objects",
+				first.Resource, key.Name, key.Namespace),
+		}
+		if values.At(e.Installer().Object, "spec", "releaseName") == nil {
+			f.Field = "metadata.name"
+		}
+		if e.Applier() == nil && e.Document.File != first.Document.File {
+			f.Severity, f.Message = finding.Warning, f.Message+", if one cluster gets both"
+		}
+		e.Add(f)
+	}
+	return nil
+}
+
+func suspended(e *lint.Entry) bool { return values.At(e.Installer().Object, "spec", "suspend") == true }
+
+// RenderedAndApplied reports the objects that a HelmRelease renders and a Kustomization applies as well, once for each release.
+func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
+	type place struct {
+		site *lint.Site
+		references.ID
+	}
+	applied, reported := map[place]lint.Object{}, map[*lint.Entry]bool{}
+	for o := range c.Objects() {
+		if !o.Rendered && deploy.KindOf(o.Owner) == flux.KindKustomization && !sharesFields(o) {
+			applied[place{c.SiteOfDocument(o.Entry), references.IDOf(o.Unstructured, "")}] = o
+		}
+	}
+	for _, e := range c.Releases() {
+		if e.Release.Applier != chartcheck.Flux || e.Release.Rendered == nil || suspended(e) {
+			continue
+		}
+		for _, u := range e.Release.Rendered.Objects {
+			id := references.IDOf(u, e.Release.Key.Namespace)
+			if namespaced, known := c.Namespaced(u, c.SiteOfRelease(e)); known && !namespaced {
+				id = references.IDOf(u, "")
+			}
+			written, both := applied[place{c.SiteOfRelease(e), id}]
+			if both && !reported[e] && !values.Unknown(id.String()) {
+				reported[e] = true
+				lint.Object{Unstructured: u, Entry: e, Rendered: true}.Report(sharedWith(c, written, e))
+			}
+		}
+	}
+	return nil
+}
+
+// sharesFields reports whether a manifest is meant to add to an object of another owner, or only to create it.
+func sharesFields(o lint.Object) bool {
+	return flux.Merges(o.Unstructured) || flux.OnlyCreates(o.Unstructured)
+}
+
+func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
+	p := objectcheck.Problem{
+		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: object.RefOf(written.Owner).String() + " applies too",
+		Note: "they overwrite each other, and removing either can delete it; keep it in one of them",
+	}
+	labelled := deploy.Annotation(written.Unstructured, helm.AnnotationReleaseName) == release.Release.Key.Name
+	refuses := func(action string) bool {
+		return values.At(release.Installer().Object, "spec", action, "disableTakeOwnership") == true
+	}
+	if labelled || !refuses("install") && !refuses("upgrade") {
+		return p
+	}
+	p.Note = "with disableTakeOwnership Helm fails if the object exists; keep it in one of them"
+	if refuses("install") && refuses("upgrade") && len(release.Release.Missing) == 0 && c.Owners.OfRelease(release).StartsAfter(c.Owners.Of(written)) {
+		p.Severity = finding.Error
+	}
+	return p
+}

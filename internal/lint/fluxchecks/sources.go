@@ -1,0 +1,92 @@
+package fluxchecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Sources reports references to a source that the cluster does not get under that name and namespace. The files of such a source
+// are still checked if the repository shows which are meant.
+func Sources(_ context.Context, c *lint.Cluster) error {
+	for _, site := range c.Sites {
+		var has *inventory
+		for _, o := range site.Objects {
+			field := sourceField(o)
+			if built := o.Entry.Document.Built; field == nil || built == nil || !built.Settled || (o.GetNamespace() == "" && !o.Rendered) {
+				continue
+			}
+			if has == nil {
+				has = inventoryOf(c, site)
+			}
+			if p, denied := deniedSource(c, o, field); denied && site.Name == "" {
+				o.Report(unlessSuspended(c.Owners.Declared(o), p))
+			} else if p, missing := missingSource(c, has, o, field); missing {
+				o.Report(p)
+			}
+		}
+	}
+	return nil
+}
+
+// sourceField returns the path of the reference to the source of an object, or nil.
+func sourceField(o lint.Object) values.Path {
+	if !strings.Contains(o.GetAPIVersion(), ".toolkit.fluxcd.io/") {
+		return nil
+	}
+	for _, field := range []values.Path{{"spec", "sourceRef"}, {"spec", "chartRef"}, {"spec", "chart", "spec", "sourceRef"}} {
+		if values.At(o.Object, field...) != nil {
+			return field
+		}
+	}
+	return nil
+}
+
+// deniedSource reports a source in another namespace where the controller refuses those.
+func deniedSource(c *lint.Cluster, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
+	path := append(slices.Clip(field), "namespace")
+	namespace, own := values.StringAt(o.Object, path...), o.AppliedNamespace()
+	return objectcheck.Problem{
+		Code: finding.FieldInvalid, Path: path, Local: true, Remedy: "put a source into namespace " + own,
+		Rule: "names another namespace, which this cluster's Flux refuses because of --no-cross-namespace-refs",
+	}, c.Flux.OwnNamespaceOnly[o.GetKind()] && namespace != "" && namespace != own && !values.Unknown(namespace+own)
+}
+
+func missingSource(c *lint.Cluster, has *inventory, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
+	ref := values.At(o.Object, field...)
+	id := references.ID{
+		GroupKind: schema.GroupKind{Group: groupSource, Kind: values.StringAt(ref, "kind")},
+		Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.AppliedNamespace()), Name: values.StringAt(ref, "name"),
+	}
+	// The installer of Flux makes its first source, and controllers make HelmCharts and ExternalArtifacts.
+	bootstrap := id.Name == remote.Bootstrap && id.Namespace == remote.Bootstrap
+	written := slices.Contains([]string{"GitRepository", "OCIRepository", "HelmRepository", "Bucket"}, id.Kind)
+	if bootstrap || !written || id.Name == "" || values.Unknown(id.String()) || len(has.index.Find(id)) > 0 {
+		return objectcheck.Problem{}, false
+	}
+	p := objectcheck.Problem{
+		Severity: finding.Warning, Code: finding.ReferenceMissing, Path: field, Note: has.meant(id),
+		Rule: fmt.Sprintf("names %s, which this cluster does not get, so the %s is never reconciled", id, o.GetKind()),
+	}
+	if p.Note == "" && id.Name == remote.Bootstrap {
+		p.Note = "Flux looks in the namespace of the " + o.GetKind() + " unless the reference names one"
+	}
+	if p.Note != "" {
+		return p, true
+	}
+	// Without a hint, the source must stand in some file: that is how the chart of the release was found.
+	p.Remedy = "list its file in a kustomization that the cluster applies"
+	r := o.Entry.Release
+	return p, c.Complete && !o.Rendered && r != nil && r.GitOps != nil && r.GitOps.Chart.Unresolved == ""
+}

@@ -1,0 +1,149 @@
+package fluxchecks
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+var variableName = regexp.MustCompile(`^[_[:alpha:]][_[:alpha:][:digit:]]*$`)
+
+// Variables reports what keeps a Kustomization from replacing its postBuild variables, which fails its build.
+func Variables(_ context.Context, c *lint.Cluster) error {
+	check := &variableCheck{cluster: c, inventories: map[*lint.Site]*inventory{}, reported: map[string]bool{}}
+	for _, k := range c.Owners.All {
+		if k.Kind == flux.KindKustomization && k.Spec("postBuild") != nil {
+			check.undefined(k, check.sources(k))
+		}
+	}
+	return nil
+}
+
+type variableCheck struct {
+	cluster     *lint.Cluster
+	inventories map[*lint.Site]*inventory
+	// reported keeps a source or a patch that many Kustomizations share from giving a finding for each.
+	reported map[string]bool
+}
+
+func (v *variableCheck) first(parts ...any) bool {
+	key := fmt.Sprintln(parts...)
+	seen := v.reported[key]
+	v.reported[key] = true
+	return !seen
+}
+
+// sources checks where a Kustomization takes its variables from, and reports whether all their names are known.
+func (v *variableCheck) sources(k *lint.Owner) (known bool) {
+	if k.Object.Entry == nil {
+		return k.Spec("postBuild", "substituteFrom") == nil
+	}
+	v.names(k, k.Object, values.Path{"spec", "postBuild", "substitute"})
+	known = true
+	for i, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
+		site := siteOf(v.cluster, k.Object)
+		if v.inventories[site] == nil {
+			v.inventories[site] = inventoryOf(v.cluster, site)
+		}
+		has := v.inventories[site]
+		id := references.ID{GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")}, Namespace: k.Namespace, Name: values.StringAt(ref, "name")}
+		provided := has.index.Find(id)
+		known = known && len(provided) == 1 && provided[0].Itself && provided[0].Keys != nil
+		if source, written := has.objects[id]; written {
+			v.names(k, source, values.Path{"data"})
+			v.names(k, source, values.Path{"stringData"})
+		}
+		if len(provided) > 0 || ref["optional"] == true || values.Unknown(id.String()) || k.Object.GetNamespace() == "" {
+			continue
+		}
+		// A bootstrap script often creates such a Secret, so its absence from the files says nothing by itself.
+		if hint := has.meant(id); hint != "" && v.first("source", id) {
+			k.Object.Report(objectcheck.Problem{
+				Severity: finding.Warning, Code: finding.ReferenceMissing, Path: values.Path{"spec", "postBuild", "substituteFrom", strconv.Itoa(i), "name"},
+				Rule: fmt.Sprintf("names %s, which this cluster does not get, so the build fails", id), Note: hint,
+			})
+		}
+	}
+	return known
+}
+
+// names reports the keys of a map that are not names of variables. Flux refuses them even if nothing uses them.
+func (v *variableCheck) names(k *lint.Owner, holder lint.Object, field values.Path) {
+	table, _ := values.At(holder.Object, field...).(map[string]any)
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		if variableName.MatchString(name) || values.Unknown(name) {
+			continue
+		}
+		i := slices.IndexFunc(k.Objects, func(o lint.Object) bool { return flux.Substitutes(o.Unstructured) })
+		if (i < 0 && len(k.Objects) > 0) || !v.first("name", holder.GetKind(), holder.GetNamespace(), holder.GetName(), name) {
+			continue
+		}
+		p := objectcheck.Problem{
+			Code: finding.FieldInvalid, Path: append(slices.Clip(field), name),
+			Rule: fmt.Sprintf("is not a valid name of a variable, so %s applies nothing", k), Remedy: "use only letters, digits and _, and no digit first",
+		}
+		if slices.ContainsFunc(holder.Entry.Findings, func(f lint.Finding) bool { return f.Severity == finding.Error && f.Field == p.Path.String() }) {
+			continue // It is not a valid key either.
+		}
+		if i < 0 {
+			p = p.Warn("this holds if its path has a manifest")
+		} else {
+			p = whenApplied(k, k.Objects[i], p)
+		}
+		holder.Report(p)
+	}
+}
+
+// undefined reports the variables that have neither a value nor a default.
+func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
+	for _, o := range k.Objects {
+		d := o.Entry.Document
+		if o.Rendered || d.Built == nil {
+			continue
+		}
+		for _, variable := range d.Built.Undefined {
+			if !v.first("variable", variable.Name, variable.Field) {
+				continue
+			}
+			p := undefinedProblem(k, variable.Name, v.cluster.Flux)
+			if p = whenApplied(k, o, p); !sourcesKnown {
+				p = p.Warn("this holds unless the cluster has more variables than the files")
+			}
+			p.Path = variable.Field
+			f := p.Fault(&unstructured.Unstructured{})
+			f.Value = finding.Digest(variable.Name)
+			o.Entry.Skipped = false
+			o.Entry.AddAt(repo.Located{Position: d.OfVariable(variable), Fault: f})
+		}
+	}
+}
+
+func undefinedProblem(k *lint.Owner, name string, version flux.Version) objectcheck.Problem {
+	p := objectcheck.Problem{
+		Code: finding.ManifestInvalid, Rule: fmt.Sprintf("variable %q is not set and has no default", name),
+		Remedy: fmt.Sprintf("set it, or write $${%s} to keep the text", name),
+	}
+	switch version.StrictVariables() {
+	case flux.Yes:
+		p.Rule += fmt.Sprintf(", so %s applies nothing", k)
+	case flux.No:
+		p.Severity, p.Rule = finding.Warning, p.Rule+", so Flux replaces it with nothing"
+	case flux.Unknown:
+		p = p.Warn(fmt.Sprintf("from Flux 2.9 on %s applies nothing, and before that the variable is empty (%s)", k, flux.VersionRemedy))
+	}
+	return p
+}

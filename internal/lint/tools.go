@@ -1,0 +1,37 @@
+package lint
+
+import (
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+)
+
+// Tools returns what the cluster shows of Flux and Argo CD. The settings on its own API server come first.
+func (c *Cluster) Tools() tools.Installed {
+	for _, name := range slices.Sorted(maps.Keys(c.Sites)) {
+		for _, o := range c.Sites[name].Objects {
+			if settings, found := argocd.SettingsIn(o.Unstructured); found {
+				return tools.Installed{Flux: c.Flux, ArgoCD: settings}
+			}
+		}
+	}
+	return tools.Installed{Flux: c.Flux}
+}
+
+// Deployed returns the object as a deploy.Tool takes it.
+func (o Object) Deployed() deploy.Object {
+	out := deploy.Object{Unstructured: o.Unstructured}
+	if r := o.Entry.Release; o.Rendered {
+		out.Release = types.NamespacedName{Namespace: r.Key.Namespace, Name: r.Key.Name}
+		out.InCRDFolder = r.Rendered != nil && slices.Contains(r.Rendered.Definitions, o.Unstructured)
+	}
+	return out
+}
+
+// Role says how the tool of the object's owner applies it.
+func (o Object) Role() deploy.Role { return tools.Of(applierOf(o)).Role(o.Deployed()) }
