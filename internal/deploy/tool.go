@@ -12,6 +12,10 @@ import (
 type Tool interface {
 	// Role says whether and how the tool applies an object.
 	Role(o Object) Role
+	// Apply says how the tool updates an object. Live is the object in the cluster, or nil if that is not known.
+	Apply(o Object, live *unstructured.Unstructured) Apply
+	// Delete says when the tool deletes an object.
+	Delete(o Object, state OwnerState) Delete
 	// Destination says where the tool applies its objects.
 	Destination() Destination
 	// Marks returns the labels and annotations that the tool adds to an object, which has its final namespace.

@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -60,8 +61,13 @@ func (s Sync) RecreatesRefused(u *unstructured.Unstructured) bool {
 
 func alwaysUpdated(u *unstructured.Unstructured) bool { return is(u, "Namespace") || is(u, kindCRD) }
 
-// Refusal returns why Replace=true fails on an existing object.
+// Refusal is SyncRefusal.
 func (s Sync) Refusal(u *unstructured.Unstructured) (Refusal, bool) {
+	return SyncRefusal(u, deploy.Apply{Replace: s.Replace, Force: s.Force, KeepsIgnored: s.KeepsIgnored})
+}
+
+// SyncRefusal returns why Argo CD's Replace=true fails on an existing object.
+func SyncRefusal(u *unstructured.Unstructured, s deploy.Apply) (Refusal, bool) {
 	if !s.Replace || s.Force || s.KeepsIgnored {
 		return Refusal{}, false
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -27,7 +28,7 @@ func SyncFailures(_ context.Context, c *lint.Cluster) error {
 }
 
 func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
-	h, s := argocd.HookOf(o.Unstructured), hazard.SyncOf(o.Owner, o.Unstructured, nil)
+	h, s := argocd.HookOf(o.Unstructured), tools.Of(o.Owner).Apply(o.Deployed(), nil)
 	isHook := h.Annotation != ""
 	switch {
 	case isHook && !h.OnUpdate:
@@ -46,8 +47,12 @@ func syncFailure(o lint.Object) (objectcheck.Problem, bool) {
 			Remedy: "set metadata.name, or make the object a hook with " + argocd.AnnotationHook,
 		}, o.GetGenerateName() != "" && !isHook && !s.Replace
 	}
-	refusal, refused := s.Refusal(o.Unstructured)
-	if !refused || isHook && (h.DeletedBefore || h.DeletedAfter) || !isHook && s.OnlyChanged || refusal.Unless != "" {
+	refusal, refused := hazard.SyncRefusal(o.Unstructured, s)
+	neverUpdated := h.DeletedOnUpdate()
+	if !isHook {
+		neverUpdated = s.OnlyChanged
+	}
+	if !refused || neverUpdated || refusal.Unless != "" {
 		return objectcheck.Problem{}, false
 	}
 	return objectcheck.Problem{
