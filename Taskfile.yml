@@ -67,9 +67,9 @@ tasks:
     cmd: bash scripts/test.sh race
 
   test:golden:
-    desc: Rewrite the golden files, docs/reference/cli.md and the table of docs/reference/gitlabsecrets.md from what the code does now. Read the diff before committing it.
+    desc: Rewrite the golden files and docs/reference/cli.md from what the code does now. Read the diff before committing it.
     cmds:
-      - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli/... ./internal/render ./internal/gitlab/secretgen ./webhooks -update
+      - go test -tags bridge ./internal/gitlab/derive/... ./internal/cli/... ./internal/render ./webhooks -update
 
   test:fuzz:
     desc: Run every fuzz target for FUZZ_TIME (1m) each.

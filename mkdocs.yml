@@ -69,7 +69,6 @@ nav:
       - gitlab/addons.md
   - Harbor:
       - harbor/manage.md
-      - harbor/settings.md
       - harbor/retention.md
       - harbor/import.md
   - Command:
@@ -111,7 +110,6 @@ nav:
       - reference/conditions-gitlab.md
       - reference/conditions-harbor.md
       - reference/labels.md
-      - reference/chart-values.md
       - reference/gitlabsecrets.md
       - reference/cli.md
       - reference/output.md

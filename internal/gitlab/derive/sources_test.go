@@ -15,9 +15,9 @@ import (
 )
 
 // TestEveryValueTheOperatorWritesHasASource: a chart ignores a value it does not read, and no test with a chart of our own
-// would notice. So docs/reference/chart-values.md says for each where the published chart is known to read it.
+// would notice. So sources.md says for each where the published chart is known to read it.
 func TestEveryValueTheOperatorWritesHasASource(t *testing.T) {
-	text, err := os.ReadFile("../../../docs/reference/chart-values.md")
+	text, err := os.ReadFile("sources.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,5 +9,5 @@
 //	live Secrets ────────────┼─► Decide ─► Plan ─► Work ─► Generated ─► Writes ─► (API server) ─► Decide again ─► Record
 //	readyUnits ──────────────┘
 //
-// The table of all decisions is in docs/reference/gitlabsecrets.md; a test holds the two together.
+// The table of all decisions is in table_test.go.
 package secretgen

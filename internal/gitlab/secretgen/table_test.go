@@ -1,24 +1,17 @@
 package secretgen
 
 import (
-	"flag"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen/secretsyml"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
-
-var update = flag.Bool("update", false, "rewrite the table of docs/reference/gitlabsecrets.md")
 
 // row is one line of the table of decisions. Columns list alternatives; the record column speaks of a unit that is
 // data-bearing.
@@ -41,7 +34,7 @@ const (
 func records() []string      { return []string{never, before} }
 func secretStates() []string { return []string{sMissing, sPresent, sImmutable, sOther} }
 
-// rows is the table of docs/reference/gitlabsecrets.md.
+// rows is the table of all decisions.
 func rows() []row {
 	one := []string{"random", "bytes", "static", "rsa"}
 	x509, ssh, field, set := []string{"x509"}, []string{"sshHostKey"}, []string{"railsField"}, []string{"certificates"}
@@ -187,47 +180,6 @@ func find(t *testing.T, plan Plan, secret, unit string) Decision {
 	}
 	t.Fatalf("the plan says nothing about %s of %s", unit, secret)
 	return Decision{}
-}
-
-const (
-	tableStart = "<!-- decisions: written by go test ./internal/gitlab/secretgen -update -->\n"
-	tableEnd   = "<!-- end of decisions -->\n"
-)
-
-// TestTheDocumentHasTheTable keeps docs/reference/gitlabsecrets.md and the rows above from drifting apart.
-func TestTheDocumentHasTheTable(t *testing.T) {
-	const path = "../../../docs/reference/gitlabsecrets.md"
-	text := testfile.Text(t, path)
-	head, rest, ok := strings.Cut(text, tableStart)
-	_, tail, closed := strings.Cut(rest, tableEnd)
-	if !ok || !closed {
-		t.Fatal("the document has no place for the table")
-	}
-	want := head + tableStart + markdown() + tableEnd + tail
-	if *update {
-		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	if diff := cmp.Diff(want, text); diff != "" {
-		t.Fatalf("the table of the document differs from the rows of the test, run with -update (-rows +document):\n%s", diff)
-	}
-}
-
-func markdown() string {
-	var b strings.Builder
-	b.WriteString("\n| unit | what is there | record | Secret | decision | reason |\n| --- | --- | --- | --- | --- | --- |\n")
-	for _, r := range rows() {
-		reason := ""
-		if r.reason != "" {
-			reason = "`" + string(r.reason) + "`"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n", strings.Join(r.units, ", "), strings.Join(r.states, "; "),
-			strings.Join(r.record, ", "), strings.Join(r.secret, ", "), r.action, reason)
-	}
-	b.WriteByte('\n')
-	return b.String()
 }
 
 // TestEveryReasonIsDocumented reads the constants from the sources, so that a new one cannot be forgotten.
