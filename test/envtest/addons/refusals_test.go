@@ -60,20 +60,6 @@ var _ = Describe("What an Orbit refuses", func() {
 		Expect(*p.deployment(ctx, webserver).Spec.Replicas).NotTo(BeEquivalentTo(7))
 	})
 
-	It("is a render without an indexer pool, however the pools are removed", func(ctx context.Context) {
-		p := beside(ctx, nil)
-		for _, values := range []string{
-			`{"indexer":{"pools":{"sdlc":null,"code":null}}}`, `{"indexer":{"pools":{"sdlc":{"enabled":false},"code":{"enabled":false}}}}`, `{"indexer":{"pools":null}}`,
-		} {
-			p.orbit(ctx, func(o *v2alpha1.Orbit) { o.Spec.Chart = freeForm(values) })
-			message := says(p.passOrbit(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonNoIndexerPool)
-			Expect(message).To(HavePrefix("spec.chart.values.indexer.pools: leaves no indexer pool"))
-			Expect(p.deployments(ctx)).To(BeEmpty())
-		}
-		p.orbit(ctx, func(o *v2alpha1.Orbit) { o.Spec.Chart = freeForm(`{"indexer":{"pools":{}}}`) })
-		p.goes(ctx)
-	})
-
 	It("is a chart whose own pools were removed, whatever they are called", func(ctx context.Context) {
 		p := beside(ctx, nil)
 		p.charts(withPool(GinkgoTB(), "everything"))

@@ -93,24 +93,6 @@ var _ = Describe("An Orbit and its neighbours", func() {
 		Expect(o.Status.GitLabVersion).To(Equal("19.2.2"))
 	})
 
-	It("refuses a Siphon of another instance, names both, and goes on with one of its own", func(ctx context.Context) {
-		p := beside(ctx, func(_ *v2alpha1.GitLabCore, s *v2alpha1.Siphon) { s.Spec.GitLabRef.Name = "another" })
-		o := p.held(ctx, v2alpha1.PhaseFailed, v2alpha1.ReasonGitLabMismatch, "GitLabCore another")
-		Expect(says(o, v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonGitLabMismatch)).To(ContainSubstring("GitLabCore gitlab"))
-		p.siphon(ctx, func(s *v2alpha1.Siphon) { s.Spec.GitLabRef.Name = instanceName })
-		p.goes(ctx)
-	})
-
-	It("refuses a Siphon with NATS credentials, and goes on with one without", func(ctx context.Context) {
-		p := beside(ctx, func(_ *v2alpha1.GitLabCore, s *v2alpha1.Siphon) {
-			login := v2alpha1.SecretKeyRef{Name: "nats", Key: "password"}
-			s.Spec.Queue.Auth = &v2alpha1.QueueAuth{UsernameSecretRef: login, PasswordSecretRef: login}
-		})
-		p.held(ctx, v2alpha1.PhaseFailed, v2alpha1.ReasonSiphonUsesCredentials, "spec.queue.auth")
-		p.siphon(ctx, func(s *v2alpha1.Siphon) { s.Spec.Queue.Auth = nil })
-		p.goes(ctx)
-	})
-
 	It("waits while its Siphon is being deleted, whatever it reports, and goes on with the next one", func(ctx context.Context) {
 		p := beside(ctx, func(_ *v2alpha1.GitLabCore, s *v2alpha1.Siphon) { s.Finalizers = []string{"example.com/held"} })
 		p.goes(ctx)

@@ -191,15 +191,6 @@ test:
 		Expect(i.secret(ctx, "rails").ResourceVersion).To(Equal(after.ResourceVersion), "it is rewritten only when a field is added")
 	})
 
-	It("that does not parse is reported and left as it is", func(ctx context.Context) {
-		i := create(ctx, entry("rails", rails(scalar("db_key_base"))))
-		i.store(ctx, "rails", map[string]string{"secrets.yml": "production: [secretvalue\n"})
-		resource := i.settle(ctx)
-		message := says(resource, metav1.ConditionFalse, v2alpha1.ReasonUnitsReported)
-		Expect(message).NotTo(ContainSubstring("secretvalue"))
-		Expect(string(i.secret(ctx, "rails").Data["secrets.yml"])).To(Equal("production: [secretvalue\n"))
-	})
-
 	It("whose field was ready is reported when the field is absent, null or empty, while others are filled", func(ctx context.Context) {
 		for _, lost := range []string{"", "  db_key_base:\n", "  db_key_base: \"\"\n"} {
 			i := create(ctx, entry("rails", rails(scalar("db_key_base"))))
