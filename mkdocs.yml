@@ -5,7 +5,7 @@ repo_url: https://github.com/portcullis-operator/portcullis
 edit_uri: edit/main/docs/
 site_dir: .cache/site
 strict: true
-hooks: [scripts/site_links.py]
+hooks: [scripts/site_links.py, scripts/site_lists.py]
 
 validation:
   omitted_files: warn
@@ -117,6 +117,6 @@ nav:
       - reference/compatibility.md
   - Project:
       - project/architecture.md
-      - project/adr/README.md
+      - Decisions: [project/adr/README.md]
       - project/measurements.md
       - project/judge.md
