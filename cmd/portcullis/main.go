@@ -46,7 +46,7 @@ func environment() cli.Env {
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		StdoutTerminal: isTerminal(os.Stdout), StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
-		Branches: gitfs.Branches, MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
+		Branches: gitfs.Branches, Ignored: gitfs.Ignored, MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
 	}
 }
 

@@ -38,6 +38,8 @@ type Env struct {
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error)
 	// Branches returns the current and the default branch of the checkout at dir; nil without Git.
 	Branches func(ctx context.Context, dir string) []string
+	// Ignored returns what Git ignores in the checkout at dir; nil without Git.
+	Ignored func(ctx context.Context, dir string) []string
 	// Cache opens the store of results. It may be nil, or return nil.
 	Cache func() memo.Store
 	// CreateFile writes a file that does not exist yet.
@@ -72,6 +74,9 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 	}
 	if c.Branches != nil {
 		s.Branches = func(dir string) []string { return c.Branches(ctx, dir) }
+	}
+	if c.Ignored != nil {
+		s.Ignored = func(dir string) []string { return c.Ignored(ctx, dir) }
 	}
 	if useCache && c.Cache != nil {
 		s.Store = c.Cache()

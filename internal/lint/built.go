@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -27,7 +26,6 @@ type Built struct {
 func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destinations []string) (*Built, error) {
 	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
 	var (
-		fleet   *Fleet
 		lock    sync.Mutex
 		objects = map[string][]Applied{}
 		further = map[string][]Applied{}
@@ -36,15 +34,11 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	)
 	options.Checks = []Check{func(_ context.Context, c *Cluster) error {
 		applied := c.Applied()
-		for i, a := range applied {
-			applied[i].Destination = cmp.Or(a.Destination, fleet.clusterAround(a.Source.Entry))
-		}
 		lock.Lock()
 		defer lock.Unlock()
 		objects[c.Name], further[c.Name] = applied, c.furtherUses(applied)
 		for _, e := range c.Entries {
 			for _, name := range c.Destinations(e) {
-				name = cmp.Or(name, fleet.clusterAround(e))
 				// Where a part that was not built would go is not known.
 				known[name], related[e] = true, related[e] || wanted(name) || e.Document.Problem != nil
 			}
@@ -52,14 +46,14 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		return nil
 	}}
 	options.Keep = true
-	fleet = NewFleet(snapshot, options)
+	fleet := NewFleet(snapshot, options)
 	if err := fleet.Check(ctx, fleet.mayApplyTo(destinations)); err != nil {
 		return nil, err
 	}
 	for name := range fleet.clusters {
 		known[name] = true
 	}
-	delete(known, "") // It counts only if it gets objects: its files may be of no cluster, or lie in the folders of others.
+	delete(known, "") // It counts only if it gets objects.
 	built := &Built{Result: fleet.Result()}
 	var uses []Applied
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
@@ -80,17 +74,6 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		e.onlyGaps()
 	}
 	return built, nil
-}
-
-// clusterAround returns the cluster in whose folder a file lies that stands for itself, such as the first Kustomizations of Flux.
-func (r *Fleet) clusterAround(e *Entry) string {
-	folder, found := "/"+path.Dir(e.Document.File)+"/", ""
-	for name := range r.clusters {
-		if len(name) > len(found) && strings.Contains(folder, "/"+name+"/") {
-			found = name
-		}
-	}
-	return found
 }
 
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.

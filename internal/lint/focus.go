@@ -12,6 +12,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -34,7 +35,7 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 		return false
 	}
 	ofOperator := regexp.MustCompile(`apiVersion"?: *"?(apps\.gitlab\.com|harbor\.harbor-operator\.io|portcullis\.dev)/`).Match(text)
-	return !ofOperator || strings.Contains(name, "patch") || regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text)
+	return !ofOperator || convention.IsPatch(name) || regexp.MustCompile(`fluxcd|argoproj|\$\{|kind: *(ConfigMap|Secret)\b`).Match(text)
 }
 
 // OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // RootChart is a chart folder that is installed into a cluster from outside the repository.
@@ -76,7 +77,7 @@ func environments(files fs.FS, folder string) map[string]string {
 	pattern := regexp.MustCompile(`^(?:values[-._]([^/]+)|([^/]+)[-._]values|(?:values|envs?|environments)/(?:values[-._])?([^/]+)(?:/values)?)\.ya?ml$`)
 	_ = fs.WalkDir(files, folder, func(name string, _ fs.DirEntry, _ error) error {
 		if found := pattern.FindStringSubmatch(strings.TrimPrefix(name, folder+"/")); found != nil {
-			if env := cmp.Or(found[1:]...); !slices.Contains([]string{"example", "sample", "schema", "ci", "lint"}, env) {
+			if env := cmp.Or(found[1:]...); !convention.SampleValues.Is(env) {
 				out[env] = name
 			}
 		}

@@ -2,12 +2,12 @@ package lint
 
 import (
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // Layout tells how likely it is that a document without a known applier is applied.
@@ -57,9 +57,7 @@ func (l Layout) Apart(d *repo.Document) bool {
 	return d.File != "" && len(l.releases) > 0 && !l.releases[path.Dir(d.File)]
 }
 
-func isSample(file string) bool {
-	return slices.ContainsFunc(strings.Split(path.Dir(file), "/"), repo.IsSampleFolder)
-}
+func isSample(file string) bool { return convention.Samples.In(path.Dir(file)) }
 
 // Applies reports whether the document of an entry is meant for a cluster. Where a repository says what it applies, other
 // files are examples, fixtures and leftovers.

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // argoFile is a file that says something about the installation of Argo CD.
@@ -33,7 +34,7 @@ func (r *Snapshot) argoFiles() []argoFile {
 	var out []argoFile
 	r.eachYAML(func(name string, text []byte) {
 		folders := strings.Split(path.Dir(name), "/")
-		if slices.ContainsFunc(folders, IsSampleFolder) || r.excludes(name) {
+		if convention.Samples.In(path.Dir(name)) || r.excludes(name) {
 			return
 		}
 		if i := slices.Index(folders, "templates"); i >= 0 && build.IsChart(r.Files, path.Join(folders[:i]...)) {
@@ -56,11 +57,6 @@ func (r *Snapshot) argoFiles() []argoFile {
 	return out
 }
 
-// IsSampleFolder reports whether a folder of that name usually holds files that no cluster gets.
-func IsSampleFolder(name string) bool {
-	return slices.Contains([]string{"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack"}, name)
-}
-
 // installation returns Argo CD as the files show it. Of the cluster Secrets that a build reads or leaves out, its result counts.
 func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinstall.Installation {
 	out := &argoinstall.Installation{Settings: r.options.ArgoCD}
@@ -76,7 +72,7 @@ func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinst
 	for _, resource := range built.Resources {
 		name := resource.Object["metadata"]
 		if metadata, _ := name.(map[string]any); metadata["name"] == "argocd-cmd-params-cm" || argoinstall.IsClusterSecret(resource.Object) {
-			if !slices.ContainsFunc(strings.Split(resource.Cluster, "/"), IsSampleFolder) {
+			if !convention.Samples.In(resource.Cluster) {
 				out.Add(resource.Cluster, resource.Object)
 			}
 		}

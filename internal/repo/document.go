@@ -25,7 +25,7 @@ type Document struct {
 	unstructured.Unstructured
 	// File is empty for a resource that was built from several; its fields have positions of their own.
 	File string
-	// Cluster is what a built resource belongs to; empty for a file that stands for itself.
+	// Cluster is what the resource belongs to; empty for a file that stands for itself.
 	Cluster string
 	// Built is the resource of an overlay; nil for one that stands in a file as it is.
 	Built *build.Resource

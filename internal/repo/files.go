@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 const (
@@ -28,9 +29,25 @@ type withoutGit struct {
 type readOnce struct {
 	listed memo.Results[string, []fs.DirEntry]
 	texts  memo.Results[string, []byte]
+	// hidden are further files and folders that do not exist.
+	hidden map[string]bool
 }
 
 func hideGit(files fs.FS) withoutGit { return withoutGit{files, &readOnce{}} }
+
+// hideIgnored sets the files of the snapshot. Charts that were downloaded into the work tree stay readable, since the controllers download them too.
+func (r *Snapshot) hideIgnored(files fs.FS) {
+	visible, downloaded, excluded := hideGit(files), map[string]bool{}, r.options.Exclude
+	visible.hidden = map[string]bool{}
+	for _, name := range r.options.Ignored {
+		if convention.IsDownloadedChart(name) {
+			downloaded[name] = true
+		} else {
+			visible.hidden[name] = true
+		}
+	}
+	r.Files, r.options.Exclude = visible, func(name string) bool { return downloaded[name] || excluded != nil && excluded(name) }
+}
 
 // ReadFile returns the content of a file, which the caller must not change.
 func (f withoutGit) ReadFile(name string) ([]byte, error) {
@@ -77,7 +94,9 @@ func (f withoutGit) ReadDir(name string) ([]fs.DirEntry, error) {
 func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
 	return f.listed.Get(dir, func() ([]fs.DirEntry, error) {
 		entries, err := fs.ReadDir(f.FS, dir)
-		entries = slices.DeleteFunc(slices.Clone(entries), func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), gitFolder) })
+		entries = slices.DeleteFunc(slices.Clone(entries), func(e fs.DirEntry) bool {
+			return strings.EqualFold(e.Name(), gitFolder) || f.hidden[path.Join(dir, e.Name())]
+		})
 		slices.SortFunc(entries, func(a, b fs.DirEntry) int { return strings.Compare(a.Name(), b.Name()) })
 		return entries, err //nolint:wrapcheck // as in Stat
 	})

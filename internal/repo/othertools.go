@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // OtherTool is the cause of releases that helmfile, Fleet or the Helm controller of k3s install.
@@ -26,10 +27,6 @@ func otherToolFault(what, command string) finding.Fault {
 	}
 }
 
-func isHelmfile(name string) bool {
-	return strings.HasPrefix(path.Base(name), "helmfile") || path.Base(path.Dir(name)) == "helmfile.d"
-}
-
 // otherToolReleases returns a document for each release in a file of helmfile or Fleet. It reads lines, since a helmfile may be a template.
 func otherToolReleases(s source) []*Document {
 	var out []*Document
@@ -41,7 +38,7 @@ func otherToolReleases(s source) []*Document {
 		if at := fleetChart.FindStringIndex(text); at != nil {
 			add(1+strings.Count(text[:at[0]], "\n"), otherToolFault("the Fleet release", "helm template CHART -f VALUES"))
 		}
-	case strings.Contains(text, "releases:") && !topLevelKind.MatchString(text) && (isHelmfile(s.name) || helmfileSettings.MatchString(text)):
+	case strings.Contains(text, "releases:") && !topLevelKind.MatchString(text) && (convention.IsHelmfile(s.name) || helmfileSettings.MatchString(text)):
 		for _, r := range helmfileReleases(text) {
 			add(r.line, otherToolFault("helmfile release "+cmp.Or(r.name, "with a templated name"), "helmfile template"))
 		}

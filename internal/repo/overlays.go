@@ -44,6 +44,9 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 	return built, nil
 }
 
+// Gaps returns the parts of each cluster that were not built.
+func (r *Snapshot) Gaps() []build.Gap { return r.built.Gaps }
+
 // withoutBuilt leaves out the files that went into a build: what the cluster gets is its result.
 func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source {
 	return slices.DeleteFunc(sources, func(s source) bool {

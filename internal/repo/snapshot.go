@@ -34,6 +34,8 @@ type Options struct {
 	ArgoCD argoinstall.Settings
 	// Exclude names the paths of the repository that are not checked by themselves; nil excludes none.
 	Exclude func(name string) bool
+	// Ignored are the files and folders of the work tree that are not part of the repository.
+	Ignored []string
 	// Stdin is read for the path "-".
 	Stdin io.Reader
 	// Outside opens a directory of the machine, for named files and for folders outside the repository. If it is nil, only the
@@ -78,7 +80,8 @@ type Snapshot struct {
 
 // Load reads and builds the paths, which are written as on a command line. The error for a missing path wraps fs.ErrNotExist.
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
-	r := &Snapshot{Location: options.Location, Files: hideGit(files), options: options}
+	r := &Snapshot{Location: options.Location, options: options}
+	r.hideIgnored(files)
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(groupSource) })
 	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(groupFluxKustomize) })
 	r.options.Repositories = r.resolver()

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // maxFileSize is more than any manifest has. A link may lead to a file without an end.
@@ -90,7 +91,7 @@ func (r *Snapshot) readPath(p string, add func(source)) error {
 		case inside && r.consumed[full] && !entry.IsDir():
 			found++
 			return nil
-		case !entry.IsDir() && isHelmfile(name) && path.Ext(name) == ".gotmpl":
+		case !entry.IsDir() && convention.IsHelmfile(name) && path.Ext(name) == ".gotmpl":
 		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)):
 			return nil
 		}

@@ -8,16 +8,16 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
 
 	nodes "go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// Discover proposes a configuration: the Flux clusters of a repository, and a cluster for each environment of a root chart.
+// Discover proposes a configuration: the clusters that start from a folder, and a cluster for each environment of a root chart.
 func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*Config, error) {
 	fleet := lint.NewFleet(snapshot, options)
 	if _, err := fleet.Survey(ctx); err != nil {
@@ -27,15 +27,8 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
 	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
 	for _, d := range snapshot.Documents {
-		if d.Cluster != "" && repo.GroupOf(d.GetAPIVersion()) == "kustomize.toolkit.fluxcd.io" {
-			// Only Flux's own layout is certain to show a cluster. Others are still discovered in each run.
-			marker := path.Join(d.Cluster, "flux-system")
-			if path.Base(path.Dir(d.Cluster)) == "clusters" {
-				marker = d.Cluster
-			}
-			if _, err := fs.Stat(snapshot.Files, marker); err == nil {
-				clusters[d.Cluster] = Cluster{Name: d.Cluster, Paths: []string{d.Cluster}}
-			}
+		if isEntryPoint(snapshot, d) && !lint.Below(d.Cluster, exclude...) {
+			clusters[d.Cluster] = Cluster{Name: d.Cluster, Paths: []string{d.Cluster}}
 		}
 	}
 	// The values files of other charts are most likely read by the releases that an app of apps renders.
@@ -53,10 +46,21 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	return &Config{Version: Version, Exclude: exclude, Clusters: slices.SortedFunc(maps.Values(clusters), byName)}, nil
 }
 
+// isEntryPoint reports whether a document shows that its cluster starts from the folder of that name.
+func isEntryPoint(snapshot *repo.Snapshot, d *repo.Document) bool {
+	if d.Built == nil || !d.Built.AppliesOthers() || convention.Samples.In(d.Cluster) {
+		return false
+	}
+	if info, err := fs.Stat(snapshot.Files, d.Cluster); err != nil || !info.IsDir() {
+		return false
+	}
+	return slices.ContainsFunc(d.Built.Inputs, func(name string) bool { return lint.Below(name, d.Cluster) })
+}
+
 // environmentFiles returns the values files of an environment, shared ones first; nil for the name of a shared one.
 func environmentFiles(files map[string]string, name string) []string {
 	var out []string
-	for _, shared := range []string{"global", "common", "shared"} {
+	for _, shared := range convention.SharedValues.Names() {
 		if file, ok := files[shared]; ok && len(files) > 1 {
 			if shared == name {
 				return nil

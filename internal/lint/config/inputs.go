@@ -1,19 +1,23 @@
 package config
 
 import (
+	"context"
 	"io/fs"
 	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 // Inputs returns the paths to load for those of a command line. If one of them cannot be judged without what uses it, the whole
 // repository is among them, and focus has the names whose users are to be checked.
-func (c *Config) Inputs(files fs.FS, at repo.Location, paths []string) (load, focus []string) {
+func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, paths []string) (load, focus []string) {
 	_, noGit := fs.Stat(files, ".git")
 	excluded, widen, all := c.Excluded(), false, false
+	checkout := noGit == nil || c.file != ""
+	var folders []string
 	for _, p := range paths {
 		name, inside := at.Inside(p)
 		info, err := fs.Stat(files, name)
@@ -26,14 +30,19 @@ func (c *Config) Inputs(files fs.FS, at repo.Location, paths []string) (load, fo
 			continue
 		case info.IsDir():
 			all = all || lint.Below(c.path("."), name)
-			widen = widen || len(c.Clusters) > 0 && !lint.Below(c.path("."), name)
+			if !lint.Below(c.path("."), name) {
+				folders = append(folders, name)
+			}
 		case excluded(name) || lint.OfChart(files, name):
 			widen, focus = true, append(focus, name)
 			continue
 		default:
-			widen = widen || lint.MayBeUsed(files, name, noGit == nil || c.file != "")
+			widen = widen || lint.MayBeUsed(files, name, checkout)
 		}
 		load, focus = append(load, p), append(focus, name)
+	}
+	if len(folders) > 0 && !widen {
+		widen = len(c.Clusters) > 0 || checkout && build.MayApply(ctx, files, c.path("."), folders, excluded)
 	}
 	if !widen {
 		return paths, nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // sampleFolders returns the top-level folders that hold fixtures or scaffolds by their name, and that nothing outside them applies.
@@ -19,7 +20,7 @@ func sampleFolders(snapshot *repo.Snapshot, result *lint.Result) []string {
 			name = built.Inputs[0]
 		}
 		top, _, _ := strings.Cut(name, "/")
-		if !repo.IsSampleFolder(top) {
+		if !convention.Samples.Is(top) {
 			releases = releases || e.Release != nil || e.Document.AppliedBy() != nil
 			continue
 		}

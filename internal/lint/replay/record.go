@@ -2,6 +2,7 @@ package replay
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
 	"strings"
 	"sync"
@@ -47,6 +48,13 @@ func (r *Recorder) Lookup(name string) (string, bool) {
 	value, set := r.Inputs.Lookup(name)
 	r.note(Read{Op: opVariable, Name: name}, digest([]byte(value), set))
 	return value, set
+}
+
+// Ignored returns what Git ignores in a checkout.
+func (r *Recorder) Ignored(dir string) []string {
+	names := r.Inputs.Ignored(dir)
+	r.note(Read{Op: opIgnored, In: dir}, digest(fmt.Appendf(nil, "%q", names)))
+	return names
 }
 
 // Find returns a chart.

@@ -22,13 +22,15 @@ type Puller interface {
 	File(ctx context.Context, address string, fixed bool) ([]byte, error)
 }
 
-// Inputs are all that a run reads from. Puller and Git may be nil.
+// Inputs are all that a run reads from. Ignored, Puller and Git may be nil.
 type Inputs struct {
 	// Dir opens a directory; a confined one follows no link out of it.
 	Dir    func(dir string, confined bool) fs.FS
 	Lookup func(name string) (string, bool)
-	Puller Puller
-	Git    remote.Git
+	// Ignored returns what Git ignores in a checkout.
+	Ignored func(dir string) []string
+	Puller  Puller
+	Git     remote.Git
 }
 
 type operation int
@@ -38,6 +40,7 @@ const (
 	opStat operation = iota
 	opOpen
 	opVariable
+	opIgnored
 	opChart
 	opFile
 	opClone
@@ -107,6 +110,8 @@ func (in Inputs) answer(ctx context.Context, r Read) string {
 	case opVariable:
 		value, set := in.Lookup(r.Name)
 		return digest([]byte(value), set)
+	case opIgnored:
+		return digest(fmt.Appendf(nil, "%q", in.Ignored(r.In)))
 	case opChart:
 		return chartDigest(in.Puller.Find(ctx, r.Query))
 	case opFile:

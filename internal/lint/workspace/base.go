@@ -69,7 +69,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 		w.baseBranch = revision.Branch()
 		defer func() { err = errors.Join(err, revision.Close()) }()
 	}
-	if paths, err = w.withUsers(paths); err != nil { // Only what changed is checked, so no focus is needed.
+	if paths, err = w.withUsers(ctx, paths); err != nil { // Only what changed is checked, so no focus is needed.
 		return err
 	}
 	var head compare.Revision

@@ -68,18 +68,18 @@ func isPlainFolder(files fs.FS, name string) bool {
 }
 
 // withUsers returns the paths to load so that named files are checked through what uses them.
-func (w *Workspace) withUsers(paths []string) ([]string, error) {
+func (w *Workspace) withUsers(ctx context.Context, paths []string) ([]string, error) {
 	if err := w.configure(paths); err != nil {
 		return nil, err
 	}
 	at := w.locate(paths)
-	paths, w.focus = w.config.Inputs(w.openRoot(at.Root), at, paths)
+	paths, w.focus = w.config.Inputs(ctx, w.openRoot(at.Root), at, paths)
 	return paths, nil
 }
 
 // loadWithUsers loads the paths and, if they need it, the repository around them with the focus on their users.
 func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, *lint.Focus, error) {
-	wider, err := w.withUsers(paths)
+	wider, err := w.withUsers(ctx, paths)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -26,6 +27,7 @@ func (w *Workspace) load(ctx context.Context, paths []string) (*repo.Snapshot, e
 	if options.Outside = w.DirFS; w.focus == nil { // What is skipped elsewhere does not concern named files.
 		options.Logf = w.Logf
 	}
+	options.Ignored = w.ignoredByGit(options.Location)
 	snapshot, err := repo.Load(ctx, w.openRoot(options.Root), paths, options)
 	for _, p := range paths {
 		if name, ok := options.Inside(p); err == nil && ok && build.IsChart(snapshot.Files, name) && !gitops.InstallsCharts(snapshot.Files, name) {
@@ -33,6 +35,16 @@ func (w *Workspace) load(ctx context.Context, paths []string) (*repo.Snapshot, e
 		}
 	}
 	return snapshot, err
+}
+
+// ignoredByGit returns the files and folders that no commit will have, except those that the command line names.
+func (w *Workspace) ignoredByGit(at repo.Location) []string {
+	if _, err := fs.Stat(w.DirFS(at.Root), ".git"); err != nil || w.Ignored == nil {
+		return nil
+	}
+	return slices.DeleteFunc(w.Ignored(at.Root), func(ignored string) bool {
+		return slices.ContainsFunc(slices.Concat(w.loaded, w.focus), func(named string) bool { return lint.Below(named, ignored) })
+	})
 }
 
 func (w *Workspace) locate(paths []string) repo.Location {

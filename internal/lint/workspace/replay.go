@@ -59,7 +59,7 @@ func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run f
 
 func (w *Workspace) inputs() replay.Inputs {
 	direct := Workspace{System: w.System}
-	return replay.Inputs{Git: w.Git, Lookup: w.Lookup, Puller: w.Puller, Dir: func(dir string, confined bool) fs.FS {
+	return replay.Inputs{Git: w.Git, Lookup: w.Lookup, Ignored: w.Ignored, Puller: w.Puller, Dir: func(dir string, confined bool) fs.FS {
 		if confined {
 			return direct.openRoot(dir)
 		}
@@ -76,6 +76,9 @@ func (w *Workspace) readThrough(recorder *replay.Recorder) {
 			files, err := direct.Root(dir)
 			return recorder.Dir(files, dir, true), err
 		}
+	}
+	if w.Ignored != nil {
+		w.Ignored = recorder.Ignored
 	}
 	if w.Puller != nil {
 		w.Puller = recorder

@@ -34,6 +34,8 @@ type System struct {
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
 	// Branches asks Git for the current and the default branch of the checkout at dir. It may be nil.
 	Branches func(dir string) []string
+	// Ignored asks Git what it ignores in the checkout at dir. It may be nil.
+	Ignored func(dir string) []string
 	// Store keeps results for later runs. It may be nil.
 	Store memo.Store
 	Logf  func(format string, args ...any)

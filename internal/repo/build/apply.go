@@ -46,7 +46,7 @@ func keyOf(dir string, settings ...any) string {
 
 func (r *run) kustomizedFlux(from location, k *fluxKustomization) kustomized {
 	s := k.Spec
-	key := keyOf(from.dir, from.ignore, s.TargetNamespace, s.NamePrefix, s.NameSuffix, s.Patches, s.Images, s.Components)
+	key := keyOf(from.dir, from.ignore.Patterns, from.ignore.Sparse, s.TargetNamespace, s.NamePrefix, s.NameSuffix, s.Patches, s.Images, s.Components)
 	if s.IgnoreMissingComponents {
 		key += " optional"
 	}
@@ -67,7 +67,9 @@ func (r *run) buildOverlay(cluster, dir string) {
 		return
 	}
 	if r.first(cluster + " " + dir) {
-		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
+		root := impliedRoot(cluster, dir, b)
+		r.building = Gap{Cluster: cluster, Owner: root}
+		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster, AppliedBy: root, Substituted: root != nil}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
 	}
 }
 
@@ -79,11 +81,12 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 	}
 	r.consume(b)
 	declared := variables{known: r.objects.declared[common.Cluster], open: true}
+	unknownApplier := common.AppliedBy == nil || common.AppliedBy.Implied
 	for _, resource := range b.resources {
 		out := common
 		out.Object, out.Inputs, out.origins = r.decrypted(resource.shared).object, b.inputs, resource.origins
 		// A Flux Kustomization of another repository may build the folder and set its variables.
-		if len(declared.known) > 0 && common.AppliedBy == nil {
+		if len(declared.known) > 0 && unknownApplier {
 			out.Object = declared.replace(out.Object).object
 		}
 		r.add(out)
@@ -123,6 +126,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	if !r.first(cluster + " " + k.name()) {
 		return
 	}
+	r.building = Gap{Cluster: cluster, Owner: k.resource}
 	from, stop := r.sourceFolder(cluster, k)
 	if stop != nil {
 		stop.certain = stop.certain && !k.unpatched
@@ -130,6 +134,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		return
 	}
 	if r.options.Exclude(from.dir) {
+		r.gap(from.dir)
 		return
 	}
 	b, variables := r.kustomizedFlux(from, k), r.objects.variables(cluster, k)
@@ -180,9 +185,14 @@ func (r *run) decrypted(resource shared) shared {
 func (r *run) add(resource Resource) {
 	r.result.Resources = append(r.result.Resources, resource)
 	r.objects.add(resource.Cluster, resource.Object)
-	if appliesOthers(values.StringAt(resource.Object, "apiVersion"), values.StringAt(resource.Object, "kind")) {
+	if resource.AppliesOthers() {
 		r.queue = append(r.queue, func() { r.follow(&resource) })
 	}
+}
+
+// AppliesOthers reports whether the resource leads to further builds.
+func (r Resource) AppliesOthers() bool {
+	return appliesOthers(values.StringAt(r.Object, "apiVersion"), values.StringAt(r.Object, "kind"))
 }
 
 func appliesOthers(apiVersion, kind string) bool {
@@ -202,6 +212,7 @@ func (r *run) follow(resource *Resource) {
 			r.problem(Problem{File: at.File, Line: at.Line, Name: resource.name(), Message: fmt.Sprintf("the build stopped unexpectedly: %v", cause)})
 		}
 	}()
+	r.building = Gap{Cluster: resource.Cluster, Owner: resource}
 	depth := 0
 	for above := resource.AppliedBy; above != nil; above = above.AppliedBy {
 		depth++

@@ -44,6 +44,7 @@ func (r *run) buildApplicationSet(set *Resource) {
 // buildApplication builds the Kustomize and directory sources of an Application. The checker of releases takes the others, and reports
 // those that are not available.
 func (r *run) buildApplication(application *Resource) {
+	r.building = Gap{Cluster: cmp.Or(r.destination(application), application.Cluster), Owner: application}
 	for i, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
 		if source.Tool != argosource.Kustomize && source.Tool != argosource.Directory || source.Conflict != "" || !source.Has(".") {
 			continue
@@ -53,6 +54,7 @@ func (r *run) buildApplication(application *Resource) {
 		use := Use{By: application, Source: i, Uncertain: application.assumed}
 		switch {
 		case r.options.Exclude(dir):
+			r.gap(dir)
 		case source.Tool == argosource.Directory:
 			r.addDirectory(dir, source.Options(), common, use)
 		case r.repository.kustomizationFile(dir) != "":

@@ -108,7 +108,10 @@ func (r *run) takes(name string, isLink bool, common Resource, use Use) bool {
 }
 
 func (r *run) refuse(source *file, found decoded, common Resource, use Use) {
-	if !found.ignored && r.first("refused "+source.name) {
+	if found.ignored {
+		return
+	}
+	if r.gap(source.label); r.first("refused " + source.name) {
 		r.result.Refused = append(r.result.Refused, RefusedFile{
 			Problem{File: source.label, Line: found.line, Name: common.BuiltBy, Message: found.problem}, use.Uncertain,
 		})

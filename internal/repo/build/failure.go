@@ -131,8 +131,16 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 	r.skip(Skipped{File: at.File, Line: at.Line, Name: name, Reason: by.reason, Cause: by.cause, Remedy: by.remedy})
 }
 
+// gap notes that the build in progress lacks a part.
+func (r *run) gap(name string) {
+	gap := Gap{r.building.Cluster, r.building.Owner, name}
+	if r.repository.files.relabel(&gap.Name); !r.gaps[gap] {
+		r.gaps[gap], r.result.Gaps = true, append(r.result.Gaps, gap)
+	}
+}
+
 func (r *run) skip(s Skipped) {
-	if !r.skipped[s] {
+	if r.gap(s.Name); !r.skipped[s] {
 		r.skipped[s] = true
 		r.repository.files.relabel(&s.File, &s.Name, &s.Reason)
 		r.result.Skipped = append(r.result.Skipped, s)
@@ -140,7 +148,7 @@ func (r *run) skip(s Skipped) {
 }
 
 func (r *run) problem(p Problem) {
-	if !r.problems[p] {
+	if r.gap(p.Name); !r.problems[p] {
 		r.problems[p] = true
 		r.repository.files.relabel(&p.File, &p.Name, &p.Message)
 		r.result.Problems = append(r.result.Problems, p)

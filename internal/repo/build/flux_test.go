@@ -181,7 +181,7 @@ func TestOnlyFoldersOfThisRepositoryAreBuilt(t *testing.T) {
 					"---\napiVersion: source.toolkit.fluxcd.io/v1\nkind: GitRepository\nmetadata: {name: source, namespace: flux-system}\nspec:\n  " + c.source + "\n",
 				"apps/release.yaml": release + "    a: 1\n",
 			}, "clusters")
-			if built := len(result.Resources) > 0; built != c.built || built == (len(result.Skipped)+len(result.Problems) > 0) {
+			if built := len(result.Resources) > 2; built != c.built || built == (len(result.Skipped)+len(result.Problems) > 0) {
 				t.Errorf("%d resources, skipped %v", len(result.Resources), result.Skipped)
 			}
 			for _, s := range result.Skipped {

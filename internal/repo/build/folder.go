@@ -77,9 +77,9 @@ type planner struct {
 	// texts counts those that have got marks.
 	texts   int
 	folders map[string]*folder
-	// generated are the folders without a kustomization file, by directory and spec.ignore; ignores are by mount and spec.ignore.
-	generated map[[2]string]*folder
-	ignores   map[[2]string]*remote.Ignore
+	// generated are the folders without a kustomization file, and ignores the patterns of each mount.
+	generated map[location]*folder
+	ignores   map[location]*remote.Ignore
 	// lock guards all of it once the builds are done and positions are asked for.
 	lock sync.Mutex
 }

@@ -11,10 +11,11 @@ import (
 
 // sourced prepares a folder as Flux finds it: with its kustomization file, or else with all manifests below it.
 func (p *planner) sourced(from location) *folder {
-	if p.folders[from.dir] != nil || p.repository.kustomizationFile(from.dir) != "" {
+	file := p.repository.kustomizationFile(from.dir)
+	if _, inner := p.repository.files.split(file); file != "" && from.ignore.ChecksOut(inner) {
 		return p.folder(from.dir)
 	}
-	key := [2]string{from.dir, from.ignore}
+	key := location{dir: from.dir, ignore: from.ignore}
 	if p.generated[key] == nil {
 		f := &folder{dir: from.dir, copied: map[string]copied{}}
 		p.generated[key], f.err = f, p.generate(f, from.ignore)
@@ -23,7 +24,7 @@ func (p *planner) sourced(from location) *folder {
 }
 
 // generate lists all manifests below a folder. Sub-folders with a kustomization file are bases.
-func (p *planner) generate(f *folder, ignore string) error {
+func (p *planner) generate(f *folder, ignore remote.Filter) error {
 	w := &rewriter{planner: p, folder: f}
 	err := fs.WalkDir(p.repository.files, f.dir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
@@ -38,12 +39,12 @@ func (p *planner) generate(f *folder, ignore string) error {
 				return fs.SkipDir
 			}
 			if IsChart(p.repository.files, name) {
-				if file := path.Join(name, "Chart.yaml"); !p.leavesOut(file, ignore) && !remote.ExcludedByDefault(file) {
+				if file := path.Join(name, "Chart.yaml"); !p.leavesOut(file, ignore) && !p.leavesOutByDefault(file) {
 					f.chartFiles = append(f.chartFiles, file)
 				}
 				return fs.SkipDir
 			}
-		case !isYAML(name) || remote.ExcludedByDefault(name):
+		case !isYAML(name) || p.leavesOutByDefault(name):
 		case p.leavesOut(name, ignore):
 			f.ignored = append(f.ignored, name)
 		default:
@@ -58,16 +59,21 @@ func (p *planner) generate(f *folder, ignore string) error {
 	return nil
 }
 
-// leavesOut reports whether .sourceignore or spec.ignore keeps a file out of its source.
-func (p *planner) leavesOut(name, ignore string) bool {
+// leavesOut reports whether .sourceignore or the spec of its source keeps a file out of it.
+func (p *planner) leavesOut(name string, ignore remote.Filter) bool {
 	patterns, inner := p.ignoreOf(name, ignore)
 	return patterns.Excludes(inner)
 }
 
+func (p *planner) leavesOutByDefault(name string) bool {
+	patterns, inner := p.ignoreOf(name, remote.Filter{})
+	return patterns.ExcludesByDefault(inner)
+}
+
 // ignoreOf returns the patterns of the source that holds a file, and the name of the file in that source.
-func (p *planner) ignoreOf(name, ignore string) (*remote.Ignore, string) {
+func (p *planner) ignoreOf(name string, ignore remote.Filter) (*remote.Ignore, string) {
 	tree, inner := p.repository.files.split(name)
-	key := [2]string{mountOf(name), ignore}
+	key := location{dir: mountOf(name), ignore: ignore}
 	if p.ignores[key] == nil {
 		p.ignores[key] = remote.NewIgnore(tree.Files, ignore)
 	}
@@ -80,5 +86,5 @@ func (r *run) isIgnored(s *start) bool {
 		return r.ignored[s.file]
 	}
 	f := r.folder(s.dir)
-	return r.ignored[f.file] || slices.ContainsFunc(f.reads, func(name string) bool { return r.ignored[name] }) && r.leavesOut(f.file, "")
+	return r.ignored[f.file] || slices.ContainsFunc(f.reads, func(name string) bool { return r.ignored[name] }) && r.leavesOut(f.file, remote.Filter{})
 }

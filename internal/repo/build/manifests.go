@@ -57,6 +57,8 @@ type Result struct {
 	Ignored map[string]bool
 	// AppliedBy holds the Application of each file that is applied as it is, and so is not among Resources.
 	AppliedBy map[string]*Resource
+	// Clusters holds the cluster of each file that a named one starts from. Such a file is not among Resources either.
+	Clusters map[string]string
 	// Uses holds all sources of Applications that apply something, by the name of such a file or by Resource.Build.
 	Uses map[string][]Use
 	// Generated holds the Applications that certainly exist, by the name of their ApplicationSet.
@@ -67,6 +69,8 @@ type Result struct {
 	Skipped []Skipped
 	// Problems are faults that stop Flux, although the build went on here. They are in the order of files and lines.
 	Problems []Problem
+	// Gaps say for each cluster which builds are incomplete.
+	Gaps []Gap
 	// SecretVariables are the values that Flux substitutes from Secrets.
 	SecretVariables []string
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
@@ -74,6 +78,15 @@ type Result struct {
 
 	// run has the files and folders that were read, for Reapply.
 	run *run
+}
+
+// Gap is a part that a cluster gets and that was not built.
+type Gap struct {
+	Cluster string
+	// Owner is the resource that applies it, nil if none is known.
+	Owner *Resource
+	// Name is as in Skipped and Problem, or a file or folder.
+	Name string
 }
 
 // Skipped is something that was not built.
@@ -105,7 +118,7 @@ type Resource struct {
 	Object map[string]any
 	// BuiltBy is what a person calls the build: "Kustomization flux-system/apps" or the folder of an overlay.
 	BuiltBy string
-	// Cluster is the folder from which the build was reached, relative to the folder that was asked for.
+	// Cluster is a declared name, or the folder of the root that leads to it, relative to the folder that was asked for.
 	Cluster string
 	// AppliedBy is the Flux Kustomization, ResourceSet or Application that applies it, nil if none is known.
 	AppliedBy *Resource
@@ -115,6 +128,8 @@ type Resource struct {
 	Substituted bool
 	// Settled says that the repository shows how its Flux Kustomization reaches the cluster, so that no unknown patch changes that.
 	Settled bool
+	// Implied says that no file has it: it is the Kustomization that Terraform or the Flux operator creates for the folder of a cluster.
+	Implied bool
 	// Encrypted says that Flux gets it with the metadata of SOPS, which Object does not have.
 	Encrypted bool
 	// Undefined are the variables that it uses without a default, and that no source of its Flux Kustomization has.

@@ -107,11 +107,16 @@ func syncObjects(instance map[string]any) []map[string]any {
 	default:
 		source["url"], source["ref"] = setting("url"), map[string]any{"name": setting("ref")}
 	}
-	metadata := map[string]any{"name": name, "namespace": namespace}
 	return []map[string]any{
-		{"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": kind, "metadata": metadata, "spec": source},
-		{"apiVersion": fluxGroup + "v1", "kind": "Kustomization", "metadata": metadata, "spec": map[string]any{
-			"interval": "10m", "path": setting("path"), "prune": true, "sourceRef": map[string]any{"kind": kind, "name": name},
-		}},
+		{"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": kind, "metadata": map[string]any{"name": name, "namespace": namespace}, "spec": source},
+		syncKustomization(kind, namespace, name, setting("path")),
+	}
+}
+
+// syncKustomization returns the root of a cluster, which has the name of its source.
+func syncKustomization(sourceKind, namespace, name, dir string) map[string]any {
+	return map[string]any{
+		"apiVersion": fluxGroup + "v1", "kind": "Kustomization", "metadata": map[string]any{"name": name, "namespace": namespace},
+		"spec": map[string]any{"interval": "10m", "path": dir, "prune": true, "sourceRef": map[string]any{"kind": sourceKind, "name": name}},
 	}
 }

@@ -45,6 +45,9 @@ type progress struct {
 	finished, premature map[string]bool
 	skipped             map[Skipped]bool
 	problems            map[Problem]bool
+	gaps                map[Gap]bool
+	// building is the cluster and the owner of the build in progress.
+	building Gap
 }
 
 // maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before, and where its variables led.
@@ -67,7 +70,7 @@ func newRun(files fs.FS, options Options) *run {
 	return &run{
 		planner: planner{
 			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}, cache: options.Cache},
-			folders:    map[string]*folder{}, generated: map[[2]string]*folder{}, ignores: map[[2]string]*remote.Ignore{},
+			folders:    map[string]*folder{}, generated: map[location]*folder{}, ignores: map[location]*remote.Ignore{},
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
 		objects: &objects{
@@ -81,6 +84,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		return nil, err
 	}
 	roots := r.roots()
+	r.placeFluxRoots(roots)
 	for range maxPasses {
 		clear(r.objects.missing)
 		ignored := len(r.ignored)
@@ -126,7 +130,7 @@ func (r *run) discover(ctx context.Context, dirs []string) error {
 		}
 	}
 	for _, name := range r.fluxFiles {
-		if r.leavesOut(name, "") {
+		if r.leavesOut(name, remote.Filter{}) {
 			r.ignored[name] = true
 		}
 	}
@@ -142,8 +146,9 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 	r.progress = progress{
 		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, AppliedBy: map[string]*Resource{}, Suspects: map[Position][]string{}},
 		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
-		skipped: map[Skipped]bool{}, problems: map[Problem]bool{},
+		skipped: map[Skipped]bool{}, problems: map[Problem]bool{}, gaps: map[Gap]bool{},
 	}
+	r.result.Clusters = map[string]string{}
 	for _, s := range r.unreadable {
 		r.skip(s)
 	}
@@ -184,6 +189,7 @@ func (r *run) drain(ctx context.Context) error {
 
 // enter builds an entry point of a declared cluster.
 func (r *run) enter(cluster, name string) {
+	r.building = Gap{Cluster: cluster}
 	switch {
 	case r.repository.kustomizationFile(path.Dir(name)) == name:
 		r.buildOverlay(cluster, path.Dir(name))
@@ -196,7 +202,10 @@ func (r *run) enter(cluster, name string) {
 
 func (r *run) begin(s *start) {
 	switch {
+	case s.whole != "":
+		r.buildOverlay(s.cluster, s.whole)
 	case s.flux != nil:
+		r.result.Clusters[s.file] = s.cluster
 		r.buildFlux(s.cluster, r.applied(s.cluster, s.flux))
 	case s.resource != nil:
 		r.follow(s.resource)

@@ -11,9 +11,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// location is the folder that a Flux Kustomization applies, with spec.ignore of its source.
+// location is the folder that a Flux Kustomization applies, with what its source leaves out.
 type location struct {
-	dir, ignore string
+	dir    string
+	ignore remote.Filter
 	// known says that the source is a GitRepository in the files, so that it has no other patterns.
 	known bool
 }
@@ -43,7 +44,7 @@ func (r *run) sourceFolder(cluster string, k *fluxKustomization) (location, *obs
 	}
 	dir, ok := r.locate(ref.Kind, k, wanted)
 	if found && ok && (dir != "." || ref.Name == remote.Bootstrap) {
-		return location{dir: dir, ignore: values.StringAt(source, "spec", "ignore")}, nil
+		return location{dir: dir, ignore: remote.ReadGitRepository(source).Ignore}, nil
 	}
 	reason := fmt.Sprintf("folder %q of %s %s/%s is not in this repository", path.Clean(k.Spec.Path), ref.Kind, ref.Namespace, ref.Name)
 	return location{}, &obstacle{reason: reason, cause: "Flux source not available"}
@@ -76,6 +77,9 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
 	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
 		return location{}, &obstacle{fmt.Sprintf("folder %q not found", tree.Label(wanted)), remote.CauseNotCheckedOut, remote.RemedyCheckOut, tree.Lacks(wanted), nil}
+	}
+	if !git.Ignore.ChecksOutPartOf(wanted) {
+		return location{}, &obstacle{reason: fmt.Sprintf("sparseCheckout leaves folder %q out of the source", wanted), certain: true}
 	}
 	return location{dir: dir, ignore: git.Ignore, known: true}, nil
 }

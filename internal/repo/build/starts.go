@@ -24,6 +24,8 @@ type start struct {
 	file string
 	// cluster is the folder it belongs to.
 	cluster string
+	// applies is the folder that a Flux Kustomization applies, and whole that of a cluster which is built in place of the start.
+	applies, whole string
 
 	// leads are the starts that its build includes, as far as the files tell.
 	leads []*start
@@ -56,6 +58,24 @@ func (r *run) find(ctx context.Context, dir string) error {
 		return fmt.Errorf("read the manifests of %s: %w", dir, err)
 	}
 	return nil
+}
+
+// MayApply reports whether something below a directory, and outside some of its folders, may apply or build on what those hold.
+func MayApply(ctx context.Context, files fs.FS, dir string, folders []string, exclude func(name string) bool) bool {
+	r := newRun(files, Options{Exclude: func(name string) bool { return exclude(name) || slices.Contains(folders, name) }})
+	if r.find(ctx, dir) != nil {
+		return false
+	}
+	isInside := func(name string) bool {
+		return slices.ContainsFunc(folders, func(folder string) bool { return isBelow(name, folder) })
+	}
+	return slices.ContainsFunc(r.starts, func(s *start) bool {
+		if s.resource != nil {
+			return true
+		}
+		f := r.folder(s.dir)
+		return slices.ContainsFunc(slices.Concat(f.bases, f.reads), isInside)
+	})
 }
 
 // findObjects reads a file that may hold a resource that applies others, or something that one refers to.
@@ -173,7 +193,7 @@ func (r *run) foldersOf(s *start) []*folder {
 		if from, stop = r.sourceFolder(s.cluster, s.flux); stop != nil {
 			return nil
 		}
-		if strings.HasPrefix(s.file, from.dir+"/") {
+		if s.applies = from.dir; strings.HasPrefix(s.file, from.dir+"/") {
 			s.cluster = r.relative(from.dir)
 		}
 	} else if s.resource != nil {

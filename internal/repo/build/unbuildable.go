@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -26,7 +26,7 @@ func (r *run) settled(cluster string, k *fluxKustomization, b kustomized) bool {
 	}
 	_, declared := r.objects.declared[cluster]
 	// The folder that flux bootstrap adds is often not in a template or a mirror.
-	inClusterFolder := top.BuiltBy == "" && slices.Contains(strings.Split(path.Dir(cmp.Or(top.Inputs...)), "/"), "clusters")
+	inClusterFolder := top.BuiltBy == "" && convention.Clusters.In(path.Dir(cmp.Or(top.Inputs...)))
 	appliesItself := slices.ContainsFunc(b.resources, func(one built) bool {
 		return isFluxKustomization(one.object) && (Resource{Object: one.object}).name() == k.name()
 	})
@@ -99,9 +99,11 @@ func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
 		}
 		var reason string
 		switch patterns, inner := r.ignoreOf(name, from.ignore); {
+		case !from.ignore.ChecksOut(inner):
+			reason = fmt.Sprintf("the build needs %q, which sparseCheckout leaves out of the source", name)
 		case patterns.Excludes(inner):
 			reason = fmt.Sprintf("the build needs %q, which .sourceignore or spec.ignore leaves out of the source", name)
-		case from.known && remote.ExcludedByDefault(inner) && patterns.UsesDefaults():
+		case from.known && patterns.ExcludesByDefault(inner) && patterns.UsesDefaults():
 			reason = fmt.Sprintf("the build needs %q, which Flux leaves out of a source by default; add \"!%s\" to .sourceignore", name, path.Base(name))
 		default:
 			continue

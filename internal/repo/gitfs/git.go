@@ -39,6 +39,12 @@ func Branches(ctx context.Context, dir string) []string {
 	return slices.DeleteFunc([]string{branchOf(ctx, dir, "HEAD"), branchOf(ctx, dir, "origin/HEAD")}, func(name string) bool { return name == "" })
 }
 
+// Ignored returns the untracked files and folders that Git ignores in the checkout at dir, and none if Git fails.
+func Ignored(ctx context.Context, dir string) []string {
+	names, _ := output(ctx, dir, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	return strings.FieldsFunc(strings.ReplaceAll(names, "/\x00", "\x00"), func(c rune) bool { return c == 0 })
+}
+
 // branchOf returns the branch that a revision names, without its remote. It is empty for anything else.
 func branchOf(ctx context.Context, dir, revision string) string {
 	ref, _ := output(ctx, dir, "rev-parse", "--verify", "--quiet", "--symbolic-full-name", "--end-of-options", revision)

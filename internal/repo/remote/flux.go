@@ -10,7 +10,8 @@ const Bootstrap = "flux-system"
 
 // GitRepository is what a Flux source selects.
 type GitRepository struct {
-	URL, Ref, Ignore string
+	URL, Ref string
+	Ignore   Filter
 	// Bootstrap says that it is the source which Flux was installed from.
 	Bootstrap bool
 	includes  bool
@@ -23,7 +24,11 @@ func ReadGitRepository(object map[string]any) GitRepository {
 	ref, _ := spec["ref"].(map[string]any)
 	out := GitRepository{Bootstrap: metadata["name"] == Bootstrap, includes: spec["include"] != nil}
 	out.URL, _ = spec["url"].(string)
-	out.Ignore, _ = spec["ignore"].(string)
+	out.Ignore.Patterns, _ = spec["ignore"].(string)
+	folders, _ := spec["sparseCheckout"].([]any)
+	for _, folder := range folders {
+		out.Ignore.Sparse = strings.TrimPrefix(fmt.Sprint(out.Ignore.Sparse, "\n", folder), "\n")
+	}
 	for _, choice := range []struct{ field, prefix string }{
 		{"commit", ""}, {"name", ""}, {"semver", ""}, {"tag", "refs/tags/"}, {"branch", BranchPrefix},
 	} {

@@ -6,48 +6,61 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/bmatcuk/doublestar/v4"
+	"github.com/fluxcd/pkg/sourceignore"
+	"github.com/fluxcd/pkg/sourceignore/gitignore"
 )
+
+// Filter is what the spec of a Flux source says about the files to leave out.
+type Filter struct {
+	// Patterns is spec.ignore, and Sparse has one line for each folder of spec.sparseCheckout.
+	Patterns, Sparse string
+}
+
+// ChecksOut reports whether a file is among those of a sparse checkout. Flux compares plain prefixes: apps/web has apps/webhook too.
+func (f Filter) ChecksOut(file string) bool {
+	return slices.ContainsFunc(strings.Split(f.Sparse, "\n"), func(dir string) bool { return strings.HasPrefix(file, strings.TrimPrefix(dir, "./")) })
+}
+
+// ChecksOutPartOf reports whether a folder exists in a sparse checkout.
+func (f Filter) ChecksOutPartOf(dir string) bool {
+	holds := func(sparse string) bool { return strings.HasPrefix(path.Clean(sparse), dir+"/") }
+	return dir == "." || f.ChecksOut(dir+"/") || slices.ContainsFunc(strings.Split(f.Sparse, "\n"), holds)
+}
 
 // Ignore tells which files Flux leaves out of a source. It is not safe for concurrent use.
 type Ignore struct {
-	files fs.FS
-	spec  []pattern
+	files    fs.FS
+	filter   Filter
+	spec     []gitignore.Pattern
+	defaults gitignore.Matcher
 	// inDir are the patterns of the .sourceignore files in and above a directory.
-	inDir map[string][]pattern
+	inDir map[string][]gitignore.Pattern
 }
 
-// NewIgnore combines the .sourceignore files of a repository with spec.ignore of its source.
-func NewIgnore(files fs.FS, spec string) *Ignore {
-	return &Ignore{files: files, spec: parsePatterns(".", spec), inDir: map[string][]pattern{}}
-}
-
-// Excludes reports whether a pattern of the user leaves a file out. The last one that matches decides and, unlike in Git, can include a
-// file of an excluded directory again.
-func (i *Ignore) Excludes(file string) bool {
-	return excludes(slices.Concat(i.patterns(path.Dir(file)), i.spec), file)
-}
-
-// ExcludedByDefault reports whether a file is one of the CI files, tool files, images and archives that Flux leaves out by default.
-func ExcludedByDefault(file string) bool {
-	for name := range strings.SplitSeq(file, "/") {
-		switch name {
-		case ".github", ".circleci", ".travis.yml", ".gitlab-ci.yml", "appveyor.yml", ".drone.yml", "cloudbuild.yaml",
-			"codeship-services.yml", "codeship-steps.yml", ".goreleaser.yml", ".sops.yaml", ".flux.yaml":
-			return true
-		}
-		if slices.Contains([]string{".jpg", ".jpeg", ".gif", ".png", ".wmv", ".flv", ".zip"}, path.Ext(name)) || strings.HasSuffix(name, ".tar.gz") {
-			return true
-		}
+// NewIgnore combines the .sourceignore files of a repository with the filter of its source.
+func NewIgnore(files fs.FS, filter Filter) *Ignore {
+	return &Ignore{
+		files: files, filter: filter, spec: sourceignore.ReadPatterns(strings.NewReader(filter.Patterns), nil),
+		defaults: sourceignore.NewDefaultMatcher(nil, nil), inDir: map[string][]gitignore.Pattern{},
 	}
-	return false
+}
+
+// Excludes reports whether a setting of the user leaves a file out.
+func (i *Ignore) Excludes(file string) bool {
+	matcher := sourceignore.NewMatcher(slices.Concat(i.patterns(path.Dir(file)), i.spec))
+	return !i.filter.ChecksOut(file) || matcher.Match(strings.Split(file, "/"), false)
+}
+
+// ExcludesByDefault reports whether a file is one of the CI files, tool files, images and archives that Flux leaves out by default.
+func (i *Ignore) ExcludesByDefault(file string) bool {
+	return i.defaults.Match(strings.Split(file, "/"), false)
 }
 
 // UsesDefaults reports whether the source has no pattern at all. A single one, in any directory, replaces Flux's defaults.
 func (i *Ignore) UsesDefaults() bool {
 	found := len(i.spec) > 0
 	_ = fs.WalkDir(i.files, ".", func(name string, entry fs.DirEntry, err error) error {
-		if found = found || err != nil || entry.Name() == ".sourceignore" && len(i.patterns(path.Dir(name))) > 0; found {
+		if found = found || err != nil || entry.Name() == sourceignore.IgnoreFile && len(i.patterns(path.Dir(name))) > 0; found {
 			return fs.SkipAll
 		}
 		return nil
@@ -55,60 +68,19 @@ func (i *Ignore) UsesDefaults() bool {
 	return !found
 }
 
-func excludes(patterns []pattern, file string) bool {
-	for _, p := range slices.Backward(patterns) {
-		if p.matches(file) {
-			return !p.includes
-		}
-	}
-	return false
-}
-
-func (i *Ignore) patterns(dir string) []pattern {
+func (i *Ignore) patterns(dir string) []gitignore.Pattern {
 	found, known := i.inDir[dir]
 	if known {
 		return found
 	}
+	var domain []string
 	if dir != path.Dir(dir) {
-		found = i.patterns(path.Dir(dir))
+		found, domain = i.patterns(path.Dir(dir)), strings.Split(dir, "/")
 	}
-	i.inDir[dir] = append(slices.Clip(found), parsePatterns(dir, readText(i.files, path.Join(dir, ".sourceignore")))...)
-	return i.inDir[dir]
-}
-
-type pattern struct {
-	dir, glob          string
-	includes, onlyDirs bool
-}
-
-func parsePatterns(dir, text string) []pattern {
-	var out []pattern
-	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, " \r\n"); line == "" || line[0] == '#' {
-			continue
-		}
-		p := pattern{dir: dir}
-		line, p.includes = strings.CutPrefix(line, "!")
-		line, p.onlyDirs = strings.CutSuffix(line, "/")
-		if !strings.Contains(line, "/") {
-			line = "**/" + line
-		}
-		p.glob = strings.ReplaceAll(strings.ReplaceAll(strings.TrimPrefix(line, "/"), "{", `\{`), "}", `\}`)
-		out = append(out, p)
+	name := path.Join(dir, sourceignore.IgnoreFile)
+	if i.filter.ChecksOut(name) {
+		found = append(slices.Clip(found), sourceignore.ReadPatterns(strings.NewReader(readText(i.files, name)), domain)...)
 	}
-	return out
-}
-
-// matches reports whether the pattern names a file or a directory above it.
-func (p pattern) matches(file string) bool {
-	name := strings.TrimPrefix(file, p.dir+"/")
-	if p.onlyDirs {
-		name = path.Dir(name)
-	}
-	for ; name != path.Dir(name); name = path.Dir(name) {
-		if doublestar.MatchUnvalidated(p.glob, name) {
-			return true
-		}
-	}
-	return false
+	i.inDir[dir] = found
+	return found
 }

@@ -93,11 +93,21 @@ func TestAnEmptySubmoduleProvesNothing(t *testing.T) {
 func TestIgnore(t *testing.T) {
 	ignore := NewIgnore(filesOf(map[string]string{
 		".sourceignore": "# all\r\n/*\r\n!/apps/\r\n!/deep/down/\r\n*.bak.yaml\r\n", "apps/.sourceignore": "old/\n/top.yaml\n",
-	}), "apps/**/test.yaml\n!apps/old/kept.yaml")
+	}), Filter{Patterns: "apps/**/test.yaml\n!apps/old/kept.yaml"})
 	for file, want := range map[string]bool{
 		"a.yaml": true, "docs/a.yaml": true, "apps/a.yaml": false, "deep/down/a.yaml": false, "apps/x/a.bak.yaml": true, "apps/x/old/a.yaml": true,
 		"apps/x/old": false, "apps/top.yaml": true, "apps/x/top.yaml": false, "apps/test.yaml": true, "apps/old/kept.yaml": false,
 	} {
+		if ignore.Excludes(file) != want {
+			t.Errorf("Excludes(%q) = %v", file, !want)
+		}
+	}
+}
+
+func TestASparseCheckoutHasOnlyItsFolders(t *testing.T) {
+	source := ReadGitRepository(map[string]any{"spec": map[string]any{"sparseCheckout": []any{"./apps/web", "infra/"}, "ignore": "!/apps/db"}})
+	ignore := NewIgnore(filesOf(map[string]string{".sourceignore": "infra"}), source.Ignore)
+	for file, want := range map[string]bool{"apps/web/a.yaml": false, "apps/webhook/a.yaml": false, "infra/a.yaml": false, "apps/db/a.yaml": true, "a.yaml": true} {
 		if ignore.Excludes(file) != want {
 			t.Errorf("Excludes(%q) = %v", file, !want)
 		}

@@ -1,0 +1,63 @@
+// Package convention holds every guess that the checker makes from the name of a file or folder. A name counts only as a whole.
+package convention
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// Meaning is what a name suggests.
+type Meaning int
+
+// The meanings. The table says why each is assumed.
+const (
+	Samples Meaning = iota
+	Clusters
+	Patches
+	SharedValues
+	SampleValues
+	Helmfiles
+	Downloads
+)
+
+// Names returns the names that have the meaning.
+func (m Meaning) Names() []string {
+	return [...][]string{
+		// Such folders hold fixtures and documentation, which no cluster gets.
+		Samples: {"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack"},
+		// Flux's guides, its Terraform provider and its operator point each cluster at a folder in this one.
+		Clusters: {"clusters"},
+		// A Kustomize patch looks like a manifest, and is incomplete by itself.
+		Patches: {"patch", "patches"},
+		// values-common.yaml is passed before the file of each environment, in this order.
+		SharedValues: {"global", "common", "shared"},
+		// values-ci.yaml is for the tests or the readers of a chart, and is no environment.
+		SampleValues: {"example", "sample", "schema", "ci", "lint"},
+		// These are the defaults of helmfile.
+		Helmfiles: {"helmfile", "helmfile.d"},
+		// Helm and Kustomize download charts to these places, which Git is then told to ignore.
+		Downloads: {"charts", "Chart.lock", ".tgz"},
+	}[m]
+}
+
+// Is reports whether one name, without a folder, has the meaning.
+func (m Meaning) Is(name string) bool { return slices.Contains(m.Names(), name) }
+
+// In reports whether a segment of a path has the meaning.
+func (m Meaning) In(name string) bool { return slices.ContainsFunc(strings.Split(name, "/"), m.Is) }
+
+// IsPatch reports whether a file is named like a patch, as are patches/web.yaml and web-patch.yaml.
+func IsPatch(file string) bool { return Patches.In(path.Dir(file)) || Patches.isWordOf(file) }
+
+// IsHelmfile reports whether a file is named like one of helmfile.
+func IsHelmfile(file string) bool {
+	return Helmfiles.Is(path.Base(path.Dir(file))) || Helmfiles.isWordOf(file)
+}
+
+// IsDownloadedChart reports whether a file or folder that Git ignores is named like a chart that was downloaded.
+func IsDownloadedChart(name string) bool { return Downloads.In(name) || Downloads.Is(path.Ext(name)) }
+
+func (m Meaning) isWordOf(file string) bool {
+	return slices.ContainsFunc(strings.FieldsFunc(path.Base(file), func(c rune) bool { return c < 'a' || c > 'z' }), m.Is)
+}
