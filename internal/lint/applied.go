@@ -32,8 +32,8 @@ type Applied struct {
 	// Implied says that no file or chart has this Namespace: the applier creates it on request.
 	Implied bool
 
-	tool    deploy.Tool
-	written deploy.Object
+	installed tools.Installed
+	written   deploy.Object
 }
 
 // Applied returns what the appliers send to all sites of the cluster.
@@ -62,7 +62,7 @@ func (c *Cluster) AppliedAt(at *Site) []Applied {
 			namespaces[namespace.GetName()] = true
 			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
 		}
-		a := Applied{Source: o, By: by, Destination: destination, tool: tool, written: o.Deployed()}
+		a := Applied{Source: o, By: by, Destination: destination, installed: installed, written: o.Deployed()}
 		if tool.Role(a.written) == deploy.Hook {
 			a.Hook = describeHook(o.Unstructured, by)
 		}
@@ -77,7 +77,7 @@ func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *Si
 	c.setNamespace(a.Sent, a.Source, a.By, at)
 	a.written.Unstructured = a.Sent
 	if byOperator := a.Source.Rendered && a.Source.Entry.Release.Applier == chartcheck.Operator; !byOperator {
-		marks := a.tool.Marks(a.written)
+		marks := a.installed.Of(a.By).Marks(a.written)
 		addMetadata(a.Sent, "labels", marks.Labels)
 		addMetadata(a.Sent, "annotations", marks.Annotations)
 	}

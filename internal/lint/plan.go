@@ -56,14 +56,10 @@ func (o *Owner) Plan(installed tools.Installed) Plan {
 		}
 		return out
 	}
-	tool := installed.Of(o.Object.Unstructured)
-	order := tool.Stages(deployed)
-	plan := Plan{Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
+	order := installed.Of(o.Object.Unstructured).Stages(deployed)
+	plan := Plan{Namespaces: order.Namespaces, Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
 	for _, s := range order.Stages {
 		plan.Stages = append(plan.Stages, Stage{s.Name, originals(s.Objects), originals(s.Resolved), s.Atomic, s.Awaits})
-	}
-	if namespace := tool.Destination().Created; namespace != nil {
-		plan.Namespaces = []string{namespace.GetName()}
 	}
 	return plan
 }
