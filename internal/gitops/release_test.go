@@ -44,7 +44,7 @@ func parsed(text string) *unstructured.Unstructured {
 	return u
 }
 
-func flux(spec string) *unstructured.Unstructured {
+func fluxResource(spec string) *unstructured.Unstructured {
 	return parsed("apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web, namespace: apps}\nspec: " + spec)
 }
 
@@ -76,14 +76,14 @@ func TestWhereTheChartOfAReleaseIs(t *testing.T) {
 		of   *unstructured.Unstructured
 		want []string // repository, name, version, path and what is unresolved of each chart
 	}{
-		"a chart repository":              {flux("{chart: {spec: {chart: web, version: 1.x, sourceRef: {kind: HelmRepository, name: acme}}}}"), []string{"https://charts.example.com web 1.x  "}},
-		"a repository that is not known":  {flux("{chart: {spec: {chart: web, sourceRef: {kind: HelmRepository, name: none}}}}"), []string{" web   HelmRepository apps/none not found"}},
-		"a registry":                      {flux("{chartRef: {kind: OCIRepository, name: web}}"), []string{"oci://registry.example.com/charts web 1.2.3  "}},
-		"a range wins over a tag":         {flux("{chartRef: {kind: OCIRepository, name: ranged}}"), []string{"oci://registry.example.com/charts web 1.x  "}},
-		"a HelmChart":                     {flux("{chartRef: {kind: HelmChart, name: made}}"), []string{"https://charts.example.com web 2.x  "}},
-		"an artifact of another":          {flux("{chartRef: {kind: ExternalArtifact, name: a}}"), []string{"    ExternalArtifact apps/a not found"}},
-		"a folder of the repository":      {flux("{chart: {spec: {chart: ./charts/web, version: 9.9.9, sourceRef: {kind: GitRepository, name: fleet}}}}"), []string{" web  charts/web "}},
-		"a patch without a chart":         {flux("{values: {a: 1}}"), []string{"    neither spec.chart nor spec.chartRef is set"}},
+		"a chart repository":              {fluxResource("{chart: {spec: {chart: web, version: 1.x, sourceRef: {kind: HelmRepository, name: acme}}}}"), []string{"https://charts.example.com web 1.x  "}},
+		"a repository that is not known":  {fluxResource("{chart: {spec: {chart: web, sourceRef: {kind: HelmRepository, name: none}}}}"), []string{" web   HelmRepository apps/none not found"}},
+		"a registry":                      {fluxResource("{chartRef: {kind: OCIRepository, name: web}}"), []string{"oci://registry.example.com/charts web 1.2.3  "}},
+		"a range wins over a tag":         {fluxResource("{chartRef: {kind: OCIRepository, name: ranged}}"), []string{"oci://registry.example.com/charts web 1.x  "}},
+		"a HelmChart":                     {fluxResource("{chartRef: {kind: HelmChart, name: made}}"), []string{"https://charts.example.com web 2.x  "}},
+		"an artifact of another":          {fluxResource("{chartRef: {kind: ExternalArtifact, name: a}}"), []string{"    ExternalArtifact apps/a not found"}},
+		"a folder of the repository":      {fluxResource("{chart: {spec: {chart: ./charts/web, version: 9.9.9, sourceRef: {kind: GitRepository, name: fleet}}}}"), []string{" web  charts/web "}},
+		"a patch without a chart":         {fluxResource("{values: {a: 1}}"), []string{"    neither spec.chart nor spec.chartRef is set"}},
 		"a chart of Argo CD":              {argo("{source: {repoURL: registry.example.com/charts, chart: web, targetRevision: 1.x}}"), []string{"oci://registry.example.com/charts web 1.x  "}},
 		"a folder of Argo CD":             {argo("{source: {repoURL: https://git.example.com/fleet, path: charts/web}}"), []string{" web  charts/web "}},
 		"a folder without a chart":        {argo("{source: {repoURL: https://git.example.com/fleet, path: plain}}"), nil},
@@ -116,10 +116,10 @@ func TestTheNameOfAReleaseIsThatOfHelm(t *testing.T) {
 		of   *unstructured.Unstructured
 		want string
 	}{
-		"the resource's own":             {flux("{}"), "apps/web"},
-		"with the namespace it lands in": {flux("{targetNamespace: other}"), "other/other-web"},
-		"one that is set":                {flux("{targetNamespace: other, releaseName: site}"), "other/site"},
-		"a long one is cut":              {flux("{releaseName: " + long + "}"), "apps/" + strings.Repeat("a", 40) + "-11ee391211c6"},
+		"the resource's own":             {fluxResource("{}"), "apps/web"},
+		"with the namespace it lands in": {fluxResource("{targetNamespace: other}"), "other/other-web"},
+		"one that is set":                {fluxResource("{targetNamespace: other, releaseName: site}"), "other/site"},
+		"a long one is cut":              {fluxResource("{releaseName: " + long + "}"), "apps/" + strings.Repeat("a", 40) + "-11ee391211c6"},
 		"of Argo CD":                     {argo("{destination: {namespace: apps}, source: {chart: web}}"), "apps/web"},
 		"of Kustomize":                   {kustomized("{name: web}"), "apps/release-name"},
 		"of Kustomize, in another one":   {kustomized("{name: web, releaseName: site, namespace: b}"), "b/site"},
@@ -170,7 +170,7 @@ func TestWhatIsNotKnownIsNoFault(t *testing.T) {
 			facts := cluster{resources: map[string]string{"ConfigMap settings": "data: {values.yaml: 'a: 1', broken: 'a: b: c'}"}}
 			checker := schema.NewChecker()
 			checker.Helm4 = true
-			checked, err := first(flux(c.spec), facts).Check(t.Context(), Request{Tools: chartcheck.Tools{Schemas: checker}, Chart: strict(t), NoRender: true})
+			checked, err := first(fluxResource(c.spec), facts).Check(t.Context(), Request{Tools: chartcheck.Tools{Schemas: checker}, Chart: strict(t), NoRender: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -193,7 +193,7 @@ func TestAMisspelledFieldIsNamed(t *testing.T) {
 		want []string
 	}{
 		"of a kustomization file": {kustomized("{name: web, valuesInlin: {a: 1}, valuesInline: {nam: 1}}"), []string{"helmCharts[0].valuesInlin"}},
-		"of none":                 {flux("{values: {valeus: 1}}"), nil},
+		"of none":                 {fluxResource("{values: {valeus: 1}}"), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
@@ -244,7 +244,7 @@ func TestAChartFolderGetsTheSubchartsBesideIt(t *testing.T) {
 	}
 	for _, folder := range []string{"charts/alone", "charts/itself"} {
 		_, err := charts.Open(t.Context(), Source{Files: files, Path: folder})
-		release := first(flux("{valuesFrom: [{kind: ConfigMap, name: settings}]}"), cluster{resources: map[string]string{"ConfigMap settings": "data: {}"}})
+		release := first(fluxResource("{valuesFrom: [{kind: ConfigMap, name: settings}]}"), cluster{resources: map[string]string{"ConfigMap settings": "data: {}"}})
 		if err == nil {
 			t.Fatalf("%s was opened", folder)
 		}

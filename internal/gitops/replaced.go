@@ -5,9 +5,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Replaced names the objects of the later sources of an Application. Of those with one name, Argo CD applies only the last.
@@ -17,12 +18,25 @@ type Replaced struct {
 	Namespace string
 }
 
+// Before returns the release without the objects that the later sources of its Application render.
+func (r Release) Before(later []Outcome) Release {
+	for _, source := range later {
+		if r.Applier != chartcheck.ArgoCD || source.Release.Resource != r.Resource {
+			break
+		}
+		if source.Rendered != nil {
+			r.replaceWith(source.Rendered.Objects)
+		}
+	}
+	return r
+}
+
 // replaceWith notes objects of a later source.
 func (r *Release) replaceWith(objects []*unstructured.Unstructured) {
 	replaced := &r.PostRender.Replaced
 	for _, u := range objects {
 		if u.GetName() != "" {
-			replaced.Namespace = values.StringAt(r.Resource.Object, "spec", "destination", "namespace")
+			replaced.Namespace = argocd.DestinationOf(r.Resource).Namespace
 			replaced.Names = append(replaced.Names, object.IDIn(u, replaced.Namespace))
 		}
 	}

@@ -37,16 +37,27 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, own, err := k.Cache.CheckAll(ctx, req.Object, renderedFacts{req.Resources, req.entry}, charts, gitops.Request{
+	releases, own := gitops.ReleasesUnder(req.Flux, req.Object, renderedFacts{req.Resources, req.entry})
+	if len(releases) == 0 {
+		return []Outcome{{Faults: own}}, nil
+	}
+	request := gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
 		Flux: req.Flux,
-	}, func(o gitops.Outcome) bool { return req.Skip != nil && req.Skip(releaseOf(o)) })
-	if len(found) == 0 {
-		return []Outcome{{Faults: own}}, err
 	}
-	out := make([]Outcome, len(found))
-	for i, o := range found {
-		out[i] = Outcome{Release: releaseOf(o), Faults: slices.Concat(o.Faults, own), Skipped: o.Skipped}
+	// The last source of an Application wins, so it is rendered first.
+	found, out := make([]gitops.Outcome, len(releases)), make([]Outcome, len(releases))
+	for i, release := range slices.Backward(releases) {
+		resolved := release.Before(found[i+1:]).Resolve(ctx, k.Cache, charts, request)
+		if left := releaseOf(resolved); resolved.Chart != nil && req.Skip != nil && req.Skip(left) {
+			left.check = resolved.Check
+			found[i], out[i] = resolved, Outcome{Release: left, Faults: slices.Clone(own), Skipped: true}
+			continue
+		}
+		if found[i], err = resolved.Check(ctx); err != nil {
+			return nil, err
+		}
+		out[i] = Outcome{Release: releaseOf(found[i]), Faults: slices.Concat(found[i].Faults, own)}
 	}
 	return out, nil
 }
@@ -54,7 +65,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 func releaseOf(o gitops.Outcome) *Release {
 	return &Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
-		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs, resume: o.Resume,
+		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
 	}
 }
 

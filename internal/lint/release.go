@@ -36,15 +36,16 @@ type Release struct {
 	Check chartcheck.Release
 	Tools chartcheck.Tools
 
-	resume func(context.Context) (gitops.Checked, error)
+	// check is the check that a survey left out, or nil.
+	check func(context.Context) (gitops.Outcome, error)
 }
 
 // RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one that does not render.
 func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
-	if r.resume == nil {
+	if r.check == nil {
 		return nil
 	}
-	checked, _ := r.resume(ctx) // A check of its cluster reports the error.
+	checked, _ := r.check(ctx) // A check of its cluster reports the error.
 	return checked.Rendered
 }
 

@@ -161,9 +161,13 @@ func (r *Reviewer) gate(ctx context.Context, namespace string) (string, error) {
 func (r *Reviewer) check(ctx context.Context, u, stored *unstructured.Unstructured) (out, violations []finding.Fault, err error) {
 	charts := gitops.Charts{Catalogue: &chart.Catalogue{}, Pull: r.Charts.Chart, Limits: chart.DefaultLimits()}
 	req := gitops.Request{Tools: chartcheck.Tools{Schemas: r.Schemas}, NoRender: true}
-	outcomes, out, err := gitops.CheckAll(ctx, u, sources{ctx, r.Resources}, charts, req, nil)
-	for _, outcome := range outcomes {
-		out = append(out, outcome.Faults...)
+	releases, out := gitops.ReleasesUnder(req.Flux, u, sources{ctx, r.Resources})
+	outcomes := make([]gitops.Outcome, len(releases))
+	for i, release := range releases {
+		if outcomes[i], err = release.Resolve(ctx, nil, charts, req).Check(ctx); err != nil {
+			return nil, nil, err
+		}
+		out = append(out, outcomes[i].Faults...)
 	}
-	return out, r.policies.check(ctx, r.Resources, outcomes, u, stored), err
+	return out, r.policies.check(ctx, r.Resources, outcomes, u, stored), nil
 }
