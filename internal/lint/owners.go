@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -23,7 +24,7 @@ type Owners struct {
 
 	byName map[ownerName]*Owner
 	// written finds the appliers of documents. A build knows them only as they are written, and not always with their cluster.
-	written  map[writtenName][]*Owner
+	written  map[object.ID][]*Owner
 	appliers map[applierKey]*Owner
 	// declared has the owner that a document is, and installers the one that installs the release of an entry.
 	declared   map[*repo.Document]*Owner
@@ -31,14 +32,12 @@ type Owners struct {
 }
 
 type ownerName struct {
-	place           ownerPlace
-	kind            deploy.Kind
-	namespace, name string
+	place ownerPlace
+	object.ID
 }
 
-type writtenName struct {
-	kind            deploy.Kind
-	namespace, name string
+func nameOf(kind deploy.Kind, namespace, name string) object.ID {
+	return object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}
 }
 
 type applierKey struct {
@@ -49,14 +48,17 @@ type applierKey struct {
 // NewOwners returns the graph of some entries, which may be those of several clusters.
 func NewOwners(entries []*Entry) *Owners {
 	g := &Owners{
-		byName: map[ownerName]*Owner{}, written: map[writtenName][]*Owner{}, appliers: map[applierKey]*Owner{},
+		byName: map[ownerName]*Owner{}, written: map[object.ID][]*Owner{}, appliers: map[applierKey]*Owner{},
 		declared: map[*repo.Document]*Owner{}, installers: map[*Entry]*Owner{},
 	}
 	var objects []Object
 	for o := range objectsOf(entries, Layout{}) {
 		objects = append(objects, o)
-		if !o.Rendered && tools.IsOwner(deploy.KindOf(o.Unstructured)) {
-			g.declared[o.Entry.Document] = g.add(o)
+		if !tools.IsOwner(deploy.KindOf(o.Unstructured)) {
+			continue
+		}
+		if owner := g.add(o); !o.Rendered {
+			g.declared[o.Entry.Document] = owner
 		}
 	}
 	for _, e := range entries {
@@ -99,6 +101,9 @@ func (g *Owners) OfDocument(e *Entry) *Owner {
 	return g.applier(e, e.Document.AppliedBy())
 }
 
+// OfUse returns the owner for one of several Applications that apply the document of an entry.
+func (g *Owners) OfUse(e *Entry, use repo.Use) *Owner { return g.applier(e, use.By) }
+
 // Declared returns the owner that an object is, or nil.
 func (g *Owners) Declared(o Object) *Owner { return g.byName[nameOfOwner(o)] }
 
@@ -112,7 +117,7 @@ func (g *Owners) DeclaredBy(e *Entry) *Owner {
 
 // Find returns the owner that another one means by a name, or nil.
 func (g *Owners) Find(from *Owner, kind deploy.Kind, namespace, name string) *Owner {
-	return g.byName[ownerName{from.place, kind, namespace, name}]
+	return g.byName[ownerName{from.place, nameOf(kind, namespace, name)}]
 }
 
 // resourceOf returns the resource of an entry as an object of its cluster.
@@ -124,7 +129,7 @@ func resourceOf(e *Entry) Object {
 }
 
 func nameOfOwner(o Object) ownerName {
-	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.site()}, deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName()}
+	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.site()}, nameOf(deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName())}
 }
 
 // add returns the owner that an object is, and creates it at its first mention.
@@ -137,8 +142,8 @@ func (g *Owners) add(o Object) *Owner {
 }
 
 func (g *Owners) create(o Object, name ownerName) *Owner {
-	owner := &Owner{Object: o, Kind: name.kind, Namespace: name.namespace, Name: name.name, place: name.place}
-	written := writtenName{name.kind, o.GetNamespace(), name.name}
+	owner := &Owner{Object: o, Kind: deploy.KindOf(o.Unstructured), Namespace: name.Namespace, Name: name.Name, place: name.place}
+	written := nameOf(owner.Kind, o.GetNamespace(), owner.Name)
 	g.All, g.written[written] = append(g.All, owner), append(g.written[written], owner)
 	return owner
 }
@@ -170,7 +175,7 @@ func (g *Owners) applier(e *Entry, by *build.Resource) *Owner {
 	u := &unstructured.Unstructured{Object: by.Object}
 	owner := g.asWritten(u, e.Cluster, by.Cluster, "")
 	if owner == nil {
-		owner = g.create(Object{Unstructured: u}, ownerName{ownerPlace{cluster: e.Cluster}, deploy.KindOf(u), NamespaceOf(u, ""), u.GetName()})
+		owner = g.create(Object{Unstructured: u}, ownerName{ownerPlace{cluster: e.Cluster}, nameOf(deploy.KindOf(u), NamespaceOf(u, ""), u.GetName())})
 		owner.adopt(g.applier(e, by.AppliedBy))
 	}
 	g.appliers[key] = owner
@@ -180,7 +185,7 @@ func (g *Owners) applier(e *Entry, by *build.Resource) *Owner {
 // asWritten returns the owner with the name of a resource, from the first of some clusters that has one. Files outside any cluster may
 // repeat a name for each environment, so an Application must have the same spec too.
 func (g *Owners) asWritten(u *unstructured.Unstructured, clusters ...string) *Owner {
-	candidates := g.written[writtenName{deploy.KindOf(u), u.GetNamespace(), u.GetName()}]
+	candidates := g.written[nameOf(deploy.KindOf(u), u.GetNamespace(), u.GetName())]
 	for _, cluster := range clusters {
 		var namesake *Owner
 		for _, o := range candidates {

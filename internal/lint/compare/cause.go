@@ -10,78 +10,90 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxProbes bounds the renders for each sort of input of one release. More inputs than that are reverted in groups.
 const maxProbes = 16
 
-// upgrade is a release whose inputs changed. The cause of a difference is found by reverting each input and rendering again.
-type upgrade struct {
-	before, after *release
+// Upgrade is a release whose inputs changed. The cause of a difference is found by reverting each input and rendering again.
+type Upgrade struct {
+	Before, After *ReleaseNode
 
 	probeOnce, bumpOnce sync.Once
 	probes              []probe
 	// settings are the changed fields of the resource that shape the output.
 	settings []diff.Field
-	versions []bump
+	versions []Bump
 }
 
 // probe is what reverting some inputs does to the objects of the release.
 type probe struct {
-	inputs []input
+	inputs []Input
 	// effect is nil if it is unknown, because the render failed or was not needed.
 	effect *effect
 }
 
 // effect is how a trial render differs from the real one.
 type effect struct {
-	fields map[identity][]diff.Field
+	fields map[object.ID][]diff.Field
 	// toggled are the objects that only one of them has.
-	toggled map[identity]bool
+	toggled map[object.ID]bool
 }
 
 func (e *effect) none() bool { return e != nil && len(e.fields)+len(e.toggled) == 0 }
 
+// undoes reports whether the trial render differs in a field of an object or, without a field, in whether it has the object.
+func (e *effect) undoes(n *Node, f *diff.Field) bool {
+	switch {
+	case e == nil:
+		return false
+	case f == nil:
+		return e.toggled[n.ID]
+	}
+	return diff.Touches(e.fields[n.ID], f.Name)
+}
+
 // try renders the release from other inputs. It returns nil if that fails.
-func (r *release) try(ctx context.Context, c *chart.Chart, effective values.Effective) *effect {
+func (r *ReleaseNode) try(ctx context.Context, c *chart.Chart, effective values.Effective) *effect {
 	rendered, err := r.Rerender(ctx, c, effective)
 	if err != nil {
 		return nil
 	}
-	out, others := &effect{fields: map[identity][]diff.Field{}, toggled: map[identity]bool{}}, r.nodesOf(rendered)
-	for _, n := range slices.Concat(r.objects, others) {
-		out.toggled[n.id] = true
+	out, others := &effect{fields: map[object.ID][]diff.Field{}, toggled: map[object.ID]bool{}}, r.nodesOf(rendered)
+	for _, n := range slices.Concat(r.Objects, others) {
+		out.toggled[n.ID] = true
 	}
-	r.matchRender(others, func(own, other *node) {
-		delete(out.toggled, own.id)
-		delete(out.toggled, other.id)
+	r.matchRender(others, func(own, other *Node) {
+		delete(out.toggled, own.ID)
+		delete(out.toggled, other.ID)
 		fields := diff.Fields(other.Object, own.Object)
-		if own.again != nil {
-			random := diff.Fields(own.again, own.Object)
+		if own.Again != nil {
+			random := diff.Fields(own.Again, own.Object)
 			fields = slices.DeleteFunc(fields, func(f diff.Field) bool { return diff.Touches(random, f.Name) })
 			fields = append(fields, diff.Fields(diff.Stable(own.stable(), other.Object), own.stable())...)
 		}
 		if len(fields) > 0 {
-			out.fields[own.id] = fields
+			out.fields[own.ID] = fields
 		}
-	}, func(own *node) bool { return own.id.name != own.GetName() })
+	}, func(own *Node) bool { return own.ID.Name != own.GetName() })
 	return out
 }
 
 // probed returns the probes of all inputs, that of the whole chart last.
-func (u *upgrade) probed(ctx context.Context) []probe {
+func (u *Upgrade) probed(ctx context.Context) []probe {
 	u.probeOnce.Do(func() {
 		written, defaults := u.changedValues()
-		for _, inputs := range [][]input{written, defaults, u.changedFiles()} {
+		for _, inputs := range [][]Input{written, defaults, u.changedFiles()} {
 			for group := range slices.Chunk(inputs, max(1, (len(inputs)+maxProbes-1)/maxProbes)) {
 				u.probes = append(u.probes, probe{inputs: group})
 			}
 		}
-		if u.chartChanged() {
-			u.probes = append(u.probes, probe{inputs: []input{{}}})
+		if u.ChartChanged() {
+			u.probes = append(u.probes, probe{inputs: []Input{{}}})
 		}
-		u.settings = slices.DeleteFunc(diff.Fields(u.before.resource.Object, u.after.resource.Object), func(f diff.Field) bool { return !shapesOutput(f) })
+		u.settings = slices.DeleteFunc(diff.Fields(u.Before.Resource.Object, u.After.Resource.Object), func(f diff.Field) bool { return !shapesOutput(f) })
 		for i := 0; i < len(u.probes) && len(u.probes)+len(u.settings) > 1; i++ {
 			u.probes[i].effect = u.revert(ctx, u.probes[i].inputs)
 		}
@@ -89,32 +101,32 @@ func (u *upgrade) probed(ctx context.Context) []probe {
 	return u.probes
 }
 
-func (p probe) wholeChart() bool { return p.inputs[0].path == nil && p.inputs[0].file == "" }
+func (p probe) wholeChart() bool { return p.inputs[0].Path == nil && p.inputs[0].file == "" }
 
-func (u *upgrade) revert(ctx context.Context, inputs []input) *effect {
+func (u *Upgrade) revert(ctx context.Context, inputs []Input) *effect {
 	switch {
 	case (probe{inputs: inputs}).wholeChart():
-		return u.after.try(ctx, u.before.Chart, u.after.Effective)
+		return u.After.try(ctx, u.Before.Chart, u.After.Effective)
 	case inputs[0].file != "":
 		reverted := func(f chart.File) bool {
-			return slices.ContainsFunc(inputs, func(in input) bool { return in.file == f.Name })
+			return slices.ContainsFunc(inputs, func(in Input) bool { return in.file == f.Name })
 		}
-		old := slices.DeleteFunc(slices.Clone(u.before.Chart.Files()), func(f chart.File) bool { return !reverted(f) })
-		mixed, err := chart.FromFiles(append(slices.DeleteFunc(slices.Clone(u.after.Chart.Files()), reverted), old...), chart.DefaultLimits())
+		old := slices.DeleteFunc(slices.Clone(u.Before.Chart.Files()), func(f chart.File) bool { return !reverted(f) })
+		mixed, err := chart.FromFiles(append(slices.DeleteFunc(slices.Clone(u.After.Chart.Files()), reverted), old...), chart.DefaultLimits())
 		if err != nil {
 			return nil
 		}
-		return u.after.try(ctx, mixed, u.after.Effective)
+		return u.After.try(ctx, mixed, u.After.Effective)
 	}
-	effective, defaults := asValues(u.after.Effective.Values()), asValues(u.after.defaults())
+	effective, defaults := asValues(u.After.Effective.Values()), asValues(u.After.defaults())
 	for _, in := range inputs {
-		if _, hasDefault := defaults.Lookup(in.path); in.before == nil && !hasDefault {
-			effective = effective.Without(in.path)
+		if _, hasDefault := defaults.Lookup(in.Path); in.Before == nil && !hasDefault {
+			effective = effective.Without(in.Path)
 		} else {
-			effective = withValue(effective, in.path, in.before) // A null removes the default.
+			effective = withValue(effective, in.Path, in.Before) // A null removes the default.
 		}
 	}
-	return u.after.try(ctx, u.after.Chart, effective)
+	return u.After.try(ctx, u.After.Chart, effective)
 }
 
 func withValue(effective values.Effective, path values.Path, value any) values.Effective {
@@ -124,28 +136,31 @@ func withValue(effective values.Effective, path values.Path, value any) values.E
 	return asValues(asValues(effective.Values(), map[string]any{path[0]: value}).Values())
 }
 
-// causes returns at least one edit behind a field of a change or, without a field, behind the object's coming or going.
-func (c *Comparison) causes(ctx context.Context, ch *change, f *diff.Field) []edit {
-	n := cmp.Or(ch.after, ch.before)
-	switch u := c.upgradeOf(n); {
+// Causes returns at least one edit behind a field of a change or, without a field, behind the object's coming or going.
+func (c *Comparison) Causes(ctx context.Context, ch *Change, f *diff.Field) []Edit {
+	n := cmp.Or(ch.After, ch.Before)
+	switch u := c.UpgradeOf(n); {
 	case u != nil:
 		return u.causes(ctx, n, f)
-	case n.release == nil && f != nil:
-		return []edit{n.written(*f)}
-	case n.release == nil:
-		return []edit{n.whole()}
-	case n.owner.twin != nil:
-		return []edit{editAt(n.entry.Locate(n.release.chartFault()), n.side.isBase)}
+	case n.Release == nil && f != nil:
+		return []Edit{n.written(*f)}
+	case n.Release == nil:
+		return []Edit{n.Whole()}
+	case n.Owner.Counterpart != nil:
+		return []Edit{EditAt(n.Entry.Locate(n.Release.chartFault()), n.Side.IsBase)}
 	}
-	return c.causes(ctx, &change{after: n.owner}, nil)
+	return c.Causes(ctx, &Change{After: n.Owner}, nil)
 }
 
-func (u *upgrade) causes(ctx context.Context, n *node, f *diff.Field) []edit {
-	field := *cmp.Or(f, &diff.Field{After: n.id.name, Path: values.Path{"kind"}})
-	var out []edit
+func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
+	field := *cmp.Or(f, &diff.Field{After: n.ID.Name, Path: values.Path{"kind"}})
+	var out []Edit
+	if at, changed := u.rendererEdit(); changed && !u.After.Edited {
+		return []Edit{at}
+	}
 	for _, p := range u.responsible(ctx, n, f) {
-		inputs := prefer(p.inputs, func(in input) bool { return in.file != "" && n.renderedFrom(in.file) })
-		for _, in := range prefer(inputs, func(in input) bool { return shows(field, in.before, in.after) }) {
+		inputs := Prefer(p.inputs, func(in Input) bool { return in.file != "" && n.renderedFrom(in.file) })
+		for _, in := range Prefer(inputs, func(in Input) bool { return shows(field, in.Before, in.After) }) {
 			out = append(out, u.edits(in, field)...)
 		}
 	}
@@ -153,20 +168,30 @@ func (u *upgrade) causes(ctx context.Context, n *node, f *diff.Field) []edit {
 		return out
 	}
 	for _, setting := range u.settings {
-		e := u.after.fieldEdit(setting.Path.String())
-		e.cause.What = setting.Path.String()
+		e := u.After.FieldEdit(setting.Path.String())
+		e.Cause.What = setting.Path.String()
 		out = append(out, e)
 	}
 	if len(out) == 0 {
-		out = []edit{editAt(u.after.entry.Locate(u.after.chartFault()), false)}
-		out[0].cause.What = "settings of the release or its cluster"
+		out = []Edit{EditAt(u.After.Entry.Locate(u.After.chartFault()), false)}
+		out[0].Cause.What = "settings of the release or its cluster"
 	}
 	return out
 }
 
+// rendererEdit returns the cause for a release that Argo CD now renders with another major version of Helm.
+func (u *Upgrade) rendererEdit() (Edit, bool) {
+	before, after := rendersWithHelm3(u.Before.Release), rendersWithHelm3(u.After.Release)
+	at := EditAt(u.After.Entry.Locate(u.After.chartFault()), false)
+	if at.Cause.What = "Argo CD now renders it with Helm 4"; after {
+		at.Cause.What = "Argo CD now renders it with Helm 3"
+	}
+	return at, before != after
+}
+
 // renderedFrom reports whether an object stands in a file of its chart.
-func (n *node) renderedFrom(file string) bool {
-	for ref, template := range n.release.Rendered.Templates {
+func (n *Node) renderedFrom(file string) bool {
+	for ref, template := range n.Release.Rendered.Templates {
 		if ref.Name == n.GetName() && ref.GVK.Kind == n.GetKind() && strings.HasSuffix(template, "/"+file) {
 			return true
 		}
@@ -175,29 +200,31 @@ func (n *node) renderedFrom(file string) bool {
 }
 
 // responsible returns the probes that undo a difference. If none does and no setting explains it, any of them may be the cause.
-func (u *upgrade) responsible(ctx context.Context, n *node, f *diff.Field) []probe {
+func (u *Upgrade) responsible(ctx context.Context, n *Node, f *diff.Field) []probe {
 	var out []probe
 	inChart := false
 	for _, p := range u.probed(ctx) {
-		undoes := p.effect != nil && (f == nil && p.effect.toggled[n.id] || f != nil && diff.Touches(p.effect.fields[n.id], f.Name))
-		if undoes && (!inChart || !p.wholeChart()) {
+		explained := inChart && p.wholeChart()
+		if p.effect.undoes(n, f) && !explained {
 			out, inChart = append(out, p), inChart || p.inputs[0].isDefault || p.inputs[0].file != ""
 		}
 	}
 	if len(out) > 0 || len(u.settings) > 0 {
 		return out
 	}
-	return prefer(u.probes, func(p probe) bool { return p.effect == nil })
+	return Prefer(u.probes, func(p probe) bool { return p.effect == nil })
 }
 
 // shows reports whether the old or new text of a value appears in a field.
 func shows(f diff.Field, before, after any) bool {
-	return before != nil && before != "" && strings.Contains(fmt.Sprint(f.Before), fmt.Sprint(before)) ||
-		after != nil && after != "" && strings.Contains(fmt.Sprint(f.After), fmt.Sprint(after))
+	contains := func(field, value any) bool {
+		return value != nil && value != "" && strings.Contains(fmt.Sprint(field), fmt.Sprint(value))
+	}
+	return contains(f.Before, before) || contains(f.After, after)
 }
 
-// prefer returns the items that pass a test, or all of them if none does.
-func prefer[T any](items []T, test func(T) bool) []T {
+// Prefer returns the items that pass a test, or all of them if none does.
+func Prefer[T any](items []T, test func(T) bool) []T {
 	if kept := slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !test(item) }); len(kept) > 0 {
 		return kept
 	}

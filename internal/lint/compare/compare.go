@@ -1,5 +1,5 @@
-// Package compare judges the change between two revisions of a repository: which findings are new, which updates the API server
-// refuses, what is deleted, and which written line causes each difference.
+// Package compare pairs the clusters of two revisions: which objects change, which are deleted, which findings are new, and which
+// written line causes each difference. Package changechecks judges the result.
 package compare
 
 import (
@@ -25,13 +25,13 @@ type Revision struct {
 	CRDs []*unstructured.Unstructured
 
 	fleet      *lint.Fleet
-	signatures *memo.Map[*lint.Entry, string]
+	signatures *memo.Map[*lint.Entry, signature]
 	targets    *memo.Map[string, memo.Digest]
 }
 
 func (r Revision) opened() Revision {
 	r.Options.Keep = true
-	r.fleet, r.signatures, r.targets = lint.NewFleet(r.Snapshot, r.Options), &memo.Map[*lint.Entry, string]{}, &memo.Map[string, memo.Digest]{}
+	r.fleet, r.signatures, r.targets = lint.NewFleet(r.Snapshot, r.Options), &memo.Map[*lint.Entry, signature]{}, &memo.Map[string, memo.Digest]{}
 	return r
 }
 
@@ -40,20 +40,27 @@ type Comparison struct {
 	// Result has the entries of the new revision with their new findings, and one for each removed resource with a hazard.
 	Result *lint.Result
 
-	base, head *side
-	// changes are the objects that are added, changed or removed.
-	changes []*change
-	// upgrades holds the releases whose inputs changed and that are rendered on both sides, by their new side.
-	upgrades map[*release]*upgrade
-	masker   func() *diff.Masker
+	// Existing are the findings that HideExisting has taken from each entry.
+	Existing map[*lint.Entry][]lint.Finding
+	// Pending is the comparison with the charts in Git that Flux does not package again, or nil if there are none.
+	Pending *Comparison
+
+	Base, Head *Side
+	// Changes are the objects that are added, changed or removed.
+	Changes []*Change
+	// Upgrades holds the releases whose inputs changed and that are rendered on both sides, by their new side.
+	Upgrades map[*ReleaseNode]*Upgrade
+	Masker   func() *diff.Masker
+
+	unbumped unbumped
 }
 
-// change is one object in both revisions. Before or after is nil if it is added or removed.
-type change struct {
-	before, after *node
-	// fields are the differences that random output does not explain, and random counts the others.
-	fields []diff.Field
-	random int
+// Change is one object in both revisions. Before or after is nil if it is added or removed.
+type Change struct {
+	Before, After *Node
+	// Fields are the differences that random output does not explain, and random counts the others.
+	Fields []diff.Field
+	Random int
 }
 
 // Run checks what differs between two revisions. A cluster that a changed input reaches is checked whole on both sides.
@@ -66,62 +73,34 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 		return nil, err
 	}
 	stale.add(before, after)
-	c, err := judge(ctx, before, after, reached)
+	c, err := checkWithSteps(ctx, before, after, reached)
 	if err != nil || len(stale) == 0 {
 		return c, err
 	}
-	written, err := judge(ctx, base.opened(), head.opened(), stale.clusters())
-	if err != nil {
-		return nil, err
-	}
-	c.reportUnbumped(ctx, stale, written)
-	return c, interrupted(ctx)
+	c.unbumped = stale
+	c.Pending, err = checkWithSteps(ctx, base.opened(), head.opened(), stale.clusters())
+	return c, err
 }
 
-// judge runs all checks of a change on some clusters.
-func judge(ctx context.Context, base, head Revision, reached map[string]bool) (*Comparison, error) {
+func checkWithSteps(ctx context.Context, base, head Revision, reached map[string]bool) (*Comparison, error) {
 	c, err := check(ctx, base, head, reached)
 	if err != nil {
 		return nil, err
 	}
-	c.masker = sync.OnceValue(c.newMasker)
-	for _, check := range changeChecks() {
-		lint.Guard(c.Result.Entries, func() { check(c, ctx) })
-	}
-	return c, interrupted(ctx)
+	c.Masker = sync.OnceValue(c.newMasker)
+	lint.Guard(c.Result.Entries, func() { c.buildSteps(ctx) })
+	return c, Interrupted(ctx)
 }
 
-// changeChecks are the checks of two revisions, in their order. The findings of those after dropExisting are new by their nature.
-func changeChecks() []func(*Comparison, context.Context) {
-	return []func(*Comparison, context.Context){
-		(*Comparison).buildSteps,
-		(*Comparison).reportVersions,
-		(*Comparison).reviewAsUpdates,
-		(*Comparison).dropExisting,
-		(*Comparison).reportGaps,
-		(*Comparison).reportBumps,
-		(*Comparison).reportUpgradeFaults,
-		(*Comparison).reportUpdates,
-		(*Comparison).reportSyncs,
-		(*Comparison).reportUpgradeRecreations,
-		(*Comparison).reportRemediations,
-		(*Comparison).reportTakeovers,
-		(*Comparison).reportDeletions,
-		(*Comparison).reportResourceChanges,
-		(*Comparison).reportSelfUpdates,
-		(*Comparison).reportStepRefusals,
-		(*Comparison).reportSelectors,
-		(*Comparison).reportEmptyVolumes,
-		(*Comparison).reportDetachedData,
-		(*Comparison).reportVolumeUse,
-		(*Comparison).reportUnlisted,
-		(*Comparison).reportBrokenReferences,
-		(*Comparison).reportEarlyNeeds,
+// Clusters returns a checked cluster of the new revision and its counterpart in the base. Either is nil if there is none.
+func (c *Comparison) Clusters(name string) (base, head *lint.Cluster) {
+	oldName := name
+	for old, renamed := range c.Base.renamed {
+		if renamed == name {
+			oldName = old
+		}
 	}
-}
-
-func (c *Comparison) reportBumps(ctx context.Context) {
-	c.eachUpgrade(func(u *upgrade) { c.reportBump(ctx, u) })
+	return c.Base.fleet.Revisit(oldName), c.Head.fleet.Revisit(name)
 }
 
 func check(ctx context.Context, base, head Revision, reached map[string]bool) (*Comparison, error) {
@@ -131,49 +110,53 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 		}
 	}
 	after := head.fleet.Result()
-	c := &Comparison{Result: after, base: newSide(base, base.fleet.Result()), head: newSide(head, after), upgrades: map[*release]*upgrade{}}
-	c.base.isBase, c.base.other, c.head.other = true, c.head, c.base
-	alignClusters(c.base, c.head)
-	markSame(c.base, c.head)
-	renderChanged(ctx, c.base, c.head)
-	pair(c.base, c.head)
-	c.base.markUnknownClusters()
-	c.head.markUnknownClusters()
-	addPlainSources(ctx, c.base, c.head)
-	c.base.pairEmptyApplications()
-	c.head.pairEmptyApplications()
-	for _, r := range c.head.releases {
-		if !r.same && r.Rendered != nil && r.twin != nil && r.twin.Rendered != nil {
-			c.upgrades[r] = &upgrade{before: r.twin, after: r}
+	c := &Comparison{Result: after, Base: newSide(base, base.fleet.Result().Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
+	c.Base.IsBase, c.Base.Other, c.Head.Other = true, c.Head, c.Base
+	alignClusters(c.Base, c.Head)
+	markSame(c.Base, c.Head)
+	renderChanged(ctx, c.Base, c.Head)
+	pair(c.Base, c.Head)
+	c.Base.markUnknownClusters()
+	c.Head.markUnknownClusters()
+	addPlainSources(ctx, c.Base, c.Head)
+	c.Base.pairEmptyApplications()
+	c.Head.pairEmptyApplications()
+	for _, r := range c.Head.Releases {
+		if !r.Same && r.Rendered != nil && r.Counterpart != nil && r.Counterpart.Rendered != nil {
+			c.Upgrades[r] = &Upgrade{Before: r.Counterpart, After: r}
 		}
 	}
-	for _, n := range c.head.nodes {
-		if ch := changeOf(n); n.compared() && (n.twin == nil || len(ch.fields)+ch.random > 0) {
-			c.changes = append(c.changes, ch)
+	for _, n := range c.Head.Nodes {
+		if !n.Compared() {
+			continue
+		}
+		if ch := ChangeOf(n); n.Counterpart == nil || len(ch.Fields)+ch.Random > 0 {
+			c.Changes = append(c.Changes, ch)
 		}
 	}
-	for _, n := range c.base.nodes {
-		if n.twin == nil && n.compared() {
-			c.changes = append(c.changes, &change{before: n})
+	for _, n := range c.Base.Nodes {
+		if n.Counterpart == nil && n.Compared() {
+			c.Changes = append(c.Changes, &Change{Before: n})
 		}
 	}
 	return c, nil
 }
 
-func (c *Comparison) eachUpgrade(do func(*upgrade)) {
-	parallel(c.head.releases, func(r *release) {
-		if u := c.upgrades[r]; u != nil {
+// EachUpgrade calls a function for each of the Upgrades, on all cores.
+func (c *Comparison) EachUpgrade(do func(*Upgrade)) {
+	parallel(c.Head.Releases, func(r *ReleaseNode) {
+		if u := c.Upgrades[r]; u != nil {
 			do(u)
 		}
 	})
 }
 
-// upgradeOf returns the upgrade of the release that renders an object of either side, if there is one.
-func (c *Comparison) upgradeOf(n *node) *upgrade {
-	if n.release != nil && n.side == c.base {
-		return c.upgrades[n.release.twin]
+// UpgradeOf returns the upgrade of the release that renders an object of either side, if there is one.
+func (c *Comparison) UpgradeOf(n *Node) *Upgrade {
+	if n.Release != nil && n.Side == c.Base {
+		return c.Upgrades[n.Release.Counterpart]
 	}
-	return c.upgrades[n.release]
+	return c.Upgrades[n.Release]
 }
 
 // parallel passes a panic on to its caller, where it can become a finding.
@@ -196,9 +179,19 @@ func parallel[T any](items []T, do func(T)) {
 	}
 }
 
-func interrupted(ctx context.Context) error {
+// Interrupted returns the error of a context that has ended.
+func Interrupted(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("interrupted: %w", err)
 	}
 	return nil
+}
+
+// ResourceChange has the resources of one Checker in one cluster, in both revisions.
+type ResourceChange struct {
+	Before, After []*unstructured.Unstructured
+	// Updates maps a resource of Before to its changed revision in After, where that is applied to it.
+	Updates map[*unstructured.Unstructured]*unstructured.Unstructured
+	// Deleted are those of Before that the change deletes. Forced are those that are deleted and created again if their update is refused.
+	Deleted, Forced map[*unstructured.Unstructured]bool
 }

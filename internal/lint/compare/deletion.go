@@ -2,248 +2,184 @@ package compare
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 )
 
-// deletion says why an object of the base is deleted from the cluster.
-type deletion struct {
-	// trigger is the outermost object that goes: the object itself, or a resource that takes it along.
-	trigger *node
-	// reinstall is the field of the trigger that makes Flux uninstall its release.
-	reinstall string
-	// unless names what would prevent it. It is empty if the deletion is certain.
-	unless string
-	// keep is the setting that prevents it.
-	keep string
+// Deletion says why an object of the base is deleted from the cluster.
+type Deletion struct {
+	// Trigger is the outermost object that goes: the object itself, or a resource that takes it along.
+	Trigger *Node
+	// Reinstall is the field of the trigger that makes Flux uninstall its release.
+	Reinstall string
+	// Unless names what would prevent it. It is empty if the deletion is certain.
+	Unless string
+	// Manual says that only a manual sync deletes it.
+	Manual bool
+	// Keep is the setting that prevents it.
+	Keep string
 	// orphans says that Kubernetes leaves what has an owner reference to the trigger.
 	orphans bool
 }
 
-// byHand reports whether only a manual sync deletes the object.
-func (d *deletion) byHand() bool { return d.unless == manualPrune || d.unless == lastObject }
-
-// deletionOf returns nil for an object that stays. One that is deleted may be created again afterwards.
+// Deletion returns nil for an object that stays. One that is deleted may be created again afterwards.
 // Annotations count as the base has them, because appliers read them from the live object.
-func deletionOf(n *node) *deletion {
-	if n.role != regular || !n.known() {
+func (n *Node) Deletion() *Deletion {
+	if n.Role != deploy.Regular || !n.Known() {
 		return nil
 	}
-	if n.owner == nil {
-		return pruning(n, nil)
+	if n.AppliesItself() {
+		return n.selfPruning()
 	}
-	if d := cascade(n); d != nil {
+	if n.Owner == nil {
+		return n.pruning(nil)
+	}
+	if d := n.cascade(); d != nil {
 		return d
 	}
-	if n.owner.twin == nil || n.owner.neverUpdated() {
+	next := n.Owner.Counterpart
+	if next == nil || n.Owner.NeverUpdated() {
 		return nil
 	}
-	if field, t := reinstalledFor(n.release), treat(n.owner, n); field != "" && t.prunes {
-		return &deletion{trigger: n.owner, reinstall: field, keep: t.keep, unless: cmp.Or(n.owner.twin.suspension(), n.owner.twin.heldBack())}
+	if field := n.Release.ReinstalledFor(); field != "" && n.Delete().Prunes {
+		return &Deletion{Trigger: n.Owner, Reinstall: field, Keep: n.KeepSetting(), Unless: cmp.Or(next.suspension(), next.heldBack())}
 	}
-	return pruning(n, n.owner.twin)
+	return n.pruning(next)
 }
 
 // cascade returns the deletion of an object together with its owner.
-func cascade(n *node) *deletion {
-	t := treat(n.owner, n)
-	if !t.cascades {
+func (n *Node) cascade() *Deletion {
+	rule := n.Delete()
+	if !rule.Cascades {
 		return nil
 	}
-	d := deletionOf(n.owner)
-	if d == nil || d.orphans && d.trigger == n.owner && n.ownedBy(kindApplicationSet) {
+	d := n.Owner.Deletion()
+	if d == nil {
 		return nil
 	}
-	if d.trigger == n.owner || d.keep == "" {
-		d.keep = t.keep
+	direct := d.Trigger == n.Owner
+	if direct && d.orphans && n.OwnedBy(argocd.KindApplicationSet) {
+		return nil
 	}
-	d.unless = cmp.Or(d.unless, t.cascadeUnless)
-	if updated := n.owner.oldSpec().applied(n); updated != nil && !treat(n.owner, updated).cascades {
-		d.unless = cmp.Or(d.unless, n.owner.String()+" applies the new setting that keeps it first")
+	if direct || d.Keep == "" {
+		d.Keep = n.KeepSetting()
 	}
-	if h, moves := handoverOf(n); moves && h.receivedAtOnce() {
-		d.unless = cmp.Or(d.unless, h.condition())
+	if rule.CascadeRaces {
+		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" releases "+n.String()+" first")
+	}
+	if updated := n.Owner.OldSpec().Applied(n); updated != nil && !updated.Delete().Cascades {
+		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" applies the new setting that keeps it first")
+	}
+	if h, moves := HandoverOf(n); moves && h.receivedAtOnce() {
+		d.Unless = cmp.Or(d.Unless, h.Condition())
 	}
 	return d
 }
 
 // pruning returns the deletion of an object that its owner no longer has. Next is that owner in the new revision, or nil.
-func pruning(n, next *node) *deletion {
-	t := treat(next, n)
-	if !t.prunes || n.twin != nil && (n.twin.owner == next || t.guessed) {
+func (n *Node) pruning(next *Node) *Deletion {
+	rule := n.DeleteBy(next)
+	if !rule.Prunes || n.staysWith(next) {
 		return nil
 	}
-	if next != nil && next.target() != n.owner.target() {
+	if next != nil && next.target() != n.Owner.target() {
 		return nil // The owner now looks at another cluster only.
 	}
-	d := &deletion{trigger: n, unless: cmp.Or(t.unless, next.suspension()), keep: t.keep, orphans: t.orphans}
-	if h, moves := handoverOf(n); moves {
-		if h.safe() {
+	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, next.suspension()), Manual: rule.Manual, Keep: n.KeepSetting(), orphans: rule.Orphans}
+	if h, moves := HandoverOf(n); moves {
+		if h.Safe() {
 			return nil
 		}
-		d.unless = cmp.Or(d.unless, h.condition())
-	} else if heir := n.heir(); heir != nil && !n.ownedBy(kindHelmRelease) {
-		if heir.owner == next {
+		d.Unless = cmp.Or(d.Unless, h.Condition())
+	} else if heir := n.Heir(); heir != nil && !n.OwnedBy(flux.KindHelmRelease) {
+		if heir.Owner == next {
 			return nil
 		}
-		d.unless = cmp.Or(d.unless, heir.owner.String()+" takes it over first")
+		d.Unless = cmp.Or(d.Unless, heir.Owner.String()+" takes it over first")
 	}
-	if !n.owner.oldSpec().drops(n) {
-		d.unless = cmp.Or(d.unless, next.heldBack())
+	early := n.Owner.OldSpec()
+	if !early.drops(n) {
+		d.Unless = cmp.Or(d.Unless, next.heldBack())
+	} else if n.OwnedBy(flux.KindKustomization) && !n.Delete().Prunes {
+		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" first applies this commit with its old spec, which does not prune")
 	}
-	if s := n.owner.oldSpec(); s.drops(n) && n.ownedBy(kindKustomization) && !treat(n.owner, n).prunes {
-		d.unless = cmp.Or(d.unless, n.owner.String()+" first applies this commit with its old spec, which does not prune")
-	}
-	if updated := n.owner.oldSpec().applied(n); updated != nil && !treat(next, updated).prunes {
-		d.unless = cmp.Or(d.unless, n.owner.String()+" applies the new setting that keeps it first")
+	if updated := early.Applied(n); updated != nil && !updated.DeleteBy(next).Prunes {
+		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" applies the new setting that keeps it first")
 	}
 	return d
 }
 
+// staysWith reports whether the new revision has the object with the same owner, as far as that is known.
+func (n *Node) staysWith(next *Node) bool {
+	if n.Counterpart == nil {
+		return false
+	}
+	return n.Counterpart.Owner == next || !n.ToolKnown()
+}
+
 // suspension returns a condition for a resource of Flux that applies nothing for now. The node may be nil.
-func (n *node) suspension() string {
-	if n != nil && (n.id.kind == kindKustomization || n.id.kind == kindHelmRelease) && !n.reconciles() {
+func (n *Node) suspension() string {
+	if n != nil && flux.IsOwner(n.Kind) && flux.Suspended(n.Unstructured) {
 		return n.String() + " stays suspended"
 	}
 	return ""
 }
 
 // heldBack returns a condition for a resource whose new spec waits in a suspended owner. The node may be nil.
-func (n *node) heldBack() string {
-	for at := n; at != nil && at.owner != nil && at.specChanged(); at = at.owner {
-		if unless := at.owner.suspension(); unless != "" && at.owner.twin.suspension() != "" {
+func (n *Node) heldBack() string {
+	for at := n; at != nil && at.Owner != nil && at.SpecChanged(); at = at.Owner {
+		if unless := at.Owner.suspension(); unless != "" && at.Owner.Counterpart.suspension() != "" {
 			return unless
 		}
 	}
 	return ""
 }
 
-// heir returns the object as another resource of the new revision applies it.
-func (n *node) heir() *node {
-	for _, other := range n.side.other.named[n.id] {
-		if other.owner != nil && other.destination() == n.destination() && (other.cluster() == n.cluster() || n.ownedBy(kindApplication) && other.twin == nil) {
+// Heir returns the object as another resource of the new revision applies it.
+func (n *Node) Heir() *Node {
+	for _, other := range n.Side.Other.Named[n.ID] {
+		newSource := n.OwnedBy(argocd.KindApplication) && other.Counterpart == nil
+		sameCluster := newSource || other.Cluster() == n.Cluster()
+		if other.Owner != nil && sameCluster && other.Destination() == n.Destination() {
 			return other
 		}
 	}
 	return nil
 }
 
-// successor returns the new resource that applies what a removed one did, or that has its place in the file.
-func (n *node) successor() *node {
-	for _, old := range n.side.nodes {
-		if old.owner == n && old.twin != nil && old.twin.owner != nil && old.twin.owner.twin == nil {
-			return old.twin.owner
+// Successor returns the new resource that applies what a removed one did, or that has its place in the file.
+func (n *Node) Successor() *Node {
+	for _, old := range n.Side.Nodes {
+		if old.Owner == n && old.Counterpart != nil && old.Counterpart.Owner != nil && old.Counterpart.Owner.Counterpart == nil {
+			return old.Counterpart.Owner
 		}
 	}
-	for _, other := range n.side.other.nodes {
-		if other.twin == nil && other.release == nil && other.id.kind == n.id.kind && other.cluster() == n.cluster() && other.known() &&
-			!other.implied && other.entry.Document.Position("kind") == n.entry.Document.Position("kind") {
+	for _, other := range n.Side.Other.Nodes {
+		if other.Counterpart == nil && other.Release == nil && other.Kind == n.Kind && other.Cluster() == n.Cluster() && other.Known() &&
+			!other.Implied && other.Entry.Document.Position("kind") == n.Entry.Document.Position("kind") {
 			return other
 		}
 	}
 	return nil
 }
 
-func (c *Comparison) reportDeletions(ctx context.Context) {
-	// The source of a rendered Application is known twice: with its owner, and as files that stand for themselves.
-	judged := map[writtenObject]bool{}
-	for _, n := range c.base.sourced {
-		if n.holdsData() && n.known() {
-			judged[n.asWritten()] = c.reportDeletion(ctx, n) || judged[n.asWritten()]
-		}
-	}
-	for _, n := range c.base.nodes {
-		if !n.holdsData() {
-			continue
-		}
-		if reported, known := judged[n.asWritten()]; !reported && (!known || n.owner != nil) {
-			c.reportDeletion(ctx, n)
-		}
-	}
+// HoldsData reports whether data is lost if the object is deleted.
+func (n *Node) HoldsData() bool {
+	undeletable := n.Kind == deploy.KindNamespace && IsSystemNamespace(n.ID.Name)
+	return n.Role == deploy.Regular && hazard.Data(n.Unstructured) != "" && !undeletable
 }
 
-func (n *node) holdsData() bool {
-	return n.role == regular && hazard.Data(n.Unstructured) != "" && (n.id.kind != "Namespace" || !isSystemNamespace(n.id.name))
-}
-
-// reportDeletion reports the most certain way in which an object of the base is lost, and returns false if there is none.
-func (c *Comparison) reportDeletion(ctx context.Context, n *node) bool {
-	if !n.known() {
-		return false
-	}
-	d := deletionOf(n)
-	if d == nil || d.unless != "" {
-		if loss := lossInSteps(ctx, n, d); loss != nil && (d == nil || loss.unless == "") {
-			c.reportStepLoss(ctx, n, loss)
-			return true
-		}
-	}
-	if d == nil {
-		return false
-	}
-	at, why := c.explain(ctx, n, d)
-	f := finding.Fault{
-		Code: finding.DataLoss, Message: n.String() + " is deleted with " + hazard.Data(n.Unstructured) + ": " + why, Remedy: "to keep it, first deploy " + d.keep,
-	}
-	if h, moves := handoverOf(d.trigger); moves {
-		f.Remedy = "to move it, first deploy " + cmp.Or(treat(d.trigger.owner, d.trigger).keep, d.keep) + " in a commit of its own"
-		if obstacle := h.obstacle(); obstacle != "" {
-			f.Message += "; " + obstacle
-		}
-	}
-	c.reportHazard(n, at, f, cmp.Or(d.unless, retained(n), c.doubt(d.trigger, nil)))
-	return true
-}
-
-// isSystemNamespace reports whether every cluster has a namespace. The API server refuses to delete those.
-func isSystemNamespace(name string) bool {
+// IsSystemNamespace reports whether every cluster has a namespace. The API server refuses to delete those.
+func IsSystemNamespace(name string) bool {
 	return slices.Contains([]string{"default", "kube-system", "kube-public"}, name)
 }
 
-// explain returns the edit behind a deletion, and the reason in words.
-func (c *Comparison) explain(ctx context.Context, n *node, d *deletion) (at edit, why string) {
-	t := d.trigger
-	if d.reinstall != "" {
-		return t.twin.installs[0].fieldEdit(d.reinstall), "Flux uninstalls the release when " + d.reinstall + " changes"
-	}
-	subject := "it"
-	if t != n {
-		subject = t.String()
-	}
-	if h, moves := handoverOf(t); moves && t.release == nil && t.heir().release == nil {
-		return t.heir().whole(), subject + " moves from " + t.owner.String() + ", which prunes it, to " + h.receiver.String()
-	}
-	if t.stage == installOnly {
-		return c.causes(ctx, &change{before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
-	}
-	if t.release != nil {
-		return c.causes(ctx, &change{before: t}, nil)[0], "the release no longer renders " + subject
-	}
-	if t.twin != nil {
-		return t.twin.whole(), subject + " moves out of " + t.owner.String() + ", which prunes it"
-	}
-	if next := t.successor(); next != nil {
-		return next.whole(), subject + " is replaced by " + next.String()
-	}
-	return t.whole(), subject + " is removed"
-}
-
-// retained returns a condition for a claim whose volume may outlive it.
-func retained(n *node) string {
-	if unless := hazard.Unless(n.Unstructured); unless != "" {
-		return unless
-	}
-	if n.text("spec", "volumeName") != "" {
-		return "its PersistentVolume is retained"
-	}
-	name := cmp.Or(n.text("spec", "storageClassName"), n.text("spec", "storage", "storageClass"))
-	for _, class := range n.side.named[identity{kind: "StorageClass.storage.k8s.io", name: name}] {
-		if class.cluster() == n.cluster() && class.text("reclaimPolicy") == "Retain" {
-			return "its PersistentVolume is retained, as its class says"
-		}
-	}
-	return ""
+// LeftBehind reports whether a resource of the base is removed from the repository, and nothing deletes it from the cluster.
+func (n *Node) LeftBehind() bool {
+	applies := n.Kind == flux.KindKustomization || n.Kind == argocd.KindApplication
+	return applies && n.Counterpart == nil && n.Owner != nil && n.Heir() == nil && n.Known() && n.Deletion() == nil
 }

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
@@ -16,41 +19,46 @@ import (
 // Diff describes the change. Its hazards are the findings that Result has when it is called, so ignores can be applied first.
 func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 	out := &Diff{Hazards: c.hazards()}
-	for _, r := range c.head.releases {
-		if r.same {
+	for _, r := range c.Head.Releases {
+		if r.Same {
 			out.Unchanged++
 		}
 	}
-	visible := map[*upgrade]bool{}
-	for _, ch := range c.changes {
-		if ch.before == nil || ch.after == nil || slices.ContainsFunc(ch.fields, func(f diff.Field) bool { return !f.Noise() }) {
-			visible[c.upgradeOf(cmp.Or(ch.after, ch.before))] = true
+	visible := map[*Upgrade]bool{}
+	for _, ch := range c.Changes {
+		if ch.Before == nil || ch.After == nil || slices.ContainsFunc(ch.Fields, func(f diff.Field) bool { return !f.Noise() }) {
+			visible[c.UpgradeOf(cmp.Or(ch.After, ch.Before))] = true
 		}
 	}
-	c.eachUpgrade(func(u *upgrade) {
+	c.EachUpgrade(func(u *Upgrade) {
 		if visible[u] {
 			u.probed(ctx)
 		}
 	})
 	var all folder
-	for _, ch := range c.changes {
+	for _, ch := range c.Changes {
 		out.Folded += c.describe(ctx, ch, &all)
 	}
+	for _, n := range c.Base.Nodes {
+		if n.Counterpart != nil && n.AppliesItself() && n.Deletion() != nil { // Its file may stay as it is.
+			c.describe(ctx, &Change{Before: n}, &all)
+		}
+	}
 	out.Releases = all.releases()
-	return out, interrupted(ctx)
+	return out, Interrupted(ctx)
 }
 
 // describe adds the visible parts of a change, and returns the number of the others.
-func (c *Comparison) describe(ctx context.Context, ch *change, all *folder) (folded int) {
-	n, known := cmp.Or(ch.after, ch.before), c.masker().Known
+func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (folded int) {
+	n, known := cmp.Or(ch.After, ch.Before), c.Masker().Known
 	in, cluster := c.groupOf(n)
-	object := Object{Change: diff.Changed, Kind: n.GetKind(), Namespace: known(n.id.namespace), Name: known(n.id.name)}
-	if ch.before == nil || ch.after == nil {
+	object := Object{Change: diff.Changed, Kind: n.GetKind(), Namespace: known(n.ID.Namespace), Name: known(n.ID.Name)}
+	if ch.Before == nil || ch.After == nil {
 		object.Change, object.Fields = c.describeWhole(ctx, ch)
 		all.add(cluster, item{group: in, object: &object})
 		return 0
 	}
-	applied := slices.DeleteFunc(slices.Clone(ch.fields), ignoredDifferences(n))
+	applied := slices.DeleteFunc(slices.Clone(ch.Fields), IgnoredDifferences(n))
 	shown := slices.DeleteFunc(slices.Clone(applied), diff.Field.Noise)
 	single, schema := splitSchema(n, shown)
 	if len(schema) > 0 {
@@ -58,17 +66,17 @@ func (c *Comparison) describe(ctx context.Context, ch *change, all *folder) (fol
 		for i := range lines {
 			lines[i] = known(lines[i])
 		}
-		one.Fields = []Field{{Path: "spec.versions[].schema", Lines: lines, Causes: c.causesOf(c.causes(ctx, ch, &schema[0]))}}
+		one.Fields = []Field{{Path: "spec.versions[].schema", Lines: lines, Causes: c.causesOf(c.Causes(ctx, ch, &schema[0]))}}
 		all.add(cluster, item{group: in, object: &one})
 	}
 	for _, f := range single {
 		if c.shownByRelease(n, f) {
 			continue
 		}
-		one, edits := object, c.causes(ctx, ch, &f)
+		one, edits := object, c.Causes(ctx, ch, &f)
 		// A secret may be too short to search for, or encoded by the chart.
-		f.Secret = slices.ContainsFunc(edits, func(e edit) bool { return e.origin.Sensitive || secretPath(e.value) })
-		one.Fields = []Field{{Path: known(f.Name), Lines: c.masker().Lines(n.GetKind(), f), Causes: c.causesOf(edits)}}
+		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool { return e.Origin.Sensitive || secretPath(e.value) })
+		one.Fields = []Field{{Path: known(f.Name), Lines: c.Masker().Lines(n.GetKind(), f), Causes: c.causesOf(edits)}}
 		if f.Reordered {
 			one.Fields[0].Path += " (order)"
 		}
@@ -80,14 +88,14 @@ func (c *Comparison) describe(ctx context.Context, ch *change, all *folder) (fol
 	if restarts(ch, applied) {
 		all.add(cluster, item{group: in, restart: object.String()})
 	}
-	return ch.random + len(ch.fields) - len(shown)
+	return ch.Random + len(ch.Fields) - len(shown)
 }
 
 // splitSchema takes out the changes of a CRD's schema if they are too many to show one by one.
-func splitSchema(n *node, fields []diff.Field) (single, schema []diff.Field) {
+func splitSchema(n *Node, fields []diff.Field) (single, schema []diff.Field) {
 	const maxSingle = 5
 	for _, f := range fields {
-		if n.id.kind == kindCRD && diff.InSchema(f) {
+		if n.Kind == deploy.KindCRD && diff.InSchema(f) {
 			schema = append(schema, f)
 		} else {
 			single = append(single, f)
@@ -99,58 +107,60 @@ func splitSchema(n *node, fields []diff.Field) (single, schema []diff.Field) {
 	return single, schema
 }
 
-func (c *Comparison) describeWhole(ctx context.Context, ch *change) (kind string, fields []Field) {
-	fields = []Field{{Causes: c.causesOf(c.causes(ctx, ch, nil))}}
-	if ch.after == nil {
-		if ch.before.role != hook && deletionOf(ch.before) == nil {
+func (c *Comparison) describeWhole(ctx context.Context, ch *Change) (kind string, fields []Field) {
+	fields = []Field{{Causes: c.causesOf(c.Causes(ctx, ch, nil))}}
+	if ch.After == nil {
+		if ch.Before.Role != deploy.Hook && ch.Before.Deletion() == nil {
 			return diff.Kept, fields
 		}
 		return diff.Removed, fields
 	}
-	if n := ch.after; n.id.kind != kindCRD { // A schema has thousands of lines.
-		fields[0].Lines = c.masker().Lines(n.GetKind(), diff.Field{After: n.stable()})
+	if n := ch.After; n.Kind != deploy.KindCRD { // A schema has thousands of lines.
+		fields[0].Lines = c.Masker().Lines(n.GetKind(), diff.Field{After: n.stable()})
 	}
 	return diff.Added, fields
 }
 
-func (c *Comparison) causesOf(edits []edit) []Cause {
+func (c *Comparison) causesOf(edits []Edit) []Cause {
 	out := make([]Cause, len(edits))
 	for i, e := range edits {
-		out[i] = e.cause
-		out[i].What = c.masker().Known(e.cause.What)
+		out[i] = e.Cause
+		out[i].What = c.Masker().Known(e.Cause.What)
 	}
 	return out
 }
 
 // shownByRelease reports whether a field of a resource is an input of its releases, whose rendered objects show the effect.
-func (c *Comparison) shownByRelease(n *node, f diff.Field) bool {
+func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 	bumped := false
-	for _, r := range n.installs {
-		u := c.upgrades[r]
+	for _, r := range n.Installs {
+		u := c.Upgrades[r]
 		if u == nil {
 			return false
 		}
-		bumped = bumped || u.chartChanged()
+		bumped = bumped || u.ChartChanged()
 	}
-	spelledOut := f.Key() == "releaseName" && len(n.installs) == 1 && n.installs[0].Key == n.installs[0].twin.Key
-	return len(n.installs) > 0 && (holdsValues(f) || bumped && choosesChart(f) || spelledOut)
+	spelledOut := f.Key() == "releaseName" && len(n.Installs) == 1 && n.Installs[0].Key == n.Installs[0].Counterpart.Key
+	ofBump := bumped && choosesChart(f)
+	isInput := holdsValues(f) || ofBump || spelledOut
+	return isInput && len(n.Installs) > 0
 }
 
 // groupOf returns the heading of an object and its cluster.
-func (c *Comparison) groupOf(n *node) (in group, cluster string) {
+func (c *Comparison) groupOf(n *Node) (in group, cluster string) {
 	switch in.name = "Manifests"; {
-	case n.owner != nil && n.owner.ownedBy(kindApplicationSet) && n.destination() != "":
-		in.name = n.owner.owner.String() // Its Applications are named after their clusters.
-	case n.owner != nil:
-		in.name = n.owner.String()
+	case n.Owner != nil && n.Owner.OwnedBy(argocd.KindApplicationSet) && n.Destination() != "":
+		in.name = n.Owner.Owner.String() // Its Applications are named after their clusters.
+	case n.Owner != nil:
+		in.name = n.Owner.String()
 	}
 	if n.unapplied() {
 		in.name += ", not applied by any known cluster"
 	}
-	if u := c.upgradeOf(n); u != nil {
-		in.chart = u.bumpText()
+	if u := c.UpgradeOf(n); u != nil {
+		in.chart = u.BumpText()
 	}
-	return in, cmp.Or(n.destination(), clusterName(n.cluster()))
+	return in, cmp.Or(n.Destination(), clusterName(n.Cluster()))
 }
 
 func clusterName(name string) string {
@@ -161,8 +171,8 @@ func clusterName(name string) string {
 }
 
 // imageChanges returns the container whose image a field changes, or that it adds or removes.
-func imageChanges(ch *change, f diff.Field) []Image {
-	before, after := diff.Images(ch.before.Unstructured), diff.Images(ch.after.Unstructured)
+func imageChanges(ch *Change, f diff.Field) []Image {
+	before, after := diff.Images(ch.Before.Unstructured), diff.Images(ch.After.Unstructured)
 	containers := maps.Clone(before)
 	maps.Copy(containers, after)
 	for name := range containers {
@@ -174,16 +184,17 @@ func imageChanges(ch *change, f diff.Field) []Image {
 		}
 		return []Image{{Container: name, From: before[name], To: after[name]}}
 	}
-	return customImage(ch.after, f)
+	return customImage(ch.After, f)
 }
 
 // customImage returns the image that a field of a custom resource tells its operator to run. The field stands for the container.
-func customImage(n *node, f diff.Field) []Image {
-	if apiserver.Knows(n.GroupVersionKind()) || n.id.kind == kindCRD || len(f.Path) < 2 || holdsValues(f) {
+func customImage(n *Node, f diff.Field) []Image {
+	if apiserver.Knows(n.GroupVersionKind()) || n.Kind == deploy.KindCRD || len(f.Path) < 2 || holdsValues(f) {
 		return nil
 	}
 	key, parent := strings.ToLower(f.Key()), f.Path[len(f.Path)-2]
-	isImage := strings.HasSuffix(key, "image") || key == "imagename" || parent == "image" && slices.Contains([]string{"repository", "tag", "digest"}, key)
+	partOfImage := parent == "image" && slices.Contains([]string{"repository", "tag", "digest"}, key)
+	isImage := strings.HasSuffix(key, "image") || key == "imagename" || partOfImage
 	from, _ := f.Before.(string)
 	to, _ := f.After.(string)
 	switch {
@@ -196,24 +207,24 @@ func customImage(n *node, f diff.Field) []Image {
 }
 
 // unapplied reports whether an object comes from a file that is left out by the Flux Kustomizations which apply its repository.
-func (n *node) unapplied() bool {
-	d := n.entry.Document
+func (n *Node) unapplied() bool {
+	d := n.Entry.Document
 	if d.Cluster != "" || d.Built != nil || d.AppliedBy() != nil || d.ChartFolder != "" {
 		return false
 	}
 	// What starts a cluster is applied by hand.
-	if kind := identify(d.Object).kind; kind != kindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
+	if kind := deploy.KindIn(d.Object); kind != flux.KindHelmRelease && !apiserver.Knows(d.GroupVersionKind()) {
 		return false
 	}
-	return n.side.appliedByFlux()
+	return n.Side.AppliedByFlux()
 }
 
 // restarts reports whether the fields change the pod template of a workload, once defaults are applied.
-func restarts(ch *change, fields []diff.Field) bool {
-	if !diff.RollsOut(ch.after.Unstructured) {
+func restarts(ch *Change, fields []diff.Field) bool {
+	if !diff.RollsOut(ch.After.Unstructured) {
 		return false
 	}
-	changed := hazard.Changed(ch.before.Unstructured, ch.after.Unstructured, "spec.template")
+	changed := hazard.Changed(ch.Before.Unstructured, ch.After.Unstructured, "spec.template")
 	return slices.ContainsFunc(fields, func(f diff.Field) bool { return diff.Touches(changed, f.Name) })
 }
 
@@ -235,7 +246,10 @@ func (c *Comparison) hazards() []Hazard {
 			if e.Resource != nil {
 				h.Resource = e.Resource.String()
 			}
-			h.Incomplete = h.Incomplete || f.Severity == finding.Error && (e.Resource == nil || e.Release != nil && e.Release.Rendered == nil)
+			notRendered := e.Release != nil && e.Release.Rendered == nil
+			if objectsMissing := notRendered || e.Resource == nil; objectsMissing && f.Severity == finding.Error {
+				h.Incomplete = true
+			}
 			k := key{h.Resource, h.File, h.Message, h.Line}
 			if _, seen := index[k]; !seen {
 				index[k], out = len(out), append(out, h)

@@ -8,45 +8,41 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// reportDropped warns about values that shaped the output of the old chart and do nothing in the new one. Renders confirm both.
-func (c *Comparison) reportDropped(ctx context.Context, u *upgrade) {
-	before, after, e := asValues(u.before.defaults()), asValues(u.after.defaults()), u.after.entry
+// Dropped is a value that shaped the output of the old chart and does nothing in the new one.
+type Dropped struct {
+	values.Leaf
+	// MovedTo is the key that it most likely became, or nil.
+	MovedTo values.Path
+}
+
+// DroppedValues returns those that renders of both charts confirm.
+func (u *Upgrade) DroppedValues(ctx context.Context) []Dropped {
+	before, after := asValues(u.Before.defaults()), asValues(u.After.defaults())
 	suspects := u.suspects(before, after)
 	if len(suspects) == 0 {
-		return
+		return nil
 	}
 	// The same values for both charts, so that a feature that the change turns off does not count.
-	written := asValues(u.before.Effective.Values())
-	next := u.after.withValues(ctx, written)
+	written := asValues(u.Before.Effective.Values())
+	next := u.After.withValues(ctx, written)
+	var out []Dropped
 	for _, leaf := range suspects[:min(len(suspects), 4*maxProbes)] {
 		without := written.Without(leaf.Path)
 		if !next.try(ctx, next.Chart, withValue(asValues(next.Effective.Values()), leaf.Path, altered(leaf.Value))).none() ||
-			!u.after.try(ctx, u.after.Chart, asValues(u.after.Effective.Values()).Without(leaf.Path)).none() ||
-			u.before.try(ctx, u.before.Chart, without).none() {
+			!u.After.try(ctx, u.After.Chart, asValues(u.After.Effective.Values()).Without(leaf.Path)).none() ||
+			u.Before.try(ctx, u.Before.Chart, without).none() {
 			continue
 		}
-		f := finding.Fault{
-			Severity: finding.Warning, Code: finding.ValueDropped, Remedy: "look for its replacement in the chart's upgrade notes",
-			Message: "worked before and has no effect now (chart " + cmp.Or(u.bumpText(), u.after.Chart.Ref.String()) + ")",
-		}.At(leaf.Origin)
-		if moved := likelyKey(leaf.Path, before, after); moved != nil {
-			f.Remedy = "it is probably " + moved.String() + " now"
-		}
-		e.Findings = slices.DeleteFunc(e.Findings, func(other lint.Finding) bool {
-			return other.Code == finding.UnknownValue && diff.Within(cmp.Or(f.Source.Path, f.Field), cmp.Or(other.Source.Path, other.Field))
-		})
-		e.Add(f)
+		out = append(out, Dropped{leaf, likelyKey(leaf.Path, before, after)})
 	}
+	return out
 }
 
 // withValues returns the release as it renders with other values, or the release itself if it does not.
-func (r *release) withValues(ctx context.Context, effective values.Effective) *release {
+func (r *ReleaseNode) withValues(ctx context.Context, effective values.Effective) *ReleaseNode {
 	if reflect.DeepEqual(effective.Values(), r.Effective.Values()) {
 		return r
 	}
@@ -54,19 +50,19 @@ func (r *release) withValues(ctx context.Context, effective values.Effective) *r
 	if err != nil {
 		return r
 	}
-	out := &release{Release: new(*r.Release), entry: r.entry, resource: r.resource}
-	out.Effective, out.objects = effective, out.nodesOf(rendered)
+	out := &ReleaseNode{Release: new(*r.Release), Entry: r.Entry, Resource: r.Resource}
+	out.Effective, out.Objects = effective, out.nodesOf(rendered)
 	out.findRandom(ctx)
 	return out
 }
 
 // suspects returns the values of both revisions whose key left the defaults, then those whose key the templates name less often.
-func (u *upgrade) suspects(before, after values.Effective) []values.Leaf {
-	old, next := u.before.templates(), u.after.templates()
+func (u *Upgrade) suspects(before, after values.Effective) []values.Leaf {
+	old, next := u.Before.templates(), u.After.templates()
 	rarer := func(key string) bool { return bytes.Count(next, []byte("."+key)) < bytes.Count(old, []byte("."+key)) }
 	var first, second []values.Leaf
-	for _, leaf := range u.after.Effective.Leaves() {
-		_, had := u.before.Effective.Lookup(leaf.Path)
+	for _, leaf := range u.After.Effective.Leaves() {
+		_, had := u.Before.Effective.Lookup(leaf.Path)
 		switch written := leaf.Origin.Kind == values.FreeForm || leaf.Origin.Kind == values.Reference; {
 		case !had || !written:
 		case depth(after, leaf.Path) < depth(before, leaf.Path):
@@ -78,7 +74,7 @@ func (u *upgrade) suspects(before, after values.Effective) []values.Leaf {
 	return slices.Concat(first, second[:min(len(second), maxProbes)])
 }
 
-func (r *release) templates() []byte {
+func (r *ReleaseNode) templates() []byte {
 	var out []byte
 	for _, f := range r.Chart.Files() {
 		if strings.Contains(f.Name, "templates/") {

@@ -11,26 +11,28 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// edit is a place where the change was written.
-type edit struct {
-	cause Cause
-	// position and origin are where a finding about it stands: in the new revision, if that still has the resource.
-	position repo.Position
-	origin   values.Origin
-	// inChart marks an edit of a chart, which other releases may share.
-	inChart bool
+// Edit is a place where the change was written.
+type Edit struct {
+	Cause Cause
+	// Position and origin are where a finding about it stands: in the new revision, if that still has the resource.
+	Position repo.Position
+	Origin   values.Origin
+	// InChart marks an edit of a chart, which other releases may share.
+	InChart bool
 	// value is the path of the chart value that it sets, unless that is a boolean.
 	value values.Path
 }
 
-func editAt(p repo.Position, removed bool) edit {
-	return edit{cause: Cause{File: p.File, Line: p.Line, Removed: removed}, position: p}
+// EditAt returns the edit of one line. Removed says that the position counts in the base.
+func EditAt(p repo.Position, removed bool) Edit {
+	return Edit{Cause: Cause{File: p.File, Line: p.Line, Removed: removed}, Position: p}
 }
 
 // editedLine is a line that the other revision does not have at that place.
@@ -45,18 +47,18 @@ func (l editedLine) isProse() bool {
 	return found && !strings.HasPrefix(strings.TrimLeft(comment, "# "), "- ")
 }
 
-// editedLines takes a file as the output names it.
-func (s *side) editedLines(file string) []editedLine {
+// EditedLines takes a file as the output names it.
+func (s *Side) EditedLines(file string) []editedLine {
 	if found, ok := s.edited.Load(file); ok {
 		return found.([]editedLine)
 	}
 	name, _ := s.Snapshot.Inside(file)
-	read := func(from *side) []string {
+	read := func(from *Side) []string {
 		data, _ := fs.ReadFile(from.Snapshot.Files, name) // A missing file has no lines.
 		return slices.Collect(strings.Lines(string(data)))
 	}
 	lines := read(s)
-	numbers := diff.ChangedLines(read(s.other), lines)
+	numbers := diff.ChangedLines(read(s.Other), lines)
 	out := make([]editedLine, len(numbers))
 	for i, number := range numbers {
 		out[i] = editedLine{repo.Position{File: file, Line: number, Column: 1}, lines[number-1]}
@@ -66,9 +68,9 @@ func (s *side) editedLines(file string) []editedLine {
 }
 
 // editedValue returns the first edited line of a value whose key is at a position.
-func (s *side) editedValue(p repo.Position, value any) (repo.Position, bool) {
+func (s *Side) editedValue(p repo.Position, value any) (repo.Position, bool) {
 	text, _ := value.(string)
-	for _, line := range s.editedLines(p.File) {
+	for _, line := range s.EditedLines(p.File) {
 		if line.Line == p.Line {
 			return p, true
 		}
@@ -80,49 +82,49 @@ func (s *side) editedValue(p repo.Position, value any) (repo.Position, bool) {
 }
 
 // search returns the first edited line of some files that has a hint, trying the hints in order. The receiver is the new revision.
-func (s *side) search(files []string, hints ...string) (edit, bool) {
+func (s *Side) search(files []string, hints ...string) (Edit, bool) {
 	for _, hint := range hints {
-		for _, in := range []*side{s, s.other} {
+		for _, in := range []*Side{s, s.Other} {
 			for _, file := range files {
-				for _, line := range in.editedLines(file) {
+				for _, line := range in.EditedLines(file) {
 					if strings.Contains(line.text, hint) && !line.isProse() {
-						return editAt(line.Position, in != s), true
+						return EditAt(line.Position, in != s), true
 					}
 				}
 			}
 		}
 	}
-	return edit{}, false
+	return Edit{}, false
 }
 
 // locate chooses the line that changes a field of a resource of the new revision: the one that sets it now, the one that set it
 // before, or one that it takes its value from, such as a variable or an anchor.
-func (n *node) locate(f diff.Field, before, after repo.Position) edit {
-	if p, ok := n.side.editedValue(after, f.After); ok && f.After != nil {
-		return editAt(p, false)
+func (n *Node) locate(f diff.Field, before, after repo.Position) Edit {
+	if p, ok := n.Side.editedValue(after, f.After); ok && f.After != nil {
+		return EditAt(p, false)
 	}
-	out := editAt(after, false)
-	if p, ok := n.side.other.editedValue(before, f.Before); ok && f.Before != nil {
-		out.cause = editAt(p, true).cause
+	out := EditAt(after, false)
+	if p, ok := n.Side.Other.editedValue(before, f.Before); ok && f.Before != nil {
+		out.Cause = EditAt(p, true).Cause
 		return out
 	}
 	text := fmt.Sprint(f.After)
 	hints := []string{text, text[strings.LastIndex(text, ":")+1:], path.Base(after.File), path.Base(before.File)}
-	if found, ok := n.side.search(append([]string{after.File}, n.inputs()...), hints...); ok {
-		if out.cause = found.cause; !found.cause.Removed {
-			out.position = found.position
+	if found, ok := n.Side.search(append([]string{after.File}, n.inputs()...), hints...); ok {
+		if out.Cause = found.Cause; !found.Cause.Removed {
+			out.Position = found.Position
 		}
 	}
 	return out
 }
 
 // inputs returns the files of the builds that lead to an object.
-func (n *node) inputs() []string {
+func (n *Node) inputs() []string {
 	var files []string
-	for at := range n.chain() {
-		if built := at.entry.Document.Built; built != nil && at.release == nil {
+	for at := range n.Chain() {
+		if built := at.Entry.Document.Built; built != nil && at.Release == nil {
 			for _, name := range built.Inputs {
-				files = append(files, n.side.Snapshot.Display(name))
+				files = append(files, n.Side.Snapshot.Display(name))
 			}
 		}
 	}
@@ -145,56 +147,60 @@ func firstItem(f diff.Field) diff.Field {
 }
 
 // written returns the edit of a field of a plain manifest.
-func (n *node) written(f diff.Field) edit {
+func (n *Node) written(f diff.Field) Edit {
 	f = firstItem(f)
-	out := n.locate(f, n.twin.entry.Document.At(f.OldPath), n.entry.Document.At(f.Path))
-	out.origin.Field = f.Path.String()
+	out := n.locate(f, n.Counterpart.Entry.Document.At(f.OldPath), n.Entry.Document.At(f.Path))
+	out.Origin.Field = f.Path.String()
 	return out
 }
 
-// fieldEdit returns the edit of a field of the resource of a release that both revisions have.
-func (r *release) fieldEdit(field string) edit {
-	if r.resource.ownedBy(kindApplicationSet) && !strings.HasPrefix(field, "spec.template.") {
+// FieldEdit returns the edit of a field of the resource of a release that both revisions have.
+func (r *ReleaseNode) FieldEdit(field string) Edit {
+	if r.Resource.OwnedBy(argocd.KindApplicationSet) && !strings.HasPrefix(field, "spec.template.") {
 		field = "spec.template." + field
 	}
-	fault, value := finding.Fault{Field: field}, cmp.Or(r.resource.text(strings.Split(field, ".")...), field)
-	out := r.resource.locate(diff.Field{Before: value, After: value}, cmp.Or(r.twin, r).entry.Locate(fault), r.entry.Locate(fault))
-	out.origin.Field = field
+	fault, value := finding.Fault{Field: field}, cmp.Or(r.Resource.Text(strings.Split(field, ".")...), field)
+	out := r.Resource.locate(diff.Field{Before: value, After: value}, cmp.Or(r.Counterpart, r).Entry.Locate(fault), r.Entry.Locate(fault))
+	out.Origin.Field = field
 	return out
 }
 
-// whole returns the edit that adds or removes a written object: its own lines, or the line that lists its file or folder.
-func (n *node) whole() edit {
+// Whole returns the edit that adds or removes a written object: its own lines, or the line that lists its file or folder.
+func (n *Node) Whole() Edit {
 	if at, ok := n.generatorEdit(); ok {
 		return at
 	}
-	name := n.entry.Document.Position("metadata.name")
-	for _, p := range []repo.Position{name, n.entry.Document.Position("metadata.namespace")} {
-		if _, edited := n.side.editedValue(p, nil); edited {
-			return editAt(p, n.side.isBase)
+	name := n.Entry.Document.Position("metadata.name")
+	for _, p := range []repo.Position{name, n.Entry.Document.Position("metadata.namespace")} {
+		if _, edited := n.Side.editedValue(p, nil); edited {
+			return EditAt(p, n.Side.IsBase)
 		}
 	}
-	if n.owner != nil && n.owner.twin == nil && n.owner.release == nil {
-		return n.owner.whole()
+	if n.Owner != nil && n.Owner.Counterpart == nil && n.Owner.Release == nil {
+		return n.Owner.Whole()
 	}
-	head := n.side
-	if head.isBase {
-		head = head.other
+	head := n.Side
+	if head.IsBase {
+		head = head.Other
 	}
-	hints := append(n.side.variablesAt(name), path.Base(name.File), n.id.name, path.Base(path.Dir(name.File)), "")
-	if n.side == head { // An object whose own lines stay is often added by getting another name.
+	hints := append(n.Side.variablesAt(name), path.Base(name.File), n.ID.Name, path.Base(path.Dir(name.File)), "")
+	if n.Side == head { // An object whose own lines stay is often added by getting another name.
 		hints = slices.Insert(hints, len(hints)-3, "namePrefix", "nameSuffix")
 	}
-	if found, ok := head.search(append(n.inputs(), name.File), hints...); ok {
+	files := append(n.inputs(), name.File)
+	if n.stopsApplyingItself() && n.Counterpart != nil && len(n.Counterpart.Children()) > 0 {
+		files = append(files, n.Counterpart.Children()[0].inputs()...)
+	}
+	if found, ok := head.search(files, hints...); ok {
 		return found
 	}
-	return editAt(name, n.side.isBase)
+	return EditAt(name, n.Side.IsBase)
 }
 
 var variableName = regexp.MustCompile(`\$\{(\w+)`)
 
 // variablesAt returns the variables of Flux in a line, each as the key that sets it.
-func (s *side) variablesAt(p repo.Position) []string {
+func (s *Side) variablesAt(p repo.Position) []string {
 	name, _ := s.Snapshot.Inside(p.File)
 	text, _ := fs.ReadFile(s.Snapshot.Files, name) // A missing file has no lines.
 	lines := strings.Split(string(text), "\n")
@@ -210,18 +216,31 @@ func (s *side) variablesAt(p repo.Position) []string {
 }
 
 // generatorEdit returns the edit of the ApplicationSet that adds or removes an Application.
-func (n *node) generatorEdit() (edit, bool) {
-	if !n.implied || !n.ownedBy(kindApplicationSet) || n.owner.twin == nil || n.owner.implied || n.owner.release != nil {
-		return edit{}, false
+func (n *Node) generatorEdit() (Edit, bool) {
+	if !n.Implied || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil || n.Owner.Implied || n.Owner.Release != nil {
+		return Edit{}, false
 	}
-	set := n.owner
-	if set.side.isBase {
-		set = set.twin
+	set := n.Owner
+	if set.Side.IsBase {
+		set = set.Counterpart
 	}
-	for _, f := range diff.Fields(set.twin.Object, set.Object) {
+	for _, f := range diff.Fields(set.Counterpart.Object, set.Object) {
 		if f.Name == "spec.template.metadata.name" || diff.Within(f.Name, "spec.generators") {
 			return set.written(f), true
 		}
 	}
-	return edit{}, false
+	return Edit{}, false
+}
+
+// AtReplacement moves an edit that removes a line of a chart in the repository to the line that takes its place, if there is one.
+func (c *Comparison) AtReplacement(at Edit) Edit {
+	if !at.InChart || !at.Cause.Removed {
+		return at
+	}
+	name, _ := c.Base.Snapshot.Inside(at.Cause.File)
+	if lines := c.Head.EditedLines(c.Head.Snapshot.Display(name)); len(lines) > 0 {
+		distance := func(line editedLine) int { return max(line.Line-at.Cause.Line, at.Cause.Line-line.Line) }
+		at.Position = slices.MinFunc(lines, func(a, b editedLine) int { return distance(a) - distance(b) }).Position
+	}
+	return at
 }

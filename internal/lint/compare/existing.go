@@ -2,10 +2,11 @@ package compare
 
 import (
 	"cmp"
-	"context"
 	"fmt"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -13,14 +14,14 @@ import (
 // subject is what a finding is about in both revisions.
 type subject struct{ cluster, resource, application string }
 
-func (s *side) subject(e *lint.Entry) subject {
+func (s *Side) subject(e *lint.Entry) subject {
 	return subject{s.cluster(e), fmt.Sprint(e.Resource), e.Application()}
 }
 
 // findings returns those of each subject, in the order of the entries.
-func (s *side) findings() map[subject][]finding.Fault {
+func (s *Side) findings() map[subject][]finding.Fault {
 	out := map[subject][]finding.Fault{}
-	for _, e := range s.entries {
+	for _, e := range s.Entries {
 		for _, f := range e.Findings {
 			out[s.subject(e)] = append(out[s.subject(e)], f.Fault)
 		}
@@ -28,28 +29,35 @@ func (s *side) findings() map[subject][]finding.Fault {
 	return out
 }
 
-// dropExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
-func (c *Comparison) dropExisting(context.Context) {
+// HideExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
+func (c *Comparison) HideExisting() {
 	c.allowForInstallMethod() // The severity is part of what makes two findings equal.
-	old, existed := c.base.findings(), map[subject][]bool{}
-	for of, found := range c.head.findings() {
+	old, existed := c.Base.findings(), map[subject][]bool{}
+	for of, found := range c.Head.findings() {
 		existed[of] = finding.Existing(old[of], found)
 	}
 	changed, unchecked := c.changedEntries(), 0
-	for _, e := range c.head.entries {
-		of, found := c.head.subject(e), e.Findings
+	c.Existing = map[*lint.Entry][]lint.Finding{}
+	for _, e := range c.Head.Entries {
+		of, found := c.Head.subject(e), e.Findings
 		e.Findings = nil
 		for i, f := range found {
-			edited := f.Unchecked == repo.OtherTool && e.Resource == nil && len(c.head.editedLines(f.File)) > 0
-			if edited || !existed[of][i] || e.Failure != nil || f.Unchecked != "" && changed[e] {
+			editedFile := f.Unchecked == repo.OtherTool && e.Resource == nil && len(c.Head.EditedLines(f.File)) > 0
+			hidesChange := f.Unchecked != "" && changed[e]
+			if editedFile || hidesChange || !existed[of][i] || e.Failure != nil {
 				e.Findings = append(e.Findings, f)
-			} else if c.Result.Existing++; f.Unchecked != "" {
+				continue
+			}
+			c.Existing[e] = append(c.Existing[e], f)
+			if c.Result.Existing++; f.Unchecked != "" {
 				unchecked++
 			}
 		}
 		existed[of] = existed[of][len(found):]
 		e.Unchanged = e.Release != nil && !changed[e]
-		e.Skipped = e.Skipped || e.Resource == nil && len(e.Findings) == 0
+		if e.Resource == nil && len(e.Findings) == 0 {
+			e.Skipped = true
+		}
 	}
 	if unchecked > 0 {
 		c.Result.Notes = append(c.Result.Notes, fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked))
@@ -59,47 +67,41 @@ func (c *Comparison) dropExisting(context.Context) {
 // changedEntries returns the entries whose release or, without one, whose resource changed.
 func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 	changed := map[*lint.Entry]bool{}
-	for _, ch := range c.changes {
-		for _, e := range cmp.Or(ch.after, ch.before).checks {
+	for _, ch := range c.Changes {
+		for _, e := range cmp.Or(ch.After, ch.Before).Checks {
 			changed[e] = true
 		}
 	}
-	for _, r := range c.head.releases {
-		changed[r.entry] = !r.same
+	for _, r := range c.Head.Releases {
+		changed[r.Entry] = !r.Same
 	}
 	return changed
 }
 
-// reportGaps names the changed releases that cannot be compared, unless a new finding already says why.
-func (c *Comparison) reportGaps(context.Context) {
-	for _, r := range c.base.releases {
-		if r.same || c.upgrades[r.twin] != nil {
-			continue
-		}
-		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared}
-		why := r.obstacle()
-		if why.Unchecked != "" {
-			f.Unchecked, f.Remedy = "base not rendered", why.Remedy
-		}
-		switch {
-		case r.twin == nil:
-			if r.Rendered == nil && r.resource.known() && r.entry.Document.ChartFolder == "" && deletionOf(r.resource) != nil {
-				f.Message = "what the removal of this release deletes is not known: " + why.Message
-				c.report(r.entry, r.resource.whole(), f)
-			}
-		case r.twin.obstacle().Code == "":
-			f.Message = "the change is not compared, because the base revision does not render: " + why.Message
-			r.twin.entry.Add(f)
-		}
-	}
-}
-
-// obstacle returns the finding that kept a release from being rendered.
-func (r *release) obstacle() finding.Fault {
-	for _, f := range r.entry.Findings {
-		if r.Rendered == nil && (f.Unchecked != "" || f.Severity == finding.Error || f.Code == finding.RenderFailed) {
+// Obstacle returns the finding that kept a release from being rendered.
+func (r *ReleaseNode) Obstacle() finding.Fault {
+	for _, f := range r.Entry.Findings {
+		stops := f.Unchecked != "" || f.Severity == finding.Error || f.Code == finding.RenderFailed
+		if stops && r.Rendered == nil {
 			return f.Fault
 		}
 	}
 	return finding.Fault{Message: "its values are incomplete"}
+}
+
+// allowForInstallMethod turns into warnings what only server-side apply refuses in a release that exists. Flux upgrades a release the
+// way it was installed, which the repository does not show.
+func (c *Comparison) allowForInstallMethod() {
+	for _, r := range c.Head.Releases {
+		if r.Counterpart == nil {
+			continue
+		}
+		for _, e := range []*lint.Entry{r.Entry, r.Counterpart.Entry} {
+			for i, f := range e.Findings {
+				if strings.Contains(f.Message, objectcheck.UnlessInstalledEarlier) {
+					e.Findings[i].Severity = finding.Warning
+				}
+			}
+		}
+	}
 }

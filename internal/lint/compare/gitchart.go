@@ -3,14 +3,11 @@ package compare
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io/fs"
-	"path"
 	"reflect"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -58,7 +55,7 @@ func packagedByVersion(snapshot *repo.Snapshot, e *lint.Entry) any {
 	template := values.At(e.Object.Object, "spec", "chart", "spec")
 	if ref := values.At(e.Object.Object, "spec", "chartRef"); values.StringAt(ref, "kind") == "HelmChart" {
 		namespace := cmp.Or(values.StringAt(ref, "namespace"), e.Object.GetNamespace())
-		template = snapshot.Cluster(e.Cluster).Resource("source.toolkit.fluxcd.io", "HelmChart", namespace, values.StringAt(ref, "name"))["spec"]
+		template = snapshot.Cluster(e.Cluster).Resource(flux.GroupSource, "HelmChart", namespace, values.StringAt(ref, "name"))["spec"]
 	}
 	if strategy := values.StringAt(template, "reconcileStrategy"); strategy != "" && strategy != "ChartVersion" {
 		return nil
@@ -94,48 +91,41 @@ func (u unbumped) above(e *lint.Entry) (name releaseName, found bool) {
 	return name, found
 }
 
-// reportUnbumped names the charts that are not deployed, and what they will do when they are. The commit that raises their version
-// cannot tell: its base has their content already.
-func (c *Comparison) reportUnbumped(ctx context.Context, u unbumped, written *Comparison) {
-	deployed := map[releaseName]*release{}
-	for _, r := range c.head.releases {
-		deployed[releaseNameOf(r.entry)] = r
-	}
-	for _, r := range written.head.releases {
-		own := deployed[releaseNameOf(r.entry)]
-		if !u[releaseNameOf(r.entry)] || own == nil || own.Chart == nil {
-			continue
-		}
-		if r.Rendered != nil && own.Rendered != nil && r.try(ctx, own.Chart, r.Effective).none() {
-			continue
-		}
-		file := path.Join(r.GitOps.Chart.Path, "Chart.yaml")
-		at := editAt(r.entry.Locate(finding.Fault{Source: values.Source{Name: file, Path: "version"}}), false)
-		c.report(own.entry, at, finding.Fault{
-			Severity: finding.Warning, Code: finding.ChartNotDeployed,
-			Message: fmt.Sprintf("the changes to chart %s are not deployed: Flux packages it again only when its version changes", r.GitOps.Chart.Path),
-			Remedy:  "raise the version in Chart.yaml, or set reconcileStrategy: Revision",
-		})
-	}
-	for _, e := range written.Result.Entries {
-		if name, found := u.above(e); found && deployed[name] != nil {
-			addPending(deployed[name].entry, e.Findings)
-		}
-	}
+// Undeployed is a HelmRelease that keeps the chart of the base, although its chart in Git has changed.
+type Undeployed struct {
+	// Deployed is the release with the old chart, and Written that of the Pending comparison.
+	Deployed, Written *ReleaseNode
+	// Entries are those of the Pending comparison that the release is or renders.
+	Entries []*lint.Entry
 }
 
-// addPending adds to the entry of a release those findings of its new chart that it does not have with the old one.
-func addPending(e *lint.Entry, findings []lint.Finding) {
-	known := e.Findings
-	for _, f := range findings {
-		if slices.ContainsFunc(known, func(k lint.Finding) bool {
-			return k.Fingerprint == f.Fingerprint || k.Code == f.Code && k.Object == f.Object && f.Object.Name != ""
-		}) {
-			continue
-		}
-		if f.Transition {
-			f.Severity, f.Message = finding.Warning, "once the chart is deployed, "+f.Message
-		}
-		e.Findings, e.Unchanged, e.Skipped = append(e.Findings, f), false, false
+// Undeployed returns the releases that keep their charts.
+func (c *Comparison) Undeployed() []Undeployed {
+	if c.Pending == nil {
+		return nil
 	}
+	deployed, entries := map[releaseName]*ReleaseNode{}, map[releaseName][]*lint.Entry{}
+	for _, r := range c.Head.Releases {
+		deployed[releaseNameOf(r.Entry)] = r
+	}
+	for _, e := range c.Pending.Result.Entries {
+		if name, found := c.unbumped.above(e); found {
+			entries[name] = append(entries[name], e)
+		}
+	}
+	var out []Undeployed
+	for _, r := range c.Pending.Head.Releases {
+		if name := releaseNameOf(r.Entry); c.unbumped[name] && deployed[name] != nil {
+			out = append(out, Undeployed{deployed[name], r, entries[name]})
+		}
+	}
+	return out
+}
+
+// Differs reports whether the new chart may render other objects than the deployed one.
+func (u Undeployed) Differs(ctx context.Context) bool {
+	if u.Written.Rendered == nil || u.Deployed.Rendered == nil {
+		return u.Deployed.Chart != nil
+	}
+	return !u.Written.try(ctx, u.Deployed.Chart, u.Written.Effective).none()
 }

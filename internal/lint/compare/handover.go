@@ -1,66 +1,73 @@
 package compare
 
-// handover is the move of an object from one owner to another. Flux and Argo CD leave an object alone once another owner has applied
+import (
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+)
+
+// Handover is the move of an object from one owner to another. Flux and Argo CD leave an object alone once another owner has applied
 // it, so the order of the two decides.
-type handover struct {
+type Handover struct {
 	// object is that of the base, and receiver the resource of the new revision that applies it.
-	object, receiver *node
+	object, Receiver *Node
 }
 
-// handoverOf returns false unless another resource than its owner applies an object of the base in the new revision.
-func handoverOf(n *node) (handover, bool) {
-	heir := n.heir()
-	if heir == nil || n.owner == nil || heir.owner == n.owner.twin || n.ownedBy(kindHelmRelease) { // Helm does not look at the live object.
-		return handover{}, false
+// HandoverOf returns false unless another resource than its owner applies an object of the base in the new revision.
+func HandoverOf(n *Node) (Handover, bool) {
+	heir := n.Heir()
+	if heir == nil || n.Owner == nil || heir.Owner == n.Owner.Counterpart || n.OwnedBy(flux.KindHelmRelease) { // Helm does not look at the live object.
+		return Handover{}, false
 	}
-	return handover{n, heir.owner}, true
+	return Handover{n, heir.Owner}, true
 }
 
 // givenAtOnce reports whether the old owner lets go of the object as soon as the commit arrives, and not only with its new spec.
-func (h handover) givenAtOnce() bool {
-	giver := h.object.owner
-	return !giver.specChanged() || giver.oldSpec().drops(h.object)
+func (h Handover) givenAtOnce() bool {
+	giver := h.object.Owner
+	return !giver.SpecChanged() || giver.OldSpec().drops(h.object)
 }
 
 // receivedAtOnce is the same for the new owner.
-func (h handover) receivedAtOnce() bool {
-	return !h.receiver.specChanged() || h.receiver.twin.oldSpec().has(h.object.id)
+func (h Handover) receivedAtOnce() bool {
+	return !h.Receiver.SpecChanged() || h.Receiver.Counterpart.OldSpec().has(h.object.ID)
 }
 
-// safe reports whether the new owner certainly applies the object before the old one prunes.
-func (h handover) safe() bool {
-	giver, receiver := h.object.owner, h.receiver
-	if !receiver.reconciles() {
+// Safe reports whether the new owner certainly applies the object before the old one prunes.
+func (h Handover) Safe() bool {
+	giver, receiver := h.object.Owner, h.Receiver
+	if !receiver.Reconciles() {
 		return false
 	}
 	// An existing receiver can become ready with its old spec, and so without the object.
-	if receiver.twin != nil && !h.receivedAtOnce() && !receiver.twin.owner.doneBefore(receiver.twin) {
+	if receiver.Counterpart != nil && !h.receivedAtOnce() && !receiver.Counterpart.Owner.doneBefore(receiver.Counterpart) {
 		return false
 	}
 	if h.givenAtOnce() {
-		return receiver.twin.doneBefore(giver)
+		return receiver.Counterpart.doneBefore(giver)
 	}
-	return receiver.doneBefore(giver.twin)
+	return receiver.doneBefore(giver.Counterpart)
 }
 
-// obstacle says why the new owner cannot apply the object first. It is empty if that may happen.
-func (h handover) obstacle() string {
-	giver, receiver := h.object.owner, h.receiver
+// Obstacle says why the new owner cannot apply the object first. It is empty if that may happen.
+func (h Handover) Obstacle() string {
+	giver, receiver := h.object.Owner, h.Receiver
+	suspendedTooLate := h.receivedAtOnce() && receiver.Counterpart.Reconciles()
+	appliedByGiver := giver.Counterpart != nil && receiver.Owner == giver.Counterpart
 	switch {
-	case receiver.id.kind == kindHelmRelease && giver.id.kind == kindKustomization:
+	case receiver.Kind == flux.KindHelmRelease && giver.Kind == flux.KindKustomization:
 		return "Helm leaves the labels by which Flux prunes it"
-	case receiver.id.kind == kindApplicationSet && giver.id.kind == kindApplicationSet:
+	case receiver.Kind == argocd.KindApplicationSet && giver.Kind == argocd.KindApplicationSet:
 		return "an ApplicationSet does not take over the Application of another"
-	case !receiver.reconciles() && (!h.receivedAtOnce() || !receiver.twin.reconciles()):
+	case !receiver.Reconciles() && !suspendedTooLate:
 		return "the new owner does not apply the commit by itself"
-	case receiver.id.kind == kindApplication && syncOption(receiver, receiver, "FailOnSharedResource") == "true":
+	case argocd.SyncOptions(receiver.Unstructured).Has("FailOnSharedResource=true"):
 		return "the new owner has FailOnSharedResource=true"
 	case h.waitsForGiver():
 		return "the new owner depends on the old one"
 	case h.receivedAtOnce():
 		return ""
-	case giver.twin != nil && receiver.owner == giver.twin, h.givenAtOnce() && !giver.delayed():
-		if receiver.twin == nil {
+	case appliedByGiver, h.givenAtOnce() && !giver.delayed():
+		if receiver.Counterpart == nil {
 			return "the new owner does not exist yet"
 		}
 		return "the new owner does not have its new spec yet"
@@ -68,17 +75,17 @@ func (h handover) obstacle() string {
 	return ""
 }
 
-func (h handover) waitsForGiver() bool {
+func (h Handover) waitsForGiver() bool {
 	if h.receivedAtOnce() {
-		return h.object.owner.doneBefore(h.receiver.twin)
+		return h.object.Owner.doneBefore(h.Receiver.Counterpart)
 	}
-	return h.object.owner.twin.doneBefore(h.receiver)
+	return h.object.Owner.Counterpart.doneBefore(h.Receiver)
 }
 
-// condition is what saves the object, and is empty if nothing can.
-func (h handover) condition() string {
-	if h.obstacle() != "" {
+// Condition is what saves the object, and is empty if nothing can.
+func (h Handover) Condition() string {
+	if h.Obstacle() != "" {
 		return ""
 	}
-	return h.receiver.String() + " takes it over first"
+	return h.Receiver.String() + " takes it over first"
 }

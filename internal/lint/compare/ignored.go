@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
@@ -31,11 +32,11 @@ type pattern struct {
 	items []string
 }
 
-// ignoredDifferences returns a test for the fields of an object that its Application ignores.
-func ignoredDifferences(n *node) func(diff.Field) bool {
+// IgnoredDifferences returns a test for the fields of an object that its Application ignores.
+func IgnoredDifferences(n *Node) func(diff.Field) bool {
 	var rules []any
-	if n.ownedBy(kindApplication) {
-		rules, _ = n.owner.value("spec", "ignoreDifferences").([]any)
+	if n.OwnedBy(argocd.KindApplication) {
+		rules, _ = n.Owner.Value("spec", "ignoreDifferences").([]any)
 	}
 	var patterns []pattern
 	for _, item := range rules {
@@ -56,10 +57,11 @@ func ignoredDifferences(n *node) func(diff.Field) bool {
 	}
 }
 
-func (r ignoreRule) selects(n *node) bool {
+func (r ignoreRule) selects(n *Node) bool {
 	group, _ := path.Match(r.Group, n.GroupVersionKind().Group)
 	kind, _ := path.Match(r.Kind, n.GetKind())
-	return group && kind && (r.Name == "" || r.Name == n.id.name) && (r.Namespace == "" || r.Namespace == n.id.namespace)
+	name, namespace := r.Name == "" || r.Name == n.ID.Name, r.Namespace == "" || r.Namespace == n.ID.Namespace
+	return group && kind && name && namespace
 }
 
 func (p pattern) matches(f diff.Field) bool {

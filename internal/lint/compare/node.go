@@ -2,110 +2,93 @@ package compare
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	kindHelmRelease    = "HelmRelease.helm.toolkit.fluxcd.io"
-	kindKustomization  = "Kustomization.kustomize.toolkit.fluxcd.io"
-	kindResourceSet    = "ResourceSet.fluxcd.controlplane.io"
-	kindApplication    = "Application.argoproj.io"
-	kindApplicationSet = "ApplicationSet.argoproj.io"
-	kindCRD            = "CustomResourceDefinition.apiextensions.k8s.io"
-)
-
 // maxOwners bounds a chain of resources that apply each other.
 const maxOwners = 32
 
-// identity names an object in any API version. Its kind includes the group.
-type identity struct{ kind, namespace, name string }
-
-func identify(content map[string]any) identity {
+// identify names an object as it is written. One without a name goes by its generateName.
+func identify(content map[string]any) object.ID {
 	u := unstructured.Unstructured{Object: content}
-	return identity{u.GroupVersionKind().GroupKind().String(), u.GetNamespace(), cmp.Or(u.GetName(), u.GetGenerateName())}
+	return object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
 }
 
-// role says how an object is applied. One that changes its role counts as removed and added.
-type role int
-
-const (
-	regular role = iota
-	// hook is created again each time it runs.
-	hook
-	// crdsFolder is a CRD that Helm installs once and never deletes.
-	crdsFolder
-)
-
-// node is an object that one revision applies.
-type node struct {
+// Node is an object that one revision applies.
+type Node struct {
 	*unstructured.Unstructured
-	id   identity
-	role role
-	side *side
-	// entry is that of its document, or of the release that renders it.
-	entry *lint.Entry
-	// release rendered it; nil for a written object.
-	release *release
-	// owner is the resource that applies it; nil if the repository does not say.
-	owner *node
-	// twin is the same object in the other revision.
-	twin *node
-	// installs are the releases that it declares.
-	installs []*release
-	// checks are the entries that are about it.
-	checks []*lint.Entry
-	// steps are the states that a resource of the base passes on its way to the new revision.
-	steps []*step
-	// implied marks an owner that is no manifest of the run, such as a generated Application or a chart folder.
-	implied bool
+	ID   object.ID
+	Kind deploy.Kind
+	Role deploy.Role
+	Side *Side
+	// Entry is that of its document, or of the release that renders it.
+	Entry *lint.Entry
+	// Release rendered it; nil for a written object.
+	Release *ReleaseNode
+	// Owner is the resource that applies it; nil if the repository does not say.
+	Owner *Node
+	// Counterpart is the same object in the other revision.
+	Counterpart *Node
+	// Installs are the releases that it declares.
+	Installs []*ReleaseNode
+	// Checks are the entries that are about it.
+	Checks []*lint.Entry
+	// Steps are the states that a resource of the base passes on its way to the new revision.
+	Steps []*Step
+	// Implied marks an owner that is no manifest of the run, such as a generated Application or a chart folder.
+	Implied bool
+	// inGraph is the resource in lint.Owners, if it applies objects.
+	inGraph *lint.Owner
 	// unknown marks an object whose state in the other revision is not known.
 	unknown bool
-	// again is the object from a second render, if that differs.
-	again map[string]any
-	// installed is the object as an install renders it, if the node is from an upgrade and differs.
-	installed *unstructured.Unstructured
-	stage     stage
+	// Again is the object from a second render, if that differs.
+	Again map[string]any
+	// Installed is the object as an install renders it, if the node is from an upgrade and differs.
+	Installed *unstructured.Unstructured
+	Stage     Stage
 }
 
-// release is a Helm release of one revision.
-type release struct {
+// ReleaseNode is a Helm release of one revision.
+type ReleaseNode struct {
 	*lint.Release
-	entry     *lint.Entry
-	resource  *node
-	objects   []*node
-	twin      *release
-	signature string
-	// same says that the other revision has it with the same inputs.
-	same bool
-	// upgrade is nil unless Flux upgrades it.
-	upgrade *helmUpgrade
+	Entry       *lint.Entry
+	Resource    *Node
+	Objects     []*Node
+	Counterpart *ReleaseNode
+	signature   signature
+	// Same says that the other revision has it with the same inputs.
+	Same bool
+	// Edited says that it is new or that its own inputs differ, and not only those that all releases of its cluster share.
+	Edited bool
+	// Upgrade is nil unless Flux upgrades it.
+	Upgrade *HelmUpgrade
 }
 
 // String returns "Kind namespace/name".
-func (n *node) String() string {
-	return object.Ref{GVK: n.GroupVersionKind(), Namespace: n.id.namespace, Name: n.id.name}.String()
-}
+func (n *Node) String() string { return n.ID.String() }
 
-// chain yields the node and its owners, from the inside out.
-func (n *node) chain() iter.Seq[*node] {
-	return func(yield func(*node) bool) {
+// Chain yields the node and its owners, from the inside out.
+func (n *Node) Chain() iter.Seq[*Node] {
+	return func(yield func(*Node) bool) {
 		for at := n; at != nil && yield(at); {
-			at = at.owner
+			at = at.Owner
 		}
 	}
 }
 
-// known reports whether the other revision certainly has, or certainly lacks, the object.
-func (n *node) known() bool {
-	for at := range n.chain() {
+// Known reports whether the other revision certainly has, or certainly lacks, the object.
+func (n *Node) Known() bool {
+	for at := range n.Chain() {
 		if at.unknown {
 			return false
 		}
@@ -113,23 +96,37 @@ func (n *node) known() bool {
 	return true
 }
 
-func (n *node) compared() bool {
-	return !n.implied && n.known() && (n.release == nil || !n.release.same)
+// Compared reports whether the object may differ from the other revision, and both states are known.
+func (n *Node) Compared() bool {
+	sameRelease := n.Release != nil && n.Release.Same
+	return !n.Implied && n.Known() && !sameRelease
 }
 
-func (n *node) cluster() string { return n.side.cluster(n.entry) }
+// Cluster returns the name that the cluster of the object has in the new revision.
+func (n *Node) Cluster() string { return n.Side.cluster(n.Entry) }
 
-// scope is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays when the source's folder moves.
-func (n *node) scope() string {
-	for n.owner != nil && (!n.owner.implied || n.owner.owner != nil) {
-		n = n.owner
+// Scope is the cluster of the outermost owner. Unlike the cluster of an Argo CD source, it stays when the source's folder moves.
+func (n *Node) Scope() string {
+	for n.Owner != nil {
+		if n.Owner.Implied && n.Owner.Owner == nil {
+			break
+		}
+		n = n.Owner
 	}
-	return n.cluster()
+	if argocd.IsOwner(n.Kind) && n.Entry.Document.Built == nil && n.Entry.Document.ChartFolder == "" {
+		return "" // Such a root gets a cluster only while another one has the same objects.
+	}
+	return n.Cluster()
 }
 
-// destination is the cluster that Argo CD applies the object to, or empty for its own.
-func (n *node) destination() string {
-	for at := range n.owner.chain() {
+// Beside reports whether two objects, of either revision, go to one API server.
+func (n *Node) Beside(other *Node) bool {
+	return n.Scope() == other.Scope() && n.Destination() == other.Destination()
+}
+
+// Destination is the cluster that Argo CD applies the object to, or empty for its own.
+func (n *Node) Destination() string {
+	for at := range n.Owner.Chain() {
 		if name := at.target(); name != "" {
 			return name
 		}
@@ -138,31 +135,28 @@ func (n *node) destination() string {
 }
 
 // target is the cluster that an Application deploys to, or empty for its own.
-func (n *node) target() string {
-	name := cmp.Or(n.text("spec", "destination", "name"), n.text("spec", "destination", "server"))
-	if name == "in-cluster" || strings.HasPrefix(name, "https://kubernetes.default.svc") {
-		return ""
-	}
-	return finding.WithoutCredentials(name)
+func (n *Node) target() string {
+	return finding.WithoutCredentials(argocd.DestinationOf(n.Unstructured).APIServer())
 }
 
-func (n *node) ownedBy(kind string) bool { return n.owner != nil && n.owner.id.kind == kind }
+// OwnedBy reports whether a resource of a kind applies the object.
+func (n *Node) OwnedBy(kind deploy.Kind) bool { return n.Owner != nil && n.Owner.Kind == kind }
 
-func (n *node) value(path ...string) any { return values.At(n.Object, path...) }
+// Value returns the value at a path, or nil.
+func (n *Node) Value(path ...string) any { return values.At(n.Object, path...) }
 
-func (n *node) text(path ...string) string { return values.StringAt(n.Object, path...) }
+// Text returns the string at a path.
+func (n *Node) Text(path ...string) string { return values.StringAt(n.Object, path...) }
 
-func (n *node) enabled(path ...string) bool {
-	set, _ := n.value(path...).(bool)
-	return set
-}
-
-func (n *node) annotation(key string) string { return n.text("metadata", "annotations", key) }
-
-// marked reports whether a label or an annotation has a value, as Flux matches them.
-func (n *node) marked(key, value string) bool {
-	return strings.EqualFold(n.annotation(key), value) || strings.EqualFold(n.text("metadata", "labels", key), value)
-}
+// Enabled reports whether the value at a path is true.
+func (n *Node) Enabled(path ...string) bool { return n.Value(path...) == true }
 
 // chartFault stands at the field that names the chart.
-func (r *release) chartFault() finding.Fault { return finding.Fault{Field: r.Check.Fields.Chart} }
+func (r *ReleaseNode) chartFault() finding.Fault { return finding.Fault{Field: r.Check.Fields.Chart} }
+
+// Placeholder reports whether a value has an unresolved variable or is encrypted.
+func (n *Node) Placeholder(value any) bool {
+	text, d := fmt.Sprint(value), n.Entry.Document
+	substituted := d.Built != nil && d.Built.Substituted
+	return values.Placeholders{Variables: substituted || d.AppliedBy() == nil, Marks: true}.In(text)
+}

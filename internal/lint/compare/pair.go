@@ -8,12 +8,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // alignClusters recognises a cluster whose folder was renamed: it shares most of its objects with one that is new.
-func alignClusters(base, head *side) {
+func alignClusters(base, head *Side) {
 	before, after := base.clusterSizes(), head.clusterSizes()
 	base.renamed = map[string]string{}
 	for _, old := range slices.Sorted(maps.Keys(before)) {
@@ -21,12 +23,12 @@ func alignClusters(base, head *side) {
 			continue
 		}
 		shared, best := map[string]int{}, before[old]/2
-		for _, n := range base.nodes {
-			if n.entry.Cluster != old {
+		for _, n := range base.Nodes {
+			if n.Entry.Cluster != old {
 				continue
 			}
-			for _, other := range head.named[n.id] {
-				name := other.entry.Cluster
+			for _, other := range head.Named[n.ID] {
+				name := other.Entry.Cluster
 				if shared[name]++; before[name] == 0 && name != "" && shared[name] > best {
 					base.renamed[old], best = name, shared[name]
 				}
@@ -36,10 +38,10 @@ func alignClusters(base, head *side) {
 	}
 }
 
-func (s *side) clusterSizes() map[string]int {
+func (s *Side) clusterSizes() map[string]int {
 	sizes := map[string]int{}
-	for _, n := range s.nodes {
-		sizes[n.entry.Cluster]++
+	for _, n := range s.Nodes {
+		sizes[n.Entry.Cluster]++
 	}
 	return sizes
 }
@@ -67,48 +69,62 @@ func match[T comparable](before, after []T, link func(before, after T), keys ...
 	}
 }
 
-func markSame(base, head *side) {
-	match(base.releases, head.releases, func(a, b *release) { a.same, b.same, a.twin, b.twin = true, true, b, a },
-		func(r *release) string { return r.signature + r.entry.Document.File },
-		func(r *release) string { return r.signature })
+func markSame(base, head *Side) {
+	match(base.Releases, head.Releases, func(a, b *ReleaseNode) {
+		a.Same, b.Same, a.Edited, b.Edited = true, true, false, false
+		a.Counterpart, b.Counterpart = b, a
+	},
+		func(r *ReleaseNode) string { return r.signature.String() + r.Entry.Document.File },
+		func(r *ReleaseNode) string { return r.signature.String() })
 }
 
 // The keys of an object, from the least to the most specific. Owner and file only tell apart objects with one identity.
-func (n *node) key() string {
-	return fmt.Sprintf("%q %q %q %d", n.scope(), n.destination(), n.id, n.role)
+func (n *Node) key() string {
+	role := n.Role
+	if role == deploy.Ignored { // It stays the same object in the cluster. One that becomes a hook counts as removed and added.
+		role = deploy.Regular
+	}
+	return fmt.Sprintf("%q %q %q %q %d", n.Scope(), n.Destination(), n.Kind, n.ID, role)
 }
 
-func (n *node) keyWithOwner() string {
-	if n.owner == nil {
+func (n *Node) keyWithOwner() string {
+	if n.Owner == nil {
 		return n.key()
 	}
-	return n.key() + n.owner.keyWithOwner()
+	return n.key() + n.Owner.keyWithOwner()
 }
 
-func (n *node) keyWithFile() string {
-	if built := n.entry.Document.Built; built != nil {
-		return n.keyWithOwner() + n.cluster() + built.BuiltBy
+func (n *Node) keyWithFile() string {
+	if built := n.Entry.Document.Built; built != nil {
+		return n.keyWithOwner() + n.Cluster() + built.BuiltBy
 	}
-	return n.keyWithOwner() + n.entry.Document.File
+	return n.keyWithOwner() + n.Entry.Document.File
 }
 
-// pair finds the twin of each object and release.
-func pair(base, head *side) {
-	match(base.nodes, head.nodes, func(a, b *node) { a.twin, b.twin = b, a }, (*node).keyWithFile, (*node).keyWithOwner, (*node).key)
-	changed := func(n *node) []*release {
-		return slices.DeleteFunc(slices.Clone(n.installs), func(r *release) bool { return r.same })
+// pair finds the counterpart of each object and release.
+func pair(base, head *Side) {
+	match(base.Nodes, head.Nodes, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, (*Node).keyWithFile, (*Node).keyWithOwner, (*Node).key)
+	changed := func(n *Node) []*ReleaseNode {
+		return slices.DeleteFunc(slices.Clone(n.Installs), func(r *ReleaseNode) bool { return r.Same })
 	}
-	for _, n := range head.nodes {
-		if n.twin != nil && len(n.installs) > 0 {
-			match(changed(n.twin), changed(n), func(a, b *release) { a.twin, b.twin = b, a },
-				func(r *release) string { return r.chartName() + "/" + r.Key.Name }, (*release).chartName, func(*release) string { return "" })
+	for _, n := range head.Nodes {
+		if n.Counterpart != nil && len(n.Installs) > 0 {
+			match(changed(n.Counterpart), changed(n), pairChanged,
+				func(r *ReleaseNode) string { return r.ChartName() + "/" + r.Key.Name }, (*ReleaseNode).ChartName, func(*ReleaseNode) string { return "" })
 		}
 	}
 	base.markUnknown()
 	head.markUnknown()
 }
 
-func (r *release) chartName() string {
+func pairChanged(before, after *ReleaseNode) {
+	edited := before.signature.own != after.signature.own
+	before.Counterpart, before.Edited = after, edited
+	after.Counterpart, after.Edited = before, edited
+}
+
+// ChartName returns the name of the chart, also of one that is not available.
+func (r *ReleaseNode) ChartName() string {
 	switch {
 	case r.Chart != nil:
 		return r.Chart.Ref.Name
@@ -119,33 +135,40 @@ func (r *release) chartName() string {
 }
 
 // markUnknown marks the objects that the other revision lacks only because it could not be rendered or built.
-func (s *side) markUnknown() {
-	problems := s.other.ownProblems()
-	builds, inputs := s.other.builds()
-	for _, n := range s.nodes {
+func (s *Side) markUnknown() {
+	problems := s.Other.OwnProblems()
+	builds, inputs := s.Other.builds()
+	for _, n := range s.Nodes {
+		lostOwner := n.Owner != nil && n.Counterpart != nil && n.Counterpart.Owner == nil
 		switch {
-		case n.twin != nil && (n.owner == nil || n.twin.owner != nil):
-		case n.release != nil && n.release.twin != nil:
-			n.unknown = n.release.twin.Rendered == nil
-		case n.owner != nil && n.owner.twin != nil && n.owner.twin.unresolved():
+		case n.Counterpart != nil && !lostOwner:
+		case n.Release != nil && n.Release.Counterpart != nil:
+			n.unknown = n.Release.Counterpart.Rendered == nil
+		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved():
 			n.unknown = true
-		case n.release == nil:
-			n.unknown = slices.ContainsFunc(problems, n.hiddenBy) || n.owner == nil && n.adopted(builds, inputs)
+		case n.Release == nil:
+			adopted := n.Owner == nil && n.adopted(builds, inputs)
+			n.unknown = adopted || slices.ContainsFunc(problems, n.hiddenBy)
 		}
 	}
 }
 
 // unresolved reports whether a resource may apply objects that this run does not have.
-func (n *node) unresolved() bool {
-	if n.release != nil && len(n.installs) == 0 {
+func (n *Node) unresolved() bool {
+	if n.Release != nil && len(n.Installs) == 0 {
 		return true // Only the charts of a rendered resource are followed.
 	}
-	if slices.ContainsFunc(n.installs, func(r *release) bool { return r.Rendered == nil && !r.same }) {
+	if slices.ContainsFunc(n.Installs, func(r *ReleaseNode) bool { return r.Rendered == nil && !r.Same }) {
 		return true
 	}
-	for _, e := range n.checks {
+	for _, e := range n.Checks {
 		for _, f := range e.Findings {
-			if f.Code == finding.NotBuilt || e.Release == nil && (f.Unchecked != "" || f.Severity == finding.Error && len(n.children()) == 0) {
+			appliesNothing := f.Severity == finding.Error && len(n.Children()) == 0
+			incomplete := appliesNothing || f.Unchecked != ""
+			if f.Code == finding.NotBuilt {
+				return true
+			}
+			if incomplete && e.Release == nil {
 				return true
 			}
 		}
@@ -153,10 +176,10 @@ func (n *node) unresolved() bool {
 	return false
 }
 
-// ownProblems returns the files and builds that fail in this revision and not in the other.
-func (s *side) ownProblems() []*repo.Document {
+// OwnProblems returns the files and builds that fail in this revision and not in the other.
+func (s *Side) OwnProblems() []*repo.Document {
 	shared := map[string]bool{}
-	for _, d := range s.other.Snapshot.Documents {
+	for _, d := range s.Other.Snapshot.Documents {
 		if d.Problem != nil {
 			shared[d.Problem.File+d.Problem.Message] = true
 		}
@@ -171,36 +194,40 @@ func (s *side) ownProblems() []*repo.Document {
 }
 
 // hiddenBy reports whether a problem of the other revision concerns the file or build of a written object.
-func (n *node) hiddenBy(failed *repo.Document) bool {
-	d, problem := n.entry.Document, failed.Problem
-	if n.owner != nil && n.apartFrom(failed.FailedBuild) {
+func (n *Node) hiddenBy(failed *repo.Document) bool {
+	d, problem := n.Entry.Document, failed.Problem
+	if n.Owner != nil && n.apartFrom(failed.FailedBuild) {
 		return false
 	}
-	if n.owner != nil && n.owner.twin != nil && n.owner.twin.entry.Document.Position("").File == problem.File {
+	if n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.Entry.Document.Position("").File == problem.File {
 		return true
 	}
-	name, _ := n.side.Snapshot.Inside(problem.File)
-	return d.File == problem.File || d.Built != nil && (slices.Contains(d.Built.Inputs, name) || failed.FailedBuild == d.Built.BuiltBy)
+	name, _ := n.Side.Snapshot.Inside(problem.File)
+	if d.Built == nil {
+		return d.File == problem.File
+	}
+	return d.File == problem.File || slices.Contains(d.Built.Inputs, name) || failed.FailedBuild == d.Built.BuiltBy
 }
 
 // apartFrom reports whether a build is that of a resource which is none of the object's owners. Its problem stands at that resource,
 // in a file that the build of the object may read too.
-func (n *node) apartFrom(build string) bool {
-	kind, name, _ := strings.Cut(build, " ")
-	if !slices.Contains([]string{"Kustomization", "ResourceSet", "Application", "ApplicationSet"}, kind) {
+func (n *Node) apartFrom(build string) bool {
+	if built := n.Entry.Document.Built; built != nil && built.BuiltBy == build {
 		return false
 	}
-	for at := range n.chain() {
-		if at.GetKind() == kind && at.id.name == path.Base(name) {
-			return false
-		}
-	}
-	built := n.entry.Document.Built
-	return built == nil || built.BuiltBy != build
+	kind, _, _ := strings.Cut(build, " ")
+	ofOwner := slices.ContainsFunc(tools.APIs(), func(api deploy.API) bool { return slices.Contains(api.Kinds, kind) })
+	return ofOwner && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool { return at.Builds(build) })
+}
+
+// Builds reports whether a build is named after the resource.
+func (n *Node) Builds(build string) bool {
+	kind, name, _ := strings.Cut(build, " ")
+	return n.ID.Kind == kind && n.ID.Name == path.Base(name) && tools.IsOwner(n.Kind)
 }
 
 // builds returns the names of the builds and the files that they read.
-func (s *side) builds() (names, inputs map[string]bool) {
+func (s *Side) builds() (names, inputs map[string]bool) {
 	names, inputs = map[string]bool{}, map[string]bool{}
 	seen := map[[2]string]bool{}
 	for _, d := range s.Snapshot.Documents {
@@ -217,21 +244,22 @@ func (s *side) builds() (names, inputs map[string]bool) {
 
 // adopted reports whether an object without an owner is missing from the other revision only because a build or release uses its
 // file there. Enabling an application does not remove its files.
-func (n *node) adopted(builds, inputs map[string]bool) bool {
-	d, other := n.entry.Document, n.side.other
+func (n *Node) adopted(builds, inputs map[string]bool) bool {
+	d, other := n.Entry.Document, n.Side.Other
 	switch {
 	case d.ChartFolder != "":
-		return other.has(d.ChartFolder + "/Chart.yaml")
+		return other.Has(d.ChartFolder + "/Chart.yaml")
 	case d.Built != nil:
 		return !builds[d.Built.BuiltBy] && slices.ContainsFunc(d.Built.Inputs, func(name string) bool {
 			return inputs[name] && path.Dir(name) == d.Built.BuiltBy
 		})
 	}
-	name, _ := n.side.Snapshot.Inside(d.File)
+	name, _ := n.Side.Snapshot.Inside(d.File)
 	return inputs[name]
 }
 
-func (s *side) has(name string) bool {
+// Has reports whether the revision has a file or folder.
+func (s *Side) Has(name string) bool {
 	_, err := fs.Stat(s.Snapshot.Files, name)
 	return err == nil
 }

@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -13,33 +15,33 @@ import (
 
 // addPlainSources builds the Kustomize and directory sources of the Applications that charts render. The run knows their objects only
 // without an owner, so these nodes tell what becomes of them. They count for deletions alone.
-func addPlainSources(ctx context.Context, base, head *side) {
-	failed := map[*node]bool{}
-	for _, s := range []*side{base, head} {
-		for _, n := range s.nodes {
+func addPlainSources(ctx context.Context, base, head *Side) {
+	failed := map[*Node]bool{}
+	for _, s := range []*Side{base, head} {
+		for _, n := range s.Nodes {
 			if n.hasUnbuiltSources() && !n.addPlainSource(ctx) {
 				failed[n] = true
 			}
 		}
 	}
-	match(base.sourced, head.sourced, func(a, b *node) { a.twin, b.twin = b, a }, (*node).keyWithOwner, (*node).key)
-	for _, n := range base.sourced {
-		next := n.owner.twin
-		n.unknown = next != nil && (failed[next] || len(next.installs) > 0 && next.unresolved())
+	match(base.Sourced, head.Sourced, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, (*Node).keyWithOwner, (*Node).key)
+	for _, n := range base.Sourced {
+		next := n.Owner.Counterpart
+		n.unknown = next != nil && (failed[next] || len(next.Installs) > 0 && next.unresolved())
 	}
 }
 
 // hasUnbuiltSources reports whether a node is a rendered Application or ApplicationSet that may have other sources than charts.
-func (n *node) hasUnbuiltSources() bool {
-	if n.release == nil || n.role != regular || n.entry.Guessed() {
+func (n *Node) hasUnbuiltSources() bool {
+	if n.Release == nil || n.Role != deploy.Regular || n.Entry.Guessed() {
 		return false
 	}
-	return n.id.kind == kindApplicationSet || n.id.kind == kindApplication && (len(n.installs) == 0 || n.value("spec", "sources") != nil)
+	return n.Kind == argocd.KindApplicationSet || n.Kind == argocd.KindApplication && (len(n.Installs) == 0 || n.Value("spec", "sources") != nil)
 }
 
 // addPlainSource reports whether all sources of the resource are known.
-func (n *node) addPlainSource(ctx context.Context) bool {
-	s := n.side
+func (n *Node) addPlainSource(ctx context.Context) bool {
+	s := n.Side
 	snapshot, err := s.Snapshot.Reapply(ctx, n.asResource(), nil)
 	if err != nil {
 		return false
@@ -48,35 +50,27 @@ func (n *node) addPlainSource(ctx context.Context) bool {
 	for i, d := range snapshot.Documents {
 		entries[i] = lint.NewEntry(snapshot, d, s.Options.Checkers)
 	}
-	built := &side{Revision: s.Revision, named: map[identity][]*node{}}
-	for _, e := range entries {
-		if e.Resource != nil && e.Object.GetKind() != "" {
-			built.addDocument(e)
+	built := newSide(s.Revision, entries)
+	root := built.Nodes[0]
+	for _, child := range built.Nodes[1:] {
+		if child.Owner == root || child.Owner == nil {
+			child.Owner = n
 		}
-	}
-	root := built.nodes[0]
-	for _, child := range slices.Clone(built.nodes[1:]) {
-		built.setOwner(child, child.entry.Document.AppliedBy(), 0)
-	}
-	for _, child := range built.nodes[1:] {
-		if child.owner == root || child.owner == nil {
-			child.owner = n
-		}
-		child.implied, s.sourced = true, append(s.sourced, child)
+		child.Implied, s.Sourced = true, append(s.Sourced, child)
 		s.attach(child)
 	}
 	return !n.hasUnknownSource() && !slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool { return d.Problem != nil })
 }
 
 // attach makes a node known by its name and its owner.
-func (s *side) attach(n *node) {
-	n.side, s.named[n.id] = s, append(s.named[n.id], n)
-	s.below()[n.owner] = append(s.below()[n.owner], n)
+func (s *Side) attach(n *Node) {
+	n.Side, s.Named[n.ID] = s, append(s.Named[n.ID], n)
+	s.below()[n.Owner] = append(s.below()[n.Owner], n)
 }
 
 // hasUnknownSource reports whether Argo CD refuses a source of a resource, or may get manifests from it that no build here has.
-func (n *node) hasUnknownSource() bool {
-	for _, e := range n.checks {
+func (n *Node) hasUnknownSource() bool {
+	for _, e := range n.Checks {
 		for _, f := range e.Findings {
 			if f.Severity == finding.Error && e.Release == nil || f.Code == finding.NotBuilt && f.Unchecked != "source of a rendered Application" {
 				return true
@@ -86,43 +80,44 @@ func (n *node) hasUnknownSource() bool {
 	return false
 }
 
-// pairEmptyApplications finds the twins of generated Applications among those that apply nothing, and so have no node yet.
-func (s *side) pairEmptyApplications() {
-	generated := map[*node]map[string]map[string]any{}
+// pairEmptyApplications finds the counterparts of generated Applications among those that apply nothing, and so have no node yet.
+func (s *Side) pairEmptyApplications() {
+	generated := map[*Node]map[string]map[string]any{}
 	for _, n := range s.withSourced() {
-		if n.twin != nil || n.id.kind != kindApplication || !n.ownedBy(kindApplicationSet) || n.owner.twin == nil {
+		if n.Counterpart != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil {
 			continue
 		}
-		set := n.owner.twin
+		set := n.Owner.Counterpart
 		if generated[set] == nil {
 			generated[set] = map[string]map[string]any{}
-			for _, content := range set.expansion().Applications {
-				generated[set][identify(content).name] = content
+			for _, content := range set.Expansion().Applications {
+				generated[set][identify(content).Name] = content
 			}
 		}
-		content := generated[set][n.id.name]
-		if content == nil || slices.ContainsFunc(set.children(), func(other *node) bool { return other.id.name == n.id.name }) {
+		content := generated[set][n.ID.Name]
+		if content == nil || slices.ContainsFunc(set.Children(), func(other *Node) bool { return other.ID.Name == n.ID.Name }) {
 			continue
 		}
-		n.twin = newNode(&unstructured.Unstructured{Object: content}, set.ownEntry(), set.id.namespace)
-		n.twin.twin, n.twin.owner, n.twin.implied = n, set, true
-		s.other.attach(n.twin)
-		for _, child := range n.children() {
+		n.Counterpart = newNode(&unstructured.Unstructured{Object: content}, set.OwnEntry(), set.ID.Namespace)
+		n.Counterpart.Counterpart, n.Counterpart.Owner, n.Counterpart.Implied = n, set, true
+		s.Other.attach(n.Counterpart)
+		for _, child := range n.Children() {
 			child.unknown = child.unknown || set.hasUnknownSource()
 		}
 	}
 }
 
-// writtenObject names an object by the file that holds it, or at which its build starts.
-type writtenObject struct{ kind, name, file string }
+// WrittenObject names an object by the file that holds it, or at which its build starts.
+type WrittenObject struct{ kind, name, file string }
 
-func (n *node) asWritten() writtenObject {
-	d := n.entry.Document
-	file, _ := n.side.Snapshot.Inside(d.File)
+// AsWritten returns the name that the object has with and without its owner.
+func (n *Node) AsWritten() WrittenObject {
+	d := n.Entry.Document
+	file, _ := n.Side.Snapshot.Inside(d.File)
 	if d.Built != nil && len(d.Built.Inputs) > 0 {
 		file = d.Built.Inputs[0]
 	}
-	return writtenObject{n.id.kind, n.id.name, file}
+	return WrittenObject{string(n.Kind), n.ID.Name, file}
 }
 
-func (s *side) withSourced() []*node { return slices.Concat(s.nodes, s.sourced) }
+func (s *Side) withSourced() []*Node { return slices.Concat(s.Nodes, s.Sourced) }

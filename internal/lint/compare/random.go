@@ -6,13 +6,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
 // findRandom renders a changed release as it would be at a later time, to learn what differs without any change.
-func (r *release) findRandom(ctx context.Context) {
-	if r.same || r.Rendered == nil || !r.Rendered.Volatile && r.Check.Moment.Revision == 0 {
+func (r *ReleaseNode) findRandom(ctx context.Context) {
+	if r.Same || r.Rendered == nil {
+		return
+	}
+	if !r.Rendered.Volatile && r.Check.Moment.Revision == 0 {
 		return
 	}
 	later := *r.Release
@@ -21,40 +25,43 @@ func (r *release) findRandom(ctx context.Context) {
 	if err != nil {
 		return // Everything then counts as a real change.
 	}
-	r.matchRender(r.nodesOf(rendered), func(n, second *node) {
-		if n.id != second.id {
-			n.id.name, n.role = randomName(n.id.name, second.id.name), hook // It is never updated, only replaced.
+	r.matchRender(r.nodesOf(rendered), func(n, second *Node) {
+		if n.ID != second.ID {
+			n.ID.Name, n.Role = randomName(n.ID.Name, second.ID.Name), deploy.Hook // It is never updated, only replaced.
 		}
 		if !reflect.DeepEqual(n.Object, second.Object) {
-			n.again = second.Object
+			n.Again = second.Object
 		}
-	}, func(*node) bool { return true })
+	}, func(*Node) bool { return true })
 }
 
 // matchRender links the objects of the release with those of another render. Those that may have a random name match by its stem,
 // or else in their order.
-func (r *release) matchRender(others []*node, link func(own, other *node), mayBeRandom func(own *node) bool) {
-	kind := func(n *node) string { return n.id.kind + "/" + n.annotation(helm.AnnotationHook) }
-	exact := func(n *node) string { return n.id.kind + "/" + n.id.namespace + "/" + n.id.name }
-	ifRandom := func(key func(*node) string) func(*node) string {
-		return func(n *node) string {
-			if slices.Contains(r.objects, n) && !mayBeRandom(n) {
+func (r *ReleaseNode) matchRender(others []*Node, link func(own, other *Node), mayBeRandom func(own *Node) bool) {
+	kind := func(n *Node) string {
+		return string(n.Kind) + "/" + deploy.Annotation(n.Unstructured, helm.AnnotationHook)
+	}
+	exact := func(n *Node) string { return string(n.Kind) + "/" + n.ID.String() }
+	ifRandom := func(key func(*Node) string) func(*Node) string {
+		return func(n *Node) string {
+			if slices.Contains(r.Objects, n) && !mayBeRandom(n) {
 				return ""
 			}
 			return key(n)
 		}
 	}
-	match(r.objects, others, link, func(n *node) string { return kind(n) + exact(n) }, exact,
-		ifRandom(func(n *node) string { return kind(n) + "/" + stem(n.GetName()) }), ifRandom(kind))
+	match(r.Objects, others, link, func(n *Node) string { return kind(n) + exact(n) }, exact,
+		ifRandom(func(n *Node) string { return kind(n) + "/" + stem(n.GetName()) }), ifRandom(kind))
 }
 
-// namedPerRender reports whether the name of an object holds randomness, the time or the revision of its release.
-func (n *node) namedPerRender() bool { return n.GetName() != "" && n.id.name != n.GetName() }
+// NamedPerRender reports whether the name of an object holds randomness, the time or the revision of its release.
+func (n *Node) NamedPerRender() bool { return n.GetName() != "" && n.ID.Name != n.GetName() }
 
 // randomName returns what two names of one object have in common.
 func randomName(first, second string) string {
 	parts, others := strings.Split(first, "-"), strings.Split(second, "-")
-	if len(parts) != len(others) || len(parts) > 1 && stem(first) == stem(second) {
+	sameStem := len(parts) > 1 && stem(first) == stem(second)
+	if sameStem || len(parts) != len(others) {
 		return stem(first) + diff.Random
 	}
 	for i, part := range parts {
@@ -71,34 +78,34 @@ func stem(name string) string {
 }
 
 // stable returns the object with a placeholder for its random output.
-func (n *node) stable() map[string]any {
-	if n.again == nil {
+func (n *Node) stable() map[string]any {
+	if n.Again == nil {
 		return n.Object
 	}
-	return diff.Stable(n.Object, n.again)
+	return diff.Stable(n.Object, n.Again)
 }
 
-// changeOf compares an object of the new revision with its twin.
-func changeOf(n *node) *change {
-	ch := &change{before: n.twin, after: n}
-	if n.twin == nil {
+// ChangeOf compares an object of the new revision with its counterpart.
+func ChangeOf(n *Node) *Change {
+	ch := &Change{Before: n.Counterpart, After: n}
+	if n.Counterpart == nil {
 		return ch
 	}
-	ch.fields = diff.Fields(n.twin.Object, n.Object)
-	if n.again == nil && n.twin.again == nil {
+	ch.Fields = diff.Fields(n.Counterpart.Object, n.Object)
+	if n.Again == nil && n.Counterpart.Again == nil {
 		return ch
 	}
-	all := len(ch.fields)
-	ch.fields = diff.Fields(n.twin.stable(), n.stable())
+	all := len(ch.Fields)
+	ch.Fields = diff.Fields(n.Counterpart.stable(), n.stable())
 	// A timestamp can be the same in two renders, so a real change must show between any render of each side.
-	for _, before := range []map[string]any{n.twin.Object, n.twin.again} {
-		for _, after := range []map[string]any{n.Object, n.again} {
+	for _, before := range []map[string]any{n.Counterpart.Object, n.Counterpart.Again} {
+		for _, after := range []map[string]any{n.Object, n.Again} {
 			if before != nil && after != nil {
 				seen := diff.Fields(before, after)
-				ch.fields = slices.DeleteFunc(ch.fields, func(f diff.Field) bool { return !diff.Touches(seen, f.Name) })
+				ch.Fields = slices.DeleteFunc(ch.Fields, func(f diff.Field) bool { return !diff.Touches(seen, f.Name) })
 			}
 		}
 	}
-	ch.random = max(0, all-len(ch.fields))
+	ch.Random = max(0, all-len(ch.Fields))
 	return ch
 }

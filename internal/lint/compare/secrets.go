@@ -15,18 +15,18 @@ import (
 func (c *Comparison) newMasker() *diff.Masker {
 	var secrets []any
 	names := map[string]bool{}
-	for _, s := range []*side{c.base, c.head} {
+	for _, s := range []*Side{c.Base, c.Head} {
 		secrets = append(secrets, s.Snapshot.SecretVariables...)
-		for _, n := range s.nodes {
-			names[n.id.name], names[n.id.namespace], names[n.id.namespace+"/"+n.id.name] = true, true, true
+		for _, n := range s.Nodes {
+			names[n.ID.Name], names[n.ID.Namespace], names[n.ID.Namespace+"/"+n.ID.Name] = true, true, true
 			for key, value := range n.secretData() {
 				if values.NamesCredential(key) {
 					secrets = append(secrets, value)
 				}
 			}
 		}
-		for _, r := range s.releases {
-			if !r.same {
+		for _, r := range s.Releases {
+			if !r.Same {
 				secrets = append(secrets, secretValues(r.Effective)...)
 			}
 		}
@@ -59,16 +59,16 @@ func secretPath(path values.Path) bool {
 	return values.NamesCredential(path[last]) || last > 0 && !reference && values.NamesCredential(strings.TrimSuffix(path[last-1], "s"))
 }
 
-func (n *node) secretData() map[string]string {
-	if n.id.kind != "Secret" {
+func (n *Node) secretData() map[string]string {
+	if n.Kind != "Secret" {
 		return nil
 	}
 	out := map[string]string{}
 	for _, field := range []string{"data", "stringData"} {
-		data, _ := n.value(field).(map[string]any)
+		data, _ := n.Value(field).(map[string]any)
 		for key := range data {
-			decoded, _ := base64.StdEncoding.DecodeString(n.text("data", key))
-			out[key] = cmp.Or(n.text("stringData", key), string(decoded))
+			decoded, _ := base64.StdEncoding.DecodeString(n.Text("data", key))
+			out[key] = cmp.Or(n.Text("stringData", key), string(decoded))
 		}
 	}
 	return out

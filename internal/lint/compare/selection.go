@@ -78,17 +78,24 @@ func (f *fileChanges) changed(name string) bool {
 	})
 }
 
-// signature is equal for releases with the same inputs that the same chain of resources applies.
-func (r Revision) signature(e *lint.Entry) string {
-	return r.signatures.Get(e, func() string { return r.sign(e) })
+// signature identifies the inputs of a release. Own has its resource, values, chart and the chain of resources that apply it.
+// Shared has what it gets from its cluster, including the version of Helm that renders it.
+type signature struct{ own, shared memo.Digest }
+
+func (s signature) String() string { return string(s.own[:]) + string(s.shared[:]) }
+
+func (r Revision) signature(e *lint.Entry) signature {
+	return r.signatures.Get(e, func() signature {
+		namespace := r.Snapshot.Cluster(e.Cluster).Resource("", "Namespace", "", e.Release.Key.Namespace)
+		return signature{ownInputs(e), memo.Sum(e.Cluster, r.target(e.Cluster), namespace, rendersWithHelm3(e.Release))}
+	})
 }
 
-func (r Revision) sign(e *lint.Entry) string {
+func rendersWithHelm3(r *lint.Release) bool { return r.GitOps != nil && r.GitOps.Helm3 }
+
+func ownInputs(e *lint.Entry) memo.Digest {
 	release := e.Release
-	inputs := []any{
-		e.Cluster, r.target(e.Cluster), e.Installer().Object, release.Effective.Values(), release.Missing,
-		r.Snapshot.Cluster(e.Cluster).Resource("", "Namespace", "", release.Key.Namespace),
-	}
+	inputs := []any{e.Installer().Object, release.Effective.Values(), release.Missing}
 	for at := e; at != nil; at = at.Parent {
 		inputs = append(inputs, at.Resource, at.Release.Key)
 	}
@@ -102,8 +109,7 @@ func (r Revision) sign(e *lint.Entry) string {
 		inputs = append(inputs, from.Repository, from.Name, from.Version)
 		inputs = append(inputs, folderContents(from.Files, from.Path)...)
 	}
-	sum := memo.Sum(inputs...)
-	return string(sum[:])
+	return memo.Sum(inputs...)
 }
 
 // target returns a digest of what is known about the API server of a cluster.

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -9,53 +10,57 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
-// side is one revision as a tree of objects, each below the resource that applies it.
-type side struct {
+// Side is one revision as a tree of objects, each below the resource that applies it.
+type Side struct {
 	Revision
-	other    *side
-	isBase   bool
-	entries  []*lint.Entry
-	nodes    []*node
-	releases []*release
-	// sourced are the objects in the Kustomize and directory sources of rendered Applications. They are not among the nodes.
-	sourced []*node
-	// named has the nodes of all clusters by identity.
-	named map[identity][]*node
+	Other    *Side
+	IsBase   bool
+	Entries  []*lint.Entry
+	Nodes    []*Node
+	Releases []*ReleaseNode
+	// Sourced are the objects in the Kustomize and directory sources of rendered Applications. They are not among the nodes.
+	Sourced []*Node
+	// Named has the nodes of all clusters by identity.
+	Named map[object.ID][]*Node
 	// renamed maps clusters of the base to their new names.
 	renamed map[string]string
 	// edited maps a file to its editedLines.
 	edited sync.Map
-	// appliedByFlux says that a Flux Kustomization applies some document.
-	appliedByFlux func() bool
-	// owners is the graph of the entries, and below has the nodes that each one applies.
-	owners func() *lint.Owners
-	below  func() map[*node][]*node
+	// AppliedByFlux says that a Flux Kustomization applies some document.
+	AppliedByFlux func() bool
+	// owners says who applies whom, byOwner has the node of each, and below the nodes that each one applies.
+	owners  *lint.Owners
+	byOwner map[*lint.Owner]*Node
+	below   func() map[*Node][]*Node
 }
 
-func newSide(revision Revision, result *lint.Result) *side {
-	s := &side{Revision: revision, entries: result.Entries, named: map[identity][]*node{}}
-	s.appliedByFlux = sync.OnceValue(func() bool {
+func newSide(revision Revision, entries []*lint.Entry) *Side {
+	s := &Side{Revision: revision, Entries: entries, Named: map[object.ID][]*Node{}, owners: lint.NewOwners(entries), byOwner: map[*lint.Owner]*Node{}}
+	s.AppliedByFlux = sync.OnceValue(func() bool {
 		return slices.ContainsFunc(s.Snapshot.Documents, func(d *repo.Document) bool {
-			return d.AppliedBy() != nil && identify(d.AppliedBy().Object).kind == kindKustomization
+			return d.AppliedBy() != nil && deploy.KindIn(d.AppliedBy().Object) == flux.KindKustomization
 		})
 	})
-	s.owners = sync.OnceValue(func() *lint.Owners { return lint.NewOwners(s.entries) })
-	s.below = sync.OnceValue(func() map[*node][]*node {
-		out := map[*node][]*node{}
-		for _, n := range s.nodes {
-			out[n.owner] = append(out[n.owner], n)
+	s.below = sync.OnceValue(func() map[*Node][]*Node {
+		out := map[*Node][]*Node{}
+		for _, n := range s.Nodes {
+			out[n.Owner] = append(out[n.Owner], n)
 		}
 		return out
 	})
-	written, releases := map[*repo.Document]*node{}, map[*lint.Entry]*release{}
-	for _, e := range s.entries {
+	written, releases := map[*repo.Document]*Node{}, map[*lint.Entry]*ReleaseNode{}
+	for _, e := range s.Entries {
 		if e.Resource == nil || e.Object.GetKind() == "" || e.Object.GetAPIVersion() == "" {
 			continue
 		}
@@ -64,120 +69,123 @@ func newSide(revision Revision, result *lint.Result) *side {
 		}
 		resource := written[e.Document]
 		if parent := releases[e.Parent]; parent != nil {
-			resource = s.child(parent.resource, e.Object, e, parent.Key.Namespace)
+			resource = s.child(parent.Resource, e.Object, e, parent.Key.Namespace)
 		}
-		if resource.checks = append(resource.checks, e); e.Release != nil {
+		if resource.Checks = append(resource.Checks, e); e.Release != nil {
 			releases[e] = s.addRelease(e, resource)
 		}
 	}
-	for _, e := range s.entries {
-		if n := written[e.Document]; n != nil && n.entry == e {
-			s.setOwner(n, e.Document.AppliedBy(), 0)
+	for _, e := range s.Entries {
+		if n := written[e.Document]; n != nil && n.Entry == e {
+			s.setOwner(n, s.owners.OfDocument(e))
 			s.addFurtherUses(e)
 		}
 	}
 	return s
 }
 
-// children returns the objects that a resource applies.
-func (n *node) children() []*node { return n.side.below()[n] }
+// Children returns the objects that a resource applies.
+func (n *Node) Children() []*Node { return n.Side.below()[n] }
 
-func (s *side) cluster(e *lint.Entry) string { return cmp.Or(s.renamed[e.Cluster], e.Cluster) }
+func (s *Side) cluster(e *lint.Entry) string { return cmp.Or(s.renamed[e.Cluster], e.Cluster) }
 
-func (s *side) add(n *node) *node {
-	n.side = s
-	s.nodes, s.named[n.id] = append(s.nodes, n), append(s.named[n.id], n)
+func (s *Side) add(n *Node) *Node {
+	n.Side = s
+	s.Nodes, s.Named[n.ID] = append(s.Nodes, n), append(s.Named[n.ID], n)
 	return n
 }
 
-func (s *side) addDocument(e *lint.Entry) *node {
-	namespace, argo := "", false
-	if by := e.Document.AppliedBy(); by != nil {
-		namespace, _, _ = unstructured.NestedString(by.Object, "spec", "destination", "namespace")
-		argo = identify(by.Object).kind == kindApplication
+// Find returns the objects of all clusters that have a name.
+func (s *Side) Find(kind deploy.Kind, namespace, name string) []*Node {
+	return s.Named[object.ID{GroupKind: kind.GroupKind(), Namespace: namespace, Name: name}]
+}
+
+func (s *Side) addDocument(e *lint.Entry) *Node {
+	tool := tools.Of(e.Applier())
+	n := newNode(&e.Document.Unstructured, e, tool.Destination().Namespace)
+	n.Implied = e.Document.ChartFolder != "" || n.ID.Name == "" || n.ID.Group == "kustomize.config.k8s.io"
+	if n.Role = tool.Role(n.Deployed()); n.GetName() == "" {
+		n.Role = deploy.Hook
 	}
-	n := newNode(&e.Document.Unstructured, e, namespace)
-	n.implied = e.Document.ChartFolder != "" || n.id.name == "" || n.GroupVersionKind().Group == "kustomize.config.k8s.io"
-	if n.GetName() == "" || n.annotation(argoHook) != "" && (argo || e.Document.AppliedBy() == nil) || argo && n.annotation("helm.sh/hook") != "" {
-		n.role = hook
-	}
+	s.register(n, s.owners.DeclaredBy(e))
 	return s.add(n)
 }
 
-func (s *side) addRelease(e *lint.Entry, resource *node) *release {
-	if generated := e.Installer(); generated.GetKind() != resource.GetKind() {
-		resource = s.child(resource, generated, e, resource.id.namespace)
+// register notes that a node is an owner of the graph, which may be nil. Of several with one name, the first stands for it.
+func (s *Side) register(n *Node, owner *lint.Owner) {
+	if n.inGraph = owner; owner != nil && s.byOwner[owner] == nil {
+		s.byOwner[owner] = n
 	}
-	r := &release{Release: e.Release, entry: e, resource: resource, signature: s.signature(e)}
-	s.releases, resource.installs = append(s.releases, r), append(resource.installs, r)
+}
+
+func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
+	if generated := e.Installer(); generated.GetKind() != resource.GetKind() {
+		resource = s.child(resource, generated, e, resource.ID.Namespace)
+		s.register(resource, s.owners.OfRelease(e))
+	}
+	r := &ReleaseNode{Release: e.Release, Entry: e, Resource: resource, signature: s.signature(e), Edited: true}
+	s.Releases, resource.Installs = append(s.Releases, r), append(resource.Installs, r)
 	if r.Rendered != nil {
 		for _, n := range r.nodesOf(r.Rendered) {
-			r.objects = append(r.objects, s.add(n))
+			r.Objects = append(r.Objects, s.add(n))
+			if tools.IsOwner(n.Kind) {
+				s.register(n, s.owners.Declared(lint.Object{Unstructured: n.Unstructured, Entry: e, Rendered: true}))
+			}
 		}
 	}
 	return r
 }
 
 // child returns the node of a resource that another one renders or generates.
-func (s *side) child(owner *node, u *unstructured.Unstructured, e *lint.Entry, namespace string) *node {
+func (s *Side) child(owner *Node, u *unstructured.Unstructured, e *lint.Entry, namespace string) *Node {
 	n := newNode(u, e, namespace)
-	for _, id := range []identity{n.id, {n.id.kind, namespace, n.id.name}} {
-		if i := slices.IndexFunc(s.named[id], func(other *node) bool { return other.owner == owner }); i >= 0 {
-			return s.named[id][i]
+	for _, id := range []object.ID{n.ID, {GroupKind: n.ID.GroupKind, Namespace: namespace, Name: n.ID.Name}} {
+		if i := slices.IndexFunc(s.Named[id], func(other *Node) bool { return other.Owner == owner }); i >= 0 {
+			return s.Named[id][i]
 		}
 	}
-	n.owner, n.implied = owner, true
+	n.Owner, n.Implied = owner, true
 	return s.add(n)
 }
 
-func (s *side) setOwner(n *node, by *build.Resource, depth int) {
-	if by == nil || depth == maxOwners {
+// setOwner gives a node the owner that it has in the graph, which may be nil. An owner that is no object of the run gets an implied node.
+func (s *Side) setOwner(n *Node, owner *lint.Owner) {
+	if owner == nil || n.AppliesItself() {
 		return
 	}
-	owner := newNode(&unstructured.Unstructured{Object: by.Object}, n.entry, "")
-	candidates := s.named[owner.id]
-	for _, cluster := range []string{n.entry.Cluster, by.Cluster, ""} {
-		if i := slices.IndexFunc(candidates, func(c *node) bool { return c.entry.Cluster == cluster }); i >= 0 {
-			// The first Kustomization of a cluster applies itself.
-			if !slices.Contains(slices.Collect(candidates[i].chain()), n) {
-				n.owner = candidates[i]
-			}
-			return
-		}
+	if s.byOwner[owner] == nil {
+		implied := s.add(newNode(owner.Object.Unstructured, n.Entry, ""))
+		implied.Implied = true
+		s.register(implied, owner)
+		s.setOwner(implied, owner.Parent)
 	}
-	owner.implied, n.owner = true, s.add(owner)
-	s.setOwner(owner, by.AppliedBy, depth+1)
+	if found := s.byOwner[owner]; !slices.Contains(slices.Collect(found.Chain()), n) { // Two resources may apply each other.
+		n.Owner = found
+	}
 }
 
 // nodesOf returns the objects of a render of the release.
-func (r *release) nodesOf(rendered *render.Result) []*node {
-	var out []*node
-	add := func(u *unstructured.Unstructured, as role) {
-		n := newNode(u, r.entry, r.Key.Namespace)
-		if r.Applier != chartcheck.Flux && r.Applier != chartcheck.Operator && n.annotation(argoHook) != "" {
-			as = hook
-		}
-		n.role, n.release, n.owner = as, r, r.resource
-		out = append(out, n)
+func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
+	var tool deploy.Tool = helm.Release{}
+	if r.Applier == chartcheck.ArgoCD || r.Applier == chartcheck.Kustomize {
+		tool = argocd.Application{}
 	}
-	for _, u := range rendered.Definitions {
-		if r.Applier == chartcheck.ArgoCD || r.Applier == chartcheck.Kustomize {
-			add(u, regular)
-		} else {
-			add(u, crdsFolder)
-		}
-	}
+	objects := slices.Clone(rendered.Definitions)
 	for _, h := range rendered.Hooks {
-		add(h.Object, hook)
+		objects = append(objects, h.Object)
 	}
-	for _, u := range rendered.Objects {
-		add(u, regular)
+	objects = append(objects, rendered.Objects...)
+	out := make([]*Node, len(objects))
+	for i, u := range objects {
+		n := newNode(u, r.Entry, r.Key.Namespace)
+		n.Role = tool.Role(deploy.Object{Unstructured: u, InCRDFolder: i < len(rendered.Definitions)})
+		n.Release, n.Owner, out[i] = r, r.Resource, n
 	}
 	return out
 }
 
 // newNode gives an object the namespace that it has in the cluster, so that spelling out the default changes nothing.
-func newNode(u *unstructured.Unstructured, e *lint.Entry, namespace string) *node {
+func newNode(u *unstructured.Unstructured, e *lint.Entry, namespace string) *Node {
 	if namespace = cmp.Or(u.GetNamespace(), namespace); object.LooksClusterScoped(u) {
 		namespace = ""
 	}
@@ -186,5 +194,26 @@ func newNode(u *unstructured.Unstructured, e *lint.Entry, namespace string) *nod
 		u.Object["metadata"] = maps.Clone(metadata)
 		u.SetNamespace(namespace)
 	}
-	return &node{Unstructured: u, id: identify(u.Object), entry: e}
+	return &Node{Unstructured: u, ID: identify(u.Object), Kind: deploy.KindOf(u), Entry: e}
+}
+
+// Request returns what a lint.Checker gets for an entry.
+func (s *Side) Request(e *lint.Entry) lint.Request {
+	return lint.Request{Target: s.Options.Cluster(e.Cluster), Object: e.Object, Resources: s.Snapshot.Cluster(e.Cluster)}
+}
+
+// SkippedNodes renders an unchanged release whose cluster the change does not reach. Each object is its own counterpart.
+func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
+	if r.Entry.Guessed() || r.Applier == chartcheck.Kustomize {
+		return nil
+	}
+	rendered := r.RenderSkipped(ctx)
+	if rendered == nil {
+		return nil
+	}
+	nodes := r.nodesOf(rendered)
+	for _, n := range nodes {
+		n.Side, n.Counterpart = r.Resource.Side, n
+	}
+	return nodes
 }

@@ -5,6 +5,9 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -12,205 +15,196 @@ import (
 // buildSteps builds the states that a cluster passes on its way to the new revision, for the resources that have or receive data,
 // or whose files change. A controller reads a commit as soon as it arrives, and gets its own new spec from that commit only later.
 func (c *Comparison) buildSteps(ctx context.Context) {
-	concerned := map[*node]bool{}
-	nodes := c.base.withSourced()
+	concerned := map[*Node]bool{}
+	nodes := c.Base.withSourced()
 	for _, n := range nodes {
-		if !n.holdsData() {
+		if !n.HoldsData() {
 			continue
 		}
-		for at := range n.chain() {
+		for at := range n.Chain() {
 			concerned[at] = concerned[at] || at != n
-			if heir := at.heir(); heir != nil {
-				concerned[heir.owner.twin] = true
+			if heir := at.Heir(); heir != nil {
+				concerned[heir.Owner.Counterpart] = true
 			}
 		}
 	}
-	files := &fileChanges{base: c.base.Snapshot.Files, head: c.head.Snapshot.Files}
-	for _, ch := range c.changes {
-		if n := ch.after; n != nil && n.owner != nil && !concerned[n.owner.twin] {
-			concerned[n.owner.twin] = n.hasChangedFiles(files)
+	files := &fileChanges{base: c.Base.Snapshot.Files, head: c.Head.Snapshot.Files}
+	for _, ch := range c.Changes {
+		if n := ch.After; n != nil && n.Owner != nil && !concerned[n.Owner.Counterpart] {
+			concerned[n.Owner.Counterpart] = n.hasChangedFiles(files)
 		}
 	}
 	for _, n := range nodes {
-		if !concerned[n] && !n.appliesItself() && !n.leftBehind() || !n.known() || n.entry.Guessed() {
+		matters := concerned[n] || n.AppliesItself() || n.LeftBehind()
+		if !matters || !n.Known() || n.Entry.Guessed() {
 			continue
 		}
-		for _, s := range []*step{oldSpecStep(n), newValuesStep(n)} {
+		for _, s := range []*Step{oldSpecStep(n), newValuesStep(n)} {
 			if s != nil && s.build(ctx, false) == nil { // Run reports an interruption.
-				n.steps = append(n.steps, s)
+				n.Steps = append(n.Steps, s)
 			}
 		}
 	}
 }
 
 // hasChangedFiles reports whether an object of the new revision may differ for its files, and not only for the spec of its owner.
-func (n *node) hasChangedFiles(files *fileChanges) bool {
-	if r := n.release; r != nil {
-		_, inGit := r.folder()
-		return inGit && r.twin != nil && r.twin.Chart != nil && r.Chart.Digest != r.twin.Chart.Digest || slices.ContainsFunc(r.Effective.Files(), files.changed)
+func (n *Node) hasChangedFiles(files *fileChanges) bool {
+	if r := n.Release; r != nil {
+		_, inGit := r.Folder()
+		chartEdited := inGit && r.Counterpart != nil && r.Counterpart.Chart != nil && r.Chart.Digest != r.Counterpart.Chart.Digest
+		return chartEdited || slices.ContainsFunc(r.Effective.Files(), files.changed)
 	}
-	if built := n.entry.Document.Built; built != nil {
+	if built := n.Entry.Document.Built; built != nil {
 		return slices.ContainsFunc(built.Inputs, files.changed)
 	}
-	return files.changed(n.asWritten().file)
+	return files.changed(n.AsWritten().file)
 }
 
-// oldSpec returns the step in which a resource of the base reads the new files, or nil.
-func (n *node) oldSpec() *step {
-	if n != nil && len(n.steps) > 0 && n.steps[0].spec == n {
-		return n.steps[0]
+// OldSpec returns the step in which a resource of the base reads the new files, or nil.
+func (n *Node) OldSpec() *Step {
+	if n != nil && len(n.Steps) > 0 && n.Steps[0].Spec == n {
+		return n.Steps[0]
 	}
 	return nil
 }
 
 // oldSpecStep returns nil if a resource of the base cannot read the new files before it is updated or deleted.
-func oldSpecStep(n *node) *step {
-	if !n.reconciles() {
+func oldSpecStep(n *Node) *Step {
+	if !n.Reconciles() {
 		return nil
 	}
-	s := &step{applier: n, spec: n}
-	switch n.id.kind {
-	case kindHelmRelease:
-		if !n.chartArrivesAlone() {
+	s := &Step{Applier: n, Spec: n}
+	switch n.Kind {
+	case flux.KindHelmRelease:
+		if !n.ChartArrivesAlone() {
 			return nil
 		}
-		s.held, s.unless = n.referenced("spec", "valuesFrom"), "the new values arrive first"
+		s.Held, s.Unless = n.referenced("spec", "valuesFrom"), "the new values arrive first"
 		return s
-	case kindKustomization:
-		s.held = slices.DeleteFunc(n.referenced("spec", "postBuild", "substituteFrom"), func(source *node) bool {
-			return source.unchanged() || source.owner.doneBefore(n)
+	case flux.KindKustomization:
+		s.Held = slices.DeleteFunc(n.referenced("spec", "postBuild", "substituteFrom"), func(source *Node) bool {
+			return source.Unchanged() || source.Owner.doneBefore(n)
 		})
-		if n.specChanged() && n.owner.doneBefore(n) {
+		if n.SpecChanged() && n.Owner.doneBefore(n) {
 			return nil
 		}
-	case kindApplication, kindApplicationSet:
+	case argocd.KindApplication, argocd.KindApplicationSet:
 	default:
 		return nil
 	}
-	if !n.specChanged() && len(s.held) == 0 {
+	if !n.SpecChanged() && len(s.Held) == 0 && !n.stopsApplyingItself() {
 		return nil
 	}
-	s.unless = n.updatedFirst()
+	s.Unless = n.updatedFirst()
 	return s
 }
 
 // updatedFirst returns a condition for a resource that may well get its new spec before it reads the commit.
-func (n *node) updatedFirst() string {
+func (n *Node) updatedFirst() string {
+	byHand := n.Implied || n.Entry.Document.AppliedBy() == nil
 	switch {
-	case n.neverUpdated():
-	case n.owner == nil && (n.implied || n.entry.Document.AppliedBy() == nil):
+	case n.NeverUpdated():
+	case n.Owner == nil && byHand:
 		return n.String() + " is updated before the merge"
-	case n.delayed() && !n.doneBefore(n.owner):
+	case n.delayed() && !n.doneBefore(n.Owner):
 		return n.String() + " is updated while it waits for its dependencies"
-	case n.ownedBy(kindApplicationSet) && n.owner.text("spec", "strategy", "type") == "RollingSync":
+	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Text("spec", "strategy", "type") == "RollingSync":
 		return "progressive syncs are enabled"
 	}
 	return ""
 }
 
 // newValuesStep returns the step in which a HelmRelease has its new spec, and still the chart or the referenced values of the base.
-func newValuesStep(n *node) *step {
-	if n.id.kind != kindHelmRelease || n.twin == nil || !n.twin.reconciles() || reinstalledFor(n.onlyRelease()) != "" {
+func newValuesStep(n *Node) *Step {
+	if n.Kind != flux.KindHelmRelease || n.Counterpart == nil || !n.Counterpart.Reconciles() || n.OnlyRelease().ReinstalledFor() != "" {
 		return nil
 	}
-	s, late := &step{applier: n, spec: n.twin}, (*node)(nil)
-	for _, source := range n.twin.referenced("spec", "valuesFrom") {
-		if source.twin == nil || source.unchanged() || source.owner == n.twin.owner || source.owner.doneBefore(n.twin.owner) {
-			s.held = append(s.held, source)
+	s, late := &Step{Applier: n, Spec: n.Counterpart}, (*Node)(nil)
+	for _, source := range n.Counterpart.referenced("spec", "valuesFrom") {
+		if source.Counterpart == nil || source.Unchanged() || source.Owner == n.Counterpart.Owner || source.Owner.doneBefore(n.Counterpart.Owner) {
+			s.Held = append(s.Held, source)
 		} else {
 			late = source
 		}
 	}
 	switch {
-	case n.chartArrivesAlone():
-		if n.value("spec", "chartRef") != nil || n.text("spec", "chart", "spec", "reconcileStrategy") == "Revision" || n.twin.owner.delayed() {
-			s.unless = "the new chart arrives first"
+	case n.ChartArrivesAlone():
+		if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" || n.Counterpart.Owner.delayed() {
+			s.Unless = "the new chart arrives first"
 		}
-	case late != nil && n.specChanged():
-		s.unless = late.String() + " is updated first"
+	case late != nil && n.SpecChanged():
+		s.Unless = late.String() + " is updated first"
 	default:
 		return nil
 	}
 	return s
 }
 
-// chartArrivesAlone reports whether a HelmRelease of the base gets other values, and another chart through its source and not its spec.
-func (n *node) chartArrivesAlone() bool {
-	r := n.onlyRelease()
-	if r == nil || r.twin == nil || r.Rendered == nil || r.twin.Rendered == nil || r.Chart.Digest == r.twin.Chart.Digest {
+// ChartArrivesAlone reports whether a HelmRelease of the base gets other values, and another chart through its source and not its spec.
+func (n *Node) ChartArrivesAlone() bool {
+	r := n.OnlyRelease()
+	if r == nil || r.Counterpart == nil || r.Rendered == nil || r.Counterpart.Rendered == nil || r.Chart.Digest == r.Counterpart.Chart.Digest {
 		return false
 	}
-	if _, inGit := r.folder(); !inGit && n.value("spec", "chartRef") == nil {
+	if _, inGit := r.Folder(); !inGit && n.Value("spec", "chartRef") == nil {
 		return false
 	}
 	same := func(field string) bool {
-		return reflect.DeepEqual(n.value("spec", field), r.twin.resource.value("spec", field))
+		return reflect.DeepEqual(n.Value("spec", field), r.Counterpart.Resource.Value("spec", field))
 	}
-	return same("chart") && same("chartRef") && (!same("postRenderers") || !reflect.DeepEqual(r.Effective.Values(), r.twin.Effective.Values()))
+	otherValues := !same("postRenderers") || !reflect.DeepEqual(r.Effective.Values(), r.Counterpart.Effective.Values())
+	return same("chart") && same("chartRef") && otherValues
 }
 
-func (n *node) onlyRelease() *release {
-	if len(n.installs) != 1 {
+// OnlyRelease returns the release of a resource that has exactly one, or nil.
+func (n *Node) OnlyRelease() *ReleaseNode {
+	if len(n.Installs) != 1 {
 		return nil
 	}
-	return n.installs[0]
+	return n.Installs[0]
 }
 
-// reconciles reports whether a resource applies a commit without being told to.
-func (n *node) reconciles() bool {
-	if n.id.kind != kindApplication {
-		return !n.enabled("spec", "suspend")
-	}
-	automated := n.value("spec", "syncPolicy", "automated")
-	return automated != nil && values.At(automated, "enabled") != false && n.annotation("argocd.argoproj.io/skip-reconcile") != "true"
+// SpecChanged reports whether a resource is missing from the other revision, or is there with another spec.
+func (n *Node) SpecChanged() bool {
+	return n.Counterpart == nil || !reflect.DeepEqual(n.Object["spec"], n.Counterpart.Object["spec"])
 }
 
-// specChanged reports whether a resource is missing from the other revision, or is there with another spec.
-func (n *node) specChanged() bool {
-	return n.twin == nil || !reflect.DeepEqual(n.Object["spec"], n.twin.Object["spec"])
+// Unchanged reports whether the other revision has the object with the same content.
+func (n *Node) Unchanged() bool {
+	return n.Counterpart != nil && reflect.DeepEqual(n.Object, n.Counterpart.Object)
 }
 
-func (n *node) unchanged() bool { return n.twin != nil && reflect.DeepEqual(n.Object, n.twin.Object) }
-
-// neverUpdated reports whether a resource of the base keeps its spec, whatever the new revision says.
-func (n *node) neverUpdated() bool {
-	return n.twin != nil && n.twin.owner != nil && treat(n.twin.owner, n.twin).frozen && n.specChanged()
+// NeverUpdated reports whether a resource of the base keeps its spec, whatever the new revision says.
+func (n *Node) NeverUpdated() bool {
+	return n.Counterpart != nil && n.Counterpart.Owner != nil && n.Counterpart.Apply().CreateOnly && n.SpecChanged()
 }
 
 // referenced returns the written ConfigMaps and Secrets that a list of a Flux resource names.
-func (n *node) referenced(path ...string) []*node {
-	cluster := n.cluster()
-	if children := n.children(); len(children) > 0 {
-		cluster = children[0].cluster() // The first Kustomization of a cluster may be written outside of it.
+func (n *Node) referenced(path ...string) []*Node {
+	cluster := n.Cluster()
+	if children := n.Children(); len(children) > 0 {
+		cluster = children[0].Cluster() // The first Kustomization of a cluster may be written outside of it.
 	}
-	var out []*node
+	var out []*Node
 	for _, ref := range values.MapsAt(n.Object, path...) {
-		candidates := n.side.named[identity{values.StringAt(ref, "kind"), n.id.namespace, values.StringAt(ref, "name")}]
-		if i := slices.IndexFunc(candidates, func(other *node) bool { return other.release == nil && other.cluster() == cluster }); i >= 0 {
+		candidates := n.Side.Find(deploy.Kind(values.StringAt(ref, "kind")), n.ID.Namespace, values.StringAt(ref, "name"))
+		if i := slices.IndexFunc(candidates, func(other *Node) bool { return other.Release == nil && other.Cluster() == cluster }); i >= 0 {
 			out = append(out, candidates[i])
 		}
 	}
 	return out
 }
 
-// inGraph returns a written Kustomization as a part of the graph of owners, and nil for anything else. The node may be nil.
-func (n *node) inGraph() *lint.Owner {
-	if n == nil || n.id.kind != kindKustomization || n.implied || n.release != nil {
-		return nil
-	}
-	return n.side.owners().DeclaredBy(n.entry)
-}
-
 // doneBefore reports whether a resource has applied and pruned a commit before another one of its side starts. Either may be nil.
-func (n *node) doneBefore(other *node) bool {
-	return other.delayed() && n.inGraph().DoneBefore(other.inGraph())
+func (n *Node) doneBefore(other *Node) bool {
+	return n != nil && other.delayed() && n.inGraph.DoneBefore(other.inGraph)
 }
 
 // delayed reports whether a Kustomization waits for others before it reads a commit. The node may be nil.
-func (n *node) delayed() bool {
-	if n == nil || n.id.kind != kindKustomization || n.value("spec", "dependsOn") == nil {
+func (n *Node) delayed() bool {
+	if n == nil || n.Kind != flux.KindKustomization || n.Value("spec", "dependsOn") == nil {
 		return false
 	}
-	own := n.inGraph()
+	own := n.inGraph
 	return own == nil || slices.ContainsFunc(own.DependsOn, func(d lint.Dependency) bool { return d.Owner == nil || d.Owner.DoneBefore(own) })
 }

@@ -10,51 +10,54 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
-// stage says in which renders of a release an object of the base appears. The files do not tell whether it has been upgraded before.
-type stage int
+// Stage says in which renders of a release an object of the base appears. The files do not tell whether it has been upgraded before.
+type Stage int
 
+// The stages of an object.
 const (
-	everyRender stage = iota
-	installOnly
+	everyRender Stage = iota
+	InstallOnly
 	upgradeOnly
 )
 
-// helmUpgrade is how a release that Flux upgrades differs from its install.
-type helmUpgrade struct {
-	// installed is the render as an install; nil if that fails.
-	installed *render.Result
-	// err is why the render as an upgrade fails. The release then keeps the objects of its install.
-	err error
+// HelmUpgrade is how a release that Flux upgrades differs from its install.
+type HelmUpgrade struct {
+	// Installed is the render as an install; nil if that fails.
+	Installed *render.Result
+	// Err is why the render as an upgrade fails. The release then keeps the objects of its install.
+	Err error
 }
 
 // renderChanged renders the changed releases as their appliers would now, and finds their random output. Flux upgrades a release that
 // it has installed. Argo CD and Kustomize always render an install.
-func renderChanged(ctx context.Context, base, head *side) {
-	var upgrades []*upgrade
-	match(base.changedFluxReleases(), head.changedFluxReleases(), func(before, after *release) {
-		if before.twin, after.twin = after, before; upgradedByFlux(before, after) {
-			upgrades = append(upgrades, &upgrade{before: before, after: after})
+func renderChanged(ctx context.Context, base, head *Side) {
+	var upgrades []*Upgrade
+	match(base.changedFluxReleases(), head.changedFluxReleases(), func(before, after *ReleaseNode) {
+		if pairChanged(before, after); upgradedByFlux(before, after) {
+			upgrades = append(upgrades, &Upgrade{Before: before, After: after})
 		}
 	},
-		func(r *release) string { return r.resource.keyWithFile() },
-		func(r *release) string { return r.resource.keyWithOwner() },
-		func(r *release) string { return r.resource.key() })
-	parallel(upgrades, func(u *upgrade) {
-		moment := chartcheck.Moment{Revision: 2, Live: u.before.liveObjects()}
-		if u.after.resource.enabled("spec", "upgrade", "preserveValues") {
-			moment.Reused = asValues(u.before.defaults(), u.before.Effective.Values()).Values()
+		func(r *ReleaseNode) string { return r.Resource.keyWithFile() },
+		func(r *ReleaseNode) string { return r.Resource.keyWithOwner() },
+		func(r *ReleaseNode) string { return r.Resource.key() })
+	parallel(upgrades, func(u *Upgrade) {
+		moment := chartcheck.Moment{Revision: 2, Live: u.Before.LiveObjects()}
+		if u.After.Resource.Enabled("spec", "upgrade", "preserveValues") {
+			moment.Reused = asValues(u.Before.defaults(), u.Before.Effective.Values()).Values()
 		}
-		if u.after.renderAsUpgrade(ctx, moment) {
-			u.before.renderAsUpgrade(ctx, moment)
+		if u.After.renderAsUpgrade(ctx, moment) {
+			u.Before.renderAsUpgrade(ctx, moment)
 		}
 	})
-	parallel(slices.Concat(base.releases, head.releases), func(r *release) {
+	parallel(slices.Concat(base.Releases, head.Releases), func(r *ReleaseNode) {
 		if r.Check.Moment.Revision == 0 {
 			r.findRandom(ctx)
 		}
@@ -63,13 +66,13 @@ func renderChanged(ctx context.Context, base, head *side) {
 	head.collectRendered()
 }
 
-func (s *side) changedFluxReleases() []*release {
-	return slices.DeleteFunc(slices.Clone(s.releases), func(r *release) bool { return r.same || r.Applier != chartcheck.Flux })
+func (s *Side) changedFluxReleases() []*ReleaseNode {
+	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Same || r.Applier != chartcheck.Flux })
 }
 
 // upgradedByFlux reports whether helm-controller runs an upgrade. Other changes of a HelmRelease, such as its interval, start none.
-func upgradedByFlux(before, after *release) bool {
-	if before.Chart == nil || after.Chart == nil || after.resource.enabled("spec", "suspend") || reinstalledFor(before) != "" {
+func upgradedByFlux(before, after *ReleaseNode) bool {
+	if before.Chart == nil || after.Chart == nil || after.Resource.Enabled("spec", "suspend") || before.ReinstalledFor() != "" {
 		return false
 	}
 	return before.Chart.Digest != after.Chart.Digest || changedSetting(before, after) != "" ||
@@ -77,9 +80,9 @@ func upgradedByFlux(before, after *release) bool {
 }
 
 // changedSetting returns a changed field of a HelmRelease that starts an upgrade without showing in its chart or its known values.
-func changedSetting(before, after *release) string {
+func changedSetting(before, after *ReleaseNode) string {
 	for _, field := range []string{"postRenderers", "commonMetadata"} {
-		if !reflect.DeepEqual(before.resource.value("spec", field), after.resource.value("spec", field)) {
+		if !reflect.DeepEqual(before.Resource.Value("spec", field), after.Resource.Value("spec", field)) {
 			return "spec." + field
 		}
 	}
@@ -90,23 +93,23 @@ func changedSetting(before, after *release) string {
 }
 
 // renderAsUpgrade replaces the objects of a release with those of its upgrade, and reports whether that worked.
-func (r *release) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment) bool {
-	if why := r.obstacle(); r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
+func (r *ReleaseNode) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment) bool {
+	if why := r.Obstacle(); r.Rendered == nil && why.Code != finding.RenderFailed && why.Unchecked != finding.NeedsLookup {
 		return false
 	}
-	r.upgrade = &helmUpgrade{installed: r.Rendered}
+	r.Upgrade = &HelmUpgrade{Installed: r.Rendered}
 	next := *r.Release // The entry keeps its own.
 	next.Check.Moment = moment
-	if next.Rendered, r.upgrade.err = next.Rerender(ctx, r.Chart, r.Effective); r.upgrade.err != nil {
+	if next.Rendered, r.Upgrade.Err = next.Rerender(ctx, r.Chart, r.Effective); r.Upgrade.Err != nil {
 		return false
 	}
-	installed := r.objects
+	installed := r.Objects
 	r.Release = &next
-	r.objects = r.nodesOf(r.Rendered)
-	if r.Rendered.Volatile || !reflect.DeepEqual(r.Rendered, r.upgrade.installed) {
+	r.Objects = r.nodesOf(r.Rendered)
+	if r.Rendered.Volatile || !reflect.DeepEqual(r.Rendered, r.Upgrade.Installed) {
 		r.findRandom(ctx)
 	}
-	if r.upgrade.installed != nil {
+	if r.Upgrade.Installed != nil {
 		r.mergeInstalled(installed)
 	}
 	return true
@@ -114,62 +117,63 @@ func (r *release) renderAsUpgrade(ctx context.Context, moment chartcheck.Moment)
 
 // mergeInstalled keeps the nodes of the install, to which others refer, and gives them the content of the upgrade.
 // The base also keeps what only its install has, since the upgrade may be the first.
-func (r *release) mergeInstalled(installed []*node) {
-	linked, matched := map[*node]*node{}, map[*node]bool{}
-	r.matchRender(installed, func(own, first *node) { linked[own], matched[first] = first, true }, (*node).namedPerRender)
-	for i, own := range r.objects {
+func (r *ReleaseNode) mergeInstalled(installed []*Node) {
+	linked, matched := map[*Node]*Node{}, map[*Node]bool{}
+	r.matchRender(installed, func(own, first *Node) { linked[own], matched[first] = first, true }, (*Node).NamedPerRender)
+	for i, own := range r.Objects {
 		first := linked[own]
 		if first == nil {
-			own.stage = upgradeOnly
+			own.Stage = upgradeOnly
 			continue
 		}
 		if !reflect.DeepEqual(first.Object, own.Object) {
-			first.installed = first.Unstructured
+			first.Installed = first.Unstructured
 		}
-		first.Unstructured, first.id, first.role, first.again = own.Unstructured, own.id, own.role, own.again
-		r.objects[i] = first
+		first.Unstructured, first.ID, first.Role, first.Again = own.Unstructured, own.ID, own.Role, own.Again
+		r.Objects[i] = first
 	}
 	for _, n := range installed {
-		deleted := r.resource.side.isBase && n.role == regular && !object.Kept(n)
-		if !matched[n] && (deleted || len(n.installs) > 0) {
-			n.stage, r.objects = installOnly, append(r.objects, n)
+		deleted := r.Resource.Side.IsBase && n.Role == deploy.Regular && !object.Kept(n)
+		if needed := deleted || len(n.Installs) > 0; needed && !matched[n] {
+			n.Stage, r.Objects = InstallOnly, append(r.Objects, n)
 		}
 	}
 }
 
 // collectRendered updates the lists of a side after its releases got other objects, or objects other names.
-func (s *side) collectRendered() {
-	all, listed := s.nodes, map[*release]bool{}
-	s.nodes, s.named = make([]*node, 0, len(all)), make(map[identity][]*node, len(s.named))
-	addObjects := func(r *release) {
+func (s *Side) collectRendered() {
+	all, listed := s.Nodes, map[*ReleaseNode]bool{}
+	s.Nodes, s.Named = make([]*Node, 0, len(all)), make(map[object.ID][]*Node, len(s.Named))
+	addObjects := func(r *ReleaseNode) {
 		if !listed[r] {
 			listed[r] = true
-			for _, n := range r.objects {
+			for _, n := range r.Objects {
 				s.add(n)
 			}
 		}
 	}
 	for _, n := range all {
-		if n.release == nil {
+		if n.Release == nil {
 			s.add(n)
 		} else {
-			addObjects(n.release)
+			addObjects(n.Release)
 		}
 	}
-	for _, r := range s.releases {
+	for _, r := range s.Releases {
 		addObjects(r)
 	}
 }
 
-// liveObjects returns what lookup finds of a release once it is installed.
-func (r *release) liveObjects() map[render.LookupKey]map[string]any {
+// LiveObjects returns what lookup finds of a release once it is installed.
+func (r *ReleaseNode) LiveObjects() map[render.LookupKey]map[string]any {
 	live := map[render.LookupKey]map[string]any{}
-	for _, n := range r.objects {
-		key := render.LookupKey{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.id.namespace, Name: n.GetName()}
-		if n.id.kind == kindCRD && !slices.Contains(r.Rendered.Lookups, key) {
+	for _, n := range r.Objects {
+		key := render.LookupKey{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: n.GetName()}
+		if n.Kind == deploy.KindCRD && !slices.Contains(r.Rendered.Lookups, key) {
 			continue // They are large, and each render copies what it may find.
 		}
-		if h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks); n.role != hook || h.OnInstall && h.Stays() {
+		h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks)
+		if leftByInstall := h.OnInstall && h.Stays(); leftByInstall || n.Role != deploy.Hook {
 			live[key] = n.stored()
 		}
 	}
@@ -177,15 +181,18 @@ func (r *release) liveObjects() map[render.LookupKey]map[string]any {
 }
 
 // stored returns an object of a release with what Helm and the API server add to it, as far as charts commonly read that.
-func (n *node) stored() map[string]any {
+func (n *Node) stored() map[string]any {
 	live := n.DeepCopy().Object
 	set := func(value string, path ...string) { _ = unstructured.SetNestedField(live, value, path...) } // An invalid object stays as it is.
-	if n.role == regular {
-		set("Helm", "metadata", "labels", "app.kubernetes.io/managed-by")
-		set(n.release.Check.Key.Name, "metadata", "annotations", "meta.helm.sh/release-name")
-		set(n.release.Check.Key.Namespace, "metadata", "annotations", "meta.helm.sh/release-namespace")
+	o := n.Deployed()
+	o.Release.Namespace, o.Release.Name = n.Release.Check.Key.Namespace, n.Release.Check.Key.Name
+	marks := helm.Release{}.Marks(o)
+	for field, added := range map[string]map[string]string{"labels": marks.Labels, "annotations": marks.Annotations} {
+		for key, value := range added {
+			set(value, "metadata", field, key)
+		}
 	}
-	if plain, ok := live["stringData"].(map[string]any); ok && n.id.kind == "Secret" {
+	if plain, ok := live["stringData"].(map[string]any); ok && n.Kind == "Secret" {
 		for key, value := range plain {
 			set(base64.StdEncoding.EncodeToString(fmt.Append(nil, value)), "data", key)
 		}
@@ -194,13 +201,24 @@ func (n *node) stored() map[string]any {
 	return live
 }
 
-// firstUpgrade is the condition under which the base does not have what only its upgrades render.
-const firstUpgrade = "this is the first upgrade of the release"
-
-// needsEarlierUpgrade reports whether an object of either side exists in the cluster only if its release was upgraded before.
-func (n *node) needsEarlierUpgrade() bool {
-	if !n.side.isBase {
-		n = n.twin
+// NeedsEarlierUpgrade reports whether an object of either side exists in the cluster only if its release was upgraded before.
+func (n *Node) NeedsEarlierUpgrade() bool {
+	if !n.Side.IsBase {
+		n = n.Counterpart
 	}
-	return n != nil && n.stage == upgradeOnly
+	return n != nil && n.Stage == upgradeOnly
+}
+
+// Trigger returns an edit that makes Flux upgrade the release.
+func (u *Upgrade) Trigger() Edit {
+	if written, _ := u.changedValues(); len(written) > 0 {
+		return u.edits(written[0], diff.Field{})[0]
+	}
+	if u.ChartChanged() {
+		return u.ChartEdit("", diff.Field{})
+	}
+	if field := changedSetting(u.Before, u.After); field != "" {
+		return u.After.FieldEdit(field)
+	}
+	return EditAt(u.After.Entry.Locate(u.After.chartFault()), false)
 }

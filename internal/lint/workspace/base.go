@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/changechecks"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -84,7 +85,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
-	comparison, err := compare.Run(ctx, base, head)
+	comparison, err := changechecks.Run(ctx, base, head)
 	if err != nil {
 		return err
 	}

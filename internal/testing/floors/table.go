@@ -141,13 +141,14 @@ func table() []room {
 		{path: "internal/gitlab/admit", floor: 13, nature: pure},
 		{path: "internal/lint/argocdchecks", floor: 13, nature: pure},
 		{path: "internal/lint/admissionpolicy", floor: 13, nature: pure},
+		{path: "internal/lint/compare", floor: 13, nature: pure},
 		{path: "internal/lint/config", floor: 13, nature: pure},
 		{path: "internal/lint/fluxchecks", floor: 13, nature: pure},
 		{path: "internal/lint/report", floor: 13, nature: pure},
 
+		{path: "internal/lint/changechecks", floor: 14, nature: pure},
 		{path: "internal/lint/checks", floor: 14, nature: pure},
 		{path: "internal/harbor/plan", floor: 14, nature: mixed},
-		{path: "internal/lint/compare", floor: 14, nature: pure},
 
 		{path: "internal/controller/*", floor: 15, nature: mixed},
 		{path: "internal/gitlab/offline", floor: 15, nature: pure},

@@ -1,0 +1,44 @@
+package changechecks
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// reviewAsUpdates evaluates admission policies again, with the objects of the base as the old ones. The check of a single revision
+// takes every object for a new one. This repeats that check for both revisions, before their findings are compared.
+func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
+	bound := map[string]bool{}
+	for _, n := range c.Head.Nodes {
+		if admissionpolicy.IsBinding(n.Unstructured) {
+			bound[n.Entry.Cluster] = true
+		}
+	}
+	checker := admissionpolicy.NewChecker()
+	for _, name := range slices.Sorted(maps.Keys(bound)) {
+		base, head := c.Clusters(name)
+		if head == nil || base == nil {
+			continue
+		}
+		for _, cluster := range []*lint.Cluster{head, base} {
+			for _, e := range cluster.Entries {
+				e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.AdmissionDenied })
+			}
+			if checker.CheckOver(ctx, cluster, base) != nil {
+				return // Run reports the interruption.
+			}
+		}
+		for _, note := range head.Notes {
+			if strings.HasPrefix(note, "ValidatingAdmissionPolicy ") && !slices.Contains(c.Result.Notes, note) {
+				c.Result.Notes = append(c.Result.Notes, note)
+			}
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// chartBumps warns about what another chart does differently with the same values.
+func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
+	var lock sync.Mutex
+	found := map[*compare.ReleaseNode][]Finding{}
+	c.EachUpgrade(func(u *compare.Upgrade) {
+		own := chartBump(ctx, u)
+		lock.Lock()
+		defer lock.Unlock()
+		found[u.After] = own
+	})
+	var out []Finding //nolint:prealloc // most releases have none
+	for _, r := range c.Head.Releases {
+		out = append(out, found[r]...)
+	}
+	return out
+}
+
+func chartBump(ctx context.Context, u *compare.Upgrade) (out []Finding) {
+	warn := func(code finding.Code, message, remedy string) {
+		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Remedy: remedy}
+		out = append(out, atEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f))
+	}
+	if skipped := skippedCRDs(u.After); len(skipped) > 0 {
+		which := "which upgrades do not keep up to date"
+		if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
+			which += " before Flux 2.8"
+		}
+		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), "set spec.upgrade.crds: CreateReplace")
+	}
+	if !u.ChartChanged() {
+		return out
+	}
+	for _, b := range u.Bumps() {
+		if older(b.To, b.From) {
+			warn(finding.ChartDowngrade, fmt.Sprintf("chart %s is downgraded from %s to %s", b.Name, b.From, b.To),
+				"check that the older version can read the data and CRDs of the newer one")
+		}
+	}
+	if defaults := u.ChangedDefaults(ctx); len(defaults) > 0 {
+		changed := make([]string, len(defaults))
+		for i, in := range defaults {
+			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, values.Masked(in.Path, in.Before), values.Masked(in.Path, in.After))
+		}
+		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
+			"set those that must not change in the release's values")
+	}
+	for _, dropped := range u.DroppedValues(ctx) {
+		f := finding.Fault{
+			Severity: finding.Warning, Code: finding.ValueDropped, Remedy: "look for its replacement in the chart's upgrade notes",
+			Message: "worked before and has no effect now (chart " + cmp.Or(u.BumpText(), u.After.Chart.Ref.String()) + ")",
+		}.At(dropped.Origin)
+		if dropped.MovedTo != nil {
+			f.Remedy = "it is probably " + dropped.MovedTo.String() + " now"
+		}
+		out = append(out, Finding{Fault: f, Entry: u.After.Entry}.covering(u.After.Resource))
+	}
+	return out
+}
+
+// skippedCRDs names the changed CRDs that Flux may not apply, unless the release says that they are managed elsewhere.
+func skippedCRDs(r *compare.ReleaseNode) (names []string) {
+	resource := r.Resource
+	managedElsewhere := resource.Text("spec", "upgrade", "crds") == "Skip" || resource.Text("spec", "install", "crds") == "Skip" ||
+		resource.Enabled("spec", "install", "skipCRDs")
+	if r.Applier != chartcheck.Flux || managedElsewhere || resource.HelmRelease().UpgradesCRDs() == flux.Yes {
+		return nil
+	}
+	for _, n := range r.Objects {
+		if n.Role == deploy.CRDFolder && n.Counterpart != nil && n.SpecChanged() {
+			names = append(names, n.ID.Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,124 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// deletions returns the data that is deleted with an object which the change removes, at once or on the way to the new revision.
+func deletions(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	// The source of a rendered Application is known twice: with its owner, and as files that stand for themselves.
+	judged := map[compare.WrittenObject]bool{}
+	for _, n := range c.Base.Sourced {
+		if n.HoldsData() && n.Known() {
+			found := deletion(ctx, c, n)
+			out, judged[n.AsWritten()] = append(out, found...), len(found) > 0 || judged[n.AsWritten()]
+		}
+	}
+	for _, n := range c.Base.Nodes {
+		if !n.HoldsData() || !n.Known() {
+			continue
+		}
+		reported, known := judged[n.AsWritten()]
+		if duplicate := known && n.Owner == nil; !reported && !duplicate {
+			out = append(out, deletion(ctx, c, n)...)
+		}
+	}
+	return out
+}
+
+// deletion returns the most certain way in which an object of the base is lost, if there is one.
+func deletion(ctx context.Context, c *compare.Comparison, n *compare.Node) []Finding {
+	d := n.Deletion()
+	if d == nil || d.Unless != "" {
+		early := lossInSteps(ctx, n, d)
+		if early != nil && early.outweighs(d) {
+			return []Finding{early.finding(ctx, c, n)}
+		}
+	}
+	if d == nil {
+		return nil
+	}
+	at, why := explain(ctx, c, n, d)
+	f := loss(n, why, "to keep it, first deploy "+d.Keep)
+	if d.Trigger.AppliesItself() {
+		f.Remedy = "keep that resource among the manifests that it applies, or first deploy " + d.Trigger.KeepSetting()
+	}
+	if h, moves := compare.HandoverOf(d.Trigger); moves {
+		f.Remedy = "to move it, first deploy " + cmp.Or(d.Trigger.KeepSetting(), d.Keep) + " in a commit of its own"
+		if obstacle := h.Obstacle(); obstacle != "" {
+			f.Message += "; " + obstacle
+		}
+	}
+	return []Finding{harm(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)))}
+}
+
+// explain returns the edit behind a deletion, and the reason in words.
+func explain(ctx context.Context, c *compare.Comparison, n *compare.Node, d *compare.Deletion) (at compare.Edit, why string) {
+	t := d.Trigger
+	if d.Reinstall != "" {
+		return t.Counterpart.Installs[0].FieldEdit(d.Reinstall), "Flux uninstalls the release when " + d.Reinstall + " changes"
+	}
+	subject := "it"
+	if t != n {
+		subject = t.String()
+	}
+	if t.AppliesItself() {
+		return t.Whole(), subject + " applies itself and is no longer in its own source, so it prunes itself"
+	}
+	if h, moves := compare.HandoverOf(t); moves && t.Release == nil && t.Heir().Release == nil {
+		return t.Heir().Whole(), subject + " moves from " + t.Owner.String() + ", which prunes it, to " + h.Receiver.String()
+	}
+	if t.Stage == compare.InstallOnly {
+		return c.Causes(ctx, &compare.Change{Before: t}, nil)[0], "the chart renders " + subject + " only at install, and this change upgrades the release"
+	}
+	if t.Release != nil {
+		return c.Causes(ctx, &compare.Change{Before: t}, nil)[0], "the release no longer renders " + subject
+	}
+	if t.Counterpart != nil {
+		return t.Counterpart.Whole(), subject + " moves out of " + t.Owner.String() + ", which prunes it"
+	}
+	if next := t.Successor(); next != nil {
+		return next.Whole(), subject + " is replaced by " + next.String()
+	}
+	return t.Whole(), subject + " is removed"
+}
+
+// retained returns a condition for a claim whose volume may outlive it.
+func retained(n *compare.Node) string {
+	if unless := hazard.Unless(n.Unstructured); unless != "" {
+		return unless
+	}
+	if n.Text("spec", "volumeName") != "" {
+		return "its PersistentVolume is retained"
+	}
+	name := cmp.Or(n.Text("spec", "storageClassName"), n.Text("spec", "storage", "storageClass"))
+	for _, class := range n.Side.Find(kindStorageClass, "", name) {
+		if class.Cluster() == n.Cluster() && class.Text("reclaimPolicy") == "Retain" {
+			return "its PersistentVolume is retained, as its class says"
+		}
+	}
+	return ""
+}
+
+const kindStorageClass = "StorageClass.storage.k8s.io"
+
+// lostWith returns the objects of the base that hold data and go when one is deleted: itself, and those that it applies and takes along.
+func lostWith(deleted *compare.Node) []*compare.Node {
+	if hazard.Data(deleted.Unstructured) != "" {
+		return []*compare.Node{deleted}
+	}
+	var out []*compare.Node
+	for _, n := range deleted.Children() {
+		if tools.IsOwner(deleted.Kind) && n.Role == deploy.Regular && n.Delete().Cascades {
+			out = append(out, lostWith(n)...)
+		}
+	}
+	return out
+}

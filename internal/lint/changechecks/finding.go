@@ -1,0 +1,128 @@
+package changechecks
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Finding is what a check returns. It is masked when it joins the result.
+type Finding struct {
+	finding.Fault
+	// Entry gets it, and may be one of the base.
+	Entry *lint.Entry
+	// At is the edit behind it. Without one, it stands at its field, like a finding of a single revision.
+	At *compare.Edit
+	// Rendered says that it is about what the entry renders from values that may be unknown.
+	Rendered bool
+	// Subject is the object that is harmed, if it is about one.
+	Subject *compare.Node
+	// Covers are the objects and fields whose findings may say the same. A Finding without a Message only replaces those.
+	Covers []field
+	// Failure says why the check could not finish. The Finding then has nothing else but its Entry.
+	Failure error
+}
+
+// field is a field of an object of the new revision, or without a path the whole object.
+type field struct {
+	of   *compare.Node
+	path values.Path
+}
+
+// covering returns the finding as one that stands for those of an object.
+func (f Finding) covering(n *compare.Node) Finding {
+	f.Covers = []field{{of: n}}
+	return f
+}
+
+// atEdit returns a finding of an entry.
+func atEdit(e *lint.Entry, at compare.Edit, f finding.Fault) Finding {
+	return Finding{Fault: f, Entry: e, At: &at}
+}
+
+// harm returns a finding about an object of either side. It is an error unless a condition can prevent the harm.
+func harm(n *compare.Node, at compare.Edit, f finding.Fault, unless string) Finding {
+	if unless != "" {
+		f.Severity, f.Message = finding.Warning, f.Message+", unless "+unless
+	}
+	if f.Code == finding.DataLoss {
+		f.Remedy += "; to accept the loss, " + acceptance(n, at)
+	}
+	return Finding{Fault: f, Entry: entryFor(n), At: &at, Subject: n}
+}
+
+// loss returns the fault of an object that is deleted with its data.
+func loss(n *compare.Node, why, remedy string) finding.Fault {
+	return finding.Fault{Code: finding.DataLoss, Message: n.String() + " is deleted with " + hazard.Data(n.Unstructured) + ": " + why, Remedy: remedy}
+}
+
+// refusal returns the fault of an object that cannot be updated.
+func refusal(n *compare.Node, r hazard.Refusal) finding.Fault {
+	return finding.Fault{Code: finding.UpdateRefused, Message: r.Message(n.String()), Remedy: r.Remedy, Object: finding.Object{Field: r.Field}}
+}
+
+// entryFor returns the entry that gets the findings about an object: one of the new revision, if that still has its resource.
+func entryFor(n *compare.Node) *lint.Entry {
+	switch {
+	case !n.Side.IsBase:
+	case n.Release != nil && n.Release.Counterpart != nil:
+		return n.Release.Counterpart.Entry
+	case n.Counterpart != nil:
+		return n.Counterpart.Entry
+	}
+	return n.Entry
+}
+
+func acceptance(n *compare.Node, at compare.Edit) string {
+	if !at.Cause.Removed && !at.InChart {
+		return `add "# portcullis:ignore DataLoss REASON" to this line`
+	}
+	return fmt.Sprintf(`add {code: DataLoss, resource: %q, reason: REASON} to "ignores" in .portcullis.yaml`, n)
+}
+
+// doubt names what the files do not tell and could change an object or some of its fields.
+func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
+	if n.Entry.Guessed() {
+		return "the root chart is installed with other values"
+	}
+	if n.NeedsEarlierUpgrade() {
+		return firstUpgrade
+	}
+	if u := c.UpgradeOf(n); u != nil {
+		suspended := !u.Before.Resource.Reconciles() || !u.After.Resource.Reconciles()
+		if suspended && u.After.GitOps == nil {
+			return "it is replaced while the resource is suspended"
+		}
+		if missing := slices.Concat(u.After.Missing, u.Before.Missing); len(missing) > 0 {
+			return "the values of " + missing[0] + " prevent it"
+		}
+		if slices.ContainsFunc(u.After.Rendered.Lookups, func(key render.LookupKey) bool { return key.Kind == n.GetKind() }) {
+			return "the chart's lookup of the live object prevents it"
+		}
+	}
+	const unknown = "a value that only the cluster knows prevents it"
+	if len(fields) > 0 && !slices.ContainsFunc(fields, func(f diff.Field) bool { return !n.Placeholder(f.Before) && !n.Placeholder(f.After) }) {
+		return unknown
+	}
+	// A name that is not known may be that of an object that seems to come or go.
+	for _, ch := range c.Changes {
+		for _, other := range []*compare.Node{ch.Before, ch.After} {
+			if len(fields) == 0 && other != nil && other.Counterpart == nil && other.Kind == n.Kind && other.Cluster() == n.Cluster() && other.Placeholder(other.ID) {
+				return unknown
+			}
+		}
+	}
+	return ""
+}
+
+// firstUpgrade is the condition under which the base does not have what only its upgrades render.
+const firstUpgrade = "this is the first upgrade of the release"
+
+func listed(names []string) string { return finding.List(names, 8) }

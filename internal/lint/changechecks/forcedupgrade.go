@@ -1,0 +1,31 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// forcedUpgrades returns the objects on which upgrade.force fails. Without server-side apply, it sends every object with a PUT.
+func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, r := range c.Head.Releases {
+		if r.Upgrade == nil {
+			continue
+		}
+		for _, n := range r.Objects {
+			why, refused := hazard.ReplaceRefusal(n.Unstructured, "spec.upgrade.force")
+			if !refused || n.Role != deploy.Regular || n.Counterpart == nil || !n.Apply().Replace {
+				continue
+			}
+			if why.Remedy = "remove spec.upgrade.force"; n.Apply().ServerSide {
+				why.Unless = "Flux upgrades the release server-side, which ignores the setting"
+			}
+			out = append(out, harm(n, r.FieldEdit("spec.upgrade.force"), refusal(n, why), cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
+		}
+	}
+	return out
+}

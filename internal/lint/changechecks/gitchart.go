@@ -1,0 +1,56 @@
+package changechecks
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// undeployedCharts names the charts in Git that change without a new version.
+func undeployedCharts(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, u := range c.Undeployed() {
+		if !u.Differs(ctx) {
+			continue
+		}
+		folder := u.Written.GitOps.Chart.Path
+		version := u.Written.Entry.Locate(finding.Fault{Source: values.Source{Name: path.Join(folder, "Chart.yaml"), Path: "version"}})
+		out = append(out, atEdit(u.Deployed.Entry, compare.EditAt(version, false), finding.Fault{
+			Severity: finding.Warning, Code: finding.ChartNotDeployed,
+			Message: fmt.Sprintf("the changes to chart %s are not deployed: Flux packages it again only when its version changes", folder),
+			Remedy:  "raise the version in Chart.yaml, or set reconcileStrategy: Revision",
+		}))
+	}
+	return out
+}
+
+// addPending says what those charts will do when they are deployed. The commit that raises their version cannot tell: its base has
+// their content already.
+func addPending(c *compare.Comparison) {
+	for _, u := range c.Undeployed() {
+		e := u.Deployed.Entry
+		for _, pending := range u.Entries {
+			known := e.Findings
+			for _, f := range pending.Findings {
+				if slices.ContainsFunc(known, func(k lint.Finding) bool { return sameWithEitherChart(k, f) }) {
+					continue
+				}
+				if f.Transition {
+					f.Severity, f.Message = finding.Warning, "once the chart is deployed, "+f.Message
+				}
+				e.Findings, e.Unchanged, e.Skipped = append(e.Findings, f), false, false
+			}
+		}
+	}
+}
+
+func sameWithEitherChart(a, b lint.Finding) bool {
+	sameHarm := a.Code == b.Code && a.Object == b.Object && b.Object.Name != ""
+	return sameHarm || a.Fingerprint == b.Fingerprint
+}

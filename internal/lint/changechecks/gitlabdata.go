@@ -1,0 +1,68 @@
+package changechecks
+
+import (
+	"context"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// detachedData finds the changes that separate a GitLab from its data, where Flux or Argo CD installs it. The review of an updated
+// GitLabCore does so itself.
+func detachedData(_ context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, r := range c.Head.Releases {
+		u := c.Upgrades[r]
+		if u == nil || !installsGitLab(u.Before) || !installsGitLab(u.After) {
+			continue
+		}
+		before, after := boundPlaces(u.Before), boundPlaces(u.After)
+		changes := binding.Compare(before, after)
+		faults := binding.Faults(changes, binding.Context{
+			Before: u.Before.Effective, After: u.After.Effective, Hidden: hasSecretValues(u.Before) || hasSecretValues(u.After),
+			Accepted: r.GitOps.Resource.GetAnnotations()[binding.AnnotationAccept], Field: r.GitOps.Fields.Spec,
+		})
+		unless := doubtOfPlaces(u, changes)
+		finding.Soften(faults, ", unless "+unless, func(finding.Fault) bool { return unless != "" })
+		for _, f := range append(faults, binding.NotRead(before, after, r.GitOps.Fields.Spec)...) {
+			out = append(out, Finding{Fault: f, Entry: r.Entry}) // Hidden takes the place of masks, which could hit the text that accepts a change.
+		}
+	}
+	return out
+}
+
+func installsGitLab(r *compare.ReleaseNode) bool {
+	if r.GitOps == nil {
+		return false
+	}
+	_, found := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
+	return found
+}
+
+func hasSecretValues(r *compare.ReleaseNode) bool {
+	return slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool { return leaf.Origin.Sensitive })
+}
+
+func boundPlaces(r *compare.ReleaseNode) binding.Set {
+	return binding.Of(r.Rendered.WithHooks(), r.Key.Namespace)
+}
+
+// doubtOfPlaces names what the files do not tell and could make the old and the new places the same.
+func doubtOfPlaces(u *compare.Upgrade, changes []binding.Change) string {
+	missing := slices.Concat(u.Before.Missing, u.After.Missing)
+	switch {
+	case u.After.Entry.Guessed():
+		return "the root chart is installed with other values"
+	case len(missing) > 0:
+		return "the values of " + missing[0] + " prevent it"
+	case slices.ContainsFunc(changes, func(c binding.Change) bool {
+		return c.Refused && slices.ContainsFunc([]any{c.From, c.To}, values.Unknown)
+	}):
+		return "a value that only the cluster knows prevents it"
+	}
+	return ""
+}

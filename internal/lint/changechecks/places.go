@@ -1,0 +1,136 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// place is equal for objects on one API server. Unlike a cluster, it joins the sources of all Applications that deploy there.
+type place struct{ scope, destination string }
+
+func placeOf(n *compare.Node) place {
+	at := place{n.Scope(), n.Destination()}
+	for owner := range n.Owner.Chain() {
+		at.destination = cmp.Or(at.destination, owner.Text("spec", "kubeConfig", "secretRef", "name"), owner.Text("spec", "kubeConfig", "configMapRef", "name"))
+	}
+	return at
+}
+
+// placeChange is what a change does at one place.
+type placeChange struct {
+	table *references.Table
+	// changes are by both states of their object, and lost finds what the old states provided.
+	changes map[*unstructured.Unstructured]*compare.Change
+	lost    *references.Index
+	// left are the old states, and namespaces those in which they are.
+	left       []*compare.Change
+	namespaces map[string]bool
+	// nodes are the objects of the new revision.
+	nodes         []*compare.Node
+	before, after *crosscheck.Cluster
+}
+
+// changedPlaces returns the places where an object is removed, or changed in a way that others may notice.
+func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
+	var out []*placeChange
+	places := map[place]*placeChange{}
+	for _, ch := range c.Changes {
+		noticed := ch.After == nil || slices.ContainsFunc(ch.Fields, mayBeReferredTo)
+		if ch.Before == nil || !noticed || !isApplied(ch.Before) {
+			continue
+		}
+		n, at := ch.Before, placeOf(ch.Before)
+		if places[at] == nil {
+			table := c.Head.Options.Cluster(n.Cluster()).References()
+			places[at] = &placeChange{table: table, changes: map[*unstructured.Unstructured]*compare.Change{}, lost: table.NewIndex(), namespaces: map[string]bool{}}
+			out = append(out, places[at])
+		}
+		p := places[at]
+		p.lost.Add(n.Unstructured, n.ID.Namespace)
+		p.left, p.changes[n.Unstructured], p.namespaces[n.ID.Namespace] = append(p.left, ch), ch, true
+		if ch.After != nil {
+			p.changes[ch.After.Unstructured] = ch
+		}
+	}
+	if len(places) == 0 {
+		return nil
+	}
+	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[place][]crosscheck.Unrendered{}
+	for _, r := range c.Head.Releases {
+		at := placeOf(&compare.Node{Entry: r.Entry, Side: c.Head, Owner: r.Resource})
+		switch p := places[at]; {
+		case p == nil || r.Rendered != nil:
+		case !r.Same:
+			unrendered[at] = append(unrendered[at], crosscheck.Unrendered{Namespace: r.Key.Namespace, Names: []string{r.Key.Name, r.ChartName()}, Values: r.Effective.Values()})
+		case p.namespaces[r.Key.Namespace]:
+			skipped := r.SkippedNodes(ctx)
+			old[at], next[at] = append(old[at], skipped...), append(next[at], skipped...)
+		}
+	}
+	for at, p := range places {
+		p.nodes, p.before, p.after = next[at], p.cluster(old[at], nil), p.cluster(next[at], unrendered[at])
+	}
+	return out
+}
+
+// mayBeReferredTo is false for what changes in most upgrades and means nothing to other objects.
+func mayBeReferredTo(f diff.Field) bool {
+	edited := f.Before != nil && f.After != nil
+	content := len(f.Path) > 0 && slices.Contains([]string{"data", "stringData", "binaryData"}, f.Path[0])
+	routine := content || slices.Contains([]string{"image", "helm.sh/chart", "chart", "app.kubernetes.io/version", "version", "tag"}, f.Key())
+	return !edited || !routine
+}
+
+// isApplied is false for a leftover file in a repository that says what it applies, and for the defaults of a chart that nothing installs.
+func isApplied(n *compare.Node) bool {
+	switch {
+	case n.Implied || n.Entry.Guessed():
+		return false
+	case n.Release != nil:
+		return n.Release.Applier != chartcheck.Kustomize // Its names are not final.
+	}
+	leftover := n.Owner == nil && n.Entry.Document.Built == nil && n.Side.AppliedByFlux()
+	return lint.Layout{}.Applies(n.Entry) && !leftover
+}
+
+func nodesAt(s *compare.Side, places map[place]*placeChange) map[place][]*compare.Node {
+	out := map[place][]*compare.Node{}
+	for _, n := range s.Nodes {
+		if at := placeOf(n); places[at] != nil && isApplied(n) {
+			out[at] = append(out[at], n)
+		}
+	}
+	return out
+}
+
+func (p *placeChange) cluster(nodes []*compare.Node, unrendered []crosscheck.Unrendered) *crosscheck.Cluster {
+	input := crosscheck.Input{Table: p.table, Complete: true, Unrendered: unrendered, Objects: make([]crosscheck.Object, len(nodes))}
+	for i, n := range nodes {
+		input.Objects[i] = crosscheck.Object{Unstructured: n.Unstructured, Namespace: lint.NamespaceOf(n.Unstructured, "")}
+	}
+	return crosscheck.New(input)
+}
+
+// loser returns the change that takes an object away, or nil if the base did not have it or the new revision still does.
+func (p *placeChange) loser(id references.ID) *compare.Change {
+	if p.after.Has(id) {
+		return nil
+	}
+	for _, provided := range p.lost.Find(id) {
+		// Only a Service certainly comes from the operator whose pattern it matches.
+		if certain := !provided.Pattern() || id.Kind == "Service"; certain && provided.By != nil {
+			return p.changes[provided.By]
+		}
+	}
+	return nil
+}

@@ -1,0 +1,244 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/fluxchecks"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// breakage is a problem of an object of the new revision that the change of another object causes.
+type breakage struct {
+	crosscheck.Problem
+	user  *compare.Node
+	cause *compare.Change
+	// blocks says that the user is certain to fail once the other object is deleted.
+	blocks bool
+}
+
+// brokenReferences moves what the change breaks in other objects to the changed line, with one finding for all who need a thing.
+func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
+	type topic struct {
+		cause   *compare.Change
+		code    finding.Code
+		subject string
+	}
+	var topics []topic
+	var out []Finding
+	found := map[topic][]breakage{}
+	for _, p := range changedPlaces(ctx, c) {
+		for _, n := range p.nodes {
+			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostPods(n)) {
+				key := topic{b.cause, b.Code, b.Subject}
+				if b.reportedAtItsValue() {
+					continue
+				}
+				if b.keptOnPurpose() {
+					out = append(out, Finding{Fault: finding.Fault{Code: b.Code}, Entry: n.Entry, Covers: []field{{n, b.Path}}})
+					continue
+				}
+				if found[key] == nil {
+					topics = append(topics, key)
+				}
+				found[key] = append(found[key], b)
+			}
+		}
+	}
+	for _, key := range topics {
+		out = append(out, breakages(ctx, c, found[key]))
+	}
+	return out
+}
+
+// newProblems returns the problems of an object that it has because another one is removed or changed.
+func (p *placeChange) newProblems(n *compare.Node) []breakage {
+	var out []breakage
+	for _, problem := range p.after.Check(n.Unstructured) {
+		cause := p.changes[problem.Other]
+		switch {
+		case problem.Missing.Name != "":
+			cause = p.loser(problem.Missing)
+		case cause == nil || n.Counterpart == nil || !reflect.DeepEqual(n.Value(problem.Path...), n.Counterpart.Value(problem.Path...)):
+			continue
+		case slices.ContainsFunc(p.before.Check(n.Counterpart.Unstructured), func(old crosscheck.Problem) bool {
+			return old.Code == problem.Code && old.Subject == problem.Subject
+		}):
+			continue
+		}
+		if problem.Code == finding.SelectorUnmatched && n.Kind == "Service" && len(p.lostPods(n)) > 0 {
+			continue
+		}
+		if cause != nil && cause.After != n {
+			out = append(out, breakage{Problem: problem, user: n, cause: cause})
+		}
+	}
+	return out
+}
+
+// lostInputs returns the dependencies, sources, values and checked objects of a Flux resource that the change removes.
+func (p *placeChange) lostInputs(n *compare.Node) []breakage {
+	if n.Kind != flux.KindKustomization && n.Kind != flux.KindHelmRelease {
+		return nil
+	}
+	owner := &lint.Owner{Object: lint.Object{Unstructured: n.Unstructured}, Kind: n.Kind, Namespace: n.ID.Namespace, Name: n.ID.Name}
+	var out []breakage
+	add := func(code finding.Code, need references.Need, blocks bool) {
+		if cause := p.loser(need.ID); cause != nil {
+			rule := fmt.Sprintf("names %s, so it never becomes ready", need.ID)
+			problem := crosscheck.Problem{Code: code, Path: need.Path, Rule: rule, Subject: need.String(), Missing: need.ID}
+			out = append(out, breakage{Problem: problem, user: n, cause: cause, blocks: blocks})
+		}
+	}
+	for _, need := range fluxchecks.Inputs(owner) {
+		add(finding.ReferenceMissing, need, false)
+	}
+	for _, need := range fluxchecks.HealthChecks(owner) {
+		add(finding.DependencyMissing, need, false)
+	}
+	for i, ref := range values.MapsAt(n.Object, "spec", "dependsOn") {
+		id := references.IDOf(n.Unstructured, "")
+		id.Namespace, id.Name = cmp.Or(values.StringAt(ref, "namespace"), id.Namespace), values.StringAt(ref, "name")
+		add(finding.DependencyMissing, references.Need{ID: id, Path: values.Path{"spec", "dependsOn", strconv.Itoa(i), "name"}}, !n.Enabled("spec", "suspend"))
+	}
+	return out
+}
+
+// lostPods returns the problem of a Service whose last pods are removed or get other labels.
+func (p *placeChange) lostPods(n *compare.Node) []breakage {
+	selector := labels.Set(references.Labels(n.Value("spec", "selector")))
+	if n.Kind != "Service" || len(selector) == 0 || !p.namespaces[n.ID.Namespace] || n.Counterpart == nil ||
+		!reflect.DeepEqual(n.Value("spec", "selector"), n.Counterpart.Value("spec", "selector")) {
+		return nil
+	}
+	selects := func(other *compare.Node) bool {
+		if other == nil || other.ID.Namespace != n.ID.Namespace {
+			return false
+		}
+		pod, found := references.PodOf(other.Unstructured)
+		return found && labels.SelectorFromValidatedSet(selector).Matches(labels.Set(pod.Labels))
+	}
+	i := slices.IndexFunc(p.left, func(ch *compare.Change) bool { return selects(ch.Before) && !selects(ch.After) })
+	if i < 0 || slices.ContainsFunc(p.nodes, selects) {
+		return nil
+	}
+	return []breakage{{user: n, cause: p.left[i], Problem: crosscheck.Problem{
+		Code: finding.SelectorUnmatched, Path: values.Path{"spec", "selector"}, Subject: "pods",
+		Rule: "selects no other pod, so the Service has no endpoints", Remedy: "keep the labels of the pods, or change or remove the Service too",
+	}}}
+}
+
+// keptOnPurpose reports whether a removed object is marked to stay in the cluster, as one is that is managed elsewhere from now on.
+func (b breakage) keptOnPurpose() bool {
+	n := b.cause.Before
+	if b.cause.After != nil || n.Deletion() != nil {
+		return false
+	}
+	markedForAnyTool := !tools.Of(nil).Delete(n.Deployed(), deploy.OwnerState{}).Prunes
+	return n.Kind == "PersistentVolumeClaim" || markedForAnyTool
+}
+
+// reportedAtItsValue reports whether one release holds both objects, and has a finding of the problem.
+func (b breakage) reportedAtItsValue() bool {
+	own := b.cause.Before.Release != nil && b.user.Release != nil && b.cause.Before.Release.Counterpart == b.user.Release
+	return own && slices.ContainsFunc(b.user.Entry.Findings, func(f lint.Finding) bool {
+		return f.Code == b.Code && field{b.user, b.Path}.concerns(f)
+	})
+}
+
+// breakages returns one finding for those with one cause and subject.
+func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Finding {
+	b, n := all[0], all[0].cause.Before
+	f := finding.Fault{Severity: finding.Warning, Code: b.Code, Object: finding.Object{Field: b.Subject}, Remedy: b.Remedy}
+	var at compare.Edit
+	var lead, unless string
+	switch d := n.Deletion(); {
+	case b.cause.After != nil:
+		at, lead = c.Causes(ctx, b.cause, b.difference())[0], "this change of "+n.String()
+	case d == nil:
+		at, lead = c.Causes(ctx, b.cause, nil)[0], "on a new cluster, the removal of "+n.String()
+	default:
+		at, _ = explain(ctx, c, n, d)
+		lead, unless = "the deletion of "+n.String(), cmp.Or(d.Unless, doubt(c, d.Trigger, nil))
+		if slices.ContainsFunc(all, func(b breakage) bool { return b.blocks }) {
+			f.Severity, unless = finding.Error, cmp.Or(unless, unknownAddition(c, b.user))
+		}
+	}
+	f.Message = fmt.Sprintf("%s breaks %s, whose %s %s", lead, b.userWithOrigin(), b.Path, b.Rule)
+	if others := slices.CompactFunc(slices.Clone(all), func(a, b breakage) bool { return a.user == b.user })[1:]; len(others) > 0 {
+		names := make([]string, len(others))
+		for i, other := range others {
+			names[i] = other.userWithOrigin()
+		}
+		f.Message += "; it also breaks " + finding.List(names, 3)
+	}
+	if f.Remedy == "" {
+		f.Remedy = "keep it, or change what refers to it too"
+	} else if strings.HasPrefix(f.Remedy, "did you mean") {
+		f.Remedy = "change the reference too: " + f.Remedy
+	}
+	out := harm(cmp.Or(b.cause.After, n), c.AtReplacement(at), f, unless)
+	for _, b := range all {
+		out.Covers = append(out.Covers, field{b.user, b.Path})
+	}
+	return out
+}
+
+// unknownAddition names a part of the new revision that is not known, and so may apply an object that seems to go.
+func unknownAddition(c *compare.Comparison, beside *compare.Node) string {
+	for _, r := range c.Head.Releases {
+		if !r.Same && r.Rendered == nil && r.Resource.Scope() == beside.Scope() {
+			return r.Resource.String() + " renders it"
+		}
+	}
+	if len(c.Head.OwnProblems()) > 0 {
+		return "a part that was not built applies it"
+	}
+	return ""
+}
+
+func (b breakage) userWithOrigin() string {
+	if n := b.user; n.Release != nil {
+		return fmt.Sprintf("%s (of %s)", n, n.Owner)
+	}
+	at := b.user.Entry.Document.At(b.Path)
+	return fmt.Sprintf("%s (%s:%d)", b.user, at.File, at.Line)
+}
+
+// difference returns the difference of the cause that takes away what the user refers to.
+func (b breakage) difference() *diff.Field {
+	var wanted []string
+	for _, text := range values.All[any](b.user.Value(b.Path...), nil) {
+		if values.IsScalar(text) {
+			wanted = append(wanted, fmt.Sprint(text))
+		}
+	}
+	fields := compare.Prefer(compare.Prefer(b.cause.Fields, mayBeReferredTo), func(f diff.Field) bool { return f.Before != nil })
+	if b.Code == finding.SelectorUnmatched {
+		fields = compare.Prefer(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "metadata.labels") })
+		fields = compare.Prefer(fields, func(f diff.Field) bool { return strings.Contains(f.Name, "template") })
+	}
+	exact := func(f diff.Field) bool {
+		return slices.Contains(wanted, f.Key()) || slices.Contains(wanted, fmt.Sprint(f.Before))
+	}
+	fields = compare.Prefer(fields, func(f diff.Field) bool {
+		return exact(f) || slices.ContainsFunc(wanted, func(text string) bool { return strings.Contains(fmt.Sprint(f.Before), text) })
+	})
+	return &compare.Prefer(fields, exact)[0]
+}

@@ -1,0 +1,91 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// remediations returns the data that Flux deletes when it uninstalls a release after a failed upgrade. A render that fails
+// leaves no failed release behind, so Flux remediates only what the API server refuses.
+func remediations(ctx context.Context, c *compare.Comparison) []Finding {
+	predicted := sync.OnceValue(func() []Finding { return slices.Concat(upgradeFaults(ctx, c), updates(ctx, c), forcedUpgrades(ctx, c)) })
+	var out []Finding
+	for _, r := range c.Head.Releases {
+		if c.Upgrades[r] == nil || !uninstallsAfterFailure(r) {
+			continue
+		}
+		failure, fails := upgradeFailure(r, predicted())
+		if !fails {
+			continue
+		}
+		unless := ""
+		if failure.Severity != finding.Error {
+			unless = "the upgrade succeeds"
+		}
+		out = append(out, uninstall(c, r, compare.EditAt(failure.Position, false), unless)...)
+	}
+	return out
+}
+
+func uninstallsAfterFailure(r *compare.ReleaseNode) bool {
+	return r.Upgrade != nil && r.Upgrade.Err == nil && gitops.UninstallsAfterFailure(r.Resource.Unstructured)
+}
+
+// upgradeFailure returns the most certain finding that fails an upgrade while it is applied.
+func upgradeFailure(r *compare.ReleaseNode, predicted []Finding) (lint.Finding, bool) {
+	all := slices.Clone(r.Entry.Findings)
+	for _, f := range predicted {
+		if f.Entry != r.Entry || f.At == nil {
+			continue
+		}
+		if f.Subject != nil {
+			f.Object.Kind, f.Object.Name = f.Subject.GetKind(), f.Subject.GetName()
+		}
+		all = append(all, lint.Finding{Position: f.At.Position, Fault: f.Fault})
+	}
+	all = slices.DeleteFunc(all, func(f lint.Finding) bool { return !failsUpgrade(r, f) })
+	if len(all) == 0 {
+		return lint.Finding{}, false
+	}
+	return slices.MinFunc(all, func(a, b lint.Finding) int { return cmp.Compare(a.Severity, b.Severity) }), true
+}
+
+// failsUpgrade is false for the crds folder, which is applied before the upgrade starts.
+func failsUpgrade(r *compare.ReleaseNode, f lint.Finding) bool {
+	invalid := f.Code == finding.ObjectInvalid && f.Severity == finding.Error && onlyAtInstall(r, f) == ""
+	refused := invalid || f.Code == finding.UpdateRefused
+	return refused && !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool { return n.Role == deploy.CRDFolder && isSubjectOf(n, f) })
+}
+
+// curedByReinstall says why a refused update is no error, if Flux gets around it.
+func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) string {
+	refused := f.Code == finding.UpdateRefused && f.Severity == finding.Error
+	if refused && uninstallsAfterFailure(r) && failsUpgrade(r, f) && gitops.ReinstallsAfterFailure(r.Resource.Unstructured) {
+		return "Flux then uninstalls the release and installs it again"
+	}
+	return ""
+}
+
+// uninstall goes by the annotations of the new revision, because Helm uninstalls the manifest of the failed release.
+func uninstall(c *compare.Comparison, r *compare.ReleaseNode, at compare.Edit, unless string) []Finding {
+	var out []Finding
+	for _, n := range r.Objects {
+		if n.Counterpart == nil || !n.Delete().Prunes {
+			continue
+		}
+		for _, victim := range lostWith(n.Counterpart) {
+			f := loss(victim, "the upgrade fails, and spec.upgrade.remediation then uninstalls the release",
+				"correct the upgrade, or set spec.upgrade.remediation.strategy: rollback, or add "+n.KeepSetting())
+			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))).covering(n))
+		}
+	}
+	return out
+}

@@ -1,0 +1,41 @@
+package changechecks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// narrowedSelectors warns of an ApplicationSet that may select fewer of the clusters that only Argo CD knows.
+func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, set := range c.Base.Nodes {
+		if set.Kind != argocd.KindApplicationSet || set.Counterpart == nil {
+			continue
+		}
+		narrowed := applicationset.Narrowed(set.Object, set.Counterpart.Object)
+		if narrowed == "" || compare.UnknownClusters(set.Expansion()) == 0 {
+			continue
+		}
+		if applications := set.Children(); len(applications) > 0 && !applications[0].DeleteBy(set.Counterpart).Prunes {
+			continue
+		}
+		f := finding.Fault{
+			Severity: finding.Warning, Code: finding.NotCompared,
+			Message: "the set may select fewer clusters, which are not known, and Argo CD deletes the Application of each cluster that drops out",
+			Remedy:  "list the clusters under argocd.clusters in .portcullis.yaml",
+		}
+		if lost := lostWith(set); len(lost) > 0 {
+			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.Data(lost[0].Unstructured)
+		}
+		e := set.Counterpart.OwnEntry()
+		at := compare.EditAt(e.Locate(finding.Fault{Field: narrowed}), false)
+		at.Origin.Field = narrowed
+		out = append(out, atEdit(e, at, f))
+	}
+	return out
+}

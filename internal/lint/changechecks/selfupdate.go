@@ -1,0 +1,33 @@
+package changechecks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// selfUpdates returns the resources that cannot build the commit with their old spec, and never get another: those that apply
+// themselves, and those that are left behind.
+func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, n := range c.Base.Nodes {
+		s := n.OldSpec()
+		if s != nil && n.LeftBehind() && s.BuildsNothing() {
+			out = append(out, harm(n, c.Causes(ctx, &compare.Change{Before: n}, nil)[0], finding.Fault{
+				Code: finding.SpecNotApplied, Remedy: "keep its files until it is deleted",
+				Message: n.String() + " is removed from the repository and stays in the cluster, where its old spec can no longer build its source",
+			}, "it is deleted by hand"))
+		}
+		if s == nil || n.Counterpart == nil || !n.AppliesItself() || !n.SpecChanged() || !n.Counterpart.AppliesItself() || !s.BuildsNothing() {
+			continue
+		}
+		at, what := firstEdit(ctx, c, n.Counterpart)
+		out = append(out, atEdit(n.Counterpart.Entry, at, finding.Fault{
+			Severity: finding.Warning, Code: finding.SpecNotApplied,
+			Message: n.String() + " applies itself, and its old spec cannot build this commit, so it never gets the change to " + what,
+			Remedy:  "keep the old files until the new spec is applied, or apply it by hand after the merge",
+		}))
+	}
+	return out
+}

@@ -1,0 +1,246 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// lossInSteps returns the most certain way in which a step destroys an object of the base, or nil. End is its deletion by the
+// difference between the two revisions, if there is one.
+func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *stepLoss {
+	var first *stepLoss
+	for owner := range n.Owner.Chain() {
+		for _, s := range owner.Steps {
+			found := destroys(ctx, s, n)
+			if found == nil && end == nil {
+				found = unprotects(s, n)
+			} else if found != nil && !found.stands(end) {
+				continue
+			}
+			if found == nil {
+				continue
+			}
+			if found.unless = cmp.Or(found.unless, s.Unless); found.unless == "" {
+				return found
+			}
+			first = cmp.Or(first, found)
+		}
+	}
+	return first
+}
+
+// stands judges a loss by what lies outside its step: the resources further down have steps of their own, and another owner may come first.
+func (l *stepLoss) stands(end *compare.Deletion) bool {
+	if end != nil && l.trigger.Owner != l.step.Applier {
+		return false
+	}
+	h, moves := compare.HandoverOf(l.trigger)
+	if moves {
+		l.unless = cmp.Or(l.unless, h.Condition())
+	}
+	return !moves || !h.Safe()
+}
+
+// unprotects returns the loss of an object that is kept only by a setting which the step removes from it, or from one of its owners.
+func unprotects(s *compare.Step, n *compare.Node) *stepLoss {
+	if s.Spec != s.Applier || n.Owner != s.Applier {
+		return nil
+	}
+	updated := s.Applied(n)
+	if updated == nil {
+		return nil
+	}
+	d := updated.Deletion()
+	if d == nil || d.Manual {
+		return nil
+	}
+	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", unless: d.Unless}
+}
+
+// outweighs reports whether the loss is to be reported in place of an uncertain deletion, which may be nil.
+func (l *stepLoss) outweighs(end *compare.Deletion) bool { return end == nil || l.unless == "" }
+
+func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, n *compare.Node) Finding {
+	s := l.step
+	at, what := changeOfSpec(ctx, c, s)
+	remedy := cmp.Or(safeOrder(ctx, s, n, what), "to keep it, first deploy "+cmp.Or(l.keep, "a commit that turns the force setting off"))
+	return harm(n, at, loss(n, describe(s, what)+", and "+l.effect, remedy), cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil)))
+}
+
+func describe(s *compare.Step, what string) string {
+	name := s.Applier.String()
+	switch {
+	case s.Applier.Kind == flux.KindHelmRelease && s.Spec == s.Applier:
+		return name + " is upgraded to the new chart with its old values"
+	case s.Applier.Kind == flux.KindHelmRelease && s.Applier.ChartArrivesAlone():
+		return name + " is upgraded with its new values before the new chart arrives"
+	case s.Applier.Kind == flux.KindHelmRelease:
+		return name + " is upgraded with its new spec and the old content of spec.valuesFrom"
+	case s.Applier.Counterpart == nil:
+		return name + " applies this commit before it is removed"
+	case s.Applier.NeverUpdated():
+		return name + " is never updated, so it applies this commit with its old spec"
+	}
+	return name + " applies this commit before it gets the change to " + what
+}
+
+// safeOrder says which part of the change to commit first. It is empty if the other order destroys the object too.
+func safeOrder(ctx context.Context, s *compare.Step, n *compare.Node, what string) string {
+	switch {
+	case s.Applier.Counterpart == nil:
+		return "remove " + s.Applier.String() + " in a commit of its own, and change its files in a later one"
+	case s.Applier.NeverUpdated():
+		return ""
+	}
+	if other := s.Reversed(ctx); other == nil || destroys(ctx, other, n) != nil {
+		return ""
+	}
+	return otherOrder(s, what)
+}
+
+// otherOrder says how to split the change so that the cluster does not pass through the step.
+func otherOrder(s *compare.Step, what string) string {
+	switch {
+	case s.Applier.Kind != flux.KindHelmRelease:
+		return "commit the change to " + what + " first, and the rest once that is applied"
+	case s.Spec == s.Applier:
+		return "commit the new values first, and the chart once they are applied"
+	case s.Applier.ChartArrivesAlone():
+		return "commit the chart first, and the new values once it is deployed"
+	}
+	return "commit the content of spec.valuesFrom first, and the spec once that is applied"
+}
+
+// changeOfSpec returns the edit that the applier of a step gets too early or too late, and names what it changes.
+func changeOfSpec(ctx context.Context, c *compare.Comparison, s *compare.Step) (at compare.Edit, what string) {
+	changed := s.Applier
+	if changed.Counterpart == nil {
+		return c.Causes(ctx, &compare.Change{Before: changed}, nil)[0], ""
+	}
+	if i := slices.IndexFunc(s.Held, func(source *compare.Node) bool { return !source.Unchanged() }); i >= 0 && !changed.SpecChanged() {
+		if changed = s.Held[i]; !changed.Side.IsBase {
+			changed = cmp.Or(changed.Counterpart, s.Applier)
+		}
+		if changed.Counterpart == nil {
+			return changed.Whole(), changed.String()
+		}
+		at, _ = firstEdit(ctx, c, changed.Counterpart)
+		return at, changed.String()
+	}
+	return firstEdit(ctx, c, changed.Counterpart)
+}
+
+// firstEdit returns the edit of the first changed field of a resource of the new revision, and the names of all such fields.
+func firstEdit(ctx context.Context, c *compare.Comparison, n *compare.Node) (at compare.Edit, names string) {
+	ch := compare.ChangeOf(n)
+	fields := compare.Prefer(ch.Fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec") })
+	if len(fields) == 0 {
+		return n.Whole(), "its spec"
+	}
+	var all []string
+	for _, f := range fields {
+		if name := strings.Join(f.Path[:min(len(f.Path), fieldDepth(f))], "."); !slices.Contains(all, name) {
+			all = append(all, name)
+		}
+	}
+	switch {
+	case !n.Implied:
+		at = c.Causes(ctx, ch, &fields[0])[0]
+	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Counterpart != nil && n.Owner.SpecChanged():
+		at, _ = firstEdit(ctx, c, n.Owner)
+	default:
+		at = compare.EditAt(n.Entry.Document.Position("spec"), false)
+	}
+	return at, listed(all)
+}
+
+// fieldDepth is how many keys name a setting of a resource. Further ones are values, which may be secret or many.
+func fieldDepth(f diff.Field) int {
+	if len(f.Path) > 1 && slices.Contains([]string{"source", "destination", "syncPolicy", "postBuild"}, f.Path[1]) {
+		return 3
+	}
+	return 2
+}
+
+// stepLoss is how a step destroys an object.
+type stepLoss struct {
+	step *compare.Step
+	// trigger is the object of the base that the step prunes or replaces: the lost one, or one of its owners.
+	trigger *compare.Node
+	// effect is what the applier does, such as "prunes it".
+	effect       string
+	keep, unless string
+}
+
+// destroys returns nil if an object of the base survives the step.
+func destroys(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
+	loss := uncheckedLoss(ctx, s, n)
+	if loss == nil || !s.Check(ctx) {
+		return nil
+	}
+	for owner := range s.Find(loss.trigger.Owner).Chain() {
+		if owner.Counterpart == nil {
+			continue
+		}
+		if failsBeforePruning(ctx, owner.Counterpart) {
+			return nil
+		}
+		if namespace := undeclaredNamespace(n.Side, owner.Counterpart); namespace != "" && loss.unless == "" {
+			loss.unless = fmt.Sprintf("that fails because the namespace %q does not exist", namespace)
+		}
+	}
+	return loss
+}
+
+func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepLoss {
+	found := s.Find(n)
+	if found == nil {
+		return nil
+	}
+	if d := found.Deletion(); d != nil {
+		if d.Manual {
+			return nil // A manual prune does not happen in the moment between two syncs.
+		}
+		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.Keep, unless: d.Unless}
+		for at := found; at != d.Trigger; at = at.Owner {
+			loss.trigger = loss.trigger.Owner
+		}
+		if d.Reinstall != "" {
+			loss.effect = "changes " + d.Reinstall + " of " + loss.trigger.String() + ", which uninstalls the release"
+		} else if loss.trigger != n {
+			loss.effect = "deletes " + loss.trigger.String()
+		}
+		return loss
+	}
+	if field := forcedBy(ctx, found); field != "" && forcedBy(ctx, n) == "" {
+		return &stepLoss{step: s, trigger: n, effect: "replaces it by force, because " + field + " is immutable"}
+	}
+	return nil
+}
+
+// forcedBy returns the immutable field for which an object of the base is deleted and created again.
+func forcedBy(ctx context.Context, n *compare.Node) string {
+	if n.Counterpart == nil || !n.Counterpart.Apply().RecreatesRefused {
+		return ""
+	}
+	return refusedField(ctx, n)
+}
+
+func refusedField(ctx context.Context, n *compare.Node) string {
+	apply := n.Counterpart.Apply()
+	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.Counterpart.Unstructured, apply.ServerSide) {
+		if r.Unless == "" && !apply.CreateOnly {
+			return r.Field
+		}
+	}
+	return ""
+}

@@ -1,0 +1,71 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// storedRelease identifies a release in Helm's storage.
+type storedRelease struct {
+	cluster, scope string
+	gitops.Storage
+}
+
+func stored(r *compare.ReleaseNode) storedRelease {
+	return storedRelease{r.Resource.Cluster(), r.Entry.Scope(), gitops.StorageOf(r.Resource.Unstructured, r.Key)}
+}
+
+// takeovers returns the data that is deleted when a HelmRelease gets the release of another one: Flux upgrades what it finds
+// under that name.
+func takeovers(_ context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	running := map[storedRelease]*compare.ReleaseNode{}
+	for _, r := range c.Base.Releases {
+		if r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.Entry.Applier() != nil {
+			running[stored(r)] = r
+		}
+	}
+	for _, r := range c.Head.Releases {
+		if r.Same || r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.Reconciles() {
+			continue
+		}
+		old := running[stored(r)]
+		sharedBefore := r.Counterpart != nil && stored(r.Counterpart) == stored(r)
+		if old == nil || old.Resource.ID == r.Resource.ID || sharedBefore || r.Resource.Placeholder(stored(r)) {
+			continue
+		}
+		out = append(out, takeover(c, old, r)...)
+	}
+	return out
+}
+
+func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding) {
+	rendered := map[object.ID]bool{}
+	for _, n := range r.Objects {
+		rendered[n.ID] = rendered[n.ID] || n.Role == deploy.Regular
+	}
+	at, unless := r.Resource.Whole(), ""
+	if r.Resource.Text("spec", "releaseName") != "" {
+		at = r.FieldEdit("spec.releaseName")
+	}
+	if len(r.Missing) > 0 {
+		unless = "the values of " + r.Missing[0] + " prevent it"
+	}
+	for _, n := range old.Objects {
+		if rendered[n.ID] || !n.Delete().Prunes || n.Deletion() != nil {
+			continue
+		}
+		for _, victim := range lostWith(n) {
+			f := loss(victim, r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
+				"give it another spec.releaseName, or first deploy "+n.KeepSetting())
+			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))))
+		}
+	}
+	return out
+}

@@ -1,0 +1,33 @@
+package changechecks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// uncomparedReleases names the changed releases that cannot be compared, unless a new finding already says why.
+func uncomparedReleases(_ context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, r := range c.Base.Releases {
+		if r.Same || c.Upgrades[r.Counterpart] != nil {
+			continue
+		}
+		f, why := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared}, r.Obstacle()
+		if why.Unchecked != "" {
+			f.Unchecked, f.Remedy = "base not rendered", why.Remedy
+		}
+		switch {
+		case r.Counterpart == nil:
+			if r.Rendered == nil && r.Entry.Document.ChartFolder == "" && r.Resource.Deletion() != nil {
+				f.Message = "what the removal of this release deletes is not known: " + why.Message
+				out = append(out, atEdit(r.Entry, r.Resource.Whole(), f))
+			}
+		case r.Counterpart.Obstacle().Code == "":
+			f.Message = "the change is not compared, because the base revision does not render: " + why.Message
+			out = append(out, Finding{Fault: f, Entry: r.Counterpart.Entry})
+		}
+	}
+	return out
+}

@@ -1,0 +1,116 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// notForClusters matches the names of files and folders that are kept beside manifests to be copied or applied by hand.
+var notForClusters = regexp.MustCompile(`(?i)(^|[/._-])(examples?|samples?|templates?|tmpl|tests?|disabled|archived?|bootstrap|manual)([/._-]|$)`)
+
+// unlistedManifests finds the manifests and overlays that the change adds beside a kustomization file which does not list them.
+func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	seen := map[string]bool{}
+	for _, ch := range c.Changes {
+		n := ch.After
+		if n == nil || n.Release != nil || n.Entry.Document.AppliedBy() != nil {
+			continue
+		}
+		if n.Counterpart != nil && n.Counterpart.Entry.Document.AppliedBy() == nil {
+			continue
+		}
+		name := unreadPath(c.Head, n)
+		if name == "" || seen[name] {
+			continue
+		}
+		seen[name] = true
+		if c.Base.Has(cmp.Or(kustomizationIn(c.Head.Snapshot.Files, name), name)) {
+			continue
+		}
+		if file, entry := omittedBy(c.Head.Snapshot.Files, name); file != "" {
+			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+				Severity: finding.Warning, Code: finding.ManifestNotListed,
+				Message: fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
+				Remedy:  "add it to resources there, or name it in a comment if it is left out on purpose",
+			}))
+		}
+	}
+	return out
+}
+
+// unreadPath returns the file of a manifest that no build reads, or the folder of an overlay that no other build includes.
+func unreadPath(s *compare.Side, n *compare.Node) string {
+	d := n.Entry.Document
+	if d.Built != nil {
+		if kustomizationIn(s.Snapshot.Files, d.Built.BuiltBy) == "" {
+			return ""
+		}
+		return d.Built.BuiltBy
+	}
+	// These tools read files in the form of manifests.
+	tools := []string{"backstage.io", "cli.kyverno.io", "chainsaw.kyverno.io", "kuttl.dev", "k3d.io", "eksctl.io", "kpt.dev", "skaffold"}
+	name, inside := s.Snapshot.Inside(d.File)
+	if !inside || n.GetName() == "" || slices.Contains(tools, n.GroupVersionKind().Group) || !(lint.Layout{}).Applies(n.Entry) {
+		return ""
+	}
+	return name
+}
+
+func kustomizationIn(files fs.FS, dir string) string {
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
+		if _, err := fs.Stat(files, path.Join(dir, name)); err == nil {
+			return path.Join(dir, name)
+		}
+	}
+	return ""
+}
+
+// omittedBy returns the nearest kustomization file above a path, and the entry that it lacks. It must list the like of that entry
+// and must not mention the entry, even in a comment.
+func omittedBy(files fs.FS, name string) (file, entry string) {
+	dir := name
+	for file == "" && dir != "." {
+		dir = path.Dir(dir)
+		file = kustomizationIn(files, dir)
+	}
+	text, err := fs.ReadFile(files, file)
+	if entry = strings.TrimPrefix(name, dir+"/"); err != nil || notForClusters.MatchString(entry) {
+		return "", ""
+	}
+	listsAlike := path.Dir(entry) == "." && path.Ext(entry) != ""
+	for _, word := range strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\r\n[]{},#='\"", r) }) {
+		word = path.Clean(word)
+		if word == entry || strings.HasPrefix(entry, word+"/") || strings.HasPrefix(word, entry+"/") {
+			return "", ""
+		}
+		if _, err := fs.Stat(files, path.Join(dir, word)); err == nil && word != "." && alike(word, entry) {
+			listsAlike = true
+		}
+	}
+	if !listsAlike {
+		return "", ""
+	}
+	return file, entry
+}
+
+// alike reports whether two entries are in one folder, or have one name in neighbouring folders, as in web/ks.yaml and shop/ks.yaml.
+func alike(a, b string) bool {
+	if (path.Ext(a) == "") != (path.Ext(b) == "") || strings.HasPrefix(a, "..") {
+		return false
+	}
+	neighbours := path.Base(a) == path.Base(b) && path.Dir(path.Dir(a)) == path.Dir(path.Dir(b))
+	return neighbours || path.Dir(a) == path.Dir(b)
+}

@@ -1,0 +1,128 @@
+package compare
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+)
+
+// toolOf returns the tool with which an owner, which may be nil or of the other revision, applies the object.
+func (n *Node) toolOf(owner *Node) deploy.Tool {
+	switch {
+	case n.ofOperator():
+		return tools.Operator{}
+	case owner == nil || !tools.IsOwner(owner.Kind):
+		return tools.Of(nil)
+	case owner.Kind == flux.KindHelmRelease:
+		return owner.HelmRelease()
+	}
+	return tools.Of(owner.Unstructured)
+}
+
+func (n *Node) ofOperator() bool { return n.Release != nil && n.Release.Applier == chartcheck.Operator }
+
+// HelmRelease returns the tool of a resource of that kind.
+func (n *Node) HelmRelease() flux.HelmRelease {
+	return flux.HelmRelease{Resource: n.Unstructured, Version: n.Side.Options.Cluster(n.Entry.Cluster).Flux}
+}
+
+// applier returns the owner of the object, or the object itself for a root.
+func (n *Node) applier() *Node {
+	if n.AppliesItself() {
+		return n
+	}
+	return n.Owner
+}
+
+// AppliesItself reports whether a resource gets its spec from its own build, as the first Kustomization of a cluster does.
+func (n *Node) AppliesItself() bool {
+	by := n.Entry.Document.AppliedBy()
+	if by == nil || n.Implied || n.Release != nil || !tools.IsOwner(n.Kind) {
+		return false
+	}
+	id := identify(by.Object)
+	id.Namespace = cmp.Or(id.Namespace, n.ID.Namespace)
+	return id == n.ID
+}
+
+// ToolKnown reports whether the repository says which tool applies the object.
+func (n *Node) ToolKnown() bool { return n.toolOf(n.applier()) != tools.Of(nil) }
+
+// Deployed returns the object as a deploy.Tool takes it.
+func (n *Node) Deployed() deploy.Object {
+	return deploy.Object{Unstructured: n.Unstructured, InCRDFolder: n.Role == deploy.CRDFolder}
+}
+
+// Apply says how the object is updated from its state in the other revision.
+func (n *Node) Apply() deploy.Apply {
+	var live *unstructured.Unstructured
+	if n.Counterpart != nil {
+		live = n.Counterpart.Unstructured
+	}
+	return n.toolOf(n.applier()).Apply(n.Deployed(), live)
+}
+
+// Delete says when the owner of the object deletes it.
+func (n *Node) Delete() deploy.Delete { return n.DeleteBy(n.applier()) }
+
+// DeleteBy is Delete for the owner as either revision has it.
+func (n *Node) DeleteBy(owner *Node) deploy.Delete {
+	var state deploy.OwnerState
+	if owner != nil {
+		state.Empty = !slices.ContainsFunc(owner.Children(), func(child *Node) bool { return child.Role == deploy.Regular })
+		if owner.Owner != nil {
+			state.Parent = owner.Owner.Unstructured
+		}
+	}
+	return n.toolOf(owner).Delete(n.Deployed(), state)
+}
+
+// KeepSetting names the setting that keeps the object from being deleted. It is empty if its tool has none.
+func (n *Node) KeepSetting() string {
+	if !n.ToolKnown() {
+		return "a setting that turns pruning off for " + n.String()
+	}
+	if annotation := n.Delete().KeepAnnotation; annotation != "" {
+		return "the annotation " + annotation + " on " + n.String()
+	}
+	return ""
+}
+
+// Reconciles reports whether a resource applies a commit without being told to.
+func (n *Node) Reconciles() bool { return tools.Reconciles(n.Unstructured) }
+
+// ReinstalledFor returns the field of a HelmRelease whose change makes Flux uninstall a release of the base, which may be nil.
+func (r *ReleaseNode) ReinstalledFor() string {
+	if r == nil || r.Counterpart == nil || r.Resource.Kind != flux.KindHelmRelease {
+		return ""
+	}
+	installation := func(r *ReleaseNode) flux.Installation {
+		return flux.Installation{Resource: r.Resource.Unstructured, Key: r.Key, Chart: r.ChartName()}
+	}
+	return flux.ReinstalledFor(installation(r), installation(r.Counterpart))
+}
+
+// SyncedByArgo includes the charts of a kustomization file, whose applier the files do not tell, and which Flux does not build.
+func (n *Node) SyncedByArgo() bool {
+	ofKustomize := n.Release != nil && n.Release.Applier == chartcheck.Kustomize
+	return ofKustomize || n.OwnedBy(argocd.KindApplication)
+}
+
+// Hook reads the hook annotations as the applier of the object does.
+func (n *Node) Hook() deploy.HookRun {
+	switch {
+	case n.SyncedByArgo():
+		return argocd.HookOf(n.Unstructured)
+	case n.Release != nil && n.Release.Applier == chartcheck.Flux:
+		return helm.HookOf(n.Unstructured, n.Release.Check.SkippedHooks)
+	}
+	return deploy.HookRun{}
+}
