@@ -36,7 +36,8 @@ func TestKeysOfAnObject(t *testing.T) {
 	type read struct{ Substitutes, Decrypts, Merges, OnlyCreates bool }
 	for metadata, want := range map[string]read{
 		"": {Substitutes: true, Decrypts: true},
-		"labels: {kustomize.toolkit.fluxcd.io/substitute: Disabled}":   {Decrypts: true},
+		"labels: {kustomize.toolkit.fluxcd.io/substitute: disabled}":   {Decrypts: true},
+		"labels: {kustomize.toolkit.fluxcd.io/substitute: Disabled}":   {Substitutes: true, Decrypts: true},
 		"annotations: {kustomize.toolkit.fluxcd.io/decrypt: Disabled}": {Substitutes: true},
 		"annotations: {kustomize.toolkit.fluxcd.io/ssa: Merge}":        {Substitutes: true, Decrypts: true, Merges: true},
 		"annotations: {kustomize.toolkit.fluxcd.io/ssa: ifnotpresent}": {Substitutes: true, Decrypts: true, OnlyCreates: true},

@@ -30,8 +30,10 @@ func Marked(u *unstructured.Unstructured, key, value string) bool {
 	return strings.EqualFold(deploy.Annotation(u, key), value) || strings.EqualFold(values.StringAt(u.Object, "metadata", "labels", key), value)
 }
 
-// Substitutes reports whether a Kustomization replaces the variables of an object.
-func Substitutes(u *unstructured.Unstructured) bool { return !Marked(u, KeySubstitute, "disabled") }
+// Substitutes reports whether a Kustomization replaces the variables of an object. For this key the case of the value matters.
+func Substitutes(u *unstructured.Unstructured) bool {
+	return deploy.Annotation(u, KeySubstitute) != "disabled" && values.StringAt(u.Object, "metadata", "labels", KeySubstitute) != "disabled"
+}
 
 // Decrypts reports whether a Kustomization that has a key decrypts an object.
 func Decrypts(u *unstructured.Unstructured) bool {
