@@ -203,6 +203,11 @@ func deploys(event string) bool {
 // FaultOf returns a problem of a rendered object as a finding of the release as a whole.
 func (r Release) FaultOf(u *unstructured.Unstructured, p objectcheck.Problem, rendered render.Result) finding.Fault {
 	f, ref := p.Fault(u), object.RefOf(u)
+	if f.Code == finding.AdmissionDenied || f.Code == finding.RuleViolated { // Their expressions can quote any field, also a default of the chart.
+		var own values.Credentials
+		own.Add(u.Object)
+		f.Message = values.NewRedactor(&own).Clean(f.Message)
+	}
 	f.Object = finding.Object{
 		APIVersion: u.GetAPIVersion(), Kind: u.GetKind(), Namespace: ref.Namespace, Name: ref.Name, Field: f.Field, Template: rendered.Templates[ref],
 	}

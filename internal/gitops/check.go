@@ -28,6 +28,8 @@ type Request struct {
 	Flux flux.Version
 	// NoRender leaves the templates out.
 	NoRender bool
+	// ForOwner says that the reader of the faults has the files of the release; see values.Effective.ForOwner.
+	ForOwner bool
 }
 
 // defaultReleaseName stands in for a name that is not known, as in "helm template".
@@ -47,6 +49,9 @@ type Checked struct {
 // the check itself could not be made.
 func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	out := Checked{Values: r.Values(req.Chart)}
+	if req.ForOwner {
+		out.Effective = out.Effective.ForOwner()
+	}
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
 		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource), PatchedLater: r.PostRender.Later, SkippedHooks: skippedHooks(r.Resource),

@@ -43,7 +43,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	}
 	request := gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
-		Flux: req.Flux,
+		Flux: req.Flux, ForOwner: true,
 	}
 	// The last source of an Application wins, so it is rendered first.
 	found, out := make([]gitops.Outcome, len(releases)), make([]Outcome, len(releases))
@@ -65,7 +65,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 func releaseOf(o gitops.Outcome) *Release {
 	return &Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
-		Effective: o.Effective, Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
+		Effective: o.Effective.ForOwner(), Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
 	}
 }
 

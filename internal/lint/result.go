@@ -11,10 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Result is what a run found.
@@ -128,23 +126,24 @@ func (e *Entry) locate(f finding.Fault) repo.Located {
 
 // Add locates faults of the entry's resource and appends them.
 func (e *Entry) Add(faults ...finding.Fault) {
-	for _, f := range faults {
-		e.add(f, e.locate(f))
+	located := make([]repo.Located, len(faults))
+	for i, f := range faults {
+		located[i] = e.locate(f)
+	}
+	for i, f := range e.masked(located) {
+		e.add(faults[i], f)
 	}
 }
 
 // AddAt appends faults whose positions are known.
 func (e *Entry) AddAt(found ...repo.Located) {
-	for _, f := range found {
-		e.add(f.Fault, f)
+	for i, f := range e.masked(slices.Clone(found)) {
+		e.add(found[i].Fault, f)
 	}
 }
 
 // add takes the identity from the fault as the check reported it, before it was traced through parent releases.
 func (e *Entry) add(reported finding.Fault, f repo.Located) {
-	for _, text := range []*string{&f.Message, &f.Remedy, &f.Field, &f.Object.Field} {
-		*text = finding.WithoutCredentials(e.Secrets().Clean(*text))
-	}
 	f.Unchecked = cmp.Or(f.Unchecked, map[finding.Code]finding.Cause{
 		finding.ChartPending: finding.ChartUnavailable, finding.NotBuilt: finding.PartNotBuilt, finding.RenderSkipped: finding.NotRendered,
 	}[f.Code])
@@ -166,14 +165,6 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
 	}))
 	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message, reported})
-}
-
-// Secrets masks the values that Flux substitutes from Secrets. They can stand in any field or chart value.
-func (e *Entry) Secrets() values.Redactor {
-	if e == nil || e.snapshot == nil {
-		return values.Redactor{}
-	}
-	return e.snapshot.Secrets
 }
 
 // Refused reports whether the entry has an error.
@@ -211,5 +202,5 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 	finding.Soften(faults, "; this may change once all values are known", func(f finding.Fault) bool {
 		return (len(r.Missing) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
 	})
-	e.Add(chartcheck.Masked(faults, r.Effective, r.Key.Name, r.Key.Namespace, r.Chart.Ref.Name)...)
+	e.Add(faults...)
 }

@@ -20,7 +20,7 @@ func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []
 		return nil, fmt.Errorf("build a resource from another revision: %w", err)
 	}
 	out := &Snapshot{
-		Location: r.Location, Files: r.Files, SecretVariables: r.SecretVariables, Secrets: r.Secrets,
+		Location: r.Location, Files: r.Files, secrets: r.secrets,
 		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
 		built: built, argoCD: r.argoCD, controller: r.controller,
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Options are what Load cannot read from the files.
@@ -54,11 +53,9 @@ type Snapshot struct {
 	Files fs.FS
 	// Documents are those of the files that no build consumed, followed by what was built.
 	Documents []*Document
-	// SecretVariables are the values that Flux substitutes from Secrets, except the names of objects. Secrets masks them.
-	SecretVariables []any
-	Secrets         values.Redactor
 
 	options  Options
+	secrets  *secrets
 	built    *build.Result
 	clusters map[string]*Cluster
 	// argoCD is what the repository says about Argo CD, and controller what builds and checks expand ApplicationSets with.
@@ -101,19 +98,6 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.index()
 	r.keepSecrets(built.SecretVariables)
 	return r, nil
-}
-
-func (r *Snapshot) keepSecrets(variables []string) {
-	names := map[string]bool{}
-	for _, d := range r.Documents {
-		names[d.GetName()], names[d.GetNamespace()] = true, true
-	}
-	for _, value := range variables {
-		if !names[value] {
-			r.SecretVariables = append(r.SecretVariables, value)
-		}
-	}
-	r.Secrets = values.NewRedactor(r.SecretVariables...)
 }
 
 // Read returns the documents of paths as they are written, without building anything. It reads through Options.Outside.

@@ -1,145 +1,190 @@
 package values
 
 import (
-	"maps"
-	"regexp"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
 )
 
-// credentialPatterns match credentials inside a longer string. The one group of each is the secret part. A value that starts with
-// $, <, { or [ is a placeholder, as in the advice that charts print.
-//
-//nolint:gochecknoglobals // constant, and too slow to compile for every string
-var credentialPatterns = sync.OnceValue(func() []*regexp.Regexp {
-	const name = `(?:password|passwd|passphrase|pwd|[_-]pass|token|[a-z_-]secret|(?:api|access|account|secret|private)[_-]?key|signature|[?&;](?:sig|key|secret|pass))`
-	const token = `[\w.~+/=-]`
-	return []*regexp.Regexp{
-		regexp.MustCompile(`://[^\s:/@"']*:([^\s/"$<{\[][^\s/"]*|[^\s/"$<{\[\d][^\s"@]*)@`),
-		regexp.MustCompile(`https?://([\w-]{16,})@`),
-		regexp.MustCompile(`\w:([^\s"$<{\[/][^\s"]*)@(?:tcp|unix)\(`),
-		regexp.MustCompile(`(?i)` + name + `=([^\s"'\\&;$<{\[=` + "`" + `][^\s"'\\&;]*)`),
-		regexp.MustCompile(`(?i)` + name + `(?: ?= ?|\\?": ?)\\?["']([^"'\\$<{\[\n][^"'\\\n]*)`),
-		regexp.MustCompile(`(?i)(?:authorization\\?["']?[:=] *\\?["']?(?:bearer|basic|token)|(?:private-token|x-api-key|x-auth-token):) +(` + token + `+)`),
-		// YAML in a string, as charts take extra containers and configuration files. A value with spaces is more likely a sentence.
-		regexp.MustCompile(`(?i)name: *["']?\w*` + name + `["']?(?:,|\s*\n)\s*value: *["']?([^\s"'$<{\[|>][^\n"'}]*)`),
-		regexp.MustCompile(`(?im)^[ -]*\w*(?:password|passphrase|token|client_?secret|api_?key|secret_access_key): +["']?([^\s"'$<{\[|>*&#][^\s"']{5,})["']?\r?$`),
-		regexp.MustCompile(`(?i)(?:` + name + `|\bsecret)(?: += *| *= +)([^\s"'\\$<{\[=` + "`" + `][^\s"'\\;]*)`),
-		regexp.MustCompile(`(?i)(?:--[\w-]*(?:password|passwd|passphrase|token|api-key)|\brequirepass|\bmasterauth) +["']?([^\s"'\\$<{\[-][^\s"'\\]*)`),
-		regexp.MustCompile(`(?s)(-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|$))`),
-		regexp.MustCompile(`\b[Bb]earer +(` + token + `{16,}|` + token + `*[\d_-]` + token + `*)`),
-		regexp.MustCompile(`(?:^|["'])(?:Bearer|Basic) +(` + token + `{6,})(?:$|["'\\])`),
-	}
-})
-
-// mayHoldCredential is a cheap test that most strings fail.
-func mayHoldCredential(text string) bool {
-	return strings.ContainsAny(text, "=@") || slices.ContainsFunc([]string{": ", `":`, "earer ", "Basic ", "--", "requirepass ", "masterauth "}, func(sign string) bool {
-		return strings.Contains(text, sign)
-	})
+// place is where a value stands in an object or in chart values. It is the one rule that says what a credential is: the data of a
+// Secret, a value named like a credential, and what has the form of one inside a string (see place.inText).
+type place struct {
+	name
+	// key is the last key as it is written, and parent the last word of the one before.
+	key, parent string
+	// ofSecret says that the object is a Secret or a patch of one.
+	ofSecret bool
+	// secretData says that all values here are secret, and encoded that they are in base64.
+	secretData, encoded bool
+	// binary says that they are the binaryData of a ConfigMap.
+	binary bool
+	// schema says that this describes values and has none.
+	schema bool
+	// inherited counts the keys since the one that names a credential.
+	inherited int
+	// depth counts the documents inside strings that lead here.
+	depth int
 }
 
-// inlineCredentials returns the start and end of each credential in a string, ordered by start.
-func inlineCredentials(text string) [][2]int {
-	if !mayHoldCredential(text) {
-		return nil
+// placeOf returns the place of a path. The root, which may be nil, has the entries beside the path.
+func placeOf(root any, path Path) place {
+	var p place
+	for _, key := range path {
+		if list, ok := root.([]any); ok {
+			i, _ := strconv.Atoi(key)
+			p = p.item(list, i)
+		} else {
+			table, _ := root.(map[string]any)
+			p = p.entry(table, key)
+		}
+		root, _ = child(root, key)
 	}
-	return spansOf(text, credentialPatterns())
+	return p
 }
 
-func spansOf(text string, patterns []*regexp.Regexp) [][2]int {
-	var spans [][2]int
-	for _, pattern := range patterns {
-		for _, match := range pattern.FindAllStringSubmatchIndex(text, -1) {
-			spans = append(spans, [2]int{match[2], match[3]})
+// entry returns the place of an entry of a map.
+func (p place) entry(table map[string]any, key string) place {
+	isSecret := strings.EqualFold(textOf(table["kind"]), "Secret")
+	p.ofSecret = p.ofSecret || isSecret || textOf(At(table["target"], "kind")) == "Secret"
+	has := func(keys ...string) bool {
+		return slices.ContainsFunc(keys, func(key string) bool { return table[key] != nil })
+	}
+	if key == "value" {
+		return p.value(table)
+	}
+	next := p.below(key)
+	if isSecret && has("metadata") && !slices.Contains([]string{"apiVersion", "kind", "metadata", "type", "sops"}, key) {
+		next.secretData = true // Data with a wrong key or indentation, which a finding will point at.
+	}
+	pointsAtKey := key == "key" && has("name", "secret", "secretName", "path", "property", "operator", "value")
+	pointsAtSecret := key == "secret" && p.evidence >= doubtful && has("key") && !looksRandom(textOf(table[key]))
+	if pointsAtKey || pointsAtSecret || key == "secretKey" && has("remoteRef", "secretName") {
+		next.evidence, next.setting = min(next.evidence, ifRandom), true
+	}
+	return next
+}
+
+// value returns the place of the entry "value". A variable, a Helm parameter and a JSON patch name it in an entry beside it.
+func (p place) value(table map[string]any) place {
+	if pointer, ok := strings.CutPrefix(textOf(table["path"]), "/"); ok {
+		for step := range strings.SplitSeq(pointer, "/") {
+			p = p.below(strings.ReplaceAll(step, "~1", "/"))
+		}
+		return p
+	}
+	for _, key := range []string{"name", "key"} {
+		if text := textOf(table[key]); text != "" {
+			p = p.below(text)
+			p.key = "value"
+			return p
 		}
 	}
-	slices.SortFunc(spans, func(a, b [2]int) int { return a[0] - b[0] })
-	return spans
+	p.key = "value"
+	return p
 }
 
-// WithoutCredentials masks what is a credential by its form, whatever key it came from: the password of a URL or connection string,
-// password=… and its relatives, and the token of an Authorization header.
-func WithoutCredentials(text string) string { return maskSpans(text, inlineCredentials(text)) }
-
-// MaskSettings is WithoutCredentials for a value, which unlike a message may be a configuration file: it also masks the rest of
-// each line that sets something named like a credential.
-func MaskSettings(text string) string {
-	if !mayHoldCredential(text) && !strings.Contains(text, ":") {
-		return text
+// below returns the place under a key. What is under the name of a credential is doubtful, unless its own name says more.
+func (p place) below(key string) place {
+	if p.schema || key == "openAPIV3Schema" {
+		return place{schema: true, name: name{setting: true}}
 	}
-	return maskSpans(text, spansOf(text, slices.Concat(credentialPatterns(), settingPatterns())))
-}
-
-// credentialWord matches the end of a name whose value is a secret. Names of references, such as secretName, end otherwise.
-const credentialWord = `(?:password|passwd|passphrase|pwd|[-_.]pass|token|secret|credentials?|authorization|dsn|` +
-	`(?:api|access|account|secret|private|license|encryption|signing|master|auth|app|ssh|deploy|tls|client|shared|admin|gpg)[-_.]?key(?:[-_]?base)?|_key)`
-
-var credentialName = regexp.MustCompile(`(?i)` + credentialWord + `$`)
-
-//nolint:gochecknoglobals // constant, and too slow to compile for every string
-var settingPatterns = sync.OnceValue(func() []*regexp.Regexp {
-	return []*regexp.Regexp{
-		regexp.MustCompile(`(?i)(?:` + credentialWord + `["'\]]*[ \t]*(?:=>?|:[ \t"'])[ \t]*|(?:--[\w-]*` + credentialWord + `|bearer) +)(\S.*)`),
-		regexp.MustCompile(`(?i)` + credentialWord + `["']?\s*\n\s*value: *(\S.*)`),
-		regexp.MustCompile(`://[^/\s:@]*:([^\s/]+)@`),
-	}
-})
-
-// NamesCredential reports whether a key, variable or flag is named like one whose value is a secret.
-func NamesCredential(name string) bool {
-	lower := strings.ToLower(name)
-	return !strings.HasPrefix(lower, "existing") && !strings.HasSuffix(lower, "pullsecret") && credentialName.MatchString(name)
-}
-
-// FollowsCredentialFlag reports whether an item of a list of arguments is the value of a flag such as --db-password.
-func FollowsCredentialFlag(arguments []any, i int) bool {
-	if i == 0 {
-		return false
-	}
-	flag, _ := arguments[i-1].(string)
-	return strings.HasPrefix(flag, "-") && !strings.Contains(flag, "=") && (NamesCredential(flag) || flag == "--requirepass")
-}
-
-func maskSpans(text string, spans [][2]int) string {
-	var out strings.Builder
-	done := 0
-	for _, span := range spans {
-		if span[0] >= done {
-			out.WriteString(text[done:span[0]] + maskText)
+	next := p
+	next.name, next.key, next.parent, next.inherited = nameOf(key), key, p.last, 0
+	next.reference = next.reference || p.reference
+	switch {
+	case next.last == "": // An index.
+		return p
+	case p.secretData:
+	case key == "stringData", key == "encryptedData", key == "data" && p.ofSecret:
+		next.secretData, next.encoded = true, key == "data"
+	case key == "binaryData":
+		next.binary = true
+	case p.binary && slices.Contains([]string{"jks", "p", "pfx", "keystore", "keytab"}, next.last): // The words of "a.p12" end in "p".
+		next.evidence = certain
+	case p.reference:
+		next.setting = true
+		if next.evidence == doubtful {
+			next.evidence = harmless
 		}
-		done = max(done, span[1])
+		next.evidence = min(next.evidence, doubtful)
+	case next.evidence >= doubtful:
+	case p.last == "passwords", p.last == "tokens", p.evidence >= doubtful && !next.setting, key == "key" && credentialQualifier.MatchString(p.last):
+		next.evidence, next.inherited = doubtful, p.inherited+1
 	}
-	return out.String() + text[done:]
+	return next
 }
 
-// CredentialsIn returns what is a credential by its form in the strings and argument lists of a value.
-func CredentialsIn(value any) []any {
+// item returns the place of an item of a list, which in a list of arguments may follow a flag such as --db-password.
+func (p place) item(list []any, i int) place {
+	if i < 1 || i >= len(list) {
+		return p
+	}
+	flag := textOf(list[i-1])
+	if strings.HasPrefix(flag, "-") && !strings.ContainsAny(flag, "= ") && !strings.HasPrefix(textOf(list[i]), "--") {
+		p.name = nameOf(flag)
+	}
+	return p
+}
+
+// about returns the evidence that a scalar as a whole is a credential.
+func (p place) about(text string) evidence {
+	if !p.secretData {
+		if p.inherited > 1 && identifier.MatchString(text) { // Far below "secrets", a word says how they are made or used.
+			return harmless
+		}
+		return p.evidence.about(text)
+	}
+	// A Secret also holds hosts, users and settings, which stand in other objects as well. The path of a URL may be a token.
+	_, address, _ := strings.Cut(text, "://")
+	switch {
+	case strings.Contains(text, "BEGIN CERTIFICATE") && !strings.Contains(text, "PRIVATE KEY"):
+		return harmless
+	case strings.Contains(strings.TrimSuffix(address, "/"), "/"), strings.Contains(text, "\n"), looksRandom(text):
+		return max(p.evidence, doubtful)
+	case p.setting:
+		return harmless
+	}
+	return max(p.evidence, doubtful).about(text)
+}
+
+// visit calls a function for each scalar of a value, and for each key.
+func (p place) visit(value any, scalar func(place, any), key func(string)) {
 	switch v := value.(type) {
+	case nil, bool:
 	case map[string]any:
-		return CredentialsIn(slices.Collect(maps.Values(v)))
-	case []any:
-		var out []any
-		for i, item := range v {
-			if FollowsCredentialFlag(v, i) {
-				out = append(out, item)
+		for k, below := range v {
+			key(k)
+			if next := p.entry(v, k); !next.schema {
+				next.visit(below, scalar, key)
 			}
-			out = append(out, CredentialsIn(item)...)
 		}
-		return out
+	case []any:
+		for i, below := range v {
+			p.item(v, i).visit(below, scalar, key)
+		}
+	default:
+		scalar(p, v)
 	}
-	return credentialsInString(value)
 }
 
-func credentialsInString(value any) []any {
-	text, _ := value.(string)
-	var out []any
-	for _, span := range inlineCredentials(text) {
-		// A password that is also the scheme, user or host would blank that word everywhere.
-		if secret := text[span[0]:span[1]]; !strings.Contains(text[max(0, span[0]-maxPrinted):span[0]], secret) {
-			out = append(out, secret)
-		}
+// textOf returns a scalar as text, and "" for anything else.
+func textOf(value any) string {
+	switch v := value.(type) {
+	case string:
+		return v
+	case float64:
+		return strconv.FormatFloat(v, 'f', -1, 64)
+	case int, int64:
+		return fmt.Sprint(v)
+	case scalarNode:
+		return v.Value
 	}
-	return out
+	return ""
+}
+
+// NamesCredential reports whether the path of a value says by itself that it is a credential.
+func NamesCredential(path Path) bool {
+	p := placeOf(nil, path)
+	return p.secretData || p.evidence >= certain || p.inherited == 1 && strings.HasSuffix(p.parent, "s")
 }

@@ -24,7 +24,7 @@ func TestInlineCredentialsAreMasked(t *testing.T) {
 		for strings.Contains(want, "«") {
 			before, rest, _ := strings.Cut(want, "«")
 			_, after, _ := strings.Cut(rest, "»")
-			want = before + maskText + after
+			want = before + Mask + after
 		}
 		if got := WithoutCredentials(text); got != want {
 			t.Errorf("got %s, want %s", got, want)
@@ -36,7 +36,7 @@ func TestAnInlineCredentialIsKnownOutsideItsString(t *testing.T) {
 	const dsn = "postgres://app:hunter2222@db/app"
 	secrets := Merge(Tree(FreeForm, "values", map[string]any{"url": dsn})).Secrets()
 	for _, text := range []string{"cannot use hunter2222", base64.StdEncoding.EncodeToString([]byte(dsn))} {
-		if got := secrets.Clean(text); !strings.Contains(got, maskText) {
+		if got := secrets.Clean(text); !strings.Contains(got, Mask) {
 			t.Errorf("%s is not masked", got)
 		}
 	}

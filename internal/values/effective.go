@@ -8,6 +8,8 @@ import (
 type Effective struct {
 	layers []Layer
 	root   *node
+	// forOwner is set by ForOwner.
+	forOwner bool
 }
 
 // Merge merges layers, the lowest first, exactly as «helm -f a -f b» merges files: maps merge, a list or scalar
@@ -116,7 +118,7 @@ func (e Effective) Lookup(p Path) (any, bool) {
 // person would look at first: free-form, then references, then structured fields. Of a path that is not there it is
 // that of the nearest map above it, with the missing keys appended; where not even the first key is there, the chart's.
 func (e Effective) Origin(p Path) Origin {
-	none := Origin{Kind: ChartDefault, Source: SourceChartDefault}
+	none := Origin{Kind: ChartDefault, Source: SourceChartDefault, ForOwner: e.forOwner}
 	if e.root == nil {
 		return none
 	}
@@ -143,11 +145,13 @@ func (e Effective) SetAnywhere(p Path) bool {
 func (e Effective) originOf(at *node, p, tail Path) Origin {
 	best := e.leadingLayer(at)
 	if best < 0 {
-		return Origin{Kind: ChartDefault, Source: SourceChartDefault}
+		return Origin{Kind: ChartDefault, Source: SourceChartDefault, ForOwner: e.forOwner}
 	}
 	layer := e.layers[best]
 	n, _ := layer.root.find(p)
-	return layer.origin(n, p, tail)
+	o := layer.origin(n, p, tail)
+	o.ForOwner = e.forOwner
+	return o
 }
 
 // leadingLayer returns which of the layers that have an entry a person would look at first, or -1 if none has it.

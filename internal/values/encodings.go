@@ -33,14 +33,14 @@ func (v view) decoded() iter.Seq[view] {
 				return
 			}
 		}
-		for start, end := range runs(v.text, isBase64) {
+		for start, end := range runs(v.text, minEncoded, isBase64) {
 			for skip := range 4 { // Nothing tells where the encoded text begins in the run.
 				if !yield(v.base64(start+skip, end)) {
 					return
 				}
 			}
 		}
-		for start, end := range runs(v.text, isHex) {
+		for start, end := range runs(v.text, minEncoded, isHex) {
 			for skip := range 2 {
 				if !yield(v.hex(start+skip, end)) {
 					return
@@ -151,15 +151,18 @@ func surrogates(text string) rune {
 	return utf16.DecodeRune(rune(high), rune(low))
 }
 
-// runs returns the parts of a text that are long enough for a secret in the given digits.
-func runs(text string, digit func(byte) bool) iter.Seq2[int, int] {
+// minEncoded is the length of the shortest secret in base64.
+const minEncoded = minSecret * 4 / 3
+
+// runs returns the parts of a text that consist of the given digits and are not too short.
+func runs(text string, shortest int, digit func(byte) bool) iter.Seq2[int, int] {
 	return func(yield func(int, int) bool) {
 		start := 0
 		for i := 0; i <= len(text); i++ {
 			if i < len(text) && digit(text[i]) {
 				continue
 			}
-			if i-start >= minSecret*4/3 && !yield(start, i) {
+			if i-start >= shortest && !yield(start, i) {
 				return
 			}
 			start = i + 1

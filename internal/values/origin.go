@@ -59,6 +59,8 @@ type Origin struct {
 	In Source
 	// Sensitive marks a value that came from a Secret. It is never printed.
 	Sensitive bool
+	// ForOwner says that the reader of a message has the files; see Effective.ForOwner.
+	ForOwner bool
 	// Typing says how the type of the value is changed, where that is not done by quotes.
 	Typing Typing
 }

@@ -18,7 +18,9 @@ func (e Effective) Without(paths ...Path) Effective {
 			}
 		}
 	}
-	return Merge(layers...)
+	out := Merge(layers...)
+	out.forOwner = e.forOwner
+	return out
 }
 
 // without returns a copy of a node that does not have the value at a path. What lies beside the path is shared.

@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -15,8 +16,14 @@ import (
 func runAtRoot(t *testing.T, dir string, args ...string) (string, int) {
 	t.Helper()
 	var out strings.Builder
-	code := cli.Run(t.Context(), cli.Env{
-		Name: "portcullis", Stdout: &out, Stderr: &out, WorkingDir: dir, Lookup: func(string) (string, bool) { return "", false },
+	code := runWith(t, dir, &out, &out, args...)
+	return out.String(), code
+}
+
+func runWith(t *testing.T, dir string, stdout, stderr io.Writer, args ...string) int {
+	t.Helper()
+	return cli.Run(t.Context(), cli.Env{
+		Name: "portcullis", Stdout: stdout, Stderr: stderr, WorkingDir: dir, Lookup: func(string) (string, bool) { return "", false },
 		CreateFile: func(name string, content []byte) error { return os.WriteFile(filepath.Join(dir, name), content, 0o600) },
 		DirFS: func(name string) fs.FS {
 			if !filepath.IsAbs(name) {
@@ -25,7 +32,6 @@ func runAtRoot(t *testing.T, dir string, args ...string) (string, int) {
 			return os.DirFS(name)
 		},
 	}, args)
-	return out.String(), code
 }
 
 // TestNoCommandPrintsACredential gives each to a release that renders it and to one that fails with it.
@@ -48,29 +54,12 @@ data:
 					Object("v1", "Secret", "vars, namespace: flux-system", "stringData: {hook: zq81hook}"),
 				".git/HEAD": "ref: refs/heads/main\n",
 			}).Write(t)
-			var outputs []string
-			for _, line := range []string{"values -f new", "values --origins -f new", "render -f new", "validate new", "diff --base old new"} {
-				out, _ := runAtRoot(t, dir, strings.Fields(line)...)
-				outputs = append(outputs, line+"\n"+out)
-			}
-			formats := strings.Fields("text json sarif junit codequality github status diff-text diff-json diff-markdown diff-html")
-			args := []string{"validate", "--base", "old", "new"}
-			for _, format := range formats {
-				args = append(args, "--report", format+"="+format)
-			}
-			if out, code := runAtRoot(t, dir, args...); code != cli.ExitFaults {
-				t.Fatalf("exit code %d:\n%s", code, out)
-			}
-			for _, format := range formats {
-				text, err := os.ReadFile(filepath.Join(dir, format))
-				if err != nil {
-					t.Fatal(err)
+			for name, out := range everyOutput(t, dir) {
+				if name == "images new" {
+					continue
 				}
-				outputs = append(outputs, format+"\n"+string(text))
-			}
-			for _, out := range outputs {
 				if strings.Contains(strings.ToLower(out), credentials.Sign) || !strings.Contains(out, "masked") {
-					t.Errorf("%.1500s", out)
+					t.Errorf("%s: %.1500s", name, out)
 				}
 			}
 		})

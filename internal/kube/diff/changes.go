@@ -66,7 +66,7 @@ func indexOf(objects []*unstructured.Unstructured, like *unstructured.Unstructur
 func changedFields(before, after *unstructured.Unstructured) []string {
 	found := map[string]bool{}
 	for _, f := range Fields(before.Object, after.Object) {
-		if f.Reordered || f.Before != nil && f.After != nil && after.GetKind() == "Secret" && holdsSecrets("Secret", f.Path[0]) {
+		if f.Reordered || f.Before != nil && f.After != nil && after.GetKind() == "Secret" && (f.Path[0] == "data" || f.Path[0] == "stringData") {
 			continue
 		}
 		for _, metadata := range []string{"metadata.labels", "metadata.annotations"} {

@@ -27,13 +27,15 @@ type Field struct {
 	// Secret makes a Masker hide both values. The caller sets it.
 	Secret bool
 
-	// item is the name of the nearest list item, such as that of an environment variable.
-	item string
+	// roots say what stands beside the field, such as the name of an environment variable.
+	roots *states
 }
+
+type states struct{ before, after map[string]any }
 
 // Fields returns the deepest fields that differ, in a stable order. List items are matched by their merge keys.
 func Fields(before, after map[string]any) []Field {
-	return Field{Before: before, After: after}.collect(nil)
+	return Field{Before: before, After: after, roots: &states{before, after}}.collect(nil)
 }
 
 // Within reports whether a field name is another one or lies below it.
@@ -71,7 +73,7 @@ func (f Field) collect(out []Field) []Field {
 			step := values.Path{key}
 			out = Field{
 				Name: step.Under(f.Name), Shape: step.Under(f.Shape), Path: slices.Concat(f.Path, step), OldPath: slices.Concat(f.OldPath, step),
-				Before: before[key], After: after[key], item: f.item,
+				Before: before[key], After: after[key], roots: f.roots,
 			}.collect(out)
 		}
 		return out
@@ -117,10 +119,8 @@ func (f Field) collectItems(out []Field, before, after []any) []Field {
 }
 
 func (f Field) itemField(key string, i, j int, before, after any) Field {
-	content, _ := after.(map[string]any)
-	name, _ := content["name"].(string)
 	return Field{
-		Name: f.Name + "[" + key + "]", Shape: f.Shape + "[]", Before: before, After: after, item: name,
+		Name: f.Name + "[" + key + "]", Shape: f.Shape + "[]", Before: before, After: after, roots: f.roots,
 		OldPath: append(slices.Clip(f.OldPath), strconv.Itoa(i)), Path: append(slices.Clip(f.Path), strconv.Itoa(j)),
 	}
 }

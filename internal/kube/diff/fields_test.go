@@ -21,7 +21,7 @@ func decode(t *testing.T, text string) map[string]any {
 }
 
 func printed(kind string, fields []diff.Field) string {
-	masker := diff.NewMasker(func(text string) string { return text })
+	masker := diff.NewMasker(values.Redactor{})
 	var out []string
 	for _, f := range fields {
 		if !f.Noise() {

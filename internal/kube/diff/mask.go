@@ -1,72 +1,69 @@
 package diff
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Masked replaces a secret.
-const Masked = "[masked]"
+const Masked = values.Mask
 
-// Masker prints values without the data of Secrets, known secret strings, and whatever package values takes for a credential.
-type Masker struct{ known func(string) string }
+// Masker prints the fields of a diff without secrets.
+type Masker struct{ secrets values.Redactor }
 
-// NewMasker returns a Masker. The function removes known secrets from a string.
-func NewMasker(known func(string) string) *Masker { return &Masker{known: known} }
+// NewMasker returns a Masker.
+func NewMasker(secrets values.Redactor) *Masker { return &Masker{secrets} }
 
 // Known removes the known secrets and inline credentials from a name or message.
-func (m *Masker) Known(text string) string { return values.WithoutCredentials(m.known(text)) }
+func (m *Masker) Known(text string) string { return m.secrets.Text(text) }
 
+// Value returns the printable form of a chart value.
+func (m *Masker) Value(path values.Path, value any) string {
+	return values.Printable(path, m.secrets.Value(nil, path, value), values.Origin{ForOwner: true})
+}
+
+// field returns both states of a field of an object of some kind.
 func (m *Masker) field(kind string, f Field) (before, after any) {
-	hide := f.Secret || slices.ContainsFunc(f.Path, func(key string) bool { return holdsSecrets(kind, key) })
-	key := f.Key()
-	if key == "value" {
-		key = f.item
+	one := func(root map[string]any, path values.Path, value any) any {
+		if root == nil {
+			root = map[string]any{"kind": kind}
+		}
+		// What SOPS adds changes with every edit, and tells a reader nothing.
+		hidden := f.Secret || slices.Contains(path, "sops")
+		return replaceIf(f.Key(), m.secrets.Value(root, path, value), func(key string, scalar any) bool { return hidden || isChecksum(key, scalar) })
 	}
-	return m.value(key, f.Before, hide), m.value(key, f.After, hide)
+	if f.roots == nil {
+		return one(nil, f.OldPath, f.Before), one(nil, f.Path, f.After)
+	}
+	return one(f.roots.before, f.OldPath, f.Before), one(f.roots.after, f.Path, f.After)
 }
 
-// holdsSecrets reports whether everything below a key is secret.
-func holdsSecrets(kind, key string) bool {
-	return key == "data" && kind == "Secret" ||
-		slices.Contains([]string{"stringData", "encryptedData", "binaryData", "sops", "kubectl.kubernetes.io/last-applied-configuration"}, key)
+// WithoutChecksums returns a copy of an object with its checksums masked. One lets a reader test guesses of the secret behind it.
+func WithoutChecksums(content map[string]any) map[string]any {
+	out, _ := replaceIf("", content, isChecksum).(map[string]any)
+	return out
 }
 
-func (m *Masker) value(key string, value any, hide bool) any {
+func replaceIf(key string, value any, hidden func(key string, scalar any) bool) any {
 	switch v := value.(type) {
 	case nil:
 		return nil
 	case map[string]any:
-		return m.table(v, hide)
+		out := make(map[string]any, len(v))
+		for key, child := range v {
+			out[key] = replaceIf(key, child, hidden)
+		}
+		return out
 	case []any:
 		out := make([]any, len(v))
 		for i, item := range v {
-			out[i] = m.value(key, item, hide || values.FollowsCredentialFlag(v, i))
+			out[i] = replaceIf(key, item, hidden)
 		}
 		return out
 	}
-	text := fmt.Sprint(value)
-	// A checksum lets a reader test guesses of the secret behind it.
-	if hide || isChecksum(key, value) || values.NamesCredential(key) && !slices.Contains([]string{"", "true", "false"}, text) {
+	if hidden(key, value) {
 		return Masked
 	}
-	if masked := values.MaskSettings(m.known(text)); masked != text {
-		return masked
-	}
 	return value
-}
-
-func (m *Masker) table(content map[string]any, hide bool) map[string]any {
-	out := make(map[string]any, len(content))
-	kind, _ := content["kind"].(string)
-	for key, child := range content {
-		name := key
-		if key == "value" {
-			name, _ = content["name"].(string)
-		}
-		out[key] = m.value(name, child, hide || holdsSecrets(kind, key))
-	}
-	return out
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // chartBumps warns about what another chart does differently with the same values.
@@ -20,7 +19,7 @@ func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 	var lock sync.Mutex
 	found := map[*compare.ReleaseNode][]Finding{}
 	c.EachUpgrade(func(u *compare.Upgrade) {
-		own := chartBump(ctx, u)
+		own := chartBump(ctx, c, u)
 		lock.Lock()
 		defer lock.Unlock()
 		found[u.After] = own
@@ -32,7 +31,7 @@ func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 	return out
 }
 
-func chartBump(ctx context.Context, u *compare.Upgrade) (out []Finding) {
+func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
 	warn := func(code finding.Code, message, remedy string) {
 		f := finding.Fault{Severity: finding.Warning, Code: code, Message: message, Remedy: remedy}
 		out = append(out, atEdit(u.After.Entry, u.ChartEdit("", diff.Field{}), f))
@@ -56,7 +55,7 @@ func chartBump(ctx context.Context, u *compare.Upgrade) (out []Finding) {
 	if defaults := u.ChangedDefaults(ctx); len(defaults) > 0 {
 		changed := make([]string, len(defaults))
 		for i, in := range defaults {
-			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, values.Masked(in.Path, in.Before), values.Masked(in.Path, in.After))
+			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, c.Masker().Value(in.Path, in.Before), c.Masker().Value(in.Path, in.After))
 		}
 		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
 			"set those that must not change in the release's values")

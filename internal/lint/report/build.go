@@ -5,11 +5,15 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"reflect"
 	"regexp"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -32,22 +36,23 @@ type BuiltObject struct {
 
 // BuiltObjects returns the objects of a build, without their secrets unless showSecrets is set.
 func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
-	// A value such as existingSecret names an object, and other tools must be able to follow it.
-	names := make([]string, 0, 2*len(built.Objects))
-	for _, a := range built.Objects {
-		names = append(names, a.Sent.GetName(), a.Sent.GetNamespace())
+	entries := make([]*lint.Entry, len(built.Objects))
+	for i, a := range built.Objects {
+		entries[i] = a.Source.Entry
 	}
-	maskers := map[*lint.Entry]*diff.Masker{}
+	secrets := sync.OnceValue(func() values.Redactor { return lint.Secrets(entries...) })
+	maskers := map[*lint.Entry]masker{}
 	out := make([]BuiltObject, len(built.Objects))
 	for i, a := range built.Objects {
 		e, o := a.Source.Entry, BuiltObject{Cluster: a.Destination, Hook: a.Hook, Object: a.Sent.Object}
-		o.installs = tools.IsResource(a.Sent) || a.Sent.GetKind() == "ResourceSet" || !a.Source.Rendered && e.Release != nil
+		declaresRelease := !a.Source.Rendered && e.Release != nil
+		o.installs = tools.IsResource(a.Sent) || deploy.KindOf(a.Sent) == flux.KindResourceSet || declaresRelease
 		clean := func(text string) string { return text }
 		if !showSecrets {
-			if maskers[e] == nil {
-				maskers[e] = maskerOf(e, names)
+			if _, known := maskers[e]; !known {
+				maskers[e] = maskerOf(e, secrets())
 			}
-			o.Object, clean = maskers[e].Object(o.Object), maskers[e].Known
+			o.Object, clean = maskers[e].object(o.Object), maskers[e].Text
 		}
 		if by := a.By; by != nil {
 			o.AppliedBy = &lint.Resource{APIVersion: by.GetAPIVersion(), Kind: by.GetKind(), Namespace: clean(by.GetNamespace()), Name: clean(by.GetName())}
@@ -60,20 +65,27 @@ func BuiltObjects(built *lint.Built, showSecrets bool) []BuiltObject {
 	return out
 }
 
-// maskerOf knows the secret variables, and the secret values of an entry's release and of those that render it.
-func maskerOf(e *lint.Entry, names []string) *diff.Masker {
-	known := []values.Redactor{e.Secrets()}
-	for at := e; at != nil; at = at.Parent {
-		if at.Release != nil {
-			known = append(known, at.Release.Effective.Secrets(names...))
-		}
+// masker masks the objects of one entry.
+type masker struct {
+	values.Redactor
+	// checksums says that its values have a secret, which a checksum may cover.
+	checksums bool
+}
+
+func maskerOf(e *lint.Entry, secrets values.Redactor) masker {
+	m := masker{Redactor: secrets.With(lint.SecretValues(e))}
+	if e.Release != nil {
+		written := e.Release.Effective.Values()
+		m.checksums = !reflect.DeepEqual(m.Value(nil, nil, written), any(written))
 	}
-	return diff.NewMasker(func(text string) string {
-		for _, r := range known {
-			text = r.Clean(text)
-		}
-		return text
-	})
+	return m
+}
+
+func (m masker) object(content map[string]any) map[string]any {
+	if m.checksums {
+		content = diff.WithoutChecksums(content)
+	}
+	return m.Object(content)
 }
 
 // WriteBuiltJSON prints the objects with the findings that say what is missing.

@@ -2,7 +2,6 @@ package report
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
@@ -10,17 +9,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	masked  = "[masked]"
-	omitted = "…"
-)
+const omitted = "…"
 
 // leadingKey matches the indentation and the key of a line in block style.
 var leadingKey = regexp.MustCompile(`^[\s-]*[\w./-]+:(\s|$)`)
 
-// excerpts returns the lines of a file that may be printed, by their number. Whether a value is secret depends on the keys above
-// it, so a line is printed only as far as the parser accounts for it, and ends at its first secret. With secret set, all values are.
-func excerpts(text string, secret bool) map[int]string {
+// excerpts returns the lines of a file that may be printed, by their number. A line ends at its first secret. With secret set, all
+// values are.
+func excerpts(text string, secrets values.Redactor, secret bool) map[int]string {
 	text = strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")
 	if strings.ContainsAny(text, "\r\u0085\u2028\u2029") {
 		return nil // The parser counts these as line breaks, so its lines would not be ours.
@@ -32,128 +28,48 @@ func excerpts(text string, secret bool) map[int]string {
 		for end < len(lines) && !strings.HasPrefix(lines[end], "---") {
 			end++
 		}
-		for number, line := range documentExcerpts(lines[start:end], nil, secret) {
-			out[start+number] = line
+		document := strings.Join(lines[start:end], "\n")
+		masked, parsed := strings.Split(secrets.File(document), "\n"), isYAML(document)
+		for i, line := range lines[start:end] {
+			shown := excerpt(line, masked[i])
+			if secret {
+				shown = onlyKey(line, values.Mask)
+			} else if !parsed { // Whether a value is secret depends on the keys above it.
+				shown = onlyKey(line, omitted)
+			}
+			if shown != "" {
+				out[start+i+1] = shown
+			}
 		}
 		start = end + 1
 	}
 	return out
 }
 
-// documentExcerpts is excerpts for one document, which stands at a path. Of one that is not valid YAML it returns only the keys.
-func documentExcerpts(lines []string, at values.Path, secret bool) map[int]string {
-	d := document{lines: lines, shown: map[int]string{}, settled: map[int]bool{}}
+// isYAML is false for free text, such as an env file.
+func isYAML(text string) bool {
 	var root nodes.Node
-	decoder, err := values.YAMLNodes([]byte(strings.Join(lines, "\n")))
-	if err != nil || decoder.Decode(&root) != nil {
-		for i, line := range lines {
-			if key := leadingKey.FindString(line); key == line && key != "" {
-				d.shown[i+1] = key
-			} else if key != "" {
-				d.shown[i+1] = key + omitted
-			}
-		}
-		return d.shown
-	}
-	for _, n := range root.Content {
-		if n.Kind != nodes.ScalarNode { // Free text, such as an env file, has no keys to judge by.
-			d.visit(n, at, secret)
-		}
-	}
-	return d.shown
+	decoder, err := values.YAMLNodes([]byte(text))
+	return err == nil && decoder.Decode(&root) == nil && root.Content[0].Kind != nodes.ScalarNode
 }
 
-// document collects the printable lines of a YAML document.
-type document struct {
-	lines []string
-	shown map[int]string
-	// settled are the lines that are already cut or left out.
-	settled map[int]bool
+// excerpt ends a line at its first mask. A line of a secret block keeps its key, since a finding may be about that.
+func excerpt(line, masked string) string {
+	if masked == line {
+		return line
+	}
+	before, _, _ := strings.Cut(masked, values.Mask)
+	if strings.TrimSpace(before) == "" {
+		return onlyKey(line, values.Mask)
+	}
+	return strings.TrimRight(before, `"'`) + values.Mask
 }
 
-// visit goes through the nodes in the order of the text.
-func (d *document) visit(n *nodes.Node, at values.Path, secret bool) {
-	d.reach(n)
-	switch n.Kind {
-	case nodes.MappingNode:
-		d.visitMapping(n, at, secret)
-	case nodes.SequenceNode:
-		for i, item := range n.Content {
-			d.visit(item, at, secret || i > 0 && values.FollowsCredentialFlag([]any{n.Content[i-1].Value, item.Value}, 1))
-		}
-	case nodes.ScalarNode:
-		d.visitScalar(n, at, secret)
-	case nodes.DocumentNode, nodes.AliasNode: // Neither has a value of its own on its line.
+// onlyKey returns a line with its value replaced, and nothing of one without a key.
+func onlyKey(line, value string) string {
+	key := leadingKey.FindString(line)
+	if key == "" || key == line {
+		return key
 	}
-}
-
-func (d *document) visitMapping(n *nodes.Node, at values.Path, secret bool) {
-	fields := map[string]string{}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		fields[n.Content[i].Value] += n.Content[i+1].Value
-	}
-	isSecret := strings.HasPrefix(strings.ToLower(fields["kind"]), "secret")
-	patchesData := strings.HasPrefix(fields["path"], "/data") || strings.HasPrefix(fields["path"], "/stringData")
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		key, value := n.Content[i], n.Content[i+1]
-		d.reach(key)
-		below := append(slices.Clip(at), key.Value)
-		hide := secret || isSecret && !slices.Contains([]string{"apiVersion", "kind", "name", "type"}, key.Value)
-		if key.Value == "value" { // A variable, a Helm parameter and a JSON patch name their value beside it.
-			below, hide = append(below, fields["name"], fields["path"]), hide || patchesData
-		}
-		d.visit(value, below, hide)
-	}
-}
-
-func (d *document) visitScalar(n *nodes.Node, at values.Path, secret bool) {
-	switch {
-	case n.Style&nodes.LiteralStyle != 0:
-		d.visitBlock(n, at, secret)
-	case secret, n.Anchor != "": // An alias may put an anchored value under any key.
-		d.cut(n)
-	case n.Tag != "!!bool" && n.Tag != "!!null" && values.Concealed(at, n.Value) != n.Value:
-		d.cut(n)
-	}
-}
-
-// cut ends the line of a node before it.
-func (d *document) cut(n *nodes.Node) {
-	if before, ok := d.before(n); ok {
-		d.shown[n.Line], d.settled[n.Line] = before+masked, true
-	}
-}
-
-// visitBlock reads a literal block as YAML, which is how ConfigMaps and Applications hold values, and kustomizations patches.
-func (d *document) visitBlock(n *nodes.Node, at values.Path, secret bool) {
-	inner := strings.Split(n.Value, "\n")
-	for number, line := range documentExcerpts(inner, at, secret) {
-		if n.Line+number > len(d.lines) {
-			continue
-		}
-		if indent, ok := strings.CutSuffix(d.lines[n.Line+number-1], inner[number-1]); ok && strings.TrimSpace(indent) == "" {
-			d.shown[n.Line+number] = indent + line
-		}
-	}
-}
-
-// reach makes the line of a node printable, unless it starts with the end of a value from an earlier line.
-func (d *document) reach(n *nodes.Node) {
-	if _, known := d.shown[n.Line]; known || d.settled[n.Line] {
-		return
-	}
-	if before, ok := d.before(n); ok && strings.Trim(before, " \t-") == "" {
-		d.shown[n.Line] = d.lines[n.Line-1]
-	} else {
-		d.settled[n.Line] = true
-	}
-}
-
-// before returns what stands before a node on its line, unless that line is settled.
-func (d *document) before(n *nodes.Node) (string, bool) {
-	if n.Line < 1 || n.Line > len(d.lines) || d.settled[n.Line] {
-		return "", false
-	}
-	line := []rune(d.lines[n.Line-1])
-	return string(line[:min(max(n.Column-1, 0), len(line))]), true
+	return key + value
 }

@@ -3,6 +3,8 @@ package report
 import (
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 func TestALineEndsAtItsFirstSecret(t *testing.T) {
@@ -19,10 +21,10 @@ func TestALineEndsAtItsFirstSecret(t *testing.T) {
 		"JSON":                      {"{\n  \"token\": \"hunter2\"\n}\n", 2, `  "token": [masked]`},
 		"a variable":                {"env:\n- value: hunter2\n  name: DB_PASS\n", 2, "- value: [masked]"},
 		"an argument":               {"args:\n- --db-password\n- hunter2\n", 3, "- [masked]"},
-		"a URL":                     {"url: postgres://app:hunter2@db\n", 1, "url: [masked]"},
-		"an anchor":                 {"a: &p hunter2\npassword: *p\n", 1, "a: [masked]"},
+		"a URL":                     {"url: postgres://app:hunter2@db\n", 1, "url: postgres://app:[masked]"},
+		"an anchor":                 {"a: &p hunter2\npassword: *p\n", 1, "a: &p [masked]"},
 		"a repeated key":            {"{token: hunter2, token: ''}", 1, "{token: [masked]"},
-		"a Secret":                  {"a: b\n---\nstringdata: {a: hunter2}\nkind: Secret\n", 3, "stringdata: {a: [masked]"},
+		"a Secret":                  {"a: b\n---\nstringdata: {a: hunter2}\nkind: Secret\nmetadata: {}\n", 3, "stringdata: {a: [masked]"},
 		"a Secret read as a tag":    {"kind: Secret\nstringData:\n  a: !hunter2\n", 3, "  a: [masked]"},
 		"values in a Secret":        {"kind: Secret\nstringData:\n  v: |\n    a: hunter2\n", 4, "    a: [masked]"},
 		"text in a Secret":          {"kind: Secret\nstringData:\n  v: |\n    hunter2\n", 4, hidden},
@@ -39,7 +41,7 @@ func TestALineEndsAtItsFirstSecret(t *testing.T) {
 		"line ends of another kind": {"a: \"\u2028\"\ntoken:\n  b: hunter2\nc: 1\n", 3, hidden},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lines := excerpts(c.text, false)
+			lines := excerpts(c.text, values.Redactor{}, false)
 			got, shown := lines[c.line]
 			if !shown {
 				got = hidden

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"github.com/portcullis-operator/portcullis/docs"
@@ -114,7 +116,7 @@ func (f Line) causeAndFix() (cause, fix string) {
 type sources struct {
 	sites   map[repo.Position]site
 	files   map[sourceFile]map[int]string
-	secrets map[*lint.Entry]values.Redactor
+	secrets func() values.Redactor
 }
 
 // site is the first finding at a position.
@@ -137,7 +139,10 @@ type sourceLine struct {
 }
 
 func newSources(entries []*lint.Entry) *sources {
-	s := &sources{map[repo.Position]site{}, map[sourceFile]map[int]string{}, map[*lint.Entry]values.Redactor{}}
+	s := &sources{map[repo.Position]site{}, map[sourceFile]map[int]string{}, sync.OnceValue(func() values.Redactor {
+		found := slices.DeleteFunc(slices.Clone(entries), func(e *lint.Entry) bool { return len(e.Findings) == 0 })
+		return lint.Secrets(entries...).With(lint.SecretValues(found...))
+	})}
 	for _, e := range entries {
 		for _, f := range e.Findings {
 			at := s.sites[f.Position]
@@ -160,7 +165,7 @@ func (s *sources) line(f Line) (sourceLine, bool) {
 	if !ok {
 		return sourceLine{}, false
 	}
-	line := locate(written, s.mask(written, at.entry), f.Column)
+	line := locate(written, finding.WithoutCredentials(written), f.Column)
 	// A finding about a change may point into the other revision, where this number is another line.
 	if at.fault.Transition && (line.word == "" || !strings.Contains(f.Field+" "+at.fault.Source.Path, strings.Trim(line.word, `"`))) {
 		return sourceLine{}, false
@@ -169,30 +174,15 @@ func (s *sources) line(f Line) (sourceLine, bool) {
 }
 
 func (s *sources) excerpts(name string, at site) map[int]string {
-	if at.fault.Transition { // Its entry may be one of the base revision.
-		return excerpts(string(at.entry.Text(name)), at.secret)
-	}
 	file := sourceFile{name, at.secret}
 	lines, known := s.files[file]
-	if !known {
-		lines = excerpts(string(at.entry.Text(name)), at.secret)
+	if !known || at.fault.Transition { // The entry of a change may be one of the base revision.
+		lines = excerpts(string(at.entry.Text(name)), s.secrets(), at.secret)
+	}
+	if !at.fault.Transition {
 		s.files[file] = lines
 	}
 	return lines
-}
-
-// mask removes what is secret whatever its key: credentials by their form, also in comments, and the secrets of the releases.
-func (s *sources) mask(line string, e *lint.Entry) string {
-	line = e.Secrets().Clean(line)
-	for ; e != nil; e = e.Parent {
-		secrets, known := s.secrets[e]
-		if !known && e.Release != nil {
-			secrets = e.Release.Effective.Secrets(e.Release.Key.Name)
-			s.secrets[e] = secrets
-		}
-		line = secrets.Clean(line)
-	}
-	return finding.WithoutCredentials(values.MaskSettings(line))
 }
 
 // locate escapes a masked line, finds in it the column of the line as it was written, and shortens it around that.
@@ -211,7 +201,7 @@ func locate(written, line string, column int) sourceLine {
 	if runes = []rune(rest); out.column+len(runes) > textWidth {
 		rest = string(runes[:textWidth-out.column]) + omitted
 	}
-	if out.text = before + rest; found && !strings.HasPrefix(rest, masked) {
+	if out.text = before + rest; found && !strings.HasPrefix(rest, values.Mask) {
 		out.word = markedWord.FindString(rest)
 	}
 	return out

@@ -3,8 +3,6 @@ package report
 import (
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 	"text/tabwriter"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -26,6 +24,7 @@ type Listing struct {
 
 // Write prints and counts the releases that are written in the files.
 func (c Listing) Write(result *lint.Result) (printed int, err error) {
+	secrets := lint.Secrets(result.Entries...)
 	for _, e := range result.Entries {
 		show := c.objects
 		if c.OnlyValues {
@@ -36,7 +35,7 @@ func (c Listing) Write(result *lint.Result) (printed int, err error) {
 			if printed++; printed > 1 {
 				printf(c.Out, "---\n")
 			}
-			err = show(e)
+			err = show(e, secrets.With(lint.SecretValues(e)))
 		}
 	}
 	return printed, err
@@ -57,7 +56,7 @@ func title(e *lint.Entry) string {
 }
 
 // values prints the effective values, also those of a release with errors: they may be the cause.
-func (c Listing) values(e *lint.Entry) (err error) {
+func (c Listing) values(e *lint.Entry, secrets values.Redactor) (err error) {
 	var defaults map[string]any
 	if r := e.Release; c.Defaults && r.Chart != nil {
 		if defaults, err = r.Tools.Schemas.Defaults(r.Chart); err != nil {
@@ -66,35 +65,40 @@ func (c Listing) values(e *lint.Entry) (err error) {
 	}
 	all := leaves(e.Release.Effective, defaults)
 	if !c.ShowSecrets {
-		for i := range all {
-			all[i].Value = cleaned(all[i].Value, e.Secrets().Clean)
-		}
+		mask(all, secrets)
 	}
 	if c.Origins {
 		c.writeOrigins(e, all)
 		return nil
 	}
-	return c.writeValues(e, all)
+	printf(c.Out, "%s\n", title(e))
+	return writeYAML(c.Out, treeOf(all))
 }
 
-func (c Listing) writeValues(e *lint.Entry, all []values.Leaf) error {
+// mask removes the secrets from leaves. What the operator derives or overrides can only be the name of a Secret, whatever its key.
+func mask(all []values.Leaf, secrets values.Redactor) {
+	root := treeOf(all)
+	for i := range all {
+		switch l := &all[i]; {
+		case l.Origin.Sensitive:
+			l.Value = allMasked(l.Value)
+		case l.Origin.Kind == values.Derived, l.Origin.Kind == values.Override:
+			l.Value = secrets.Value(nil, nil, l.Value)
+		default:
+			l.Value = secrets.Value(root, l.Path, l.Value)
+		}
+		for step, key := range all[i].Path { // A key can be a URL.
+			all[i].Path[step] = secrets.Text(key)
+		}
+	}
+}
+
+func treeOf(all []values.Leaf) map[string]any {
 	tree := values.NewBuilder(values.FreeForm)
 	for _, l := range all {
-		switch {
-		case c.ShowSecrets:
-		case l.Origin.Sensitive:
-			l.Value = mapLeaves(l.Value, func(any) any { return maskText })
-		case l.Origin.Kind != values.Derived && l.Origin.Kind != values.Override:
-			l.Value = values.Concealed(l.Path, l.Value)
-		}
 		tree.Set("", l.Value, l.Path...)
 	}
-	var merged any = values.Merge(tree.Layer()).Values()
-	if !c.ShowSecrets {
-		merged = mapLeaves(merged, func(v any) any { return v })
-	}
-	printf(c.Out, "%s\n", title(e))
-	return writeYAML(c.Out, merged)
+	return values.Merge(tree.Layer()).Values()
 }
 
 // writeOrigins prints a table of the values and what set them, with its line. The value is the last column, since it may be long.
@@ -103,10 +107,7 @@ func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
 	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
 	printf(table, "VALUE OF\tSET BY\tFIELD\tLINE\tVALUE\n")
 	for _, l := range all {
-		text := l.Text()
-		if c.ShowSecrets {
-			text = values.Printable(nil, l.Value, values.Origin{Kind: values.Derived})
-		}
+		text := values.Printable(nil, l.Value, values.Origin{Kind: values.Derived})
 		field, line, layer := "-", "-", l.Origin.Kind.String()
 		if l.Origin.Field != "" {
 			written := e.Locate(finding.Fault{}.At(l.Origin))
@@ -115,11 +116,10 @@ func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
 		if l.Origin.Source == values.SourceOperatorDefault {
 			layer = l.Origin.Source
 		}
-		name := l.Path.String()
 		if !c.ShowSecrets {
-			name, field = values.WithoutCredentials(name), values.WithoutCredentials(field)
+			field = e.Secrets().Text(field)
 		}
-		printf(table, "%s\t%s\t%s\t%s\t%s\n", oneLine(name), layer, oneLine(field), oneLine(line), oneLine(text))
+		printf(table, "%s\t%s\t%s\t%s\t%s\n", oneLine(l.Path.String()), layer, oneLine(field), oneLine(line), oneLine(text))
 	}
 	_ = table.Flush() // standard output is checked at the end
 }
@@ -139,24 +139,21 @@ func leaves(effective values.Effective, defaults map[string]any) []values.Leaf {
 	return merged
 }
 
-// maskText replaces a secret value. A value with this text is printed in quotes.
-const maskText = "[masked]"
-
-// mapLeaves returns a copy of a value with each leaf replaced, and without the credentials in its keys, which can be URLs.
-func mapLeaves(value any, replace func(any) any) any {
+// allMasked returns a copy of a value with each leaf masked.
+func allMasked(value any) any {
 	switch v := value.(type) {
 	case map[string]any:
 		out := make(map[string]any, len(v))
-		for _, key := range slices.Sorted(maps.Keys(v)) { // Two keys may differ only in what is masked.
-			out[values.WithoutCredentials(key)] = mapLeaves(v[key], replace)
+		for key, child := range v {
+			out[values.WithoutCredentials(key)] = allMasked(child)
 		}
 		return out
 	case []any:
 		out := make([]any, len(v))
 		for i, item := range v {
-			out[i] = mapLeaves(item, replace)
+			out[i] = allMasked(item)
 		}
 		return out
 	}
-	return replace(value)
+	return values.Mask
 }

@@ -1,0 +1,82 @@
+package lint
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Secrets returns what masks the output about some entries: it knows the credentials of their repositories, and of the values and
+// rendered objects of their releases. Values that a release reads from a Secret come on top; see SecretValues.
+func Secrets(entries ...*Entry) values.Redactor {
+	var releases values.Credentials
+	sources, seen := []*values.Credentials{&releases}, map[*Entry]bool{}
+	for _, e := range entries {
+		if written := e.snapshot.Credentials(); e.snapshot != nil && !slices.Contains(sources, written) {
+			sources = append(sources, written)
+		}
+		for at := e; at != nil && !seen[at]; at = at.Parent {
+			if seen[at] = true; at.Release == nil {
+				continue
+			}
+			releases.AddNames(at.Release.Key.Name, at.Release.Key.Namespace)
+			releases.AddValues(at.Release.Effective)
+			if rendered := at.Release.Rendered; rendered != nil {
+				for _, u := range rendered.WithHooks() {
+					releases.Add(u.Object)
+				}
+			}
+		}
+	}
+	return values.NewRedactor(sources...)
+}
+
+// SecretValues returns all that the releases of some entries, and those that render them, read from Secrets. Most of it is no
+// credential, so it is masked only in what these releases lead to.
+func SecretValues(entries ...*Entry) *values.Credentials {
+	var c values.Credentials
+	for _, e := range entries {
+		for at := e; at != nil; at = at.Parent {
+			if at.Release != nil {
+				c.AddSecretLayers(at.Release.Effective)
+			}
+		}
+	}
+	return &c
+}
+
+// Secrets masks the credentials of the entry's repository, and the values that Flux substitutes from Secrets.
+func (e *Entry) Secrets() values.Redactor {
+	if e == nil {
+		return values.Redactor{}
+	}
+	return e.snapshot.Secrets()
+}
+
+// masked removes the secrets from faults, in place. Few have any, so the rendered objects are searched only once a text has a suspect.
+func (e *Entry) masked(faults []repo.Located) []repo.Located {
+	if len(faults) == 0 {
+		return nil
+	}
+	own := SecretValues(e)
+	for at := e; at != nil; at = at.Parent {
+		if at.Release != nil {
+			own.AddValues(at.Release.Effective)
+		}
+	}
+	suspects := e.Secrets().With(own)
+	secrets := sync.OnceValue(func() values.Redactor { return Secrets(e).With(SecretValues(e)) })
+	for i := range faults {
+		f := &faults[i]
+		for _, text := range []*string{&f.Message, &f.Remedy, &f.Field, &f.Object.Namespace, &f.Object.Name, &f.Object.Field} {
+			if suspects.Clean(*text) != *text {
+				*text = secrets().Clean(*text)
+			}
+			*text = finding.WithoutCredentials(*text)
+		}
+	}
+	return faults
+}

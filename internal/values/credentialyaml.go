@@ -1,0 +1,172 @@
+package values
+
+import (
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+
+	nodes "go.yaml.in/yaml/v3"
+)
+
+// scalarNode is a scalar of a YAML text with its position.
+type scalarNode struct{ *nodes.Node }
+
+// maxDocuments is how many documents inside strings of each other are read: a patch of a ConfigMap with values has two.
+const maxDocuments = 4
+
+// inDocument returns the credentials of a string that is YAML or JSON, as patches, values and configuration files are.
+func (p place) inDocument(text string) (found []span, parsed bool) {
+	structured := strings.Contains(text, ":") && strings.ContainsAny(text, "\n{")
+	mayHoldOne := p.ofSecret || p.evidence >= doubtful || mentionsCredential(text) || strings.Contains(text, "Data")
+	if !structured || p.depth >= maxDocuments || !mayHoldOne {
+		return nil, false
+	}
+	trees := treesOf(text)
+	if trees == nil {
+		return nil, false
+	}
+	// A file in a Secret has settings too, which are only as secret as their names say.
+	inside := place{name: name{evidence: min(p.evidence, doubtful)}, ofSecret: p.ofSecret && !p.secretData, depth: p.depth + 1}
+	positions := positionsIn(text)
+	inside.visit(trees, func(at place, scalar any) {
+		n, _ := scalar.(scalarNode)
+		whole := at.about(n.Value)
+		if whole == harmless && !at.secretData && !strings.ContainsAny(n.Value, ":=") && !strings.Contains(n.Value, "--") {
+			return
+		}
+		start, end := scalarExtent(text, positions(n.Node), n.Node)
+		switch {
+		case start == end:
+		case at.secretData:
+			found = append(found, span{start, end, "", certain}, span{start, end, at.decoded(n.Value), whole})
+		case whole != harmless:
+			found = append(found, span{start, end, n.Value, whole})
+		default:
+			found = append(found, at.inScalar(text, start, end, n.Value)...)
+		}
+	}, func(string) {})
+	return found, true
+}
+
+// inScalar returns the credentials inside a scalar of a text. One that only shows once its escapes are undone takes the whole scalar.
+func (p place) inScalar(text string, start, end int, value string) []span {
+	written := text[start:end]
+	if strings.Contains(value, "\n") && strings.Contains(written, "\n") { // A block is a document with its indentation.
+		indented := len(strings.TrimRight(text[:start], " "))
+		start, written = indented, text[indented:end]
+		value = written
+	}
+	found := p.inText(value)
+	for i, s := range found {
+		if found[i].start, found[i].end = start, end; written == value {
+			found[i].start, found[i].end = start+s.start, start+s.end
+		} else if at := strings.Index(written, s.secret); s.secret != "" && strings.Count(written, s.secret) == 1 {
+			found[i].start, found[i].end = start+at, start+at+len(s.secret)
+		}
+	}
+	return found
+}
+
+// treesOf returns the documents of a text with scalarNodes as leaves. It is nil unless they are maps or lists.
+func treesOf(text string) []any {
+	decoder, err := YAMLNodes([]byte(text))
+	if err != nil || strings.ContainsAny(strings.ReplaceAll(text, "\r\n", ""), "\r\x00\ufeff\u0085\u2028\u2029") {
+		return nil // The parser would count lines and columns in another way.
+	}
+	var out []any
+	budget := 2 * len(text)
+	for {
+		var root nodes.Node
+		if err := decoder.Decode(&root); errors.Is(err, io.EOF) {
+			return out
+		} else if err != nil {
+			return nil
+		}
+		tree := treeOf(&root, &budget)
+		if _, isScalar := tree.(scalarNode); isScalar || budget < 0 {
+			return nil
+		}
+		out = append(out, tree)
+	}
+}
+
+// treeOf follows aliases within a budget of nodes. The values of a key that is repeated become a list.
+func treeOf(n *nodes.Node, budget *int) any {
+	if *budget--; *budget < 0 {
+		return nil
+	}
+	switch n.Kind {
+	case nodes.AliasNode:
+		return treeOf(n.Alias, budget)
+	case nodes.DocumentNode:
+		return treeOf(n.Content[0], budget)
+	case nodes.SequenceNode:
+		out := make([]any, len(n.Content))
+		for i, item := range n.Content {
+			out[i] = treeOf(item, budget)
+		}
+		return out
+	case nodes.MappingNode:
+		out := make(map[string]any, len(n.Content)/2)
+		for i := 0; i+1 < len(n.Content); i += 2 {
+			key, value := n.Content[i].Value, treeOf(n.Content[i+1], budget)
+			if first := out[key]; first != nil {
+				value = []any{first, value}
+			}
+			out[key] = value
+		}
+		return out
+	}
+	if n.Tag == "!!null" || n.Tag == "!secret" || n.Tag == "!env" {
+		return nil
+	}
+	if n.Value == "" && n.Style&nodes.TaggedStyle != 0 { // A password that starts with "!" is read as a tag.
+		n.Value = n.Tag
+	}
+	return scalarNode{n}
+}
+
+// positionsIn returns a function that gives the offset of a node in a text.
+func positionsIn(text string) func(*nodes.Node) int {
+	var offsets, lines []int
+	return func(n *nodes.Node) int {
+		if lines == nil {
+			lines = []int{0}
+			for offset, r := range text {
+				if offsets = append(offsets, offset); r == '\n' {
+					lines = append(lines, len(offsets))
+				}
+			}
+			offsets = append(offsets, len(text))
+		}
+		return offsets[min(lines[min(n.Line, len(lines))-1]+n.Column-1, len(offsets)-1)]
+	}
+}
+
+var (
+	// beforeScalar matches the anchor, the tag and the header of a block.
+	beforeScalar = regexp.MustCompile(`^(?:[&!]\S*\s+)*(?:[|>].*\n\s*)?`)
+	quotedScalar = regexp.MustCompile(`(?s)^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')`)
+)
+
+// scalarExtent returns where the content of a scalar is written, from the offset of its node.
+func scalarExtent(text string, offset int, n *nodes.Node) (start, end int) {
+	if start = offset; n.Value != n.Tag {
+		start += len(beforeScalar.FindString(text[offset:]))
+	}
+	if n.Style&(nodes.DoubleQuotedStyle|nodes.SingleQuotedStyle) != 0 {
+		if quoted := quotedScalar.FindString(text[start:]); quoted != "" {
+			return start + 1, start + len(quoted) - 1
+		}
+	}
+	end = start
+	for word := range strings.FieldsSeq(n.Value) {
+		at := strings.Index(text[end:], word)
+		if at < 0 {
+			return start, len(text)
+		}
+		end += at + len(word)
+	}
+	return start, end
+}

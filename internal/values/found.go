@@ -1,0 +1,199 @@
+package values
+
+import (
+	"encoding/base64"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Credentials collects the credentials of objects and chart values, so that a Redactor masks them wherever they are copied to. It also
+// collects the names and words that stand in the open, which a Redactor leaves alone. The zero value is empty.
+type Credentials struct {
+	found map[string]evidence
+	// names are those of objects and of what they refer to, and words are keys, images and settings.
+	names, words map[string]bool
+	// read are the strings that were searched already: clusters share most of them.
+	read map[readText]bool
+}
+
+type readText struct {
+	text string
+	at   place
+}
+
+func (c *Credentials) init() {
+	if c.found == nil {
+		*c = Credentials{map[string]evidence{}, map[string]bool{}, map[string]bool{}, map[readText]bool{}}
+	}
+}
+
+// Add collects from an object or from chart values.
+func (c *Credentials) Add(value any) {
+	c.init()
+	place{}.visit(value, c.addScalar, func(key string) { c.words[key] = true })
+}
+
+// AddFromSecret adds a text that was read from a Secret.
+func (c *Credentials) AddFromSecret(text string) {
+	c.init()
+	c.add(text, fromSecret)
+}
+
+// AddNames adds texts that are no secrets.
+func (c *Credentials) AddNames(names ...string) {
+	c.init()
+	for _, name := range names {
+		c.names[name] = true
+	}
+}
+
+// AddValues collects from the layers that people write, also where a higher one replaces a value.
+func (c *Credentials) AddValues(e Effective) {
+	c.init()
+	for _, layer := range e.writtenLayers() {
+		place{}.visit(layer.root.plain(), func(p place, scalar any) {
+			if layer.sensitive {
+				p.setting = false // What a Secret holds is not in the open.
+			}
+			c.addScalar(p, scalar)
+		}, func(key string) { c.words[key] = true })
+	}
+}
+
+// AddSecretLayers adds every scalar of the layers that come from Secrets, credential or not.
+func (c *Credentials) AddSecretLayers(e Effective) {
+	for _, layer := range e.writtenLayers() {
+		if !layer.sensitive {
+			continue
+		}
+		for _, scalar := range All[any](layer.root.plain(), nil) {
+			c.AddFromSecret(textOf(scalar))
+		}
+	}
+}
+
+func (e Effective) writtenLayers() []Layer {
+	return slices.DeleteFunc(slices.Clone(e.layers), func(l Layer) bool { return l.root == nil || l.kind != FreeForm && l.kind != Reference })
+}
+
+func (c *Credentials) add(text string, e evidence) {
+	if text != "" && e != harmless {
+		c.found[text] = max(c.found[text], e)
+	}
+}
+
+func (c *Credentials) addScalar(p place, scalar any) {
+	text := textOf(scalar)
+	if key := (readText{text, p}); len(text) > maxPrinted {
+		if c.read[key] {
+			return
+		}
+		c.read[key] = true
+	}
+	text = p.decoded(text)
+	whole := p.about(text)
+	c.add(text, whole)
+	for _, s := range p.inText(text) {
+		// A password that is also the scheme, user or host would blank that word everywhere.
+		if !plainWord.MatchString(s.secret) || !strings.Contains(text[max(0, s.start-maxPrinted):s.start], s.secret) {
+			c.add(s.secret, s.evidence)
+		}
+	}
+	switch {
+	case p.secretData, whole != harmless, !p.setting:
+	case p.namesObject(), enumOrQuantity.MatchString(text):
+		c.names[text] = true
+	case plainWord.MatchString(text), p.last == "image", p.key == "repoURL", p.key == "url" && p.parent == "spec":
+		c.words[text] = true
+	}
+}
+
+var enumOrQuantity = regexp.MustCompile(`^(?:(?:[A-Z][a-z]+){1,4}[A-Z]{0,3}|TCP|UDP|HTTPS?|ALL|\d{1,5}(?:m|[KMGT]i?))$`)
+
+// namesObject reports whether a value is the name of an object, or of a key of a Secret.
+func (p place) namesObject() bool {
+	switch p.key {
+	case "name", "namespace", "key":
+		return p.reference || slices.Contains([]string{"metadata", "secret", "secrets"}, p.parent)
+	case "secretName":
+		return true
+	}
+	return false
+}
+
+// decoded returns the data of a Secret as it is used.
+func (p place) decoded(text string) string {
+	if p.encoded || p.binary {
+		if decoded, err := base64.StdEncoding.DecodeString(text); err == nil {
+			return string(decoded)
+		}
+	}
+	return text
+}
+
+// NewRedactor returns a Redactor of what was collected. The sources must not change while it is in use.
+func NewRedactor(sources ...*Credentials) Redactor { return Redactor{}.With(sources...) }
+
+// With returns a Redactor that knows further credentials.
+func (r Redactor) With(sources ...*Credentials) Redactor {
+	r.open = slices.Clip(r.open)
+	for _, c := range sources {
+		all := slices.Concat(slices.Collect(maps.Keys(c.names)), slices.Collect(maps.Keys(c.words)))
+		r.open = append(r.open, openTexts{c.names, strings.Join(all, "\x00")})
+	}
+	texts := map[string]bool{}
+	for _, c := range sources {
+		for text, e := range c.found {
+			if r.searches(text, e) {
+				addForms(texts, text, e != doubtful || !strings.Contains(text, " "))
+			}
+		}
+	}
+	if len(texts) > 0 {
+		r.sets = append(slices.Clip(r.sets), newTextSet(texts))
+	}
+	return r
+}
+
+// openTexts are the names of a source, and all its names and words in one string.
+type openTexts struct {
+	names map[string]bool
+	all   string
+}
+
+func (r Redactor) isName(text string) bool {
+	has := func(name string) bool {
+		return slices.ContainsFunc(r.open, func(o openTexts) bool { return o.names[name] })
+	}
+	namespace, name, _ := strings.Cut(text, "/")
+	return has(text) || name != "" && has(namespace) && has(name)
+}
+
+func (r Redactor) isOpen(text string) bool {
+	return slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.all, text) })
+}
+
+// searches reports whether a credential is also masked away from its place. A password such as "postgres" is not, if that would
+// blank names and images.
+func (r Redactor) searches(text string, e evidence) bool {
+	const shortest, shortestWord = 3, 8
+	word := plainWord.MatchString(text)
+	switch {
+	case len(text) < shortest:
+		return false
+	case e == fromSecret:
+		return !r.isName(text) && !placeholder.MatchString(text) && (!word || len(text) >= 2*minSecret || !r.isOpen(text))
+	case e == certain && !word && !nameOfSecret.MatchString(text):
+		return len(text) >= minSecret || !quantity.MatchString(text)
+	case e == certain:
+		return len(text) >= minSecret && !r.isOpen(text)
+	}
+	return len(text) >= minSecret && (!word || len(text) >= shortestWord) && !r.isOpen(text)
+}
+
+// hides reports whether a credential is masked at its own place.
+func (r Redactor) hides(text string, e evidence) bool {
+	return e >= certain || e == doubtful && !r.isName(text) && (len(text) < minSecret || !r.isOpen(text))
+}
