@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -16,12 +17,7 @@ import (
 )
 
 // Applier returns the resource that applies the document of an entry, or nil.
-func (e *Entry) Applier() *unstructured.Unstructured {
-	if by := e.Document.AppliedBy(); by != nil {
-		return &unstructured.Unstructured{Object: by.Object}
-	}
-	return nil
-}
+func (e *Entry) Applier() *unstructured.Unstructured { return e.Document.AppliedBy().Unstructured() }
 
 // Literal reports whether Flux applies the document of an entry without replacing its variables.
 func (e *Entry) Literal() bool {
@@ -46,7 +42,7 @@ func documentSite(e *Entry) string {
 	if e.Parent != nil {
 		return releaseSite(e.Parent)
 	}
-	return remote(e.Applier())
+	return e.Document.AppliedBy().APIServer()
 }
 
 func releaseSite(e *Entry) string { return cmp.Or(remote(e.Installer()), documentSite(e)) }
@@ -57,10 +53,14 @@ func (e *Entry) Scope() string {
 	if e.Cluster != "" {
 		return ""
 	}
-	if by := e.Applier(); by != nil {
-		return by.GetName()
+	by := e.Document.AppliedBy()
+	switch {
+	case by == nil:
+		return path.Dir(e.Document.File)
+	case deploy.KindIn(by.Object) == argocd.KindApplication && len(by.Root().Inputs) > 0:
+		return path.Dir(e.snapshot.Display(by.Root().Inputs[0]))
 	}
-	return path.Dir(e.Document.File)
+	return e.Applier().GetName()
 }
 
 // NamespaceOf returns the namespace that a namespaced object gets.

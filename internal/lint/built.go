@@ -28,7 +28,6 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	var (
 		lock    sync.Mutex
 		objects = map[string][]Applied{}
-		further = map[string][]Applied{}
 		known   = map[string]bool{}
 		related = map[*Entry]bool{}
 	)
@@ -36,7 +35,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		applied := c.Applied()
 		lock.Lock()
 		defer lock.Unlock()
-		objects[c.Name], further[c.Name] = applied, c.furtherUses(applied)
+		objects[c.Name] = applied
 		for _, e := range c.Entries {
 			for _, name := range c.Destinations(e) {
 				// Where a part that was not built would go is not known.
@@ -55,11 +54,10 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	}
 	delete(known, "") // It counts only if it gets objects.
 	built := &Built{Result: fleet.Result()}
-	var uses []Applied
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
-		built.Objects, uses = append(built.Objects, objects[name]...), append(uses, further[name]...)
+		built.Objects = append(built.Objects, objects[name]...)
 	}
-	built.Objects = slices.DeleteFunc(withFurtherUses(built.Objects, uses), func(a Applied) bool {
+	built.Objects = slices.DeleteFunc(built.Objects, func(a Applied) bool {
 		known[a.Destination] = true
 		return !wanted(a.Destination)
 	})

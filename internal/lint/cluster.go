@@ -48,8 +48,6 @@ type Surroundings struct {
 	// Complete says that every part of the cluster was read and built.
 	Complete bool
 	Layout   Layout
-	// Repeats are its objects that Argo CD gets from an earlier document too.
-	Repeats []Repeat
 }
 
 // Object is one that a cluster gets, as a manifest or from a release.

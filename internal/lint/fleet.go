@@ -79,10 +79,9 @@ func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
 	for _, d := range snapshot.Documents {
 		broken[d.Cluster] = broken[d.Cluster] || d.Problem != nil
 	}
-	repeats := repeatsOf(snapshot, r.documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{!broken[d.Cluster] && !broken[""], layout.seenFrom(d.Cluster), repeats[d.Cluster]})
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{!broken[d.Cluster] && !broken[""], layout.seenFrom(d.Cluster)})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}

@@ -3,8 +3,6 @@ package lint
 import (
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -15,7 +13,7 @@ func WithInstalledAPIs(snapshot *repo.Snapshot, target func(cluster string) Targ
 	installed := map[string][]string{}
 	for _, d := range snapshot.Documents {
 		by := d.AppliedBy()
-		if d.Cluster == "" || by == nil || !definition.IsCRD(&d.Unstructured) || remote(&unstructured.Unstructured{Object: by.Object}) != "" {
+		if d.Cluster == "" || by == nil || !definition.IsCRD(&d.Unstructured) || by.APIServer() != "" {
 			continue
 		}
 		if crd := definition.ReadCRD(&d.Unstructured); crd != nil {

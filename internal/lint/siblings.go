@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -41,6 +42,9 @@ type renderedFacts struct {
 }
 
 func (f renderedFacts) Resource(group, kind, namespace, name string) map[string]any {
+	if group == argocd.Group && f.entry.isFollowed() && f.entry.Object.GetName() == name {
+		return f.entry.Object.Object
+	}
 	for e := f.entry; e != nil; e = e.Parent {
 		if u := e.siblings[siblingKey{group, kind, namespace, name}]; u != nil {
 			return u.Object

@@ -3,11 +3,12 @@ package repo
 import (
 	"cmp"
 	"io/fs"
-	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -17,7 +18,9 @@ import (
 
 // Use is a document as one source of an Application applies it.
 type Use struct {
-	build.Use
+	By *build.Resource
+	// Source is the index of the source.
+	Source   int
 	Document *Document
 }
 
@@ -33,20 +36,27 @@ func (u Use) Name() object.ID {
 	return object.IDIn(&u.Document.Unstructured, values.StringAt(u.By.Object, "spec", "destination", "namespace"))
 }
 
-// Uses returns every source of an Application that applies a document. Document.AppliedBy is one of them.
+// Uses returns the source of an Application that applies a document, if there is one.
 func (r *Snapshot) Uses(d *Document) []Use {
-	if r == nil || r.built == nil || d.AppliedBy() == nil || d.Problem != nil {
-		return nil
+	if use, ok := d.use(); ok {
+		return []Use{use}
 	}
-	name, _ := r.Inside(d.File)
+	return nil
+}
+
+func (d *Document) use() (Use, bool) {
+	use := Use{d.AppliedBy(), d.source, d}
 	if d.Built != nil {
-		name = d.Built.Build
+		use.Source = d.Built.Source
 	}
-	out := make([]Use, len(r.built.Uses[name]))
-	for i, use := range r.built.Uses[name] {
-		out[i] = Use{use, d}
-	}
-	return out
+	return use, d.Problem == nil && deploy.KindOf(use.By.Unstructured()) == argocd.KindApplication
+}
+
+// SharesSource reports whether one source of an Application applies this document and another one.
+func (d *Document) SharesSource(other *Document) bool {
+	first, ok := d.use()
+	second, _ := other.use()
+	return ok && d != other && first.By == second.By && first.Source == second.Source
 }
 
 // AsAppliedBy returns a copy of a document with another applier.
@@ -59,15 +69,7 @@ func (d *Document) AsAppliedBy(by *build.Resource) *Document {
 	return &out
 }
 
-// Above returns the resource that applies or generates another one, nil if none is known.
-func (r *Snapshot) Above(resource *build.Resource) *build.Resource {
-	if resource.AppliedBy == nil && resource.BuiltBy == "" && len(resource.Inputs) == 1 {
-		return r.built.AppliedBy[resource.Inputs[0]]
-	}
-	return resource.AppliedBy
-}
-
-// Overridden reports whether a later source replaces a document, in each Application that has it.
+// Overridden reports whether a later source of its Application replaces a document.
 func (r *Snapshot) Overridden(d *Document) bool { return r != nil && r.overridden[d] }
 
 // indexApplications finds the documents of the Applications that have several sources.
@@ -78,21 +80,20 @@ func (r *Snapshot) indexApplications() {
 	}
 	r.manifests, r.overridden = map[applicationKey][]Use{}, map[*Document]bool{}
 	keys, last := map[*build.Resource]applicationKey{}, map[applied]int{}
-	var documents []*Document
+	var uses []Use
 	for _, d := range r.Documents {
-		for _, use := range r.Uses(d) {
-			if len(values.MapsAt(use.By.Object, "spec", "sources")) < 2 || d.GetName() == "" {
-				continue
-			}
-			if _, known := keys[use.By]; !known {
-				keys[use.By] = keyOfApplication(use.By.Object)
-			}
-			at := applied{use.By, use.Name()}
-			last[at], r.manifests[keys[use.By]], documents = max(last[at], use.Source), append(r.manifests[keys[use.By]], use), append(documents, d)
+		use, ok := d.use()
+		if !ok || len(values.MapsAt(use.By.Object, "spec", "sources")) < 2 || d.GetName() == "" {
+			continue
 		}
+		if _, known := keys[use.By]; !known {
+			keys[use.By] = keyOfApplication(use.By.Object)
+		}
+		at := applied{use.By, use.Name()}
+		last[at], r.manifests[keys[use.By]], uses = max(last[at], use.Source), append(r.manifests[keys[use.By]], use), append(uses, use)
 	}
-	for _, d := range slices.Compact(documents) {
-		r.overridden[d] = !slices.ContainsFunc(r.Uses(d), func(use Use) bool { return last[applied{use.By, use.Name()}] <= use.Source })
+	for _, use := range uses {
+		r.overridden[use.Document] = last[applied{use.By, use.Name()}] > use.Source
 	}
 }
 
@@ -130,16 +131,4 @@ func (r *Snapshot) addRefused(built *build.Result) {
 		r.Documents = slices.DeleteFunc(r.Documents, func(d *Document) bool { return d.File == file && d.Built == nil })
 		r.Documents = append(r.Documents, &Document{File: file, Problem: &problem, FailedBuild: p.Name})
 	}
-}
-
-// GeneratedBy returns the Applications that the ApplicationSet of a document certainly generates.
-func (r *Snapshot) GeneratedBy(d *Document) []*build.Resource {
-	if r.built == nil || d.GetKind() != "ApplicationSet" {
-		return nil
-	}
-	name, _ := r.Inside(d.File)
-	return slices.DeleteFunc(slices.Clone(r.built.Generated[d.GetName()]), func(application *build.Resource) bool {
-		set := application.AppliedBy
-		return set.Cluster != d.Cluster || d.Built == nil && !slices.Equal(set.Inputs, []string{name}) || !reflect.DeepEqual(set.Object["spec"], d.Object["spec"])
-	})
 }

@@ -62,7 +62,7 @@ func (r *Snapshot) installation(files []argoFile, built *build.Result) *argoinst
 	out := &argoinstall.Installation{Settings: r.options.ArgoCD}
 	for _, file := range files {
 		out.AddUnreadable(file.unreadable)
-		replaced := built.Consumed[file.name] || built.AppliedBy[file.name] == nil && built.Consumed[path.Join(path.Dir(file.name), "kustomization.yaml")]
+		replaced := built.Consumed[file.name] || built.Files[file.name].AppliedBy == nil && built.Consumed[path.Join(path.Dir(file.name), "kustomization.yaml")]
 		for _, object := range file.objects {
 			if !replaced || !argoinstall.IsClusterSecret(object) {
 				out.Add("", object)

@@ -44,9 +44,11 @@ type Document struct {
 	text   []byte
 	offset int
 	// node is the document with the positions of its fields; nil where it cannot be read.
-	node      *nodes.Node
-	snapshot  *Snapshot
+	node     *nodes.Node
+	snapshot *Snapshot
+	// appliedBy and source are those of a document that was not built.
 	appliedBy *build.Resource
+	source    int
 }
 
 // documents splits a file as kubectl does: a file that starts with a brace is a stream of JSON objects, any other is YAML

@@ -36,8 +36,9 @@ func (d *Document) AppliedBy() *build.Resource {
 func (r *Snapshot) inspect(built *build.Result) {
 	for _, d := range r.Documents {
 		name, inside := r.Inside(d.File)
-		if d.appliedBy = built.AppliedBy[name]; d.Built == nil && d.Problem == nil {
-			d.Cluster = built.Clusters[name]
+		file := built.Files[name]
+		if d.appliedBy, d.source = file.AppliedBy, file.Source; d.Built == nil && d.Problem == nil {
+			d.Cluster = file.Cluster
 		}
 		if d.Problem != nil || d.Object["metadata"] == nil || d.Object["spec"] == nil {
 			continue

@@ -11,11 +11,15 @@ import (
 // Reapply returns a snapshot of one resource and all that it applies, built from the files of this snapshot. The resource may be that of
 // another revision. It refers to the held documents first, and then to those of this snapshot. Calls must not overlap.
 func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []*Document) (*Snapshot, error) {
+	return r.reapply(ctx, resource, held, nil)
+}
+
+func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []*Document, rendered []build.Rendered) (*Snapshot, error) {
 	objects := make([]map[string]any, len(held))
 	for i, d := range held {
 		objects[i] = d.Object
 	}
-	built, err := r.built.Reapply(ctx, resource, objects)
+	built, err := r.built.Reapply(ctx, resource, objects, rendered)
 	if err != nil {
 		return nil, fmt.Errorf("build a resource from another revision: %w", err)
 	}
@@ -23,6 +27,9 @@ func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []
 		Location: r.Location, Files: r.Files, secrets: r.secrets,
 		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
 		built: built, argoCD: r.argoCD, controller: r.controller,
+	}
+	out.reload = func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
+		return r.reapply(ctx, resource, held, rendered)
 	}
 	out.Documents = out.builtDocuments(built)
 	out.addRefused(built)

@@ -3,6 +3,7 @@
 package repo
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"io"
@@ -44,6 +45,8 @@ type Options struct {
 	Cache *build.Cache
 	// Logf reports skipped files; nil discards that.
 	Logf func(format string, args ...any)
+
+	rendered []build.Rendered
 }
 
 // Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
@@ -54,7 +57,9 @@ type Snapshot struct {
 	// Documents are those of the files that no build consumed, followed by what was built.
 	Documents []*Document
 
-	options  Options
+	options Options
+	// reload makes the snapshot again, for WithRendered.
+	reload   func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error)
 	secrets  *secrets
 	built    *build.Result
 	clusters map[string]*Cluster
@@ -79,6 +84,13 @@ type Snapshot struct {
 func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*Snapshot, error) {
 	r := &Snapshot{Location: options.Location, options: options}
 	r.hideIgnored(files)
+	var input bytes.Buffer
+	r.options.Stdin = io.TeeReader(options.Stdin, &input)
+	r.reload = func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
+		again := options
+		again.Stdin, again.Logf, again.rendered = bytes.NewReader(input.Bytes()), nil, rendered
+		return Load(ctx, files, paths, again)
+	}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(groupSource) })
 	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(groupFluxKustomize) })
 	r.options.Repositories = r.resolver()
@@ -98,6 +110,11 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.index()
 	r.keepSecrets(built.SecretVariables)
 	return r, nil
+}
+
+// WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts render are followed too.
+func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
+	return r.reload(ctx, rendered)
 }
 
 // Read returns the documents of paths as they are written, without building anything. It reads through Options.Outside.

@@ -1,12 +1,14 @@
 package changes
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,7 +17,9 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/lint/diskcache"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
 )
 
 // entangled is a chart whose releases affect each other: by a cluster-scoped object, by a CRD, and by a resource from the values.
@@ -59,7 +63,7 @@ spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: '{{ .Values
 {{ end }}`
 
 // randomFleet returns two clusters of three releases and a plain resource, of Flux or Argo CD. A few values change, in one cluster or both.
-func randomFleet(random *rand.Rand, argoCD bool) Files {
+func randomFleet(random *rand.Rand, argoCD, declared bool) Files {
 	edited := true
 	pick := func(options ...string) string {
 		before, after := options[random.IntN(len(options))], options[random.IntN(len(options))]
@@ -71,7 +75,7 @@ func randomFleet(random *rand.Rand, argoCD bool) Files {
 	files := Chart(entangled).With(Files{
 		"charts/web/values.yaml": "class: ''\nmaximum: 0\nextra: {}\nstorage: ''\ntag: ''\n", ".git/HEAD": "ref: refs/heads/main\n",
 	})
-	if argoCD {
+	if argoCD && declared {
 		files[".portcullis.yaml"] = "version: 1\nclusters: [{name: prod, paths: [clusters/prod]}, {name: test, paths: [clusters/test]}]\n"
 	}
 	for _, cluster := range []string{"prod", "test"} {
@@ -157,8 +161,9 @@ func compareShortcuts(t *testing.T, files Files) []reported {
 	before, after := findingsIn(t, filepath.Join(dir, "old"), cache, "."), findingsIn(t, head, nil, ".")
 	sameFindings(t, "a warm cache", findingsIn(t, head, cache, "."), after)
 	sameFindings(t, "two shards", append(findingsIn(t, head, cache, "--shard", "1/2", "."), findingsIn(t, head, cache, "--shard", "2/2", ".")...), after)
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if inFile := func(r reported) bool { return r.File == name }; strings.HasPrefix(name, "apps/prod/") {
+	for _, name := range append(slices.Sorted(maps.Keys(files)), "apps/prod", "apps") {
+		inFile := func(r reported) bool { return r.File == name || strings.HasPrefix(r.File, name+"/") }
+		if name == "apps" || strings.HasPrefix(name, "apps/prod") {
 			named := findingsIn(t, head, cache, name)
 			sameFindings(t, name, only(named, inFile), only(after, inFile))
 			sameFindings(t, name+", beyond the full run,", only(named, func(r reported) bool { return !slices.Contains(after, r) }), nil)
@@ -191,7 +196,7 @@ func TestShortcutsReportWhatFullRunsDo(t *testing.T) {
 			introduced := map[string]bool{}
 			for seed := range uint64(6) {
 				t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-					for _, r := range compareShortcuts(t, randomFleet(rand.New(rand.NewPCG(seed, 0)), argoCD)) {
+					for _, r := range compareShortcuts(t, randomFleet(rand.New(rand.NewPCG(seed, 0)), argoCD, seed%2 == 0)) {
 						introduced[fmt.Sprint(r.Severity, " hazard=", r.isHazard())] = true
 					}
 				})
@@ -217,5 +222,31 @@ func TestATemplateOfAKustomizationIsNoErrorUnlessItIsApplied(t *testing.T) {
 		if out, code := runAtRoot(t, filepath.Join(dir, "new"), "validate", "--allow-unchecked", "."); code != want || !strings.Contains(out, "kustomization.yaml:2") {
 			t.Errorf("in %s: exit code %d:\n%s", folder, code, out)
 		}
+	}
+}
+
+func TestANamedFolderIsComparedWithItsCluster(t *testing.T) {
+	files := Flux("", "").With(Files{"apps/claim.yaml": "<<" + Claim("data, namespace: web", "1Gi", "") + "|>>"})
+	dir := files.Write(t)
+	head := filepath.Join(dir, "new")
+	git := func(tree string, args ...string) {
+		options := []string{"--git-dir", filepath.Join(head, ".git"), "--work-tree", tree, "-c", "user.name=test", "-c", "user.email=test@example.com"}
+		if out, err := exec.CommandContext(t.Context(), "git", append(options, args...)...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	git(head, "init", "-q")
+	git(filepath.Join(dir, "old"), "add", "-A")
+	git(head, "commit", "-qm", "base")
+	var out strings.Builder
+	code := cli.Run(t.Context(), cli.Env{
+		Name: "portcullis", Stdout: &out, Stderr: &out, WorkingDir: head, Lookup: func(string) (string, bool) { return "", false },
+		DirFS: func(name string) fs.FS { return os.DirFS(filepath.Join(head, strings.TrimPrefix(name, head))) },
+		MergeBase: func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error) {
+			return gitfs.OpenBase(ctx, dir, revision, work)
+		},
+	}, []string{"validate", "--base", "HEAD", "apps"})
+	if code != cli.ExitFaults || !strings.Contains(out.String(), "DataLoss") {
+		t.Errorf("exit code %d:\n%s", code, out.String())
 	}
 }

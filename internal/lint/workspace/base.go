@@ -149,6 +149,9 @@ func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Loc
 		return !ok
 	})
 	if out.Snapshot, err = repo.Load(ctx, files, paths, base.repoOptions(ctx, paths)); err == nil {
+		out.Snapshot, err = base.followRendered(ctx, out.Snapshot)
+	}
+	if err == nil {
 		out.Options, err = base.lintOptions(ctx, out.Snapshot)
 	}
 	return out, err

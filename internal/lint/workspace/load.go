@@ -34,7 +34,16 @@ func (w *Workspace) load(ctx context.Context, paths []string) (*repo.Snapshot, e
 			w.Logf("skipped %q: it is a chart, which is checked with the releases that install it", p)
 		}
 	}
-	return snapshot, err
+	if err != nil {
+		return nil, err
+	}
+	return w.followRendered(ctx, snapshot)
+}
+
+func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot) (*repo.Snapshot, error) {
+	return lint.FollowRendered(ctx, snapshot, lint.Options{
+		Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded), Cache: w.cache,
+	})
 }
 
 // ignoredByGit returns the files and folders that no commit will have, except those that the command line names.

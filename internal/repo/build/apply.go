@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -69,7 +70,7 @@ func (r *run) buildOverlay(cluster, dir string) {
 	if r.first(cluster + " " + dir) {
 		root := impliedRoot(cluster, dir, b)
 		r.building = Gap{Cluster: cluster, Owner: root}
-		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster, AppliedBy: root, Substituted: root != nil}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
+		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster, AppliedBy: root, Substituted: root != nil, dir: dir}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
 	}
 }
 
@@ -129,7 +130,8 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	r.building = Gap{Cluster: cluster, Owner: k.resource}
 	from, stop := r.sourceFolder(cluster, k)
 	if stop != nil {
-		stop.certain = stop.certain && !k.unpatched
+		isLeftover := k.resource.AppliedBy == nil && convention.Samples.In(cluster)
+		stop.certain = stop.certain && !k.unpatched && !isLeftover
 		r.stopped(k.position("spec", "path"), k.name(), *stop)
 		return
 	}
@@ -139,7 +141,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	}
 	b, variables := r.kustomizedFlux(from, k), r.objects.variables(cluster, k)
 	variables.open = variables.open || k.unpatched
-	common := Resource{BuiltBy: k.name(), Cluster: cluster, Substituted: variables.apply(), Inputs: b.inputs}
+	common := Resource{BuiltBy: k.name(), Cluster: cluster, Substituted: variables.apply(), Inputs: b.inputs, dir: from.dir}
 	if !k.unpatched {
 		common.AppliedBy = k.resource
 	}

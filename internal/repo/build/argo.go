@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -22,65 +24,77 @@ const (
 
 // buildApplicationSet follows the generated Applications. The checker of releases reports what is wrong with the set.
 func (r *run) buildApplicationSet(set *Resource) {
+	if !r.isFirstCopy(set) {
+		return
+	}
 	var controller applicationset.Controller
 	if r.options.ArgoCD != nil {
 		controller = r.options.ArgoCD(set.Cluster, values.StringAt(set.Object, "metadata", "namespace"))
 	}
-	if r.result.Generated == nil {
-		r.result.Generated = map[string][]*Resource{}
-	}
-	expanded, name := applicationset.Expand(set.Object, r.options.Repositories.Open, controller), values.StringAt(set.Object, "metadata", "name")
+	expanded := applicationset.Expand(set.Object, r.options.Repositories.Open, controller)
 	for i, object := range expanded.Applications {
-		application := &Resource{
+		r.buildApplication(&Resource{
 			Object: object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,
-			assumed: expanded.Assumed[i], origins: set.origins.below("spec", "template"),
-		}
-		if r.buildApplication(application); !application.assumed {
-			r.result.Generated[name] = append(r.result.Generated[name], application)
-		}
+			Assumed: set.Assumed || expanded.Assumed[i], origins: set.origins.below("spec", "template"),
+		})
 	}
 }
 
 // buildApplication builds the Kustomize and directory sources of an Application. The checker of releases takes the others, and reports
 // those that are not available.
 func (r *run) buildApplication(application *Resource) {
-	r.building = Gap{Cluster: cmp.Or(r.destination(application), application.Cluster), Owner: application}
+	r.applications = append(r.applications, application)
+	cluster, destination := r.destination(application), argocd.DestinationOf(application.Unstructured())
+	r.building = Gap{Cluster: cluster, Owner: application}
 	for i, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
-		if source.Tool != argosource.Kustomize && source.Tool != argosource.Directory || source.Conflict != "" || !source.Has(".") {
+		// A plugin is not run. Most of them call Kustomize, so its result is the nearest to what the cluster gets.
+		ofPlugin := source.Tool == argosource.Plugin && source.Has(".") && application.APIServer() == ""
+		if !isBuilt(source) && !ofPlugin {
 			continue
 		}
 		dir := path.Join(r.repository.files.mount(source.Tree, values.StringAt(source.Spec, "repoURL"), source.Ref()), source.Dir)
-		common := Resource{BuiltBy: application.name(), Cluster: r.destination(application), AppliedBy: application}
-		use := Use{By: application, Source: i, Uncertain: application.assumed}
+		// A root is often written twice: once to install it, and once in the folder that it applies.
+		name := application.Unstructured().GetName()
+		if !r.first(keyOf(dir, cluster, application.APIServer(), destination.Namespace, name, i, source.Options())) {
+			continue
+		}
+		common := Resource{BuiltBy: application.name(), Cluster: cluster, AppliedBy: application, Source: i, dir: dir}
 		switch {
 		case r.options.Exclude(dir):
 			r.gap(dir)
 		case source.Tool == argosource.Directory:
-			r.addDirectory(dir, source.Options(), common, use)
-		case r.repository.kustomizationFile(dir) != "":
-			r.addKustomized(dir, source, common, use)
+			r.addDirectory(dir, source.Options(), common)
+		case r.repository.kustomizationFile(dir) == "":
+		case ofPlugin:
+			r.addWithoutPlugin(dir, common)
+		default:
+			r.addKustomized(dir, source, common)
+		}
+	}
+	if len(r.rendered) > 0 && r.isFirstCopy(application) {
+		for _, rendered := range r.rendered[digestOfOwner(application.Object)] {
+			r.followRendered(rendered, application)
 		}
 	}
 }
 
-// destination returns the declared cluster that an Application deploys to, empty if it is none of them.
-func (r *run) destination(application *Resource) string {
-	name := values.StringAt(application.Object, "spec", "destination", "name")
-	if name == "in-cluster" || strings.HasPrefix(values.StringAt(application.Object, "spec", "destination", "server"), "https://kubernetes.default.svc") {
-		name = application.Cluster
-	}
-	if _, declared := r.objects.declared[name]; !declared {
-		return ""
-	}
-	return name
+// isBuilt reports whether a source is one of Kustomize or a directory, and is available.
+func isBuilt(source argosource.Source) bool {
+	isPlain := source.Tool == argosource.Kustomize || source.Tool == argosource.Directory
+	return isPlain && source.Conflict == "" && source.Has(".")
 }
 
-// scope names the resources of a folder whose cluster is not known.
-func (r *run) scope(dir string) string {
-	if mountOf(dir) != "." || !r.wasAsked(dir) {
-		return r.repository.files.label(dir)
+func (r *run) isFirstCopy(owner *Resource) bool {
+	return r.first(fmt.Sprint(owner.Cluster, " ", owner.AppliedBy.APIServer(), " ", digestOfOwner(owner.Object)))
+}
+
+// destination returns the cluster that gets the objects of an Application: its own, unless it names one that the user declared.
+func (r *run) destination(application *Resource) string {
+	name := argocd.DestinationOf(application.Unstructured()).Name
+	if _, declared := r.objects.declared[name]; declared {
+		return name
 	}
-	return r.relative(dir)
+	return application.Cluster
 }
 
 func (r *run) wasAsked(name string) bool {
@@ -106,7 +120,7 @@ type kustomizeOptions struct {
 	CommonAnnotationsEnvsubst bool              `json:"commonAnnotationsEnvsubst"`
 }
 
-func (r *run) addKustomized(dir string, source argosource.Source, common Resource, use Use) {
+func (r *run) addKustomized(dir string, source argosource.Source, common Resource) {
 	application, field := common.AppliedBy, append(values.Path{"spec"}, source.Field...)
 	named := func() Position { return application.at(extend(field, "path")...) }
 	var options kustomizeOptions
@@ -116,17 +130,9 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 	}
 	options.expand(func(text string) string { return source.Expand(application.Object, text) })
 	r.refuseEdit(dir, options, application, field)
-	key, scope := dir, r.scope(dir)
+	key := dir
 	if source.Options() != nil {
-		key, scope = keyOf(dir, options), scope+" ("+values.StringAt(application.Object, "metadata", "name")+")"
-	}
-	if common.Cluster == "" {
-		common.Cluster = r.uniqueScope(scope, key)
-	}
-	common.Build = common.Cluster + " " + key
-	r.use(common.Build, use)
-	if r.reach(dir); !r.first(common.Build) {
-		return
+		key = keyOf(dir, options)
 	}
 	b := r.kustomized(key, func() *folder {
 		f := r.edited(r.folder(dir), options.edits, options.Namespace, options.images(), application.origins.below(extend(field, "kustomize")...))
@@ -136,27 +142,30 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 		}
 		return f
 	})
-	if file := r.repository.kustomizationFile(dir); b.err != nil && source.Options() == nil && !use.Uncertain && r.isEmpty(file) {
+	if file := r.repository.kustomizationFile(dir); b.err != nil && source.Options() == nil && !application.Assumed && r.isEmpty(file) {
 		r.consume(b)
 		r.problem(Problem{File: r.repository.files.label(file), Line: 1, Name: common.BuiltBy, Message: "the kustomization file is empty, which Kustomize refuses"})
 		return
 	}
+	r.useCharts(b, common)
 	r.addOverlay(b, common, named)
+}
+
+// addWithoutPlugin adds the overlay of a plugin source to its cluster. It has no owner, since the Application may apply something else.
+func (r *run) addWithoutPlugin(dir string, common Resource) {
+	if common.Cluster == "" || !r.first(common.Cluster+" "+dir) {
+		return
+	}
+	common.AppliedBy = nil
+	b := r.kustomized(dir, func() *folder { return r.folder(dir) })
+	r.useCharts(b, common)
+	r.addOverlay(b, common, func() Position { return Position{File: r.repository.kustomizationFile(dir), Line: 1} })
 }
 
 func (r *run) isEmpty(name string) bool {
 	source, _ := r.repository.file(name) // Its documents have the error too.
 	roots, err := source.documents()
 	return err == nil && len(roots) == 0
-}
-
-// uniqueScope keeps the builds of equally named Applications apart.
-func (r *run) uniqueScope(scope, key string) string {
-	name := scope
-	for i := 2; !r.done[name+" "+key] && !r.first("scope "+name); i++ {
-		name = scope + " " + index(i)
-	}
-	return name
 }
 
 // expand replaces build variables, and placeholders by variables: later checks leave a value with one alone.

@@ -51,47 +51,71 @@ func (r *run) charted(name string) (Resource, bool) {
 	return Resource{Object: object, BuiltBy: tree.Label(dir), Inputs: f.reads, origins: written}, true
 }
 
-// addCharted adds every kustomization file with charts once, whatever became of its build. They belong to no cluster.
-func (r *run) addCharted() {
-	namespaces := r.namespaces()
-	for _, dir := range slices.Sorted(maps.Keys(r.folders)) {
-		if f := r.folders[dir]; len(f.charts) == 0 && f.err == nil || r.result.Ignored[f.file] {
-			continue
+// chartUse is a build of an Application that includes a folder with charts.
+type chartUse struct {
+	common Resource
+	root   *folder
+}
+
+func (r *run) useCharts(b kustomized, common Resource) {
+	for _, f := range b.folders {
+		if len(f.charts) > 0 {
+			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b.folders[0]})
 		}
-		resource, ok := r.charted(r.folders[dir].file)
-		if !ok {
-			continue
-		}
-		if namespace := namespaces[dir]; namespace != "" {
-			resource.Object["namespace"] = namespace
-		}
-		if keys := r.laterKeys(r.folders[dir]); len(keys) > 0 {
-			resource.Object["patchedLater"] = keys
-		}
-		r.result.Resources = append(r.result.Resources, resource)
-		r.result.Consumed[r.folders[dir].file] = true
 	}
 }
 
-// namespaces returns the namespace that the charts of each folder are installed in: its own, or else that of an overlay, the first of
-// several.
-func (r *run) namespaces() map[string]string {
-	out := map[string]string{}
-	var hand func(f *folder, inherited string)
-	hand = func(f *folder, inherited string) {
-		namespace := cmp.Or(f.kustomization.Namespace, inherited)
-		if namespace == "" || out[f.dir] != "" {
-			return
+// addCharted adds every kustomization file with charts, whatever became of its build: for each Application that has it, or else once
+// without a cluster.
+func (r *run) addCharted() {
+	dirs := slices.Sorted(maps.Keys(r.folders))
+	namespaces := map[string]string{}
+	for _, dir := range dirs {
+		r.inheritNamespace(r.folders[dir], "", namespaces)
+	}
+	for _, dir := range dirs {
+		f := r.folders[dir]
+		if len(f.charts) == 0 && f.err == nil || r.result.Ignored[f.file] {
+			continue
 		}
-		out[f.dir] = namespace
-		for _, dir := range f.bases {
-			hand(r.folder(dir), namespace)
+		for _, use := range r.chartUses[dir] {
+			own := map[string]string{}
+			r.inheritNamespace(use.root, "", own)
+			r.addCharts(f, own[dir], use.common)
+		}
+		if len(r.chartUses[dir]) == 0 {
+			r.addCharts(f, namespaces[dir], Resource{})
 		}
 	}
-	for _, dir := range slices.Sorted(maps.Keys(r.folders)) {
-		hand(r.folders[dir], "")
+}
+
+func (r *run) addCharts(f *folder, namespace string, common Resource) {
+	resource, ok := r.charted(f.file)
+	if !ok {
+		return
 	}
-	return out
+	if namespace != "" {
+		resource.Object["namespace"] = namespace
+	}
+	if keys := r.laterKeys(f); len(keys) > 0 {
+		resource.Object["patchedLater"] = keys
+	}
+	resource.Cluster, resource.AppliedBy, resource.Source = common.Cluster, common.AppliedBy, common.Source
+	r.result.Resources = append(r.result.Resources, resource)
+	r.result.Consumed[f.file] = true
+}
+
+// inheritNamespace notes the namespace that the charts of a folder and its bases are installed in: their own, or else that of an
+// overlay, the first of several.
+func (r *run) inheritNamespace(f *folder, inherited string, namespaces map[string]string) {
+	namespace := cmp.Or(f.kustomization.Namespace, inherited)
+	if namespace == "" || namespaces[f.dir] != "" {
+		return
+	}
+	namespaces[f.dir] = namespace
+	for _, dir := range f.bases {
+		r.inheritNamespace(r.folder(dir), namespace, namespaces)
+	}
 }
 
 // chartPatches returns the patches of a folder with their text, each with a target: they may be meant for other resources than a chart's.

@@ -3,7 +3,6 @@ package build
 import (
 	"bufio"
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -33,10 +32,11 @@ type RefusedFile struct {
 	Uncertain bool
 }
 
-// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with it, unless their cluster is declared.
-func (r *run) addDirectory(dir string, options map[string]any, common Resource, use Use) {
-	loose := common.Cluster == "" && r.wasAsked(dir)
-	common.Cluster = cmp.Or(common.Cluster, r.scope(dir))
+// addDirectory adds the files of a directory source. Those that the caller reads anyway stay with it, for one source and unless their
+// cluster is declared.
+func (r *run) addDirectory(dir string, options map[string]any, common Resource) {
+	_, declared := r.objects.declared[common.Cluster]
+	loose := !declared && r.wasAsked(dir)
 	// In these patterns a star matches slashes too.
 	matches := func(option, name string) bool {
 		flat := strings.NewReplacer("/", "\x00")
@@ -51,18 +51,29 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource, 
 		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || values.StringAt(options, "include") != "" && !matches("include", name):
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
-		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common, use):
+		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
+		case r.result.Files[name].AppliedBy != nil:
+			r.addFile(name, common)
 		case loose && !r.hiddenFromCaller(dir, name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
-			r.result.AppliedBy[name] = r.use(name, use)
+			r.leaveToCaller(name, common)
 		default:
-			common.Build = common.Cluster + " " + name
-			r.use(common.Build, use)
 			r.addFile(name, common)
 		}
 		return nil
 	})
 	if err != nil {
 		r.stopped(common.AppliedBy.at("spec"), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
+	}
+}
+
+// leaveToCaller notes the Application of a file, and queues what the resources in it apply.
+func (r *run) leaveToCaller(name string, common Resource) {
+	r.result.Files[name] = common
+	r.reach(name)
+	for _, s := range r.inFile[name] {
+		inner := common
+		inner.Object, inner.Inputs, inner.origins = s.resource.Object, s.resource.Inputs, s.resource.origins
+		r.queue = append(r.queue, func() { r.follow(&inner) })
 	}
 }
 
@@ -77,16 +88,16 @@ func (r *run) hiddenFromCaller(dir, name string) bool {
 }
 
 // takes reports whether Argo CD takes manifests from a file of a directory source, and notes a file that fails the whole source.
-func (r *run) takes(name string, isLink bool, common Resource, use Use) bool {
+func (r *run) takes(name string, isLink bool, common Resource) bool {
 	source, err := r.repository.file(name)
 	switch {
 	case errors.Is(err, ErrLinkCycle):
-		r.refuse(source, decoded{problem: ErrLinkCycle.Error(), line: 1}, common, use)
+		r.refuse(source, decoded{problem: ErrLinkCycle.Error(), line: 1}, common)
 		return false
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrInvalid): // Argo CD skips a link that leads to no file.
 		return false
 	case err != nil && isLink && !errors.Is(err, errTooLarge):
-		r.refuse(source, decoded{problem: "the link leads out of the repository", line: 1}, common, use)
+		r.refuse(source, decoded{problem: "the link leads out of the repository", line: 1}, common)
 		return false
 	case err != nil:
 		return true
@@ -103,17 +114,17 @@ func (r *run) takes(name string, isLink bool, common Resource, use Use) bool {
 	}) {
 		return true
 	}
-	r.refuse(source, found, common, use)
+	r.refuse(source, found, common)
 	return false
 }
 
-func (r *run) refuse(source *file, found decoded, common Resource, use Use) {
+func (r *run) refuse(source *file, found decoded, common Resource) {
 	if found.ignored {
 		return
 	}
 	if r.gap(source.label); r.first("refused " + source.name) {
 		r.result.Refused = append(r.result.Refused, RefusedFile{
-			Problem{File: source.label, Line: found.line, Name: common.BuiltBy, Message: found.problem}, use.Uncertain,
+			Problem{File: source.label, Line: found.line, Name: common.BuiltBy, Message: found.problem}, common.AppliedBy.Assumed,
 		})
 	}
 }

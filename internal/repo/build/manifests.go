@@ -34,6 +34,8 @@ type Options struct {
 	Files []string
 	// ArgoCD returns what the ApplicationSets of a cluster and namespace are expanded with. If it is nil, nothing is known.
 	ArgoCD func(cluster, namespace string) applicationset.Controller
+	// Rendered are followed like the resources in files.
+	Rendered []Rendered
 	// Cache may be nil.
 	Cache *Cache
 }
@@ -55,14 +57,8 @@ type Result struct {
 	Consumed map[string]bool
 	// Ignored holds the files that Flux leaves out of its source. They are among Consumed.
 	Ignored map[string]bool
-	// AppliedBy holds the Application of each file that is applied as it is, and so is not among Resources.
-	AppliedBy map[string]*Resource
-	// Clusters holds the cluster of each file that a named one starts from. Such a file is not among Resources either.
-	Clusters map[string]string
-	// Uses holds all sources of Applications that apply something, by the name of such a file or by Resource.Build.
-	Uses map[string][]Use
-	// Generated holds the Applications that certainly exist, by the name of their ApplicationSet.
-	Generated map[string][]*Resource
+	// Files holds the cluster and the owner of each file that is applied as it is, and so is not among Resources. They have no Object.
+	Files map[string]Resource
 	// Refused are the files that fail a directory source of Argo CD.
 	Refused []RefusedFile
 	// Skipped is what was not built, in the order of files and lines.
@@ -122,8 +118,10 @@ type Resource struct {
 	Cluster string
 	// AppliedBy is the Flux Kustomization, ResourceSet or Application that applies it, nil if none is known.
 	AppliedBy *Resource
-	// Build is equal for the resources that the same sources of Applications apply, and empty for those of others.
-	Build string
+	// Source is the index of the source of that Application.
+	Source int
+	// Assumed says that only Argo CD knows whether the resource is generated.
+	Assumed bool
 	// Substituted says that Flux replaces the variables of its build.
 	Substituted bool
 	// Settled says that the repository shows how its Flux Kustomization reaches the cluster, so that no unknown patch changes that.
@@ -139,8 +137,8 @@ type Resource struct {
 	// Inputs are the files that its build read. The resources of a build share the slice.
 	Inputs []string
 
-	// assumed says that only Argo CD knows whether the resource is generated.
-	assumed bool
+	// dir is the folder that its build starts from.
+	dir     string
 	origins *resourceOrigins
 }
 

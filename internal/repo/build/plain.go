@@ -64,9 +64,7 @@ func (r *run) addFile(name string, common Resource) {
 		r.stopped(Position{File: name, Line: 1}, common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
 		return
 	}
-	if !r.first(common.Cluster + " " + name) {
-		return
-	}
+	r.reach(name)
 	r.result.Consumed[name], common.Inputs = true, []string{name}
 	for _, found := range source.objects(func(_, kind string) bool { return kind != "" }) {
 		delete(found.object, "sops")

@@ -8,8 +8,8 @@ import (
 
 // Reapply builds what one resource applies, from the files that the result was built from. The resource may be that of another
 // revision, and it comes first in the new result. Held are ConfigMaps and Secrets that replace those of its cluster.
-// Calls must not overlap.
-func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[string]any) (*Result, error) {
+// Rendered replaces Options.Rendered. Calls must not overlap.
+func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[string]any, rendered []Rendered) (*Result, error) {
 	again, known, ofKind := r.run, r.run.objects.known, r.run.objects.ofKind
 	defer func() { again.objects.known, again.objects.ofKind = known, ofKind }()
 	again.objects.known, again.objects.ofKind = maps.Clone(known), maps.Clone(ofKind)
@@ -18,7 +18,7 @@ func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[stri
 	}
 	// Nothing else starts a build, and no file is left to the caller.
 	again.starts, again.unreadable, again.dirs, again.options.Files, again.options.Clusters = nil, nil, nil, nil, nil
-	resource.AppliedBy, resource.BuiltBy = nil, ""
+	resource.AppliedBy, resource.BuiltBy, again.options.Rendered = nil, "", rendered
 	if err := again.pass(ctx, []*start{{resource: &resource}}); err != nil {
 		return nil, err
 	}

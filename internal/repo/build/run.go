@@ -31,6 +31,9 @@ type run struct {
 	objects    *objects
 	// builds are those of Kustomize; several clusters and passes share them.
 	builds map[string]kustomized
+	// rendered are the Options.Rendered by their Application, and argoClusters the result of placeArgoRoots.
+	rendered     map[memo.Digest][]Rendered
+	argoClusters map[string]string
 
 	progress
 }
@@ -46,12 +49,15 @@ type progress struct {
 	skipped             map[Skipped]bool
 	problems            map[Problem]bool
 	gaps                map[Gap]bool
+	// applications are all that were met, and chartUses the builds of theirs that include each folder with charts.
+	applications []*Resource
+	chartUses    map[string][]chartUse
 	// building is the cluster and the owner of the build in progress.
 	building Gap
 }
 
 // maxPasses is how often everything is built. Each pass knows the ConfigMaps of the one before, and where its variables led.
-const maxPasses = 4
+const maxPasses = 5
 
 func newRun(files fs.FS, options Options) *run {
 	if options.Repositories == nil {
@@ -91,7 +97,11 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		if err := r.pass(ctx, roots); err != nil {
 			return nil, err
 		}
-		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored {
+		placed := len(r.argoClusters)
+		if r.argoClusters == nil && len(r.premature) == 0 {
+			r.argoClusters = r.placeArgoRoots()
+		}
+		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored && len(r.argoClusters) == placed {
 			break
 		}
 		isPremature := func(s *start) bool { return r.premature[cmp.Or(s.file, s.dir)] }
@@ -100,11 +110,13 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		roots = append(slices.DeleteFunc(roots, isPremature), later...)
 	}
 	for name := range r.ignored {
-		if !r.result.Consumed[name] && r.result.AppliedBy[name] == nil {
+		if !r.result.Consumed[name] && r.result.Files[name].AppliedBy == nil {
 			r.result.Ignored[name], r.result.Consumed[name] = true, true
 		}
 	}
 	maps.Copy(r.result.Consumed, r.patchFiles())
+	maps.DeleteFunc(r.result.Consumed, func(name string, _ bool) bool { return r.result.Files[name].AppliedBy != nil })
+	r.dropTakenOver()
 	r.addCharted()
 	r.result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
 	r.result.sort()
@@ -144,11 +156,19 @@ func isBelow(dir, other string) bool { return other == "." || strings.HasPrefix(
 // pass builds the declared clusters, the roots and all that they lead to, and then whatever none of them reached.
 func (r *run) pass(ctx context.Context, roots []*start) error {
 	r.progress = progress{
-		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, AppliedBy: map[string]*Resource{}, Suspects: map[Position][]string{}},
+		result: &Result{Consumed: map[string]bool{}, Ignored: map[string]bool{}, Files: map[string]Resource{}, Suspects: map[Position][]string{}},
 		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
 		skipped: map[Skipped]bool{}, problems: map[Problem]bool{}, gaps: map[Gap]bool{},
 	}
-	r.result.Clusters = map[string]string{}
+	r.chartUses, r.rendered = map[string][]chartUse{}, map[memo.Digest][]Rendered{}
+	for _, rendered := range r.options.Rendered {
+		if rendered.By == nil {
+			r.followRendered(rendered, nil)
+		} else {
+			by := digestOfOwner(rendered.By)
+			r.rendered[by] = append(r.rendered[by], rendered)
+		}
+	}
 	for _, s := range r.unreadable {
 		r.skip(s)
 	}
@@ -164,7 +184,7 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 	rest := slices.SortedStableFunc(slices.Values(r.starts), func(a, b *start) int { return len(b.leads) - len(a.leads) })
 	begun := map[*start]bool{}
 	for _, s := range slices.Concat(roots, rest) {
-		if begun[s] || r.done[s.dir] || r.result.Consumed[s.file] || r.failed[s.file] && s.flux != nil || r.isIgnored(s) {
+		if begun[s] || r.includes(s) || r.isIgnored(s) {
 			continue
 		}
 		begun[s] = true
@@ -175,6 +195,14 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		r.finished[cmp.Or(s.file, s.dir)] = true
 	}
 	return nil
+}
+
+// includes reports whether a build of this pass has led to a start.
+func (r *run) includes(s *start) bool {
+	if s.resource == nil {
+		return r.done[s.dir]
+	}
+	return r.result.Consumed[s.file] || r.result.Files[s.file].AppliedBy != nil || r.failed[s.file] && s.flux != nil
 }
 
 func (r *run) drain(ctx context.Context) error {
@@ -195,7 +223,7 @@ func (r *run) enter(cluster, name string) {
 		r.buildOverlay(cluster, path.Dir(name))
 	case r.repository.isDir(name):
 		r.buildOverlay(cluster, name)
-	default:
+	case r.first(cluster + " " + name):
 		r.addFile(name, Resource{BuiltBy: name, Cluster: cluster})
 	}
 }
@@ -205,9 +233,12 @@ func (r *run) begin(s *start) {
 	case s.whole != "":
 		r.buildOverlay(s.cluster, s.whole)
 	case s.flux != nil:
-		r.result.Clusters[s.file] = s.cluster
+		r.result.Files[s.file] = Resource{Cluster: s.cluster}
 		r.buildFlux(s.cluster, r.applied(s.cluster, s.flux))
 	case s.resource != nil:
+		if cluster := r.argoClusters[s.file]; cluster != "" {
+			s.resource.Cluster, r.result.Files[s.file] = cluster, Resource{Cluster: cluster}
+		}
 		r.follow(s.resource)
 	default:
 		r.buildOverlay(s.cluster, s.dir)

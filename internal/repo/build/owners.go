@@ -1,0 +1,78 @@
+package build
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Unstructured returns the object of a resource, nil for nil.
+func (r *Resource) Unstructured() *unstructured.Unstructured {
+	if r == nil {
+		return nil
+	}
+	return &unstructured.Unstructured{Object: r.Object}
+}
+
+// Root returns the outermost resource that leads to this one.
+func (r *Resource) Root() *Resource {
+	for r.AppliedBy != nil {
+		r = r.AppliedBy
+	}
+	return r
+}
+
+// APIServer names the one that an owner sends its objects to. It is empty for that of the root, and for nil.
+func (r *Resource) APIServer() string {
+	for at := r; at != nil; at = at.AppliedBy {
+		if name := tools.Of(at.Unstructured()).Destination().APIServer; name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+// Rendered is an Application or ApplicationSet that a chart renders.
+type Rendered struct {
+	Object map[string]any
+	// By is the Application that installs the chart. For a chart that is installed from outside it is nil, and Cluster and File
+	// are those of the chart.
+	By            map[string]any
+	Cluster, File string
+}
+
+// digestOfOwner is equal for the copies of an Application or ApplicationSet that differ only in their labels and namespace.
+func digestOfOwner(object map[string]any) memo.Digest {
+	return memo.Sum(object["kind"], values.StringAt(object, "metadata", "name"), object["spec"])
+}
+
+// followRendered queues what a chart renders, at the position of the resource or file that stands for the chart.
+func (r *run) followRendered(rendered Rendered, parent *Resource) {
+	resource := &Resource{Object: rendered.Object, BuiltBy: rendered.File, Cluster: rendered.Cluster, Inputs: []string{rendered.File}, AppliedBy: parent}
+	resource.origins = &resourceOrigins{derived: func(values.Path) *origin { return &origin{place: place{file: rendered.File}} }}
+	if parent != nil {
+		resource.BuiltBy, resource.Cluster, resource.Inputs, resource.Assumed = parent.name(), parent.Cluster, parent.Inputs, parent.Assumed
+		resource.origins.derived = func(values.Path) *origin { return parent.origins.origin(values.Path{"spec"}) }
+	}
+	r.queue = append(r.queue, func() { r.follow(resource) })
+}
+
+// dropTakenOver removes the resources of a folder that was built without an owner, if an owner in that cluster applies them from the
+// same folder. That is a root which applies itself.
+func (r *run) dropTakenOver() {
+	type source struct{ cluster, dir, kind, name string }
+	sourceOf := func(resource Resource) source {
+		return source{resource.Cluster, resource.dir, values.StringAt(resource.Object, "kind"), values.StringAt(resource.Object, "metadata", "name")}
+	}
+	owned := map[source]bool{}
+	for _, resource := range r.result.Resources {
+		if resource.AppliedBy != nil && resource.dir != "" {
+			owned[sourceOf(resource)] = true
+		}
+	}
+	r.result.Resources = slices.DeleteFunc(r.result.Resources, func(resource Resource) bool { return resource.AppliedBy == nil && owned[sourceOf(resource)] })
+}
