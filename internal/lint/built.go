@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -76,9 +75,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.
 func (r *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
-	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, func(d *repo.Document) bool {
-		return tools.IsResource(&d.Unstructured) && d.GroupVersionKind().Group == "argoproj.io"
-	})
+	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, isArgoOwner)
 	return func(cluster string) bool {
 		named := slices.ContainsFunc(destinations, func(name string) bool { return name == cluster || strings.HasPrefix(name, cluster+"/") })
 		return len(destinations) == 0 || argo || cluster == "" || named

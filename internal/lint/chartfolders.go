@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -24,7 +25,7 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	clear(entries) // They may be those of a survey.
 	r.unread = nil
 	covered.add(slices.Concat(r.entries[:first]...))
-	err := onAllCores(ctx, len(charts), func(ctx context.Context, i int) (err error) {
+	err := parallel.Each(ctx, len(charts), func(ctx context.Context, i int) (err error) {
 		if !covered[charts[i].ChartFolder] {
 			entries[i], err = r.document(ctx, charts[i])
 		}

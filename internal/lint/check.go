@@ -7,8 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -130,7 +133,7 @@ func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) 
 	var children []*Entry
 	beside := siblingsOf(parent.Release)
 	for _, u := range gitops.Installing(Objects(parent.Release.Manifest().Objects)) {
-		if u.GetKind() == "HelmRelease" && u.GetNamespace() == "" { // Its references start from where Helm puts it.
+		if deploy.KindOf(u) == flux.KindHelmRelease && u.GetNamespace() == "" { // Its references start from where Helm puts it.
 			u = u.DeepCopy()
 			u.SetNamespace(parent.Release.Key.Namespace)
 		}
@@ -150,7 +153,7 @@ func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) 
 		return nil, nil
 	}
 	out := make([][]*Entry, len(children))
-	err := onAllCores(ctx, len(children), func(ctx context.Context, i int) (err error) {
+	err := parallel.Each(ctx, len(children), func(ctx context.Context, i int) (err error) {
 		out[i], err = r.resource(ctx, children[i], append(slices.Clip(levels), children))
 		return err
 	})

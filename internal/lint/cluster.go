@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -155,7 +156,7 @@ func (c *Cluster) EachRendered(ctx context.Context, do func(*Entry)) error {
 
 // Each calls a function for each entry, on all cores. The error is that of the context.
 func Each(ctx context.Context, entries []*Entry, do func(*Entry)) error {
-	return onAllCores(ctx, len(entries), func(_ context.Context, i int) error {
+	return parallel.Each(ctx, len(entries), func(_ context.Context, i int) error {
 		defer recoverAt(entries[i])
 		do(entries[i])
 		return nil

@@ -10,6 +10,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -55,7 +58,7 @@ func (f *Focus) repeatsOtherFiles() bool {
 func (f *Focus) referable() map[string]bool {
 	names := map[string]bool{}
 	for d, selected := range f.documents {
-		if selected && (d.Data != nil || strings.HasPrefix(d.GetAPIVersion(), "source.toolkit.")) {
+		if selected && (d.Data != nil || repo.GroupOf(d.GetAPIVersion()) == flux.GroupSource) {
 			names[d.GetName()] = true
 		}
 	}
@@ -73,7 +76,7 @@ func refersTo(d *repo.Document, names map[string]bool) bool {
 
 // generatesFrom reports whether a files generator of an ApplicationSet may read one of the names.
 func generatesFrom(d *repo.Document, names []string) bool {
-	return d.GetKind() == "ApplicationSet" && values.Any(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
+	return deploy.KindOf(&d.Unstructured) == argocd.KindApplicationSet && values.Any(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
 		text, _ := leaf.(string)
 		if text == "" || !slices.Contains(at, "generators") || !slices.Contains(at, "files") {
 			return false
@@ -92,7 +95,7 @@ func (f *Focus) addDependents() {
 	names, appliers := f.referable(), map[object.Ref][]*repo.Document{}
 	clusters := slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool { return f.documents[d] && argoinstall.IsClusterSecret(d.Object) })
 	for _, d := range f.snapshot.Documents {
-		selectsClusters := clusters && d.GetKind() == "ApplicationSet" && applicationset.NeedsCluster(d.Object)
+		selectsClusters := clusters && deploy.KindOf(&d.Unstructured) == argocd.KindApplicationSet && applicationset.NeedsCluster(d.Object)
 		if f.documents[d] = f.documents[d] || refersTo(d, names) || generatesFrom(d, f.data) || selectsClusters; f.documents[d] {
 			ref := object.RefOf(&d.Unstructured)
 			appliers[ref] = append(appliers[ref], d)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -136,7 +137,7 @@ func (r *Fleet) advance(ctx context.Context, goal func(cluster string) stage) er
 			todo = append(todo, i)
 		}
 	}
-	err := onAllCores(ctx, len(todo), func(ctx context.Context, i int) (err error) {
+	err := parallel.Each(ctx, len(todo), func(ctx context.Context, i int) (err error) {
 		if r.entries[todo[i]], err = r.document(ctx, r.documents[todo[i]]); err != nil {
 			return err
 		}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
@@ -28,7 +30,7 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 	if err != nil {
 		return false
 	}
-	if !isManifest(text) || above(files, name, "Chart.yaml", "kustomization.yaml", "kustomization.yml", "Kustomization") != "" {
+	if !isManifest(text) || above(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
 		return true
 	}
 	if !checkout {
@@ -134,7 +136,7 @@ func (f *Focus) addWritten(p string, text []byte) {
 }
 
 func isKustomization(name string) bool {
-	return strings.HasPrefix(strings.ToLower(path.Base(name)), "kustomization")
+	return slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
 }
 
 func (f *Focus) name(file string) string {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
@@ -63,7 +65,7 @@ func (r *Release) rendersReleases() bool {
 func declaresRelease(template []byte) bool {
 	for line := range bytes.Lines(template) {
 		if kind, ok := bytes.CutPrefix(line, []byte("kind:")); ok {
-			if slices.Contains([]string{"Application", "ApplicationSet", "HelmRelease"}, strings.Trim(string(kind), "\"' \r\n")) {
+			if name := strings.Trim(string(kind), "\"' \r\n"); slices.ContainsFunc(gitops.Kinds(), func(k schema.GroupVersionKind) bool { return k.Kind == name }) {
 				return true
 			}
 		}

@@ -3,11 +3,7 @@ package lint
 
 import (
 	"context"
-	"fmt"
 	"io/fs"
-	"runtime"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy"
@@ -48,20 +44,4 @@ func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result
 		return nil, err
 	}
 	return fleet.Result(), nil
-}
-
-// onAllCores calls a function for each index below count, on as many of them at once as there are cores. A render takes more than
-// 100 MB, so there are never more. It returns the first error.
-func onAllCores(ctx context.Context, count int, do func(ctx context.Context, i int) error) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for i := range count {
-		group.Go(func() error {
-			if ctx.Err() != nil {
-				return fmt.Errorf("interrupted: %w", ctx.Err())
-			}
-			return do(ctx, i)
-		})
-	}
-	return group.Wait() //nolint:wrapcheck // it comes from the function above
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -28,7 +29,7 @@ func siblingsOf(r *Release) siblings {
 		case holdsValues && slices.Contains(r.Rendered.LookedUp, r.Rendered.Templates[object.RefOf(u)]):
 			// It exists, but the cluster decides what it holds. Facts say that by naming the kind of its generator.
 			out[key] = &unstructured.Unstructured{Object: map[string]any{"kind": gitops.ChartKind().Kind}}
-		case holdsValues || key.group == "source.toolkit.fluxcd.io":
+		case holdsValues || key.group == flux.GroupSource:
 			out[key] = u
 		}
 	}

@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -200,7 +202,7 @@ func isApplicationSet(text []byte) bool {
 // is one which is checked, and no template of another tool.
 func (d *Document) mayMatter(text []byte) bool {
 	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
-	checked := slices.ContainsFunc([]string{GroupApps, groupHarbor, GroupPolicy, "toolkit.fluxcd.io", "argoproj.io"}, has)
+	checked := slices.ContainsFunc([]string{GroupApps, groupHarbor, GroupPolicy, flux.Domain, argocd.Group}, has)
 	template := (has("{{") || has("{%")) && !isApplicationSet(text)
 	if !checked || template {
 		d.Problem.Severity = finding.Warning

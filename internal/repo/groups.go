@@ -13,9 +13,6 @@ const (
 	groupHarbor = "harbor.harbor-operator.io"
 )
 
-// groupSource is the API group of the sources that Flux gets charts from.
-const groupSource = "source.toolkit.fluxcd.io"
-
 // DefaultNamespace is that of a resource without a namespace, as with kubectl.
 const DefaultNamespace = "default"
 

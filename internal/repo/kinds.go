@@ -5,24 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
-
-const groupArgo = "argoproj.io"
-
-// api is a group of kinds with the versions that some release of their controller serves.
-type api struct{ group, kinds, versions string }
-
-func gitOpsAPIs() []api {
-	return []api{
-		{"helm.toolkit.fluxcd.io", "HelmRelease", "v2 v2beta2 v2beta1"},
-		{"kustomize.toolkit.fluxcd.io", "Kustomization", "v1 v1beta2 v1beta1"},
-		{groupSource, "GitRepository HelmRepository HelmChart OCIRepository Bucket ExternalArtifact", "v1 v1beta2 v1beta1"},
-		{groupArgo, "Application ApplicationSet AppProject", "v1alpha1"},
-		{"fluxcd.controlplane.io", "ResourceSet ResourceSetInputProvider FluxInstance FluxReport", "v1"},
-	}
-}
 
 // AppliedBy returns the Flux Kustomization, ResourceSet or Application that applies a document, nil if none is known.
 func (d *Document) AppliedBy() *build.Resource {
@@ -44,7 +33,7 @@ func (r *Snapshot) inspect(built *build.Result) {
 			continue
 		}
 		f := mistakenType(d.GetAPIVersion(), d.GetKind())
-		if d.GetKind() == "ResourceSet" && d.Built == nil && (d.File == stdin || !inside) {
+		if deploy.KindOf(&d.Unstructured) == flux.KindResourceSet && d.Built == nil && (d.File == stdin || !inside) {
 			f = finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: "a ResourceSet is rendered only from a file of the repository"}
 		}
 		if d.GetKind() == "HelmChart" && GroupOf(d.GetAPIVersion()) == "helm.cattle.io" {
@@ -59,18 +48,18 @@ func (r *Snapshot) inspect(built *build.Result) {
 // mistakenType returns a finding for an apiVersion and kind that are nearly those of Flux or Argo CD.
 func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 	group := GroupOf(apiVersion)
-	for _, known := range gitOpsAPIs() {
-		kinds, versions := strings.Fields(known.kinds), strings.Fields(known.versions)
-		served := slices.ContainsFunc(versions, func(version string) bool { return apiVersion == known.group+"/"+version })
+	for _, known := range tools.APIs() {
+		kinds, versions := known.Kinds, known.Versions
+		served := slices.ContainsFunc(versions, func(version string) bool { return apiVersion == known.Group+"/"+version })
 		near := slices.IndexFunc(kinds, func(other string) bool { return oneTypoApart(kind, other) })
 		// Other projects have an Application, a Bucket and a HelmChart too.
-		meant := oneTypoApart(group, known.group) || strings.HasSuffix(group, ".toolkit.fluxcd.io") ||
-			group == "" && (apiVersion == "" || kind == "HelmRelease")
+		meant := oneTypoApart(group, known.Group) || flux.IsGroup(group) ||
+			group == "" && (apiVersion == "" || kind == flux.KindHelmRelease.Name())
 		f := finding.Fault{Code: finding.KindUnknown, Field: "kind", Message: fmt.Sprintf("no matches for kind %q in version %q", kind, apiVersion)}
 		switch {
 		case served && kind == "":
 			f.Message = "must be set"
-		case served && near < 0 && group != groupArgo: // A newer Flux may have it. Several projects share the group of Argo CD.
+		case served && near < 0 && group != argocd.Group: // A newer Flux may have it. Several projects share the group of Argo CD.
 			f.Severity, f.Unchecked = finding.Warning, "unknown kind of Flux"
 			unknown = f
 			continue
@@ -79,9 +68,9 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 		case kinds[near] != kind:
 			f.Remedy = finding.DidYouMean(kinds[near])
 		case apiVersion == "":
-			f.Field, f.Message, f.Remedy = "apiVersion", "must be set", finding.DidYouMean(known.group+"/"+versions[0])
+			f.Field, f.Message, f.Remedy = "apiVersion", "must be set", finding.DidYouMean(known.Group+"/"+versions[0])
 		default:
-			f.Field, f.Remedy = "apiVersion", finding.DidYouMean(known.group+"/"+versions[0])
+			f.Field, f.Remedy = "apiVersion", finding.DidYouMean(known.Group+"/"+versions[0])
 		}
 		return f
 	}

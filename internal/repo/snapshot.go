@@ -9,13 +9,12 @@ import (
 	"io"
 	"io/fs"
 	"path"
-	"runtime"
 	"slices"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -91,8 +90,8 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 		again.Stdin, again.Logf, again.rendered = bytes.NewReader(input.Bytes()), nil, rendered
 		return Load(ctx, files, paths, again)
 	}
-	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(groupSource) })
-	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(groupFluxKustomize) })
+	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
+	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupKustomize) })
 	r.options.Repositories = r.resolver()
 	built, err := r.buildWithArgoCD(ctx, paths)
 	if err != nil {
@@ -103,7 +102,10 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	if err != nil {
 		return nil, err
 	}
-	r.Documents = append(r.parse(r.withoutBuilt(sources, built)), r.builtDocuments(built)...)
+	if r.Documents, err = r.parse(ctx, r.withoutBuilt(sources, built)); err != nil {
+		return nil, err
+	}
+	r.Documents = append(r.Documents, r.builtDocuments(built)...)
 	r.inspect(built)
 	r.addRefused(built)
 	r.indexApplications()
@@ -121,26 +123,31 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 func Read(paths []string, options Options) ([]*Document, error) {
 	r := &Snapshot{options: options}
 	sources, err := r.read(paths)
-	return r.parse(sources), err
+	var out []*Document
+	for _, s := range sources {
+		out = append(out, r.documentsIn(s)...)
+	}
+	return out, err
 }
 
-func (r *Snapshot) parse(sources []source) []*Document {
+func (r *Snapshot) parse(ctx context.Context, sources []source) ([]*Document, error) {
 	parsed := make([][]*Document, len(sources))
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for i, s := range sources {
-		group.Go(func() error {
-			if parsed[i] = otherToolReleases(s); parsed[i] != nil || s.found && path.Ext(s.name) == ".gotmpl" {
-				return nil
-			}
-			if parsed[i] = documents(s); s.chart {
-				parsed[i] = r.chartFolder(s.name, parsed[i])
-			}
-			return nil
-		})
+	err := parallel.Each(ctx, len(sources), func(_ context.Context, i int) error {
+		parsed[i] = r.documentsIn(sources[i])
+		return nil
+	})
+	return slices.Concat(parsed...), err
+}
+
+func (r *Snapshot) documentsIn(s source) []*Document {
+	isTemplate := s.found && path.Ext(s.name) == ".gotmpl"
+	if releases := otherToolReleases(s); releases != nil || isTemplate {
+		return releases
 	}
-	_ = group.Wait() // No function fails.
-	return slices.Concat(parsed...)
+	if s.chart {
+		return r.chartFolder(s.name, documents(s))
+	}
+	return documents(s)
 }
 
 // chartFolder marks the document of a Chart.yaml. One that cannot be read is reported by the releases that install the chart.

@@ -10,6 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -54,7 +56,7 @@ func (r *Snapshot) index() {
 		}
 		r.clusters[d.Cluster].own.add(d)
 		all.add(d)
-		if d.Cluster == "" || GroupOf(d.GetAPIVersion()) == groupSource {
+		if d.Cluster == "" || GroupOf(d.GetAPIVersion()) == flux.GroupSource {
 			shared.add(d)
 		}
 	}
@@ -67,8 +69,8 @@ func (r *Snapshot) Cluster(name string) *Cluster { return cmp.Or(r.clusters[name
 func (d *Document) referable() bool {
 	kind, version := d.GetKind(), d.GetAPIVersion()
 	if version != "v1" || kind != "ConfigMap" && kind != "Secret" {
-		return GroupOf(version) == GroupApps || GroupOf(version) == groupSource || version == "v1" && kind == "Namespace" ||
-			GroupOf(version) == groupArgo && d.File != stdin || GroupOf(version) == groupHarbor
+		return GroupOf(version) == GroupApps || GroupOf(version) == flux.GroupSource || version == "v1" && kind == "Namespace" ||
+			GroupOf(version) == argocd.Group && d.File != stdin || GroupOf(version) == groupHarbor
 	}
 	d.Data, d.DataFaults = d.ReadData()
 	if d.StringMap("labels")[object.LabelConfigSource] != "true" && d.StringMap("annotations")[object.AnnotationConfigSource] != "true" {
@@ -101,7 +103,7 @@ func (c *Cluster) Resource(group, kind, namespace, name string) map[string]any {
 	if generator := c.snapshot.generators[name]; group == "" && generator != nil {
 		return generator.Object
 	}
-	if group == groupSource {
+	if group == flux.GroupSource {
 		return c.snapshot.chartSource(kind, namespace, name)
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -121,7 +122,7 @@ func resourceNames(e *lint.Entry, f lint.Finding) []string {
 	add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
 	for ; e != nil && e.Resource != nil; e = e.Parent {
 		add(e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
-		add("Application", e.Resource.Namespace, e.Application())
+		add(argocd.KindApplication.Name(), e.Resource.Namespace, e.Application())
 	}
 	return out
 }

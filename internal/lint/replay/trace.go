@@ -5,14 +5,13 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
-	"sync/atomic"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -77,19 +76,16 @@ func (in Inputs) Unchanged(ctx context.Context, answers []Answer) bool {
 		return false
 	}
 	const downloads = 8
-	var group errgroup.Group
-	var changed atomic.Bool
-	group.SetLimit(downloads)
-	for _, a := range answers {
-		if a.Op >= opChart && !changed.Load() {
-			group.Go(func() error {
-				changed.CompareAndSwap(false, in.answer(ctx, a.Read) != a.Digest)
-				return nil
-			})
+	fetched := slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.Op < opChart })
+	return parallel.Limited(ctx, downloads, len(fetched), func(_ context.Context, i int) error {
+		if in.answer(ctx, fetched[i].Read) != fetched[i].Digest {
+			return errChanged
 		}
-	}
-	return group.Wait() == nil && !changed.Load()
+		return nil
+	}) == nil
 }
+
+var errChanged = errors.New("the answer has changed")
 
 func (in Inputs) sameFiles(ctx context.Context, answers []Answer) bool {
 	open, opened := in.Dir, map[Read]fs.FS{}

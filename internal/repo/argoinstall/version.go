@@ -6,7 +6,10 @@ import (
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
+	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -59,18 +62,18 @@ func (in *Installation) addVersion(object map[string]any) {
 				in.releaseIn(image, values.StringAt(container, "image"))
 			}
 		}
-	case "HelmRelease":
+	case flux.KindHelmRelease.Name():
 		if spec := values.At(object, "spec", "chart", "spec"); values.StringAt(spec, "chart") == chartName {
 			in.chart(values.StringAt(spec, "version"), values.At(object, "spec", "values"))
 		}
-	case "Application":
+	case argocd.KindApplication.Name():
 		source, _ := values.At(object, "spec", "source").(map[string]any)
 		for _, source := range append(values.MapsAt(object, "spec", "sources"), source) {
 			if source["chart"] == chartName {
 				in.chart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
 			}
 		}
-	case nil, "Kustomization", "Component":
+	case nil, types.KustomizationKind, types.ComponentKind:
 		in.addFile(object)
 	}
 }

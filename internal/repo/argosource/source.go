@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -146,7 +148,7 @@ func (s Source) Has(name string) bool {
 
 // IsOverlay reports whether the folder of the source has a kustomization file.
 func (s Source) IsOverlay() bool {
-	return s.Has("kustomization.yaml") || s.Has("kustomization.yml") || s.Has("Kustomization")
+	return slices.ContainsFunc(konfig.RecognizedKustomizationFileNames(), s.Has)
 }
 
 // Options returns those of the source's tool, nil if none is set.

@@ -6,10 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -198,9 +202,8 @@ func (r Resource) AppliesOthers() bool {
 }
 
 func appliesOthers(apiVersion, kind string) bool {
-	return strings.HasPrefix(apiVersion, fluxGroup) && kind == "Kustomization" ||
-		strings.HasPrefix(apiVersion, operatorGroup) && (kind == kindResourceSet || kind == kindInstance) ||
-		apiVersion == argoVersion && (kind == kindApplication || kind == kindApplicationSet)
+	known := []deploy.Kind{flux.KindKustomization, flux.KindResourceSet, flux.KindInstance, argocd.KindApplication, argocd.KindApplicationSet}
+	return slices.Contains(known, deploy.KindIn(map[string]any{"apiVersion": apiVersion, "kind": kind}))
 }
 
 // maxNesting ends a chain of resources that keep applying each other under new names.
@@ -219,16 +222,16 @@ func (r *run) follow(resource *Resource) {
 	for above := resource.AppliedBy; above != nil; above = above.AppliedBy {
 		depth++
 	}
-	switch kind := values.StringAt(resource.Object, "kind"); {
+	switch kind := deploy.KindIn(resource.Object); {
 	case depth > maxNesting:
 		r.stopped(resource.at(), resource.name(), obstacle{reason: fmt.Sprintf("it is nested more than %d levels deep", maxNesting), cause: causeBuildFailed})
-	case kind == kindResourceSet:
+	case kind == flux.KindResourceSet:
 		r.buildResourceSet(resource)
-	case kind == kindInstance:
+	case kind == flux.KindInstance:
 		r.buildInstance(resource)
-	case kind == kindApplicationSet:
+	case kind == argocd.KindApplicationSet:
 		r.buildApplicationSet(resource)
-	case kind == kindApplication:
+	case kind == argocd.KindApplication:
 		r.buildApplication(resource)
 	default:
 		if k, err := readFlux(resource); err != nil {

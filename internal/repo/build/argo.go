@@ -16,12 +16,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const (
-	argoVersion        = "argoproj.io/v1alpha1"
-	kindApplication    = "Application"
-	kindApplicationSet = "ApplicationSet"
-)
-
 // buildApplicationSet follows the generated Applications. The checker of releases reports what is wrong with the set.
 func (r *run) buildApplicationSet(set *Resource) {
 	if !r.isFirstCopy(set) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 	streams "k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -201,7 +202,7 @@ func notManifest(object map[string]any) string {
 	switch {
 	case kind == "":
 		return "the document has no kind"
-	case strings.HasPrefix(apiVersion, "kustomize.config.k8s.io/") || kind == "Kustomization" && apiVersion == "":
+	case strings.HasPrefix(apiVersion, "kustomize.config.k8s.io/") || kind == types.KustomizationKind && apiVersion == "":
 		return "the kustomization file is taken for a manifest, since a directory source does not run Kustomize"
 	}
 	return ""

@@ -7,11 +7,11 @@ import (
 
 	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-const fluxGroup = "kustomize.toolkit.fluxcd.io/"
 
 // fluxKustomization is the part of a Flux Kustomization that decides what is applied.
 type fluxKustomization struct {
@@ -62,8 +62,7 @@ type reference struct {
 }
 
 func isFluxKustomization(object map[string]any) bool {
-	version, _ := object["apiVersion"].(string)
-	return strings.HasPrefix(version, fluxGroup) && object["kind"] == "Kustomization"
+	return deploy.KindIn(object) == flux.KindKustomization
 }
 
 // readFlux reads a Flux Kustomization. A field of the wrong type is an error, as it is for the API server.

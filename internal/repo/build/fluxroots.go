@@ -5,8 +5,9 @@ import (
 	"path"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -144,8 +145,8 @@ func (l fluxLayout) subfoldersDepend(dir string) bool {
 func impliedRoot(cluster, dir string, b kustomized) *Resource {
 	holdsKustomization := false
 	for _, resource := range b.resources {
-		isBootstrap := isFluxKustomization(resource.object) && values.StringAt(resource.object, "metadata", "name") == remote.Bootstrap
-		if isBootstrap || values.StringAt(resource.object, "kind") == kindInstance {
+		isBootstrap := isFluxKustomization(resource.object) && values.StringAt(resource.object, "metadata", "name") == flux.DefaultRoot
+		if isBootstrap || deploy.KindIn(resource.object) == flux.KindInstance {
 			return nil
 		}
 		holdsKustomization = holdsKustomization || isFluxKustomization(resource.object)
@@ -153,6 +154,6 @@ func impliedRoot(cluster, dir string, b kustomized) *Resource {
 	if !holdsKustomization || !convention.Clusters.In(path.Dir(dir)) {
 		return nil
 	}
-	root := syncKustomization("GitRepository", remote.Bootstrap, remote.Bootstrap, "./"+dir)
+	root := flux.Root("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
 	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true}
 }

@@ -10,6 +10,7 @@ import (
 	nodes "go.yaml.in/yaml/v3"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -36,7 +37,7 @@ type objects struct {
 const injector = "kustomize-mutating-webhook"
 
 func referable(kind string) bool {
-	return slices.Contains([]string{"ConfigMap", "Secret", "GitRepository", "OCIRepository", "Bucket", "ArtifactGenerator", kindProvider}, kind)
+	return slices.Contains([]string{"ConfigMap", "Secret", "GitRepository", "OCIRepository", "Bucket", "ArtifactGenerator", flux.KindInputProvider.Name()}, kind)
 }
 
 func (o *objects) add(cluster string, object map[string]any) {

@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -10,24 +9,16 @@ import (
 	nodes "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/kustomize/api/types"
 
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/resourceset"
 	"github.com/portcullis-operator/portcullis/internal/values"
-)
-
-// The kinds of Flux Operator.
-const (
-	operatorGroup   = "fluxcd.controlplane.io/"
-	kindResourceSet = "ResourceSet"
-	kindProvider    = "ResourceSetInputProvider"
-	kindInstance    = "FluxInstance"
 )
 
 func (r *run) buildResourceSet(set *Resource) {
 	if !r.first(fmt.Sprint(set.Cluster, " ", set.name(), set.Inputs[:min(1, len(set.Inputs))])) {
 		return
 	}
-	expanded := resourceset.Expand(set.Object, r.objects.all(set.Cluster, kindProvider, values.StringAt(set.Object, "metadata", "namespace")))
+	expanded := resourceset.Expand(set.Object, r.objects.all(set.Cluster, flux.KindInputProvider.Name(), values.StringAt(set.Object, "metadata", "namespace")))
 	for _, p := range expanded.Problems {
 		r.stopped(set.at(p.Field...), set.name(), obstacle{
 			reason: p.Message, cause: "ResourceSet not rendered", certain: !p.Unchecked && !mentions(set.Object, "${"),
@@ -77,7 +68,7 @@ func (r *run) buildInstance(instance *Resource) {
 		return
 	}
 	var changes Transformation
-	objects, err := syncObjects(instance.Object), convert(values.At(instance.Object, "spec", "kustomize"), &changes)
+	objects, err := flux.SyncObjects(instance.Object), convert(values.At(instance.Object, "spec", "kustomize"), &changes)
 	if err == nil {
 		// A patch without a target may be for one of the controllers, which are not built here.
 		changes.Patches = slices.DeleteFunc(changes.Patches, func(p types.Patch) bool { return p.Target == nil })
@@ -91,32 +82,5 @@ func (r *run) buildInstance(instance *Resource) {
 	}}
 	for _, object := range objects {
 		r.add(Resource{Object: object, BuiltBy: instance.name(), Cluster: cluster, Inputs: instance.Inputs, origins: origins})
-	}
-}
-
-func syncObjects(instance map[string]any) []map[string]any {
-	setting := func(name string) string { return values.StringAt(instance, "spec", "sync", name) }
-	namespace := cmp.Or(values.StringAt(instance, "metadata", "namespace"), remote.Bootstrap)
-	kind, name := cmp.Or(setting("kind"), "GitRepository"), cmp.Or(setting("name"), namespace)
-	source := map[string]any{"interval": "1m"}
-	switch kind {
-	case "Bucket":
-		source["endpoint"], source["bucketName"] = setting("url"), setting("ref")
-	case "OCIRepository":
-		source["url"], source["ref"] = setting("url"), map[string]any{"tag": setting("ref")}
-	default:
-		source["url"], source["ref"] = setting("url"), map[string]any{"name": setting("ref")}
-	}
-	return []map[string]any{
-		{"apiVersion": "source.toolkit.fluxcd.io/v1", "kind": kind, "metadata": map[string]any{"name": name, "namespace": namespace}, "spec": source},
-		syncKustomization(kind, namespace, name, setting("path")),
-	}
-}
-
-// syncKustomization returns the root of a cluster, which has the name of its source.
-func syncKustomization(sourceKind, namespace, name, dir string) map[string]any {
-	return map[string]any{
-		"apiVersion": fluxGroup + "v1", "kind": "Kustomization", "metadata": map[string]any{"name": name, "namespace": namespace},
-		"spec": map[string]any{"interval": "10m", "path": dir, "prune": true, "sourceRef": map[string]any{"kind": sourceKind, "name": name}},
 	}
 }

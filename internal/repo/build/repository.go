@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -106,7 +107,7 @@ func IsChart(files fs.FS, dir string) bool {
 
 // kustomizationFile returns the file that makes a folder an overlay, empty if not found.
 func (r *repository) kustomizationFile(dir string) string {
-	for _, name := range []string{"kustomization.yaml", "kustomization.yml", "Kustomization"} {
+	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		if full := path.Join(dir, name); r.isFile(full) {
 			return full
 		}

@@ -11,6 +11,8 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -87,9 +89,9 @@ func (r *run) findObjects(name string) {
 	content := UTF8(source.text)
 	has := func(word string) bool { return bytes.Contains(content, []byte(word)) }
 	r.objects.injected = r.objects.injected || has(injector)
-	if has(".fluxcd.io/") || has(operatorGroup) {
+	if has(".fluxcd.io/") || has(flux.GroupOperator+"/") {
 		r.fluxFiles = append(r.fluxFiles, name)
-	} else if !has("ConfigMap") && !has("Secret") && !has(argoVersion) {
+	} else if !has("ConfigMap") && !has("Secret") && !has(argocd.Group+"/v") {
 		return
 	}
 	cluster := r.relative(path.Dir(name))

@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -41,8 +43,6 @@ type substituted struct {
 func firstGuess(string) string  { return strings.Repeat("q", 31) }
 func secondGuess(string) string { return strings.Repeat("z", 43) }
 func itself(name string) string { return "${" + name + "}" }
-
-const substituteKey = "kustomize.toolkit.fluxcd.io/substitute"
 
 // replace puts variables into a resource as Flux does: into its text, which is then read again. The quotes of the file are
 // gone by then, so a value may change its type.
@@ -140,15 +140,9 @@ func differences(first, second, written any) any {
 }
 
 func disabled(object map[string]any) bool {
-	if values.StringAt(object, "metadata", "name") == "kustomizations.kustomize.toolkit.fluxcd.io" {
-		return true // Flux's own CRD has variables only as examples in its descriptions.
-	}
-	for _, field := range []string{"labels", "annotations"} {
-		if values.At(object, "metadata", field, substituteKey) == "disabled" {
-			return true
-		}
-	}
-	return false
+	u := &unstructured.Unstructured{Object: object}
+	// Flux's own CRD has variables only as examples in its descriptions.
+	return u.GetName() == "kustomizations."+flux.GroupKustomize || !flux.Substitutes(u)
 }
 
 // uses reports whether a text refers to a variable.

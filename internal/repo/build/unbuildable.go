@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -30,7 +31,7 @@ func (r *run) settled(cluster string, k *fluxKustomization, b kustomized) bool {
 	appliesItself := slices.ContainsFunc(b.resources, func(one built) bool {
 		return isFluxKustomization(one.object) && (Resource{Object: one.object}).name() == k.name()
 	})
-	return !k.unpatched && (top.Settled || declared || inClusterFolder || appliesItself || strings.HasPrefix(top.BuiltBy, kindInstance+" "))
+	return !k.unpatched && (top.Settled || declared || inClusterFolder || appliesItself || strings.HasPrefix(top.BuiltBy, flux.KindInstance.Name()+" "))
 }
 
 // refuseUnbuildable reports what stops the build of kustomize-controller, although the one here went on.

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/konfig"
+
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -71,7 +73,7 @@ func (f *FS) omit(omitted map[string]string) {
 
 // mayBeInput is false for files that no manifest, overlay or chart is made of.
 func mayBeInput(name string) bool {
-	return slices.Contains([]string{".yaml", ".yml", ".json", ".tpl", ".tgz", ".env", ".lock"}, path.Ext(name)) || path.Base(name) == "Kustomization"
+	return slices.Contains([]string{".yaml", ".yml", ".json", ".tpl", ".tgz", ".env", ".lock"}, path.Ext(name)) || slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
 }
 
 // remove removes a node and the parents that become empty.

@@ -3,10 +3,12 @@ package remote
 import (
 	"fmt"
 	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
 // Bootstrap is the name of the source and the Kustomization that Flux installs itself with.
-const Bootstrap = "flux-system"
+const Bootstrap = flux.DefaultRoot
 
 // GitRepository is what a Flux source selects.
 type GitRepository struct {

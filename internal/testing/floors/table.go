@@ -35,6 +35,7 @@ func table() []room {
 	return []room{
 		{path: "internal/kube/object", floor: 0, nature: pure},
 		{path: "internal/values", floor: 0, nature: pure},
+		{path: "internal/parallel", floor: 0, nature: pure},
 		{path: "internal/repo/convention", floor: 0, nature: pure},
 		{path: "internal/deploy", floor: 1, nature: pure},
 		{path: "internal/deploy/helm", floor: 2, nature: pure},
