@@ -31,7 +31,9 @@ func main() {
 	log.SetOutput(io.Discard)
 	tuneGC()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	code := cli.Run(ctx, environment(), os.Args[1:])
+	env := environment()
+	env.Stdin = interruptible(ctx, env.Stdin)
+	code := cli.Run(ctx, env, os.Args[1:])
 	stop()
 	os.Exit(code)
 }

@@ -185,7 +185,7 @@ func (d *Document) setSyntaxError(text []byte, cause error) {
 	if syntax.Problem != "" {
 		message, remedy = message+": "+syntax.Problem, syntaxHint(syntax.Problem)
 	}
-	if number, content := firstBadLine(text, syntax.Problem); number > 0 {
+	if number, content := build.FirstBadLine(text, syntax.Problem); number > 0 {
 		line = d.offset + number
 		if bytes.Contains(content, []byte(":\u00a0")) || bytes.HasPrefix(bytes.TrimLeft(content, " -"), []byte("\u00a0")) {
 			message, remedy = "invalid YAML: the line has a no-break space (U+00A0)", "replace it with a space"

@@ -32,7 +32,7 @@ type evaluation struct {
 // run returns the resource with a guess in place of every unknown variable.
 func (e *evaluation) run(guess func(name string) string) (map[string]any, error) {
 	if e.cost() > maxCost {
-		return nil, fmt.Errorf("%w: the result %w", errSubstitute, errTooLarge)
+		return nil, fmt.Errorf("%w: the result %w: it exceeds the limit of %d characters to write or compare", errSubstitute, errTooLarge, maxCost)
 	}
 	var last string
 	lookup := func(name string) (string, bool) {

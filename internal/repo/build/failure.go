@@ -33,13 +33,13 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	} else {
 		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir && !slices.ContainsFunc(b.folders, r.isTemplate)
 	}
-	absent := ""
+	isRefused, absent := stop.certain, ""
 	for _, f := range b.folders {
 		absent = cmp.Or(absent, f.absent())
 		stop.certain = stop.certain && absent == "" && !f.reordered && len(f.problems) == 0
 	}
 	if where, reason := r.malformed(b); reason != "" {
-		at, stop.reason = where, reason
+		at, stop.reason, stop.certain = where, reason, isRefused // No part that is left out can cure the file.
 	} else if absent != "" {
 		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
 		root := b.folders[0]

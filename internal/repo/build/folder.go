@@ -139,7 +139,7 @@ func (p *planner) closure(root *folder) ([]*folder, error) {
 		}
 	}
 	if err == nil && p.visits(root, map[string]int{}) > maxVisits {
-		err = fmt.Errorf("%w: %s builds on too many folders", errInvalid, root.dir)
+		err = fmt.Errorf("%w: %s exceeds the limit of %d folders in one build", errInvalid, root.dir, maxVisits)
 	}
 	return out, err
 }

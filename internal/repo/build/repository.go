@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -67,7 +68,7 @@ func (r *repository) file(name string) (*file, error) {
 	case !info.Mode().IsRegular():
 		f.err = fmt.Errorf("%s is not a file: %w", name, fs.ErrInvalid)
 	case info.Size() > maxFileSize:
-		f.err = fmt.Errorf("%s %w", name, errTooLarge)
+		f.err = fmt.Errorf("%s %w: it exceeds the limit of %d MiB", name, errTooLarge, maxFileSize>>20)
 	default:
 		if f.text, err = fs.ReadFile(r.files, name); err != nil {
 			f.err = fmt.Errorf("read %s: %w", name, err)
@@ -164,7 +165,7 @@ func parse(text []byte) ([]*nodes.Node, error) {
 			continue
 		}
 		if !fits(document.Content[0], maxDepth, &budget) {
-			return nil, errTooLarge
+			return nil, fmt.Errorf("%w: it exceeds the limit of %d levels, or its aliases that of %d values", errTooLarge, maxDepth, maxGrowth)
 		}
 		if wide := firstMap(document.Content[0], func(n *nodes.Node) bool { return len(n.Content) > 2*maxKeys }); wide != nil {
 			return nil, fmt.Errorf("%w: the map at line %d exceeds the limit of %d keys", errTooLarge, wide.Line, maxKeys)
@@ -177,6 +178,8 @@ func parse(text []byte) ([]*nodes.Node, error) {
 func syntaxError(text []byte, cause error) error {
 	if _, err := values.Decode(text); err != nil {
 		if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
+			line, _ := FirstBadLine(text, syntax.Problem)
+			syntax.Line = cmp.Or(line, syntax.Line)
 			return syntax
 		}
 	}

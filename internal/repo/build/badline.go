@@ -1,4 +1,4 @@
-package repo
+package build
 
 import (
 	"bytes"
@@ -9,9 +9,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// firstBadLine returns the number and the text of the line with which a document starts to have a problem, 0 if that is not known.
+// FirstBadLine returns the number and the text of the line with which a document starts to have a problem, 0 if that is not known.
 // For these problems the parser names a line before or after it.
-func firstBadLine(text []byte, problem string) (int, []byte) {
+func FirstBadLine(text []byte, problem string) (int, []byte) {
 	if !slices.Contains([]string{
 		"did not find expected key", "did not find expected '-' indicator", "could not find expected ':'", "mapping values are not allowed in this context",
 	}, problem) {
