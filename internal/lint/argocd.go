@@ -14,7 +14,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -31,9 +30,6 @@ func (f renderedFacts) ArgoCDHasHelm3() bool { return gitops.ArgoCDOf(f.Facts).A
 func (f renderedFacts) ObjectsAfter(application map[string]any, source int) []*unstructured.Unstructured {
 	return gitops.ArgoCDOf(f.Facts).ObjectsAfter(application, source)
 }
-
-// Uses returns every source of an Application that applies the document of an entry.
-func (e *Entry) Uses() []repo.Use { return e.snapshot.Uses(e.Document) }
 
 // Generated returns the Applications of an entry whose resource is an ApplicationSet.
 func (e *Entry) Generated() applicationset.Expansion {

@@ -101,9 +101,6 @@ func (g *Owners) OfDocument(e *Entry) *Owner {
 	return g.applier(e, e.Document.AppliedBy())
 }
 
-// OfUse returns the owner for one of several Applications that apply the document of an entry.
-func (g *Owners) OfUse(e *Entry, use repo.Use) *Owner { return g.applier(e, use.By) }
-
 // Declared returns the owner that an object is, or nil.
 func (g *Owners) Declared(o Object) *Owner { return g.byName[nameOfOwner(o)] }
 

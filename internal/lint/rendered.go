@@ -3,20 +3,30 @@ package lint
 import (
 	"context"
 	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// FollowRendered returns a snapshot that also has the Kustomize and directory sources of the Applications that the charts of Argo CD and
-// the root charts render. Those sources may hold further apps of apps.
+// FollowRendered returns a snapshot that also has the Kustomize and directory sources of the Applications that charts render.
+// Those sources may hold further apps of apps.
 func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Options) (*repo.Snapshot, error) {
 	options.Policies, options.Progress = nil, nil
+	hasAppOfApps := slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool {
+		return d.ChartFolder != "" && gitops.InstallsCharts(snapshot.Files, d.ChartFolder)
+	})
 	followed := 0
 	for range maxDepth {
-		options.Documents = slices.DeleteFunc(append([]*repo.Document{}, snapshot.Documents...), func(d *repo.Document) bool { return !isArgoOwner(d) })
+		options.Documents = slices.DeleteFunc(append([]*repo.Document{}, snapshot.Documents...), func(d *repo.Document) bool {
+			return !mayRenderApplications(d, hasAppOfApps)
+		})
 		if len(options.Documents)+len(options.Roots) == 0 || options.NoRender {
 			break
 		}
@@ -39,28 +49,29 @@ func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Option
 
 func isArgoOwner(d *repo.Document) bool { return argocd.IsOwner(deploy.KindOf(&d.Unstructured)) }
 
-// isFollowed reports whether the entry is that of a rendered Application or ApplicationSet whose sources FollowRendered builds.
-func (e *Entry) isFollowed() bool {
-	if e == nil || e.Parent == nil || !argocd.IsOwner(deploy.KindOf(e.Object)) {
-		return false
+// mayRenderApplications spares most releases of Flux and Kustomize a second survey.
+func mayRenderApplications(d *repo.Document, hasAppOfApps bool) bool {
+	if isArgoOwner(d) || len(gitops.Installing([]*unstructured.Unstructured{&d.Unstructured})) == 0 {
+		return isArgoOwner(d)
 	}
-	if e.Parent.Parent != nil {
-		return e.Parent.isFollowed()
-	}
-	isRootChart := e.Document.ChartFolder != "" && !e.Guessed()
-	return isRootChart || isArgoOwner(e.Document)
+	return hasAppOfApps || values.AnyString(d.Object, func(text string) bool { return strings.Contains(text, "argocd-apps") || text == "repoURL" })
+}
+
+// Followed reports whether the entry is that of a rendered Application or ApplicationSet whose sources are built.
+func (e *Entry) Followed() bool {
+	return e != nil && e.Parent != nil && e.snapshot.Follows(e.Object.Object)
 }
 
 func (r *Fleet) renderedApplications() []build.Rendered {
 	var out []build.Rendered
 	for _, e := range slices.Concat(r.entries...) {
-		if !e.isFollowed() {
+		if e.Parent == nil || !argocd.IsOwner(deploy.KindOf(e.Object)) {
 			continue
 		}
 		rendered := build.Rendered{Object: e.Object.Object, By: e.Parent.Installer().Object}
-		if e.Parent.Parent == nil && e.Document.ChartFolder != "" {
+		if deploy.KindIn(rendered.By) != argocd.KindApplication {
 			rendered.By, rendered.Cluster = nil, e.Cluster
-			rendered.File, _ = r.snapshot.Inside(e.Document.File)
+			rendered.File, _ = r.snapshot.Inside(e.Document.Position("").File)
 		}
 		out = append(out, rendered)
 	}

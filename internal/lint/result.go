@@ -162,9 +162,17 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 		o, subject = finding.Object{}, offender.Rule+offender.Place
 	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
-		e.Cluster, fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
+		e.fingerprintedCluster(), fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
 	}))
 	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message, reported})
+}
+
+// fingerprintedCluster is empty for a file that is applied as it is. Its findings stay the same when its root gets or loses a cluster.
+func (e *Entry) fingerprintedCluster() string {
+	if e.Document.Built == nil && e.Document.ChartFolder == "" {
+		return ""
+	}
+	return e.Cluster
 }
 
 // Refused reports whether the entry has an error.

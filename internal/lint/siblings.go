@@ -43,7 +43,7 @@ type renderedFacts struct {
 }
 
 func (f renderedFacts) Resource(group, kind, namespace, name string) map[string]any {
-	if group == argocd.Group && f.entry.isFollowed() && f.entry.Object.GetName() == name {
+	if group == argocd.Group && f.entry.Followed() && f.entry.Object.GetName() == name {
 		return f.entry.Object.Object
 	}
 	for e := f.entry; e != nil; e = e.Parent {

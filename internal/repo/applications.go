@@ -16,8 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Use is a document as one source of an Application applies it.
-type Use struct {
+// sourced is a document as one source of an Application applies it.
+type sourced struct {
 	By *build.Resource
 	// Source is the index of the source.
 	Source   int
@@ -32,20 +32,12 @@ func keyOfApplication(application map[string]any) applicationKey {
 }
 
 // Name returns that of the object which the Application makes of the document.
-func (u Use) Name() object.ID {
+func (u sourced) Name() object.ID {
 	return object.IDIn(&u.Document.Unstructured, values.StringAt(u.By.Object, "spec", "destination", "namespace"))
 }
 
-// Uses returns the source of an Application that applies a document, if there is one.
-func (r *Snapshot) Uses(d *Document) []Use {
-	if use, ok := d.use(); ok {
-		return []Use{use}
-	}
-	return nil
-}
-
-func (d *Document) use() (Use, bool) {
-	use := Use{d.AppliedBy(), d.source, d}
+func (d *Document) use() (sourced, bool) {
+	use := sourced{d.AppliedBy(), d.source, d}
 	if d.Built != nil {
 		use.Source = d.Built.Source
 	}
@@ -59,16 +51,6 @@ func (d *Document) SharesSource(other *Document) bool {
 	return ok && d != other && first.By == second.By && first.Source == second.Source
 }
 
-// AsAppliedBy returns a copy of a document with another applier.
-func (d *Document) AsAppliedBy(by *build.Resource) *Document {
-	out := *d
-	if out.appliedBy = by; d.Built != nil {
-		out.Built = new(*d.Built)
-		out.Built.AppliedBy = by
-	}
-	return &out
-}
-
 // Overridden reports whether a later source of its Application replaces a document.
 func (r *Snapshot) Overridden(d *Document) bool { return r != nil && r.overridden[d] }
 
@@ -78,9 +60,9 @@ func (r *Snapshot) indexApplications() {
 		by   *build.Resource
 		name object.ID
 	}
-	r.manifests, r.overridden = map[applicationKey][]Use{}, map[*Document]bool{}
+	r.manifests, r.overridden = map[applicationKey][]sourced{}, map[*Document]bool{}
 	keys, last := map[*build.Resource]applicationKey{}, map[applied]int{}
-	var uses []Use
+	var uses []sourced
 	for _, d := range r.Documents {
 		use, ok := d.use()
 		if !ok || len(values.MapsAt(use.By.Object, "spec", "sources")) < 2 || d.GetName() == "" {

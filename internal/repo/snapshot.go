@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -60,13 +61,14 @@ type Snapshot struct {
 	// reload makes the snapshot again, for WithRendered.
 	reload   func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error)
 	secrets  *secrets
+	followed map[memo.Digest]bool
 	built    *build.Result
 	clusters map[string]*Cluster
 	// argoCD is what the repository says about Argo CD, and controller what builds and checks expand ApplicationSets with.
 	argoCD     func() *argoinstall.Installation
 	controller func(scope, namespace string) applicationset.Controller
 	// manifests are the documents that each Application applies.
-	manifests map[applicationKey][]Use
+	manifests map[applicationKey][]sourced
 	// overridden are those that a later source of each of their Applications replaces.
 	overridden map[*Document]bool
 	// consumed are the files that builds have read.
@@ -116,7 +118,20 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 
 // WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts render are followed too.
 func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
-	return r.reload(ctx, rendered)
+	out, err := r.reload(ctx, rendered)
+	if err != nil {
+		return nil, err
+	}
+	out.followed = map[memo.Digest]bool{}
+	for _, one := range rendered {
+		out.followed[memo.Sum(one.Object)] = true
+	}
+	return out, nil
+}
+
+// Follows reports whether a rendered object was given to WithRendered.
+func (r *Snapshot) Follows(object map[string]any) bool {
+	return len(r.followed) > 0 && r.followed[memo.Sum(object)]
 }
 
 // Read returns the documents of paths as they are written, without building anything. It reads through Options.Outside.

@@ -39,10 +39,13 @@ func (r *Snapshot) read(paths []string) ([]source, error) {
 	var sources []source
 	seen := map[string]bool{}
 	add := func(s source) {
-		if clean := filepath.Clean(s.name); !seen[clean] {
-			seen[clean] = true
-			sources = append(sources, s)
+		clean := filepath.Clean(s.name)
+		if seen[clean] { // A named file takes its place in a later folder, so that the first of two objects is the same in every run.
+			i := slices.IndexFunc(sources, func(other source) bool { return filepath.Clean(other.name) == clean })
+			s = sources[i]
+			sources = slices.Delete(sources, i, i+1)
 		}
+		seen[clean], sources = true, append(sources, s)
 	}
 	for _, p := range paths {
 		if p == "-" {

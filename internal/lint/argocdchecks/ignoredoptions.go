@@ -3,6 +3,7 @@ package argocdchecks
 import (
 	"context"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
@@ -16,7 +17,7 @@ func IgnoredOptions(_ context.Context, c *lint.Cluster) error {
 	for _, site := range c.Sites {
 		for _, o := range site.Objects {
 			options := argocd.ObjectOptions(o.Unstructured)
-			if len(options) == 0 || len(applicationsOf(o)) == 0 {
+			if len(options) == 0 || deploy.KindOf(o.Owner) != argocd.KindApplication {
 				continue
 			}
 			for _, option := range options {

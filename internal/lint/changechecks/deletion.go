@@ -13,20 +13,8 @@ import (
 // deletions returns the data that is deleted with an object which the change removes, at once or on the way to the new revision.
 func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	// The source of a rendered Application is known twice: with its owner, and as files that stand for themselves.
-	judged := map[compare.WrittenObject]bool{}
-	for _, n := range c.Base.Sourced {
-		if n.HoldsData() && n.Known() {
-			found := deletion(ctx, c, n)
-			out, judged[n.AsWritten()] = append(out, found...), len(found) > 0 || judged[n.AsWritten()]
-		}
-	}
 	for _, n := range c.Base.Nodes {
-		if !n.HoldsData() || !n.Known() {
-			continue
-		}
-		reported, known := judged[n.AsWritten()]
-		if duplicate := known && n.Owner == nil; !reported && !duplicate {
+		if n.HoldsData() && n.Known() {
 			out = append(out, deletion(ctx, c, n)...)
 		}
 	}

@@ -5,30 +5,10 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// addFurtherUses adds a document once more for each further Application that applies it, since each makes an object of its own.
-func (s *Side) addFurtherUses(e *lint.Entry) {
-	if tools.IsResource(&e.Document.Unstructured) {
-		return // What it applies would have several owners of one name.
-	}
-	applied := []*build.Resource{e.Document.AppliedBy()}
-	for _, use := range e.Uses() {
-		if slices.Contains(applied, use.By) {
-			continue
-		}
-		other := *e
-		other.Document, applied = e.Document.AsAppliedBy(use.By), append(applied, use.By)
-		n := s.addDocument(&other)
-		n.Entry = e
-		s.setOwner(n, s.owners.OfUse(e, use))
-	}
-}
 
 // generatedBy returns the Applications of each ApplicationSet that both revisions have.
 func (s *Side) generatedBy() map[*Node][]*Node {

@@ -118,7 +118,6 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	pair(c.Base, c.Head)
 	c.Base.markUnknownClusters()
 	c.Head.markUnknownClusters()
-	addPlainSources(ctx, c.Base, c.Head)
 	c.Base.pairEmptyApplications()
 	c.Head.pairEmptyApplications()
 	for _, r := range c.Head.Releases {

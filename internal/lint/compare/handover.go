@@ -58,6 +58,8 @@ func (h Handover) Obstacle() string {
 		return "Helm leaves the labels by which Flux prunes it"
 	case receiver.Kind == argocd.KindApplicationSet && giver.Kind == argocd.KindApplicationSet:
 		return "an ApplicationSet does not take over the Application of another"
+	case giver.Kind == argocd.KindApplicationSet:
+		return "the set deletes the Applications that it generated, whatever else applies them"
 	case !receiver.Reconciles() && !suspendedTooLate:
 		return "the new owner does not apply the commit by itself"
 	case argocd.SyncOptions(receiver.Unstructured).Has("FailOnSharedResource=true"):

@@ -155,8 +155,8 @@ func (s *Side) markUnknown() {
 
 // unresolved reports whether a resource may apply objects that this run does not have.
 func (n *Node) unresolved() bool {
-	if n.Release != nil && len(n.Installs) == 0 {
-		return true // Only the charts of a rendered resource are followed.
+	if n.Release != nil && len(n.Installs) == 0 && !n.OwnEntry().Followed() {
+		return true
 	}
 	if slices.ContainsFunc(n.Installs, func(r *ReleaseNode) bool { return r.Rendered == nil && !r.Same }) {
 		return true

@@ -29,8 +29,6 @@ type Side struct {
 	Entries  []*lint.Entry
 	Nodes    []*Node
 	Releases []*ReleaseNode
-	// Sourced are the objects in the Kustomize and directory sources of rendered Applications. They are not among the nodes.
-	Sourced []*Node
 	// Named has the nodes of all clusters by identity.
 	Named map[object.ID][]*Node
 	// renamed maps clusters of the base to their new names.
@@ -78,7 +76,6 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 	for _, e := range s.Entries {
 		if n := written[e.Document]; n != nil && n.Entry == e {
 			s.setOwner(n, s.owners.OfDocument(e))
-			s.addFurtherUses(e)
 		}
 	}
 	return s

@@ -50,7 +50,7 @@ func (s *Step) build(ctx context.Context, withChecks bool) error {
 	}
 	s.Change.HideExisting()
 	s.before, s.checked = make(map[string]*Node, len(s.Change.Base.Nodes)), withChecks
-	for _, n := range s.Change.Base.withSourced() {
+	for _, n := range s.Change.Base.Nodes {
 		s.before[n.pathBelow(s.Applier.ID)] = n
 	}
 	return nil
@@ -72,6 +72,9 @@ func (n *Node) reapplied(ctx context.Context, files *Side, held []*Node, withChe
 	}
 	if options.Roots, options.Progress = nil, nil; !withChecks {
 		options.Checks, options.Policies = nil, nil
+	}
+	if snapshot, err = lint.FollowRendered(ctx, snapshot, options); err != nil {
+		return Revision{}, fmt.Errorf("build the step of %s: %w", n, err)
 	}
 	return Revision{Snapshot: snapshot, Options: options, CRDs: files.CRDs}.opened(), nil
 }

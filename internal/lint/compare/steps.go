@@ -16,7 +16,7 @@ import (
 // or whose files change. A controller reads a commit as soon as it arrives, and gets its own new spec from that commit only later.
 func (c *Comparison) buildSteps(ctx context.Context) {
 	concerned := map[*Node]bool{}
-	nodes := c.Base.withSourced()
+	nodes := c.Base.Nodes
 	for _, n := range nodes {
 		if !n.HoldsData() {
 			continue
@@ -57,7 +57,8 @@ func (n *Node) hasChangedFiles(files *fileChanges) bool {
 	if built := n.Entry.Document.Built; built != nil {
 		return slices.ContainsFunc(built.Inputs, files.changed)
 	}
-	return files.changed(n.AsWritten().file)
+	file, _ := n.Side.Snapshot.Inside(n.Entry.Document.File)
+	return files.changed(file)
 }
 
 // OldSpec returns the step in which a resource of the base reads the new files, or nil.

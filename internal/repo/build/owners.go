@@ -39,8 +39,8 @@ func (r *Resource) APIServer() string {
 // Rendered is an Application or ApplicationSet that a chart renders.
 type Rendered struct {
 	Object map[string]any
-	// By is the Application that installs the chart. For a chart that is installed from outside it is nil, and Cluster and File
-	// are those of the chart.
+	// By is the Application that installs the chart. It is nil for any other release, and Cluster and File are then those
+	// of that release.
 	By            map[string]any
 	Cluster, File string
 }

@@ -82,7 +82,7 @@ func TestWhatAControllerApplies(t *testing.T) {
 		"a remote base stays in its tree": {tree{"a/kustomization.yaml": "resources: ['" + other + "//out']", "secret.yaml": base}, "error " + other + "//out/kustomization.yaml:1"},
 		"a base that an Application applies": {
 			tree{"app.yaml": argoApplication("path: a"), "a/kustomization.yaml": listed, "a/web.yaml": base, "b/kustomization.yaml": "resources: [../a]"},
-			"a/web.yaml:10 in a by Application app; a/web.yaml:10 in b by b",
+			"a/web.yaml:10 in  by Application app; a/web.yaml:10 in b by b",
 		},
 		"Jsonnet": {
 			tree{"app.yaml": argoApplication("path: a, directory: {recurse: true, exclude: '{old/*,x}'}"), "a/b/c.jsonnet": "", "a/old/deep/c.jsonnet": ""},

@@ -1,0 +1,55 @@
+package compare
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// attach makes a node known by its name and its owner.
+func (s *Side) attach(n *Node) {
+	n.Side, s.Named[n.ID] = s, append(s.Named[n.ID], n)
+	s.below()[n.Owner] = append(s.below()[n.Owner], n)
+}
+
+// hasUnknownSource reports whether Argo CD refuses a source of a resource, or may get manifests from it that no build here has.
+func (n *Node) hasUnknownSource() bool {
+	for _, e := range n.Checks {
+		for _, f := range e.Findings {
+			if refused := f.Severity == finding.Error && e.Release == nil; refused || f.Code == finding.NotBuilt {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// pairEmptyApplications finds the counterparts of generated Applications among those that apply nothing, and so have no node yet.
+func (s *Side) pairEmptyApplications() {
+	generated := map[*Node]map[string]map[string]any{}
+	for _, n := range s.Nodes {
+		if n.Counterpart != nil || n.Kind != argocd.KindApplication || !n.OwnedBy(argocd.KindApplicationSet) || n.Owner.Counterpart == nil {
+			continue
+		}
+		set := n.Owner.Counterpart
+		if generated[set] == nil {
+			generated[set] = map[string]map[string]any{}
+			for _, content := range set.Expansion().Applications {
+				generated[set][identify(content).Name] = content
+			}
+		}
+		content := generated[set][n.ID.Name]
+		if content == nil || slices.ContainsFunc(set.Children(), func(other *Node) bool { return other.ID.Name == n.ID.Name }) {
+			continue
+		}
+		n.Counterpart = newNode(&unstructured.Unstructured{Object: content}, set.OwnEntry(), set.ID.Namespace)
+		n.Counterpart.Counterpart, n.Counterpart.Owner, n.Counterpart.Implied = n, set, true
+		s.Other.attach(n.Counterpart)
+		for _, child := range n.Children() {
+			child.unknown = child.unknown || set.hasUnknownSource()
+		}
+	}
+}
