@@ -45,7 +45,7 @@ func published(version string) Files {
 	files := Flux("", "").With(Files{"apps/web.yaml": Object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web, namespace: web",
 		"spec:\n  interval: 1m\n  chartRef: {kind: OCIRepository, name: web}\n  values: {tag: <<v1|v2>>}") +
 		Object("source.toolkit.fluxcd.io/v1", "OCIRepository", "web, namespace: web", "spec:\n  interval: 1m\n  url: oci://example.com/web\n  ref: {tag: "+version+"}")})
-	for name, text := range bumped(Chart(noisy+"<<|"+configMap("a: b")+">>"), strings.Replace(defaults, "1", "<<1|2>>", 1)) {
+	for name, text := range Bumped(Chart(noisy+"<<|"+ConfigMap("a: b")+">>"), strings.Replace(defaults, "1", "<<1|2>>", 1)) {
 		files[strings.Replace(name, "charts/", "vendor/", 1)] = text
 	}
 	return files
@@ -55,11 +55,11 @@ func TestDiff(t *testing.T) {
 	patch := "resources: [../apps]\npatches:\n- target: {kind: HelmRelease}\n  patch: |\n    apiVersion: helm.toolkit.fluxcd.io/v2\n    kind: HelmRelease\n    metadata: {name: web}\n    spec:\n      values:\n        env: []\n"
 	for name, files := range map[string]Files{
 		"same":       web(""),
-		"only-noise": bumped(web(""), defaults),
+		"only-noise": Bumped(web(""), defaults),
 		"values":     web("values:\n    tag: <<v1|v2>>\n<<    replicas: 3\n|>>    env:\n<<|    - {name: A, value: a}\n>>    - {name: B, value: <<b|c>>}"),
 		"restart":    web("values: {password: <<one|two>>}"),
 		"chart-edit": web("values: {tag: <<v1|v2>>}").With(Files{
-			"charts/web/values.yaml": strings.Replace(defaults, "1", "<<1|2>>", 1), "charts/web/templates/more.yaml": configMap("a: <<b|c>>"),
+			"charts/web/values.yaml": strings.Replace(defaults, "1", "<<1|2>>", 1), "charts/web/templates/more.yaml": ConfigMap("a: <<b|c>>"),
 		}),
 		"chart-bump":    published("<<1.0.0|2.0.0>>"),
 		"chart-missing": published("3.0.0"),
@@ -72,9 +72,9 @@ func TestDiff(t *testing.T) {
 			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substitute: {tag: <<v1|v2>>}}"),
 		}),
 		"post-renderer": web("values: {replicas: <<1|2>>}\n  postRenderers: [{kustomize: {images: [{name: web, newTag: <<v3|v4>>}]}}]"),
-		"ignore-differences": argo(Workload("Deployment", "web", "a", "a:<<1|2>>", "replicas: <<1|2>>, minReadySeconds: <<1|2>>"), "web",
+		"ignore-differences": Argo(Workload("Deployment", "web", "a", "a:<<1|2>>", "replicas: <<1|2>>, minReadySeconds: <<1|2>>"), "web",
 			`ignoreDifferences: [{group: apps, kind: "*", jsonPointers: [/spec/replicas], jqPathExpressions: ['.spec.template.spec.containers[] | select(.name == "app").image']}]`),
-		"plugin":  {"a/x.txt": "x", "app.yaml": application("web", "a, plugin: {name: <<a|b>>}", "")},
+		"plugin":  {"a/x.txt": "x", "app.yaml": Application("web", "a, plugin: {name: <<a|b>>}", "")},
 		"removed": Flux("{{ if .Values.enabled }}\n"+Claim("a", "1Gi", "")+Claim("b"+keep, "1Gi", "")+"{{ end }}", "values: {enabled: <<true|false>>}"),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -90,7 +90,7 @@ func TestDiff(t *testing.T) {
 
 func TestSecretsAppearInNoFormat(t *testing.T) {
 	leaky := "a: '{{ .Values.motto }}', b: '{{ b64enc .Values.password }}', c: '{{ .Values.pin }}', d: '{{ .Values.host }}', e: '{{ .Values.secrets.db }}'"
-	dir := Flux(configMap(leaky)+"<<|"+Object("v1", "ConfigMap", "added", "data: {"+leaky+"}")+">>",
+	dir := Flux(ConfigMap(leaky)+"<<|"+Object("v1", "ConfigMap", "added", "data: {"+leaky+"}")+">>",
 		"valuesFrom: [{kind: Secret, name: more}]\n  values: {password: zqzqzq<<1|2>>, host: '${host}', secrets: {db: zqdatabase<<1|2>>}}").With(Files{
 		"apps/secret.yaml": Object("v1", "Secret", "more, namespace: web", "stringData: {values.yaml: '{motto: zqmotto<<1|2>>, pin: zq<<1|2>>}'}"),
 		"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: vars}]}") +

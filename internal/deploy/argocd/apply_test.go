@@ -29,6 +29,7 @@ func TestApplicationApply(t *testing.T) {
 		"both on the live one":   {live: withOptions(both), want: recreated},
 		"Replace in syncOptions": {shared: "Replace=true", object: withOptions("Force=true,Replace=false"), want: recreated},
 		"both on a Namespace":    {object: "apiVersion: v1, kind: Namespace, " + withOptions(both), want: deploy.Apply{Force: true, Replace: true}},
+		"both on a CRD":          {object: "apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, " + withOptions(both), want: deploy.Apply{Force: true, Replace: true}},
 		"server-side":            {object: withOptions("ServerSideApply=true"), want: serverSide},
 		"server-side turned off": {shared: "ServerSideApply=true", object: withOptions("ServerSideApply=false")},
 		"only what changed":      {shared: "ApplyOutOfSyncOnly=true", want: deploy.Apply{OnlyChanged: true}},
@@ -52,5 +53,11 @@ func TestApplicationSetApply(t *testing.T) {
 		if got := set.Apply(deploy.Object{}, nil); got != (deploy.Apply{CreateOnly: createOnly}) {
 			t.Errorf("%s: got %+v", policy, got)
 		}
+	}
+}
+
+func TestApplyNeedsNoApplicationAndNoLiveObject(t *testing.T) {
+	if got := (Application{}).Apply(deploy.Object{Unstructured: manifest.Of(t, withOptions("Force=true,Replace=true"))}, nil); !got.Recreates {
+		t.Errorf("got %+v", got)
 	}
 }

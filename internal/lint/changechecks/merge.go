@@ -40,6 +40,7 @@ func overlaps() []overlap {
 		// An object needs only one reason.
 		{finding.RecreatedOnSync, finding.RecreatedOnSync, sameObject, yields},
 		{finding.UpdateRefused, finding.UpdateRefused, sameObject, yields},
+		{finding.ReferenceMissing, finding.ReferenceMissing, sameInstallOnly, yields},
 		// The change tells more about a value.
 		{finding.ValueDropped, finding.UnknownValue, enclosingValue, replaces},
 		{finding.SchemaViolation, finding.SchemaViolation, sameValue, replaces},
@@ -54,6 +55,10 @@ func foreseen(f Finding, at field, other lint.Finding) bool {
 
 func sameObject(_ Finding, at field, other lint.Finding) bool {
 	return at.path == nil && isSubjectOf(at.of, other)
+}
+
+func sameInstallOnly(f Finding, _ field, other lint.Finding) bool {
+	return f.Subject != nil && f.Subject.Stage == compare.InstallOnly && other.Transition && isSubjectOf(f.Subject, other)
 }
 
 func enclosingValue(f Finding, _ field, other lint.Finding) bool {

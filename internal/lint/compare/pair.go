@@ -202,11 +202,8 @@ func (n *Node) hiddenBy(failed *repo.Document) bool {
 	if n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.Entry.Document.Position("").File == problem.File {
 		return true
 	}
-	name, _ := n.Side.Snapshot.Inside(problem.File)
-	if d.Built == nil {
-		return d.File == problem.File
-	}
-	return d.File == problem.File || slices.Contains(d.Built.Inputs, name) || failed.FailedBuild == d.Built.BuiltBy
+	sameBuild := d.Built != nil && d.Built.BuiltBy == failed.FailedBuild
+	return sameBuild || d.File == problem.File || n.builtFrom(problem.File)
 }
 
 // apartFrom reports whether a build is that of a resource which is none of the object's owners. Its problem stands at that resource,
@@ -215,9 +212,13 @@ func (n *Node) apartFrom(build string) bool {
 	if built := n.Entry.Document.Built; built != nil && built.BuiltBy == build {
 		return false
 	}
+	return namesOwner(build) && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool { return at.Builds(build) })
+}
+
+// namesOwner tells the build of a resource from that of an overlay, which is named after its folder.
+func namesOwner(build string) bool {
 	kind, _, _ := strings.Cut(build, " ")
-	ofOwner := slices.ContainsFunc(tools.APIs(), func(api deploy.API) bool { return slices.Contains(api.Kinds, kind) })
-	return ofOwner && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool { return at.Builds(build) })
+	return slices.ContainsFunc(tools.APIs(), func(api deploy.API) bool { return slices.Contains(api.Kinds, kind) })
 }
 
 // Builds reports whether a build is named after the resource.

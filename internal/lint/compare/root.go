@@ -2,9 +2,12 @@ package compare
 
 import (
 	"cmp"
+	"io/fs"
+	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // stopsApplyingItself reports whether a root of the base is missing from its own build in the new revision.
@@ -22,7 +25,7 @@ func (n *Node) selfPruning() *Deletion {
 	if !dropped || !rule.Prunes {
 		return nil
 	}
-	if early != nil && early.BuildsNothing() {
+	if !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
 		return nil
 	}
 	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, n.suspension()), Manual: rule.Manual, Keep: n.KeepSetting()}
@@ -32,18 +35,50 @@ func (n *Node) selfPruning() *Deletion {
 	return d
 }
 
+// sourcePath returns the folder that a Kustomization or an Application with one source builds.
+func (n *Node) sourcePath() string {
+	return path.Join(".", cmp.Or(n.Text("spec", "path"), n.Text("spec", "source", "path")))
+}
+
+// hasFilesIn reports whether a commit would have a folder. Git keeps no empty ones.
+func (s *Side) hasFilesIn(folder string) (found bool) {
+	_ = fs.WalkDir(s.Snapshot.Files, folder, func(_ string, entry fs.DirEntry, err error) error {
+		if found = err == nil && !entry.IsDir(); found {
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return found
+}
+
+// fails reports whether the build of the step's own applier has a problem, so that it applies and prunes nothing. The step may be nil.
+func (s *Step) fails() bool {
+	if s == nil {
+		return false
+	}
+	head := s.Change.Head
+	applier := head.Nodes[0]
+	return slices.ContainsFunc(head.Snapshot.Documents, func(d *repo.Document) bool {
+		if d.FailedBuild == "" || namesOwner(d.FailedBuild) {
+			return applier.Builds(d.FailedBuild)
+		}
+		return d.FailedBuild == applier.sourcePath() || slices.ContainsFunc(applier.Children(), func(n *Node) bool { return n.builtFrom(d.Problem.File) })
+	})
+}
+
+// builtFrom reports whether the build of an object reads a file, named as in the output.
+func (n *Node) builtFrom(file string) bool {
+	name, _ := n.Side.Snapshot.Inside(file)
+	return n.Entry.Document.Built != nil && slices.Contains(n.Entry.Document.Built.Inputs, name)
+}
+
 // missesOwnFile reports whether the old spec of a root builds the commit without the file that now holds the root. The step may be nil.
 func (s *Step) missesOwnFile() bool {
 	if s == nil || s.Applier.Counterpart == nil {
 		return false
 	}
-	root := s.Applier.Counterpart
-	file, _ := root.Side.Snapshot.Inside(root.Entry.Document.Position("kind").File)
-	applied := s.Change.Head.Nodes[0].Children()
-	return len(applied) > 0 && !slices.ContainsFunc(applied, func(n *Node) bool {
-		built := n.Entry.Document.Built
-		return built == nil || slices.Contains(built.Inputs, file)
-	})
+	file, applied := s.Applier.Counterpart.Entry.Document.Position("kind").File, s.Change.Head.Nodes[0].Children()
+	return len(applied) > 0 && !slices.ContainsFunc(applied, func(n *Node) bool { return n.Entry.Document.Built == nil || n.builtFrom(file) })
 }
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.

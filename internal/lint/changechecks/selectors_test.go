@@ -1,8 +1,9 @@
-package changes
+package changechecks_test
 
 import (
-	"regexp"
 	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
 )
 
 func clusterSecret(name, labels string) string {
@@ -17,24 +18,6 @@ func fleetSet(generator, path, spec string) string {
     metadata: {name: 'shop-{{ .name }}'}
     spec: {project: default, destination: {server: '{{ .server }}', namespace: shop}, source: {repoURL: https://git.example.com/fleet.git, path: `+path+"}}")
 }
-
-// verdict is an exit code with a pattern that the output has, and one that it lacks.
-type verdict struct {
-	files      Files
-	code       int
-	has, lacks string
-}
-
-func (v verdict) check(t *testing.T) {
-	t.Helper()
-	t.Parallel()
-	out, code := Run(t, v.files.Write(t), "validate")
-	if code != v.code || !regexp.MustCompile(v.has).MatchString(out) || v.lacks != "" && regexp.MustCompile(v.lacks).MatchString(out) {
-		t.Errorf("want exit code %d with /%s/ and without /%s/, got %d:\n%s", v.code, v.has, v.lacks, code, out)
-	}
-}
-
-const anyFinding = `: (error|warning): `
 
 func TestClustersOfAnApplicationSet(t *testing.T) {
 	const prod = "{clusters: {selector: {matchLabels: {env: prod}}}}"

@@ -1,9 +1,11 @@
-package changes
+package changechecks_test
 
 import (
 	"regexp"
 	"strings"
 	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
 )
 
 // admissionPolicy returns a policy about one resource, with a binding. Spec and binding are further fields of the two.

@@ -1,0 +1,25 @@
+package changechecks_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
+)
+
+func TestBumps(t *testing.T) {
+	expectExactly(t, map[string]outcome{
+		"value moved": {Bumped(Flux(ConfigMap("a: '{{ .Values.<<|server.>>port }}'"), "values: {port: 81}"), "<<port: 80|server: {port: 80}>>"),
+			"warning ValueDropped", "probably server.port"},
+		"value lost its default": {Bumped(Flux(ConfigMap("a: '{{ default 81 .Values.port }}'"), "values: {port: 81}"), "<<port: 80|{}>>"), "", ""},
+		"own default changed":    {Bumped(Flux(ConfigMap("a: '{{ .Values.port }}'"), ""), "port: <<80|81>>\nidle: <<1|2>>"), "", ""},
+		"default changed": {Flux("", "").With(Files{
+			"charts/web/Chart.yaml":                   "apiVersion: v2\nname: web\nversion: 1.0.0\ndependencies: [{name: db, version: <<1.0.0|2.0.0>>}]\n",
+			"charts/web/charts/db/Chart.yaml":         "apiVersion: v2\nname: db\nversion: <<1.0.0|2.0.0>>\n",
+			"charts/web/charts/db/values.yaml":        "port: <<80|81>>\nidle: <<1|2>>",
+			"charts/web/charts/db/templates/all.yaml": ConfigMap("a: '{{ .Values.port }}'"),
+		}), "warning DefaultChanged", "uses: db.port (80 -> 81);"},
+		"default overridden": {Bumped(Flux(ConfigMap("a: '{{ .Values.port }}'"), "values: {port: 1}"), "port: <<80|81>>"), "", ""},
+		"downgrade":          {Flux("", "").With(Files{"charts/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.<<10|9>>.0\n"}), "warning ChartDowngrade", "Chart.yaml:3"},
+		"CRDs replaced":      {Flux("", "upgrade: {crds: CreateReplace}").With(Files{"charts/web/crds/a.yaml": CRD("example.com", "<<|a: {type: string}>>")}), "", ""},
+	})
+}

@@ -1,0 +1,27 @@
+package changechecks_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
+)
+
+func TestHelmRecreates(t *testing.T) {
+	const (
+		changed = "values: {a: <<1|2>>}"
+		loss    = "error DataLoss"
+	)
+	hookClaim := func(more string) string {
+		return Claim("data"+annotations("helm.sh/hook: 'pre-install,pre-upgrade'"+more), "1Gi", "")
+	}
+	expectOutcomes(t, map[string]outcome{
+		"claim named by revision":    {Flux(Claim("'data-{{ .Release.Revision }}'", "1Gi", ""), changed), loss, "name differs"},
+		"hook claim":                 {Flux(hookClaim(""), changed), loss, "every upgrade"},
+		"install hook of a new name": {Flux(Claim("data"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), "<<|releaseName: shop>>"), loss, "installs the release"},
+		"new hook claim":             {Flux("<<|"+hookClaim("")+">>", ""), "warning RecreatedOnSync", ""},
+		"scratch hook claim":         {Flux(hookClaim(", helm.sh/hook-delete-policy: 'before-hook-creation,hook-succeeded'"), changed), "", ""},
+		"upgrade hooks disabled":     {Flux(hookClaim(""), "upgrade: {disableHooks: true}\n  "+changed), "", ""},
+		"Helm keeps a hook CRD":      {Flux(strings.Replace(CRD("example.com", ""), "disks.example.com", "disks.example.com"+annotations("helm.sh/hook: 'pre-install,pre-upgrade'"), 1), changed), "", ""},
+	})
+}

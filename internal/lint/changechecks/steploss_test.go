@@ -1,0 +1,114 @@
+package changechecks_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
+)
+
+func TestFluxOldSpec(t *testing.T) {
+	claim, keeps := dataClaim(""), ", annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}"
+	named := Claim("'<<prod|${ENV:=dev}>>', namespace: web", "1Gi", "")
+	variables := func(spec string) Files {
+		return fluxApps("prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}"+spec, named).With(Files{
+			"clusters/prod/vars.yaml": Object("v1", "ConfigMap", "vars, namespace: flux-system", "data: {A: b<<|, ENV: prod>>}"),
+		})
+	}
+	runStepCases(t, map[string]outcome{
+		"prune off":               {fluxApps("prune: <<true|false>>", removed(claim)), lost, `apps.yaml:5:(?s:.*)commit the change to spec.prune first`},
+		"prune off, after parent": {fluxApps("prune: <<true|false>>"+afterParent, removed(claim)), "", ""},
+		"dependsOn comes late":    {fluxApps("prune: <<true|false"+afterParent+">>", removed(claim)), lost, ""},
+		"prune off, suspended":    {fluxApps("prune: <<true, suspend: true|false>>", removed(claim)), "", ""},
+		"suspended too late":      {fluxApps("prune: true<<|, suspend: true>>", removed(claim)), lost, "spec.suspend"},
+		"prune off earlier":       {fluxApps("prune: false", removed(claim)), "", ""},
+		"prune on":                {fluxApps("prune: <<false|true>>", removed(claim)), atRisk, "old spec, which does not prune"},
+		"prune on, after parent":  {fluxApps("prune: <<false|true>>"+afterParent, removed(claim)), lost, ""},
+		"waits for a sibling": {fluxApps("prune: <<true|false>>, dependsOn: [{name: base}]", removed(claim)).With(Files{
+			"clusters/prod/base.yaml": Kustomization("base", "./base", "prune: true"), "base/all.yaml": filler("base"),
+		}), atRisk, "waits for its dependencies"},
+		"root applies itself": {Files{
+			"clusters/prod/sync.yaml": strings.Replace(Cluster("prod"), "prune: true", "prune: <<true|false>>", 1), "clusters/prod/data.yaml": removed(claim),
+		}, lost, "flux-system/flux-system"},
+		"release name in a patch": {Flux(claim, "<<releaseName: shop|>>").With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps",
+			"prune: true"+added(", patches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/releaseName, value: shop}'}]")),
+		}), lost, "uninstalls the release"},
+		"release of a suspended owner": {Flux(filler("web")+"{{ if .Values.data }}\n"+claim+"{{ end }}", "values: {data: <<true|false>>}").With(Files{
+			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, suspend: true"),
+		}), atRisk, "stays suspended"},
+		"removed beside a part that is not built": {fluxApps("", claim).With(Files{
+			"clusters/prod/apps.yaml": removed(Kustomization("apps", "./apps", "prune: true")),
+			"clusters/prod/blog.yaml": Kustomization("blog", "./blog", "prune: true"), "<<blog|moved>>/all.yaml": filler("blog"),
+		}), lost, ""},
+		"StatefulSet renamed without pruning": {fluxApps("prune: false", Database("db, namespace: web", "pg", "1Gi", "")).With(Files{
+			"apps/kustomization.yaml": "resources: [all.yaml]\n" + added("namePrefix: prod-"),
+		}), atRisk, "kustomization.yaml:2"},
+		"old path is gone": {fluxApps("", "").With(Files{
+			"clusters/prod/apps.yaml": Kustomization("apps", "./<<a|b>>", "prune: true"), "<<a|b>>/all.yaml": claim,
+		}), "", ""},
+		"variable in a ConfigMap": {variables(""), lost, `vars.yaml:5:(?s:.*)ConfigMap flux-system/vars first`},
+		"variable, after parent":  {variables(afterParent), "", ""},
+		"forced in the step": {fluxApps("prune: true, force: true, postBuild: {substitute: {A: b<<|, CLASS: fast>>}}",
+			Claim("data, namespace: web", "1Gi", "storageClassName: '<<fast|${CLASS:=slow}>>'")), lost, "replaces it by force"},
+		"removed without its annotation": {fluxApps("", dataClaim(removed(keeps))).With(Files{
+			"clusters/prod/apps.yaml": removed(Kustomization("apps", "./apps", "prune: true")),
+		}), lost, "removes the setting"},
+		"removed with a new annotation": {fluxApps("", dataClaim(added(keeps))).With(Files{
+			"clusters/prod/apps.yaml": removed(Kustomization("apps", "./apps", "prune: true")),
+		}), atRisk, ""},
+	})
+}
+
+func TestArgoSteps(t *testing.T) {
+	claim := dataClaim("")
+	child := func(applications, manifests string) Files {
+		return Files{
+			"root.yaml": Application("root", "apps", prune), "apps/all.yaml": filler("root") + applications, "web/all.yaml": filler("web") + manifests,
+		}
+	}
+	pruneOff := Application("web", "web", "syncPolicy: {automated: {prune: <<true|false>>}}")
+	move := func(receiver string) Files {
+		return child(Application("web", "web", prune)+receiver, removed(claim)).With(Files{"db/all.yaml": filler("db") + added(claim)})
+	}
+	rendered := func(applications, manifests string) Files {
+		return child("", manifests).With(Files{
+			"root.yaml": Application("root", "charts/root", prune), "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
+			"charts/root/templates/all.yaml": filler("root") + applications,
+		})
+	}
+	set := func(spec, manifests string) Files {
+		return child(Object("argoproj.io/v1alpha1", "ApplicationSet", "all, namespace: argocd", "spec: {generators: [{list: {elements: [{id: web}, {id: db}]}}], "+
+			"template: {metadata: {name: '{{id}}'}, spec: "+ApplicationSpec("'{{id}}'", prune)+"}, "+spec+"}"), "").With(Files{
+			"web/all.yaml": manifests, "web/README.md": "web", "db/all.yaml": filler("db"),
+		})
+	}
+	runStepCases(t, map[string]outcome{
+		"folder of a rendered one, prune off": {rendered(pruneOff, removed(claim)), lost, "templates/all.yaml"},
+		"folder of a rendered one, pruned":    {rendered(Application("web", "web", prune), removed(claim)), lost, "web/all.yaml"},
+		"folder of a rendered one, cascade":   {rendered(removed(Application("web"+finalizer, "web", prune)), claim), lost, "no longer renders Application"},
+		"folder of a rendered one, moved":     {rendered(Application("web", "<<a|b>>", prune), "").With(Files{"<<a|b>>/all.yaml": filler("a") + claim}), "", ""},
+		"left behind without its folder": {child(removed(Application("team", "team", prune)), "").With(Files{
+			"<<team|a>>/all.yaml": removed(Application("db", "db", prune)), "<<db|b>>/all.yaml": removed(filler("db")),
+		}), "warning SpecNotApplied", "argocd/db is removed from the repository"},
+		"generated one becomes empty": {set("", removed(claim)), atRisk, "allowEmpty"},
+		"create-only still prunes":    {set("syncPolicy: {applicationsSync: create-only}", filler("web")+removed(claim)), lost, ""},
+		"prune off":                   {child(pruneOff, removed(claim)), lost, "spec.syncPolicy.automated first"},
+		"no auto-sync":                {child(Application("web", "web", "<<|syncPolicy: {syncOptions: [Prune=false]}>>"), removed(claim)), "", ""},
+		"applied by hand":             {Files{"app.yaml": pruneOff, "web/all.yaml": filler("web") + removed(claim)}, atRisk, ""},
+		"last object": {child(Application("web", "<<web|db>>", prune), "").With(Files{
+			"web/all.yaml": removed(claim), "web/README.md": "moved", "db/all.yaml": added(claim),
+		}), "", ""},
+		"last object, allowed": {child(Application("web", "<<web|db>>", "syncPolicy: {automated: {prune: true, allowEmpty: true}}"), "").With(Files{
+			"web/all.yaml": removed(claim), "web/README.md": "moved", "db/all.yaml": added(claim),
+		}), lost, ""},
+		"removed with its folder": {child(removed(Application("web", "web", prune)), "").With(Files{
+			"web/all.yaml": "", "<<web|other>>/claim.yaml": removed(filler("web") + claim),
+		}), "", ""},
+		"rendered Application": {Chart(filler("web") + "{{ if .Values.<<old|new>> }}\n" + claim + "{{ end }}").With(Files{
+			"root.yaml": Application("root", "charts/root", prune), "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
+			"charts/root/templates/web.yaml": Application("web", "charts/web, helm: {valuesObject: {<<old|new>>: true} }", prune),
+		}), lost, "templates/web.yaml"},
+		"move to a sibling": {move(Application("db", "db", prune)), atRisk, "takes it over first"},
+		"move to a new one": {move(added(Application("db", "db", prune))), lost, "does not exist yet"},
+	})
+}

@@ -1,0 +1,50 @@
+package changechecks_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
+)
+
+func TestSyncs(t *testing.T) {
+	const loss, refused = "error DataLoss", "error UpdateRefused"
+	other, forced := ConfigMap("a: <<b|c>>"), SyncOptions("Force=true,Replace=true")
+	options := func(o string) string { return "syncPolicy: {automated: {prune: true}, syncOptions: [" + o + "]}" }
+	claim := func(metadata string) string { return Claim("data"+metadata, "1Gi", "") }
+	written := func(manifests, spec string) Files {
+		return Files{"root.yaml": Application("root", "apps", spec), "apps/all.yaml": manifests + other}
+	}
+	connection := func(metadata string) string {
+		return Object("v1", "Secret", "admin, namespace: web", "stringData: {password: example}") +
+			Object("harbor.harbor-operator.io/v1alpha1", "HarborConnection", "harbor, namespace: web"+metadata,
+				"spec: {baseURL: https://harbor.example.com, credentials: {username: admin, passwordSecretRef: {name: admin, key: password}}}")
+	}
+	namespace := Object("v1", "Namespace", "shop"+forced, "")
+	expectOutcomes(t, map[string]outcome{
+		"own kind gets the options":   {written(connection("<<|"+forced+">>"), prune), "error RecreatedOnSync", "apps/all.yaml:9"},
+		"own kind has the options":    {written(connection(SyncOptions("Force=true")), options("Replace=true")), "error RecreatedOnSync", "apps/all.yaml:9"},
+		"own kind with Force alone":   {written(connection(SyncOptions("Force=true")), prune), "", ""},
+		"no sync":                     {Argo(claim(forced)+Job("j"+annotations("argocd.argoproj.io/hook: PreSync"), ""), "web", prune), "", ""},
+		"manual sync":                 {Argo(claim(forced)+other, "web", ""), "warning DataLoss", ""},
+		"Replace of the Application":  {Argo(claim(SyncOptions("Force=true"))+other, "web", options("Replace=true")), loss, ""},
+		"only changed objects":        {Argo(claim(forced)+other, "web", options("ApplyOutOfSyncOnly=true")), "", ""},
+		"live annotation counts":      {Argo(claim("<<"+forced+"|>>"), "web", prune), loss, "live object"},
+		"new claim":                   {Argo("<<|"+claim(forced)+">>"+other, "web", prune), "warning RecreatedOnSync", ""},
+		"Namespaces are updated":      {Argo(namespace+other, "web", prune), "", ""},
+		"child with a finalizer":      {Argo(claim(""), "web"+finalizer+forced, prune).With(Files{"apps/other.yaml": other}), loss, "takes it along"},
+		"child without a finalizer":   {Argo(claim(""), "web"+forced, prune).With(Files{"apps/other.yaml": other}), "", ""},
+		"Helm's install hook":         {Argo(claim(annotations("helm.sh/hook: post-install"))+other, "web", prune), loss, ""},
+		"hook deleted on failure":     {Argo(claim(annotations("argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookFailed"))+other, "web", prune), "", ""},
+		"scratch hook":                {Argo(claim(annotations("argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookSucceeded"))+other, "web", prune), "", ""},
+		"skipped":                     {Argo(claim(annotations("argocd.argoproj.io/hook: Skip"))+other, "web", prune), "", ""},
+		"Replace of a named volume":   {Argo(Claim("data", "1Gi", "volumeName: nfs")+other, "web", options("Replace=true")), "", ""},
+		"Replace of changed objects":  {Argo(claim("")+other, "web", options("Replace=true, ApplyOutOfSyncOnly=true")), "", ""},
+		"Replace on the claim":        {Argo(claim(SyncOptions("Replace=true"))+other, "web", prune), refused, "volumeName"},
+		"Replace turned on":           {Argo(claim(""), "web", options("<<|Replace=true>>")), "warning UpdateRefused", ""},
+		"Replace with Force on a Job": {Argo(fixedJob("j"+SyncOptions("Force=true"))+other, "web", options("Replace=true")), "", ""},
+		"Force, server-side":          {Argo(Object("v1", "ConfigMap", "a<<|"+SyncOptions("Force=true")+">>", ""), "web", options("ServerSideApply=true")), "error ObjectInvalid", ""},
+		"Force, Replace, server-side": {Argo("<<|"+fixedJob("j"+forced)+">>", "web", options("ServerSideApply=true")), "", ""},
+		"generated name of a hook":    {Argo("<<|"+strings.Replace(fixedJob("j-"+annotations("argocd.argoproj.io/hook: Sync")), "{name: j-", "{generateName: j-", 1)+">>", "web", prune), "", ""},
+	})
+}
