@@ -17,6 +17,7 @@ func all() []check {
 	return []check{
 		refusedAdmissions,
 		gitLabUpgrades,
+		uncomparedBuilds,
 		uncomparedReleases,
 		chartBumps,
 		upgradeFaults,

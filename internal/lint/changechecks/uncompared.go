@@ -7,11 +7,33 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// uncomparedReleases names the changed releases that cannot be compared, unless a new finding already says why.
+// uncomparedBuilds names the builds whose objects the base does not show, so that a deletion would go unnoticed.
+func uncomparedBuilds(_ context.Context, c *compare.Comparison) []Finding {
+	unbuilt := c.UnbuiltInBase()
+	out := make([]Finding, len(unbuilt))
+	for i, u := range unbuilt {
+		problem := u.Entry.Document.Problem
+		f := finding.Fault{
+			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not built",
+			Message: "the change is not compared, because the base revision does not build: " + problem.Message,
+			Remedy:  "pass the last revision that was deployed to --base",
+		}
+		if problem.Code == finding.NotBuilt {
+			f.Remedy = problem.Remedy
+		}
+		if u.Still {
+			f.Message, f.Remedy = "the change is not compared, because neither revision builds: "+problem.Message, "repair the build"
+		}
+		out[i] = atEdit(u.Entry, compare.EditAt(problem.Position, !u.Still), f)
+	}
+	return out
+}
+
+// uncomparedReleases names the edited releases that cannot be compared, unless a new finding already says why.
 func uncomparedReleases(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Base.Releases {
-		if r.Same || c.Upgrades[r.Counterpart] != nil {
+		if !r.Edited || c.Upgrades[r.Counterpart] != nil {
 			continue
 		}
 		f, why := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared}, r.Obstacle()

@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // subject is what a finding is about in both revisions.
@@ -18,12 +19,26 @@ func (s *Side) subject(e *lint.Entry) subject {
 	return subject{s.cluster(e), fmt.Sprint(e.Resource), e.Application()}
 }
 
+// withoutOrigin returns a fault without what changes when values move between a resource, a ConfigMap and a file.
+func withoutOrigin(f finding.Fault) finding.Fault {
+	if f.Object.Kind != "" && f.Value != "" { // The rendered object and the digest of the problem identify it.
+		f.Field, f.Source = "", values.Source{}
+		return f
+	}
+	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
+		if _, key, found := strings.Cut(f.Field, parent); found && f.Source.Path == "" {
+			f.Source.Path = key
+		}
+	}
+	return f
+}
+
 // findings returns those of each subject, in the order of the entries.
 func (s *Side) findings() map[subject][]finding.Fault {
 	out := map[subject][]finding.Fault{}
 	for _, e := range s.Entries {
 		for _, f := range e.Findings {
-			out[s.subject(e)] = append(out[s.subject(e)], f.Fault)
+			out[s.subject(e)] = append(out[s.subject(e)], withoutOrigin(f.Fault))
 		}
 	}
 	return out
@@ -32,11 +47,12 @@ func (s *Side) findings() map[subject][]finding.Fault {
 // HideExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
 func (c *Comparison) HideExisting() {
 	c.allowForInstallMethod() // The severity is part of what makes two findings equal.
-	old, existed := c.Base.findings(), map[subject][]bool{}
-	for of, found := range c.Head.findings() {
-		existed[of] = finding.Existing(old[of], found)
-	}
+	existed := c.existed()
 	changed, unchecked := c.changedEntries(), 0
+	same := map[*lint.Entry]bool{}
+	for _, r := range c.Head.Releases {
+		same[r.Entry] = r.Same
+	}
 	c.Existing = map[*lint.Entry][]lint.Finding{}
 	for _, e := range c.Head.Entries {
 		of, found := c.Head.subject(e), e.Findings
@@ -54,7 +70,7 @@ func (c *Comparison) HideExisting() {
 			}
 		}
 		existed[of] = existed[of][len(found):]
-		e.Unchanged = e.Release != nil && !changed[e]
+		e.Unchanged = same[e]
 		if e.Resource == nil && len(e.Findings) == 0 {
 			e.Skipped = true
 		}
@@ -64,7 +80,30 @@ func (c *Comparison) HideExisting() {
 	}
 }
 
-// changedEntries returns the entries whose release or, without one, whose resource changed.
+// existed says for each finding of each subject whether the base has it too.
+func (c *Comparison) existed() map[subject][]bool {
+	old, existed := c.Base.findings(), map[subject][]bool{}
+	// A wrong order belongs to its cluster: it stands at any one of the objects that wait.
+	lateBefore := map[[2]string]bool{}
+	for of, found := range old {
+		for _, f := range found {
+			if f.Code == finding.AppliedTooLate && f.Value != "" {
+				lateBefore[[2]string{of.cluster, f.Value}] = true
+			}
+		}
+	}
+	for of, found := range c.Head.findings() {
+		existed[of] = finding.Existing(old[of], found)
+		for i, f := range found {
+			if f.Code == finding.AppliedTooLate && lateBefore[[2]string{of.cluster, f.Value}] {
+				existed[of][i] = true
+			}
+		}
+	}
+	return existed
+}
+
+// changedEntries returns the entries whose release or, without one, whose resource is edited.
 func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 	changed := map[*lint.Entry]bool{}
 	for _, ch := range c.Changes {
@@ -73,7 +112,7 @@ func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 		}
 	}
 	for _, r := range c.Head.Releases {
-		changed[r.Entry] = !r.Same
+		changed[r.Entry] = r.Edited
 	}
 	return changed
 }

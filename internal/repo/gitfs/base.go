@@ -11,8 +11,8 @@ import (
 )
 
 // OpenBase reads the merge base of a revision and HEAD as it would look in the checkout at dir, whose files are work. Line endings that Git
-// converted and untracked chart archives are taken from the checkout, and what a sparse checkout leaves out is left out, because they are not
-// part of the change.
+// converted, unchanged files that a filter decrypts and untracked chart archives are taken from the checkout, and what a sparse checkout
+// leaves out is left out, because they are not part of the change.
 func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error) {
 	commit, err := MergeBase(ctx, dir, revision)
 	if err != nil {
@@ -29,7 +29,14 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	f.branch = branchOf(ctx, dir, revision)
 	f.omit(staged.omitted)
 	f.findSubmoduleGaps(ctx, dir, staged.submodules)
+	filtered, err := unchangedFiltered(ctx, dir, work)
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
 	for name, n := range f.nodes {
+		if object, found := filtered[name]; found && object == n.object {
+			n.read = func() ([]byte, error) { return fs.ReadFile(work, name) }
+		}
 		if n.mode.IsRegular() {
 			n.read = withLineEndings(f.withLFS(ctx, n.read, dir, work, name), work, name)
 		}
