@@ -183,6 +183,7 @@ func TestARootThatLeavesItsSource(t *testing.T) {
 		"suspended":            {cluster(root("prune: true", "prune: true, suspend: true"), unlisted), "", ""},
 		"marked to be kept":    {cluster(strings.ReplaceAll(Cluster("prod"), "namespace: flux-system", "namespace: flux-system, labels: {kustomize.toolkit.fluxcd.io/prune: disabled}"), unlisted), "", ""},
 		"build fails":          {cluster(Cluster("prod"), "resources: [<<flux-system|gone.yaml>>, apps.yaml]"), "", "ManifestInvalid"},
+		"gets another spec":    {cluster(root("prune: true", "prune: true, timeout: <<1m|2m>>"), "resources: [flux-system, apps.yaml]"), "", ""},
 		"a child fails": {cluster(Cluster("prod"), "resources: [<<flux-system, |>>apps.yaml, more.yaml]").With(Files{
 			"clusters/prod/more.yaml": Kustomization("more", "./gone", "prune: true"),
 		}), lost, ""},
@@ -197,5 +198,60 @@ func TestARootThatLeavesItsSource(t *testing.T) {
 		"Argo CD":                   {argoRoot(finalizer, prune), lost, "Application argocd/root applies itself"},
 		"Argo CD without finalizer": {argoRoot("", prune), "", ""},
 		"Argo CD by hand":           {argoRoot(finalizer, ""), atRisk, "manual prune"},
+	})
+}
+
+func TestWhatIsNeverDeleted(t *testing.T) {
+	named := func(kind, name string) string { return Object("v1", kind, name, "") }
+	hook := annotations("helm.sh/hook: pre-install")
+	runStepCases(t, map[string]outcome{
+		"system namespace":    {fluxApps("prune: true", removed(named("Namespace", "default"))), "", ""},
+		"claim named default": {fluxApps("prune: true", removed(Claim("default, namespace: web", "1Gi", ""))), lost, ""},
+		"hook of Argo CD":     {Synced(filler("a")+removed(dataClaim(hook)), ""), "", ""},
+		"kept in a reinstall": {Flux(dataClaim(keep), "<<|releaseName: shop>>"), "", ""},
+		"left in the old cluster": {Files{
+			"root.yaml": strings.Replace(Application("web", "apps", prune), "in-cluster", "<<in-cluster|edge>>", 1), "apps/all.yaml": filler("a") + dataClaim(""),
+		}, "", ""},
+	})
+}
+
+func TestDeletionsThroughAnApplicationSet(t *testing.T) {
+	set := func(generated, path, spec string) string {
+		return Object("argoproj.io/v1alpha1", "ApplicationSet", "all, namespace: argocd", "spec: {generators: [{list: {elements: ["+generated+"]}}], "+
+			"template: {metadata: {name: '{{id}}'}, spec: "+ApplicationSpec(path, prune)+"}, "+spec+"}")
+	}
+	below := func(root, applications string) Files {
+		return Files{
+			"root.yaml": Application("root", "apps", root), "apps/all.yaml": filler("root") + applications,
+			"web/all.yaml": filler("web") + dataClaim(""), "other/all.yaml": filler("other"),
+		}
+	}
+	const orphaning, createOnly = "syncPolicy: {automated: {prune: true}, syncOptions: [PrunePropagationPolicy=orphan]}", "syncPolicy: {applicationsSync: create-only}"
+	runStepCases(t, map[string]outcome{
+		"set removed":                  {below(prune, removed(set("{id: web}", "web", ""))), lost, "Delete=false on PersistentVolumeClaim web/data"},
+		"set orphans its Applications": {below(orphaning, removed(set("{id: web}", "web", ""))), "", ""},
+		"a finalizer orphans nothing":  {below(orphaning, removed(Application("web"+finalizer, "web", prune))), lost, ""},
+		"create-only set removed":      {below(prune, removed(set("{id: web}", "web", createOnly))), atRisk, "releases Application argocd/web first"},
+		"create-only keeps the path":   {below(prune, set("{id: web}", "<<web|other>>", createOnly)), "", ""},
+	})
+}
+
+func TestMovesThatCannotSucceed(t *testing.T) {
+	toChart := Flux(filler("chart")+added(dataClaim("")), "").With(Files{"apps/claim.yaml": removed(dataClaim(""))})
+	fromChart := Flux(filler("chart")+removed(dataClaim("")), "").With(Files{"apps/claim.yaml": added(dataClaim(""))})
+	const failsOnShared = "syncPolicy: {automated: {prune: true}, syncOptions: [FailOnSharedResource=true]}"
+	runStepCases(t, map[string]outcome{
+		"into a chart":   {toChart, lost, "Helm leaves the labels"},
+		"out of a chart": {fromChart, lost, "no longer renders it; to keep it"},
+		"to an Application that shares nothing": {Files{
+			"root.yaml":  Application("a", "a", prune) + Application("b", "b", failsOnShared),
+			"a/all.yaml": filler("a") + removed(dataClaim("")), "b/all.yaml": filler("b") + added(dataClaim("")),
+		}, lost, "FailOnSharedResource"},
+		"to a suspended dependency": {fluxApps("prune: true, dependsOn: [{name: storage}]", removed(dataClaim(""))).With(Files{
+			"clusters/prod/storage.yaml": Kustomization("storage", "./storage", "prune: true, suspend: true"), "storage/all.yaml": filler("b") + added(dataClaim("")),
+		}), lost, ""},
+		"to another cluster": {fluxApps("prune: true", removed(dataClaim(""))).With(Files{
+			"clusters/test/sync.yaml": Cluster("test") + added(dataClaim("")),
+		}), lost, "it is removed"},
 	})
 }

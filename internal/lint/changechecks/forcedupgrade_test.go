@@ -17,3 +17,13 @@ func TestForcedUpgrades(t *testing.T) {
 		"force, server-side": {Flux(claim, "upgrade: {force: true, serverSideApply: enabled}\n  "+changed), "", ""},
 	})
 }
+
+func TestWhatAForcedUpgradeAccepts(t *testing.T) {
+	const changed, clientSide = "\n  values: {a: <<1|2>>}", "upgrade: {force: true, serverSideApply: disabled}"
+	runStepCases(t, map[string]outcome{
+		"ConfigMap":    {Flux(filler("a"), clientSide+changed), "", ""},
+		"new claim":    {Flux(added(dataClaim("")), clientSide+changed), "", ""},
+		"hook":         {Flux(fixedJob("j"+annotations("helm.sh/hook: pre-upgrade")), clientSide+changed), "", ""},
+		"unknown Flux": {Flux(dataClaim(""), "upgrade: {force: true}"+changed), "warning UpdateRefused", "server-side"},
+	})
+}

@@ -25,3 +25,24 @@ func TestHelmRecreates(t *testing.T) {
 		"Helm keeps a hook CRD":      {Flux(strings.Replace(CRD("example.com", ""), "disks.example.com", "disks.example.com"+annotations("helm.sh/hook: 'pre-install,pre-upgrade'"), 1), changed), "", ""},
 	})
 }
+
+func TestWhenHelmRunsAHookAgain(t *testing.T) {
+	hook := func(events, more string) string {
+		return dataClaim(annotations("helm.sh/hook: '" + events + "'" + more))
+	}
+	const always, changed, renamed = "pre-install,pre-upgrade", "values: {a: <<1|2>>}", "<<|releaseName: shop>>"
+	byVersion := func(spec string) Files {
+		release := strings.Replace(HelmRelease("web", spec), "reconcileStrategy: Revision, ", "", 1)
+		return Flux(hook(always, ""), "").With(Files{"apps/web.yaml": release, "apps/more.yaml": filler("<<a|b>>")})
+	}
+	runStepCases(t, map[string]outcome{
+		"every commit":          {Flux(hook(always, ""), "").With(Files{"apps/more.yaml": filler("<<a|b>>")}), lost, ""},
+		"no upgrade":            {byVersion(""), "", ""},
+		"upgrade":               {byVersion(changed), lost, ""},
+		"suspended":             {Flux(hook(always, ""), "suspend: true\n  "+changed), "", ""},
+		"perhaps never run":     {Flux(hook("pre-upgrade", ""), changed), atRisk, "first upgrade"},
+		"becomes a hook":        {Flux("<<"+dataClaim("")+"|"+hook(always, "")+">>", ""), lost, ""},
+		"kept at install":       {Flux(hook("pre-install", ", helm.sh/hook-delete-policy: hook-failed"), renamed), "", ""},
+		"not run by an install": {Flux(hook("pre-upgrade", ""), renamed), "", ""},
+	})
+}

@@ -1,6 +1,7 @@
 package changechecks_test
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes"
@@ -21,5 +22,19 @@ func TestRemediation(t *testing.T) {
 		"remediation without data":    {Flux(Claim("data"+keep, "1Gi", "")+selector, remediation("strategy: uninstall, retries: 1")), mayBeRefused, "installs it again"},
 		"last failure remediated":     {Flux(claim+selector, remediation("strategy: uninstall, remediateLastFailure: true")), loss + ", " + refused, ""},
 		"remediation turned on":       {Flux(claim, remediation("strategy: <<rollback|uninstall>>, retries: 1")), mayLose, "apps/web.yaml:7"},
+	})
+}
+
+func TestWhichFailuresAreRemediated(t *testing.T) {
+	const uninstalls = "upgrade: {remediation: {strategy: uninstall, remediateLastFailure: true}}"
+	invalid := func(metadata string) string { return added(strings.Replace(fixedJob(metadata), "Never", "never", 1)) }
+	runStepCases(t, map[string]outcome{
+		"no failure":           {Flux(dataClaim("")+filler("<<a|b>>"), uninstalls), "", ""},
+		"invalid object":       {Flux(dataClaim("")+invalid("j"), uninstalls), lost, "then uninstalls"},
+		"invalid install hook": {Flux(dataClaim("")+invalid("j"+annotations("helm.sh/hook: pre-install")), uninstalls), "", ""},
+		"uncertain refusal":    {Flux(dataClaim("")+Job("j", "ttlSecondsAfterFinished: 60"), uninstalls), atRisk + ", warning UpdateRefused", "upgrade succeeds"},
+		"refused crds folder": {Flux(dataClaim(""), uninstalls).With(Files{
+			"charts/web/crds/a.yaml": strings.Replace(CRD("example.com", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
+		}), "warning UpdateRefused", ""},
 	})
 }

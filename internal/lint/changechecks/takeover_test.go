@@ -15,3 +15,17 @@ func TestTakeover(t *testing.T) {
 		}), loss, "apps/next.yaml:7"},
 	})
 }
+
+func TestWhatATakeoverKeeps(t *testing.T) {
+	handedOver := func(metadata, spec string) Files {
+		return Flux(onlyIf(".Values.claim", Claim("data"+metadata, "1Gi", "")), "suspend: true\n  values: {claim: true}").With(Files{
+			"apps/next.yaml": added(HelmRelease("next", "releaseName: web\n  "+spec)),
+		})
+	}
+	runStepCases(t, map[string]outcome{
+		"rendered by both": {handedOver("", "values: {claim: true}"), "", ""},
+		"marked":           {handedOver(keep, ""), "", ""},
+		"suspended":        {handedOver("", "suspend: true"), "", ""},
+		"unknown values":   {handedOver("", "valuesFrom: [{kind: Secret, name: more}]"), atRisk, "Secret more"},
+	})
+}
