@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -34,7 +35,7 @@ func (r Release) Locate(ctx context.Context, tools Tools, symptoms []Symptom) []
 	}
 	ctx, cancel := tracingContext(ctx)
 	defer cancel()
-	l := locator{release: r, tools: tools, symptoms: symptoms, written: writtenValues(r.Effective), trials: map[string][]outcome{}}
+	l := locator{release: r, tools: tools, symptoms: symptoms, written: writtenValues(r.Effective), trials: map[string][]outcome{}, altered: map[string][]bool{}}
 	out := make([]values.Path, len(symptoms))
 	for i := range symptoms {
 		if ctx.Err() == nil || i < maxTrials { // Out of time, the first ones still get their likeliest value.
@@ -70,6 +71,8 @@ type locator struct {
 	written  []writtenValue
 	// trials holds the outcomes of all symptoms by the removed values: one value often causes many.
 	trials map[string][]outcome
+	// altered holds, by a value that was given another text, which fields stayed as they are.
+	altered map[string][]bool
 }
 
 // maxSingles is how many of the likeliest values are tried one by one.
@@ -80,6 +83,10 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 	if len(suspects) == 0 {
 		return nil
 	}
+	for suspects[0].distinctive && l.coincides(ctx, symptom, suspects[0]) {
+		suspects[0].copied, suspects[0].distinctive = false, false
+		suspects = append(suspects[1:], suspects[0])
+	}
 	if suspects[0].distinctive && (len(suspects) == 1 || !suspects[1].copied) {
 		return suspects[0].path
 	}
@@ -87,7 +94,8 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 		if !s.copied && (i > 0 || l.symptoms[symptom].Quick) {
 			break
 		}
-		if got := l.without(ctx, symptom, suspects[i:i+1]); got == cured || (got != persists && s.copied) {
+		got := l.without(ctx, symptom, suspects[i:i+1])
+		if unproven := got != persists && s.copied; got == cured || unproven && !l.coincides(ctx, symptom, s) {
 			return s.path
 		}
 	}
@@ -98,6 +106,38 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 		return nil
 	}
 	return l.bisect(ctx, symptom, suspects)
+}
+
+// coincides reports whether a value only has the same text as the field: with another text in its place, the field stays as it is.
+// The webhook has no time to doubt a value that also has the field's key.
+func (l *locator) coincides(ctx context.Context, symptom int, s suspect) bool {
+	tree := l.release.Effective.Values()
+	text, isText := values.At(tree, s.path...).(string)
+	sameKey := sharedSuffix(s.path, l.symptoms[symptom].Field) > 0
+	if !isText || !s.copied || sameKey && l.release.Applier == Operator {
+		return false
+	}
+	key := s.path.String()
+	if l.altered[key] == nil {
+		if len(l.altered) >= maxTrials || ctx.Err() != nil {
+			return false
+		}
+		last := s.path[len(s.path)-1]
+		switch parent := values.At(tree, s.path[:len(s.path)-1]...).(type) {
+		case map[string]any:
+			parent[last] = "x" + text
+		case []any:
+			index, _ := strconv.Atoi(last)
+			parent[index] = "x" + text
+		}
+		request := l.release.Request()
+		request.Values = l.release.Moment.withReused(tree)
+		result, err := l.tools.Renderer.Render(ctx, request)
+		for _, other := range l.symptoms {
+			l.altered[key] = append(l.altered[key], err == nil && Symptom{Object: other.Object, Field: other.Field}.in(result))
+		}
+	}
+	return l.altered[key][symptom]
 }
 
 // bisect finds the shortest run of the likeliest suspects without which the symptom is gone. Its last one is the cause.
