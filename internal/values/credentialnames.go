@@ -36,9 +36,12 @@ var settingWord = regexp.MustCompile(`^(?:(?:(?:host|user|file)?name|namespace|k
 	`backend|engine|store|algorithm|alg|encoding|operator|effect|action|verb|group|role|scope|audience|issuer|claim|header|field|prefix|suffix|pattern|regex|` +
 	`image|tag|digest|chart|host|port|domain|server|endpoint|url|uri|addr|ip|cidr|region|zone|bucket|project|cluster|database|user|email|id|` +
 	`path|file|dir|folder|mount|volume|location|source|target|template|command|description|title|label|annotation|resource|` +
-	`length|size|count|limit|ttl|age|timeout|interval|period|duration|lifetime|expiration|second|minute|day|date|time|schedule|env|environment|stdin|` +
+	`length|size|count|limit|ttl|age|timeout|interval|period|duration|lifetime|expiration|second|minute|day|date|time|schedule|env|environment|stdin|keyout|service|realm|` +
 	`yaml|yml|json|toml|ini|conf|cfg|xml|sh|py|rb|js|lua|erb|tpl|crt|cert|certificate|ca|pub)s?|` +
 	`(?:polic|strateg|repositor|registr|director|propert|expir)(?:y|ies)|address(?:es)?|affinity|enabled|create)$`)
+
+// holdsSecrets are the names that end in a settingWord and are credentials all the same.
+var holdsSecrets = regexp.MustCompile(`(?:^| )(?:secret (?:id|env|environment)|access key id)$`)
 
 // referenceWord ends the name of a map that selects or refers to something.
 var referenceWord = regexp.MustCompile(`^(?:refs?|selectors?|tolerations|affinity|labels|limits|requests)$`)
@@ -64,7 +67,9 @@ func nameOf(key string) name {
 	n := name{last: words[len(words)-1]}
 	n.reference = referenceWord.MatchString(n.last) || slices.Contains(words, "existing") || key == "secretKeys" || prefix == "checksum"
 	n.setting = n.reference || settingWord.MatchString(n.last)
-	if !n.setting && mentionsCredential(key) {
+	if !n.reference && holdsSecrets.MatchString(strings.Join(words, " ")) {
+		n.evidence, n.setting = doubtful, false
+	} else if !n.setting && mentionsCredential(key) {
 		n.evidence = evidenceOf(words)
 	}
 	if namesOne := n.evidence == doubtful || n.last == "secret"; qualified && namesOne { // An annotation names a Secret far more often than it holds one.
@@ -173,17 +178,19 @@ func wordsOf(key string) []string {
 // The shapes of values that are no credentials.
 var (
 	// placeholder stands for a credential that is kept elsewhere.
-	placeholder = regexp.MustCompile(`(?s)^(?:\$\{[\w.]+(?::?[=-])?\}|\$\(.*\)|\$[A-Z_][A-Z0-9_]*|\$[a-z-]+[.:][\w.:-]+|\$__\w+\{.*|\{\{.*\}\}|<.*>|%\(?\w+[%)]s?|%\{.*\}%?|` +
-		`ENC\[.*|\[masked\]|\[random\]|\.\.PLACEHOLDER.*|(?:vault:|op://|ref\+|os\.environ/|env:|file:|!secret |!env ).*|(?i:true|false|null|none|yes|no|on|off|enabled|disabled))$`)
+	placeholder = regexp.MustCompile(`(?s)^(?:\$\{[\w.]+(?::?[=-])?\}|\$\(.*\)|\$[A-Z_][A-Z0-9_]*|\$[a-z-]+[.:][\w.:-]+|\$__\w+\{.*|\{\{.*|<%.*|<.*>|\.{3}|\*+|%\(?\w+[%)]s?|%\{.*\}%?|` +
+		`ENC\[.*|\[masked\]|\[random\]|\.\.PLACEHOLDER.*|(?:vault:|op://|ref\+|os\.environ/|env:|file:|!secret |!env ).*|(?i:true|false|null|none|yes|no|on|off|enabled|disabled|base64))$`)
 	filePath = regexp.MustCompile(`^(?:\.{0,2}|~)/[a-z.][a-z0-9._-]*(?:/[\w.${}()-]+)*/?$`)
-	quantity = regexp.MustCompile(`^-?\d{1,5}(?:\.\d+)*(?:[a-zA-Z%]{1,2}\d*)*$`)
+	quantity = regexp.MustCompile(`^-?\d{1,5}(?:\.\d+)*(?:(?:[smhdwy%]|ms|[kKMGT]i?B?)\d{0,2}){0,3}$`)
 	// nameOfSecret is how people name a Secret, one of its keys, or a file.
-	nameOfSecret    = regexp.MustCompile(`^(?:[a-z][a-z0-9]*[-_.])*(?:secrets?|tls|certs?|credentials?|creds|auth|token|password|keys?|env|config|json|ya?ml|pem|crt)$`)
-	userAndPassword = regexp.MustCompile(`^[a-zA-Z][\w.@-]*:[^\s/]+$`)
-	emailAddress    = regexp.MustCompile(`^[a-z][a-z0-9.+-]*@[a-z0-9.-]+\.[a-z]{2,}$`)
-	uuid            = regexp.MustCompile(`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-`)
-	identifier      = regexp.MustCompile(`^[A-Za-z][a-z]+(?:[A-Z][a-z]+)*$`)
-	plainWord       = regexp.MustCompile(`^(?:[a-z]{1,15}|[A-Z]{1,5}|(?:[A-Z][a-z]+){1,4}[A-Z]{0,3})$`)
+	nameOfSecret = regexp.MustCompile(`^(?:(?:[a-z][a-z0-9]*[-_./])*(?:secrets?|tls|certs?|credentials?|creds|auth|token|password|keys?|env|config|json|ya?ml|pem|crt)|` +
+		`(?:[A-Z]+_)+(?:SECRET|TOKEN|PASSWORD|KEY))$`)
+	emailAddress = regexp.MustCompile(`^[a-z][a-z0-9.+-]*@[a-z0-9.-]+\.[a-z]{2,}$`)
+	uuid         = regexp.MustCompile(`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-`)
+	identifier   = regexp.MustCompile(`^[A-Za-z][a-z]+(?:[A-Z_][a-z]+)*$`)
+	// sentenceOrURL is judged by the form of its parts.
+	sentenceOrURL = regexp.MustCompile(`^(?:[A-Z][a-z]* .*|.*(?:://|\{\{|\$\{| == ).*|[\w.-]+:\d+)$`)
+	plainWord     = regexp.MustCompile(`^(?:[a-z]{1,15}|[A-Z]{1,5}|(?:[A-Z][a-z]+){1,4}[A-Z]{0,3})$`)
 )
 
 // looksRandom reports whether a text is long and mixes letters and digits as no words do.
@@ -212,10 +219,8 @@ func (e evidence) about(text string) evidence {
 		return harmless
 	case looksRandom(text):
 		return doubtful
-	case e == ifRandom, quantity.MatchString(text), nameOfSecret.MatchString(text):
+	case e == ifRandom, quantity.MatchString(text), nameOfSecret.MatchString(text), sentenceOrURL.MatchString(text):
 		return harmless
-	case strings.ContainsAny(text, " :") && !strings.Contains(text, "\n") && !userAndPassword.MatchString(text):
-		return harmless // A sentence or a URL, whose parts are judged by their form.
 	}
 	return doubtful
 }

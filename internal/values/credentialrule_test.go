@@ -50,6 +50,7 @@ func TestWhatIsACredential(t *testing.T) {
 		`{a: "[db]\npassword = «two words»\nuser = me\n", b: "A=1\nDB_PASS=«a&b;c»\n", c: "<password>«x»</password>", d: "host h\npassword «pw-1»\n"}`,
 		`{a: "gitlab_rails['smtp_password'] = '«x»'", b: "CREATE USER a WITH PASSWORD '«x»';", c: '{"auths": {"h": {"auth": "«dXNlcjpwYXNzd29yZDEyMw==»"}}}'}`,
 		`{url: "https://hooks.slack.com/services/«T000/B000/XXXXXXXXXXXX»", users: "me:«$apr1$abcdefgh$ijklmnopqrstuv»"}`,
+		`{secretEnv: {A: «two words»}, secret_id: «3fa85f64», a: {kind: Secret, stringData: {b: «correct horse»}}, c: «correct horse»}`,
 		`{password: «postgres», image: "postgres:17", user: postgres}`,
 	} {
 		maskedAsMarked(t, marked)
@@ -70,6 +71,9 @@ func TestWhatIsNoCredential(t *testing.T) {
 		`{annotations: {nginx.ingress.kubernetes.io/auth-secret: logins, cert-manager.io/inject-ca-from-secret: a/b}}`,
 		`{target: {kind: ConfigMap}, patch: "- op: add\n  path: /data/colour\n  value: shade-two\n"}`,
 		`{run: "TOKEN=$(cat /t)\npassword = os.environ['P']\necho \"invalid token: expired\"\nif token == x; login --password-stdin host\n"}`,
+		`{run: "[ \"$password\" = \"UNSET\" ]\npg_dumpall \\\n  --no-role-passwords \\\n\nkey=1 signing_key=\"$(cat 1)\"\nWITH PASSWORD :'pw';"}`,
+		`{a: "password='<%= File.read('/etc/pw') %>'", b: '{"password":"{{ get .Secrets "pw" }}"}', c: "a: b\nsecret: HTTP_SECRET\n"}`,
+		`{max_tokens: 32000, id_token: [preferred_username], local-keys: [storage.data], c: "uwsgi_pass 127.0.0.1:8080;", passwordSender: a@example.com}`,
 		`{openAPIV3Schema: {properties: {password: {description: "password=like-this", default: x}}}}`,
 	} {
 		maskedAsMarked(t, text)

@@ -117,12 +117,15 @@ func (p place) below(key string) place {
 
 // item returns the place of an item of a list, which in a list of arguments may follow a flag such as --db-password.
 func (p place) item(list []any, i int) place {
+	if p.evidence == certain && !strings.HasSuffix(p.last, "s") { // A list under "id_token" has its claims.
+		p.evidence, p.inherited = doubtful, 2
+	}
 	if i < 1 || i >= len(list) {
 		return p
 	}
 	flag := textOf(list[i-1])
 	if strings.HasPrefix(flag, "-") && !strings.ContainsAny(flag, "= ") && !strings.HasPrefix(textOf(list[i]), "--") {
-		p.name = nameOf(flag)
+		p.name, p.inherited = nameOf(flag), 0
 	}
 	return p
 }

@@ -99,9 +99,10 @@ var (
 	separator   = regexp.MustCompile(`^\\?["']?\]?(?:(?:,|\s*\n)\s*"?(value)"?: *|[ \t]*(=>|:=|=|:)[ \t]*|(>)|( )[ \t]*)`)
 	quotedValue = regexp.MustCompile(`^(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)'|\\"([^"\n]*)\\")`)
 	// expression computes a value or opens a block.
-	expression = regexp.MustCompile("^(?:[$<{\\[(=`*&#%!|-]|[\\w.:]+[(\\[]|[a-z_]+(?:\\.[a-zA-Z_]+)+$)")
-	sentence   = regexp.MustCompile(`^[A-Za-z][a-z]* [a-z"]`)
-	blockStart = regexp.MustCompile(`^[|>][-+\d]*\r?\n`)
+	expression    = regexp.MustCompile("^(?:[$<{\\[(=`*&#%!|\\\\-]|[\\w.:]+[(\\[]|[a-z_]+(?:\\.[a-zA-Z_]+)+$)")
+	shellVariable = regexp.MustCompile(`^\$(?:[({]|\D*$)`)
+	sentence      = regexp.MustCompile(`^[A-Za-z][a-z]* [a-z"]`)
+	blockStart    = regexp.MustCompile(`^[|>][-+\d]*\r?\n`)
 )
 
 // maxLine bounds how far a value and the start of its line are looked for, so that the cost is linear.
@@ -148,17 +149,19 @@ func (a assignment) value(named evidence) (offset int, value string) {
 	isSetting := named == certain && (a.key == "PASSWORD" && strings.HasPrefix(line, "'") || alone && !plainWord.MatchString(line))
 	switch {
 	case a.sign == ">":
-		if value, _, closed := strings.Cut(line, "</"+a.key); closed {
+		if value, _, closed := strings.Cut(line, "</"+a.key); closed && !expression.MatchString(value) {
 			return 0, value
 		}
 		return 0, ""
-	case a.sign == " " && !isOption && !isSetting, a.written == ":":
+	case a.sign == " " && !isOption && !isSetting, a.sign == ":" && strings.TrimLeft(a.written, " ") == ":":
+		return 0, ""
+	case strings.HasSuffix(a.before, `"$`), strings.HasSuffix(a.before, "${") && a.sign != ":=": // A script reads a variable.
 		return 0, ""
 	case blockStart.MatchString(a.after):
 		return a.block()
 	}
 	if match := quotedValue.FindStringSubmatch(line); match != nil {
-		if value = strings.Join(match[1:], ""); strings.HasPrefix(value, "$") && !strings.ContainsAny(value, "0123456789") {
+		if value = strings.Join(match[1:], ""); shellVariable.MatchString(value) {
 			return 0, ""
 		}
 		return (len(match[0]) - len(value)) / 2, value

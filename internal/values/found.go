@@ -105,7 +105,7 @@ func (c *Credentials) addScalar(p place, scalar any) {
 	case p.secretData, whole != harmless, !p.setting:
 	case p.namesObject(), enumOrQuantity.MatchString(text):
 		c.names[text] = true
-	case plainWord.MatchString(text), p.last == "image", p.key == "repoURL", p.key == "url" && p.parent == "spec":
+	case plainWord.MatchString(text), p.key == "secretKey", p.last == "image", p.key == "repoURL", p.key == "url" && p.parent == "spec":
 		c.words[text] = true
 	}
 }

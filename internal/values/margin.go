@@ -142,7 +142,7 @@ var margins = sync.OnceValue(func() []*regexp.Regexp {
 // assignments returns the matches of the first margins.
 func assignments(text string, count int) []span {
 	var out []span
-	if mentionsCredential(text) || strings.ContainsAny(text, "@:=") || strings.Contains(text, "earer") {
+	if mentionsCredential(text) || strings.ContainsAny(text, "@:=") || strings.Contains(text, "earer") || strings.Contains(text, "--") {
 		for _, pattern := range margins()[:count] {
 			out = append(out, matches(text, pattern)...)
 		}

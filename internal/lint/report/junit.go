@@ -79,7 +79,7 @@ func (v verdict) junit() junitCase {
 	WriteLines(&lines, v.results, false)
 	switch {
 	case v.Failure != nil:
-		test.Error = &junitProblem{finding.WithoutCredentials(v.Failure.Error()), string(finding.CheckFailed), lines.String()}
+		test.Error = &junitProblem{finding.WithoutCredentials(v.Secrets().Text(v.Failure.Error())), string(finding.CheckFailed), lines.String()}
 	case v.failed:
 		first := v.causes()[0]
 		first.Resource = nil // The test case names it.

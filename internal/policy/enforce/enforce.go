@@ -110,8 +110,9 @@ func (r Release) trace(ctx context.Context, found []policy.Violation, objects []
 
 // shown returns a value as a message may show it.
 func (r Release) shown(at values.Path, value any) any {
-	if _, written := r.Effective.Lookup(at); written && r.Effective.Origin(at).Sensitive {
-		return "[masked]"
+	origin := r.Effective.Origin(at)
+	if _, written := r.Effective.Lookup(at); written && origin.Sensitive {
+		return values.Mask
 	}
-	return values.Concealed(at, value)
+	return origin.Concealed(at, value)
 }
