@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	kubeversion "k8s.io/apimachinery/pkg/version"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -37,7 +38,7 @@ func CheckCustom(ctx context.Context, u *unstructured.Unstructured, s Schema, t 
 		if !ok {
 			continue
 		}
-		found := s.check(ctx, asStored(u, crd), version, t)
+		found := s.check(ctx, asStored(u, crd), crd, version, t)
 		if len(found) == 0 {
 			return nil
 		}
@@ -71,7 +72,7 @@ func asStored(u *unstructured.Unstructured, crd *definition.CRD) *unstructured.U
 	return &unstructured.Unstructured{Object: content}
 }
 
-func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, version definition.Version, t Target) []Problem {
+func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *definition.CRD, version definition.Version, t Target) []Problem {
 	set, err := version.Compiled()
 	if err != nil {
 		return []Problem{unchecked("CRD not usable", err.Error())}
@@ -91,11 +92,21 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, version
 		return []Problem{unchecked(finding.TimedOut, ctx.Err().Error())}
 	}
 	if version.Deprecated {
-		out = append(out, Problem{
-			Severity: finding.Warning, Code: finding.APIDeprecated, Path: values.Path{"apiVersion"}, Rule: u.GetAPIVersion() + " is deprecated by its CRD",
-		})
+		out = append(out, deprecated(u, crd))
 	}
 	return t.certain(u, out)
+}
+
+// deprecated names the version of the CRD that Kubernetes prefers among those that are not.
+func deprecated(u *unstructured.Unstructured, crd *definition.CRD) Problem {
+	p := Problem{Severity: finding.Warning, Code: finding.APIDeprecated, Path: values.Path{"apiVersion"}, Rule: u.GetAPIVersion() + " is deprecated by its CRD"}
+	current := slices.DeleteFunc(slices.Clone(crd.Versions), func(v definition.Version) bool { return v.Deprecated })
+	if len(current) > 0 {
+		best := slices.MaxFunc(current, func(a, b definition.Version) int { return kubeversion.CompareKubeAwareVersionStrings(a.Name, b.Name) })
+		p.Remedy = "use " + crd.Kind.Group + "/" + best.Name
+		p.Rule += "; " + p.Remedy
+	}
+	return p
 }
 
 func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool {

@@ -55,8 +55,9 @@ func (p *page) add(heading string, blocks []block) int {
 func markdown(d *compare.Diff, maxBytes int) string {
 	p := page{budget: maxBytes - reserved}
 	p.WriteString("### Portcullis\n\n" + summary(d) + ".\n")
-	omitted := p.add("Hazards", blocksOf(d.Hazards, hazardBlock))
+	omitted := p.add("Hazards", blocksOf(hazards(d), hazardBlock))
 	if !p.shortened {
+		p.add("Not checked", blocksOf(notChecked(d), gapBlock))
 		for _, l := range overview(d) {
 			p.add(l.Title, blocksOf(l.Items, func(item string) block { return block{"- " + code(item) + "\n"} }))
 		}
@@ -79,8 +80,12 @@ func blocksOf[T any](items []T, forms func(T) block) []block {
 	return out
 }
 
-func hazardBlock(h compare.Hazard) block {
-	head := "- **" + h.Severity + "** " + h.Code + " at " + code(position(h))
+func hazardBlock(h compare.Hazard) block { return findingBlock("- **"+h.Severity+"** ", h) }
+
+func gapBlock(h compare.Hazard) block { return findingBlock("- ", h) }
+
+func findingBlock(start string, h compare.Hazard) block {
+	head := start + h.Code + " at " + code(position(h))
 	stated := head + ": " + code(statement(h))
 	full := stated
 	if h.Remedy != "" {

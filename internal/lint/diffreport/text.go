@@ -25,7 +25,7 @@ func text(d *compare.Diff, colour bool) string {
 	if colour {
 		t.colours = map[string]string{"title": "1", "error": "31", "removed": "31", "added": "32", "warning": "33", "field": "36"}
 	}
-	for _, h := range d.Hazards {
+	for _, h := range append(hazards(d), notChecked(d)...) {
 		t.line(0, h.Severity, position(h)+": "+h.Severity+": "+statement(h)+" ["+h.Code+"]")
 		if h.Remedy != "" {
 			t.line(1, "", h.Remedy)

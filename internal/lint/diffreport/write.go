@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -55,12 +56,15 @@ func summary(d *compare.Diff) string {
 	for _, r := range d.Releases {
 		objects += len(r.Objects) * max(1, len(r.Clusters))
 	}
-	for _, h := range d.Hazards {
+	for _, h := range hazards(d) {
 		severities[h.Severity]++
 	}
 	out := "No changes"
 	if len(d.Releases)+len(d.Hazards) > 0 {
 		out = count(objects, "object") + " changed, " + count(severities["error"], "error") + ", " + count(severities["warning"], "warning")
+	}
+	if gaps := len(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard)); gaps > 0 {
+		out += ", " + strconv.Itoa(gaps) + " not checked"
 	}
 	if d.Unchanged > 0 {
 		out += "; " + count(d.Unchanged, "release") + " unchanged"

@@ -11,7 +11,7 @@ func writeGitHub(r *report, w io.Writer) error {
 	// The characters that GitHub takes for the syntax of a command.
 	message := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 	property := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
-	for _, f := range r.results {
+	for _, f := range byCause(r.results) {
 		printf(w, "::%s file=%s,line=%d,col=%d,title=%s::%s\n", f.level("notice"), property.Replace(Plain(path.Clean(f.File))), f.Line, f.Column,
 			property.Replace(string(f.Code)), message.Replace(f.text()))
 	}

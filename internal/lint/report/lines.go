@@ -27,6 +27,9 @@ type Line struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 	// Affects lists where the finding occurs, if Resource does not say it all.
 	Affects []Affected `json:"affects,omitempty"`
+
+	// said is the Message without the names of other resources.
+	said string
 }
 
 // Affected is one occurrence of a finding.
@@ -88,7 +91,7 @@ func (g *group) line(releases int) Line {
 	first := g.entries[0]
 	out := Line{
 		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Resource, Severity: g.Severity.String(),
-		Field: g.Field, Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint,
+		Field: g.Field, Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
 	}
 	var applications, others []string
 	for _, e := range g.entries {

@@ -32,7 +32,7 @@ var (
 // writeTerminal prints each result as a compiler does: its position, the source line, the cause and the fix.
 func writeTerminal(r *report, w io.Writer) {
 	sources := newSources(r.entries)
-	for _, f := range withoutRepeatedCharts(r.results) {
+	for _, f := range withoutRepeatedCharts(byCause(r.results)) {
 		severity, subject := f.Severity, ""
 		if r.Colour {
 			severity = coloured(severity)

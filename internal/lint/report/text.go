@@ -16,6 +16,7 @@ func writeText(r *report, w io.Writer) error {
 		WriteLines(w, r.results, r.Colour)
 	}
 	s := r.summary
+	s.Warnings -= len(r.results) - len(byCause(r.results))
 	for _, gap := range s.NotChecked {
 		printf(w, "not checked: %s\n", oneLine(strings.TrimSuffix(fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), few(gap.Names), gap.Remedy), "; ")))
 	}
@@ -39,7 +40,7 @@ func writeText(r *report, w io.Writer) error {
 
 // WriteLines prints a line for each result, and one for each chart that was not read. Further lines of a chart's message are indented.
 func WriteLines(w io.Writer, results []Line, colour bool) {
-	for _, f := range withoutRepeatedCharts(results) {
+	for _, f := range withoutRepeatedCharts(byCause(results)) {
 		severity := f.Severity
 		if colour {
 			severity = coloured(severity)

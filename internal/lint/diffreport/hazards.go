@@ -1,0 +1,45 @@
+package diffreport
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
+)
+
+// hazards returns what is wrong with the change.
+func hazards(d *compare.Diff) []compare.Hazard {
+	return byCause(slices.DeleteFunc(slices.Clone(d.Hazards), func(h compare.Hazard) bool { return !isHazard(h) }))
+}
+
+// notChecked returns the findings that only say what the diff could not look at.
+func notChecked(d *compare.Diff) []compare.Hazard {
+	return byCause(slices.DeleteFunc(slices.Clone(d.Hazards), isHazard))
+}
+
+// isHazard also holds for an error that leaves the diff incomplete, such as a release that does not render.
+func isHazard(h compare.Hazard) bool {
+	return h.Code != string(finding.CheckFailed) && (!h.Incomplete || h.Severity == finding.Error.String())
+}
+
+// byCause makes one of the warnings that say the same in many places.
+func byCause(all []compare.Hazard) []compare.Hazard {
+	groups := report.Repeats(all, func(h compare.Hazard) string {
+		if h.Severity == finding.Error.String() || h.Code == string(finding.DataLoss) {
+			return ""
+		}
+		return h.Code + h.Message
+	})
+	out := make([]compare.Hazard, len(groups))
+	for i, group := range groups {
+		if out[i] = group[0]; len(group) > 1 {
+			positions := make([]string, len(group))
+			for j, h := range group {
+				positions[j] = position(h)
+			}
+			out[i].Message += report.AlsoAt(positions)
+		}
+	}
+	return out
+}

@@ -1,0 +1,65 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// maxRepeats is how often the same warning is printed at positions of its own.
+const maxRepeats = 3
+
+// Repeats groups the items that have one cause, in the order of their first. An item without a cause, or with one that few share,
+// stays alone.
+func Repeats[T any](items []T, cause func(T) string) [][]T {
+	causes, byCause := make([]string, len(items)), map[string][]T{}
+	for i, item := range items {
+		causes[i] = cause(item)
+		byCause[causes[i]] = append(byCause[causes[i]], item)
+	}
+	out, printed := make([][]T, 0, len(items)), map[string]bool{}
+	for i, item := range items {
+		switch same := byCause[causes[i]]; {
+		case causes[i] == "" || len(same) <= maxRepeats:
+			out = append(out, []T{item})
+		case !printed[causes[i]]:
+			out, printed[causes[i]] = append(out, same), true
+		}
+	}
+	return out
+}
+
+// AlsoAt counts the positions of a finding, and names some after the first.
+func AlsoAt(positions []string) string {
+	return fmt.Sprintf(" (%d times; also at %s)", len(positions), few(positions[1:]))
+}
+
+// byCause makes one line of a warning that says the same in many places, for the formats that people read.
+func byCause(results []Line) []Line {
+	groups := Repeats(results, Line.cause)
+	out := make([]Line, len(groups))
+	for i, group := range groups {
+		if out[i] = group[0]; len(group) == 1 {
+			continue
+		}
+		positions := make([]string, len(group))
+		for j, l := range group {
+			positions[j] = fmt.Sprintf("%s:%d", l.File, l.Line)
+		}
+		out[i].Message = group[0].said + AlsoAt(positions)
+	}
+	return out
+}
+
+// cause is empty for an error, which fails its own resource, and for a chart that is not available, which is listed by itself.
+func (f Line) cause() string {
+	if f.Severity != finding.Warning.String() || f.Code == finding.ChartPending {
+		return ""
+	}
+	// These name what is missing, whichever field needs it.
+	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
+		f.Field = ""
+	}
+	return fmt.Sprint(f.Code, "\x00", f.Field, "\x00", f.said)
+}
