@@ -22,7 +22,7 @@ const maxCauses = 4
 // included. Within one they are those that its step has applied, and the workloads that it has yet to prune.
 func (u *upgrader) observeHealth(ctx context.Context) ([]decision.Component, error) {
 	var err error
-	if u.workloads, err = u.listOfInstance(ctx, workloadLists()...); err != nil {
+	if u.workloads, err = u.listOfInstance(ctx, nil, workloadLists()...); err != nil {
 		return nil, err
 	}
 	applied, err := u.appliedWorkloads(ctx)

@@ -23,7 +23,7 @@ func (u *upgrader) observe(ctx context.Context) (decision.Observation, error) {
 	p := u.p
 	o := decision.Observation{Core: p.core, Path: p.path, Now: p.Now, Requested: p.Requested(), NotStarted: u.notStarted, StepApplied: u.stepApplied}
 	var err error
-	if u.jobs, err = u.listOfInstance(ctx, batchv1.SchemeGroupVersion.WithKind("JobList")); err != nil {
+	if u.jobs, err = u.listOfInstance(ctx, nil, batchv1.SchemeGroupVersion.WithKind("JobList")); err != nil {
 		return o, err
 	}
 	for _, job := range u.jobs {
@@ -50,11 +50,11 @@ func (u *upgrader) observe(ctx context.Context) (decision.Observation, error) {
 	return o, err
 }
 
-// listOfInstance returns the live objects of the kinds that belong to the release, under this operator or under Helm.
-func (u *upgrader) listOfInstance(ctx context.Context, kinds ...schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
+// listOfInstance returns the live objects of the kinds and labels that belong to the release, under this operator or under Helm.
+func (u *upgrader) listOfInstance(ctx context.Context, labels map[string]string, kinds ...schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
 	var out []*unstructured.Unstructured
 	for _, kind := range kinds {
-		live, err := u.list(ctx, u.p, kind, nil)
+		live, err := u.list(ctx, u.p, kind, labels)
 		if err != nil {
 			return nil, err
 		}

@@ -58,15 +58,15 @@ func (u *upgrader) startBackup(ctx context.Context) (o outcome.Outcome, ends boo
 	if o.Stops() {
 		return u.cannotStart(step, o)
 	}
-	schedules, err := u.list(ctx, p, batchv1.SchemeGroupVersion.WithKind("CronJobList"), map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox})
+	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects}
+	ofToolbox, err := u.listOfInstance(ctx, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox},
+		batchv1.SchemeGroupVersion.WithKind("CronJobList"), corev1.SchemeGroupVersion.WithKind("ConfigMapList"))
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
 	}
-	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects, Running: u.workloads}
-	for _, schedule := range schedules {
-		if p.ofInstance(schedule) && upgrade.IsBackupCronJob(schedule) {
-			backup.CronJob = schedule
-		}
+	backup.Running = slices.Concat(u.workloads, ofToolbox)
+	if schedule := slices.IndexFunc(ofToolbox, upgrade.IsBackupCronJob); schedule >= 0 {
+		backup.CronJob = ofToolbox[schedule]
 	}
 	job, err := backup.Job(u.workloads[at])
 	if err != nil {

@@ -33,6 +33,8 @@ grep -qs '^complete ' "$report"`
 const (
 	backupUtility  = "backup-utility"
 	scriptVariable = "PORTCULLIS_BACKUP_SCRIPT"
+	// removedVariable has the hostnames of a store that the hop removes. Only the pod can compare them with what Secrets say.
+	removedVariable = "PORTCULLIS_REMOVED_STORE"
 )
 
 // Backup says how the backup before an upgrade is made.
@@ -44,7 +46,7 @@ type Backup struct {
 	CronJob *unstructured.Unstructured
 	// Next are the objects of the hop's chart, nil where they are not known.
 	Next []*unstructured.Unstructured
-	// Running are the live workloads of the release.
+	// Running are the live workloads of the release, and the ConfigMaps of its toolbox.
 	Running []*unstructured.Unstructured
 }
 
@@ -59,15 +61,19 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 		return nil, err
 	}
 	pod, main, command := b.podFrom(held)
-	if b.Next != nil && !hasMinIO(b.Next) && needsS3Config(pod.Spec, *main) && !usesOtherTool(*main, b.Args) {
+	endsWithoutMinIO := b.Next != nil && !hasMinIO(b.Next)
+	if endsWithoutMinIO && needsS3Config(pod.Spec, *main) && !usesOtherTool(*main, b.Args) {
 		return nil, errors.New("the running toolbox has no backup storage that outlasts the upgrade; " + StorageFirstRemedy)
 	}
-	if b.Next != nil && !hasMinIO(b.Next) && endpointIsMinIO(b.Running, *main, b.Args) {
+	if endsWithoutMinIO && endpointIsMinIO(b.Running, *main, b.Args) {
 		return nil, errors.New("the backup goes to the bundled MinIO, which the upgrade removes; " + EndpointRemedy)
 	}
 	main.Name = ComponentToolbox
 	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", corev1.TerminationMessagePathDefault}, b.Args...)
 	main.Env = append(main.Env, corev1.EnvVar{Name: scriptVariable, Value: backupScript}) // The image logs its arguments.
+	if hosts := minIOHosts(b.Running); endsWithoutMinIO && len(hosts) > 0 {
+		main.Env = append(main.Env, corev1.EnvVar{Name: removedVariable, Value: strings.Join(hosts, " ")})
+	}
 	reports(pod, main)
 	selector, _, _ := unstructured.NestedStringMap(toolbox.Object, "spec", "selector", "matchLabels")
 	placeByClaims(pod, held, selector)

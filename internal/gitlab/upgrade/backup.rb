@@ -19,6 +19,10 @@ class Backup
   end
 
   def run(report)
+    if store_removed?
+      failed('removed-store')
+      return finish(report)
+    end
     note('pooled') if pooled?
     archive, unreadable, status = back_up
     return status.exitstatus || 1 unless status.success?
@@ -27,12 +31,16 @@ class Backup
     unreadable.each { |name| in_use?(name) ? failed('unreadable', name) : note('missing', name) }
     other_databases.each { |name| note('missing', name) }
     archive ? verify(archive) : failed('no-archive')
+    finish(report)
+  end
+
+  private
+
+  def finish(report)
     note('complete') unless @failed
     File.write(report, @lines.uniq.join("\n"))
     @failed ? EXIT_FAILED : 0
   end
-
-  private
 
   def note(code, subject = 'main')
     puts "RESULT #{code} #{subject}"
@@ -68,6 +76,26 @@ class Backup
 
   def skipped
     values('--skip').flat_map { |names| names.split(/[ ,]+/) }
+  end
+
+  def tool
+    values('--s3tool').last || ENV.fetch('S3_TOOL', 's3cmd')
+  end
+
+  # A name that ends in .svc also stands for itself with any cluster domain.
+  def store_removed?
+    host = endpoint.to_s.sub(%r{\A\w+://}, '')[%r{\A[^:/]*}].downcase.chomp('.')
+    ENV.fetch('PORTCULLIS_REMOVED_STORE', '').split.any? { |name| host == name || (name.end_with?('.svc') && host.start_with?("#{name}.")) }
+  end
+
+  def endpoint
+    return nil unless (values('--backend').last || ENV.fetch('BACKUP_BACKEND', 's3')) == 's3'
+    return values('--aws-s3-endpoint-url').last || ENV['AWS_ENDPOINT_URL_S3'] || ENV['AWS_ENDPOINT_URL'] if tool == 'awscli'
+
+    config = values('--s3config').last || ENV['S3CMD_CONFIG'] || File.join(Dir.home, '.s3cfg')
+    File.binread(config).scan(/^\s*host_base\s*=\s*"?([^"\s]+)/).flatten.last
+  rescue SystemCallError, ArgumentError
+    nil
   end
 
   def back_up
@@ -151,7 +179,7 @@ class Backup
     return %w[gsutil ls] if archive.start_with?('gs://')
     return nil unless archive.start_with?('s3://')
 
-    case values('--s3tool').last || ENV.fetch('S3_TOOL', 's3cmd')
+    case tool
     when 's3cmd' then ['s3cmd', *option('--s3config', '--config'), 'ls']
     when 'awscli' then ['aws', 's3', 'ls', *option('--aws-s3-endpoint-url', '--endpoint-url'), *option('--aws-region', '--region')]
     else [] # backup-utility uploads nothing with a tool that it does not know.

@@ -2,7 +2,6 @@ package upgrade
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,39 +137,6 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 		}
 	}
 	return setup
-}
-
-func hasMinIO(objects []*unstructured.Unstructured) bool {
-	return slices.ContainsFunc(objects, isMinIO)
-}
-
-func isMinIO(o *unstructured.Unstructured) bool {
-	return o.GetKind() == "Deployment" && o.GetLabels()[labelComponent] == "minio"
-}
-
-// endpointIsMinIO reports whether awscli is sent to the Service of the MinIO among the objects. The last endpoint counts.
-func endpointIsMinIO(objects []*unstructured.Unstructured, main corev1.Container, args []string) bool {
-	endpoint := ""
-	for _, e := range main.Env {
-		if e.Name == "AWS_ENDPOINT_URL" || e.Name == "AWS_ENDPOINT_URL_S3" {
-			endpoint = e.Value
-		}
-	}
-	words := slices.Concat(strings.Fields(commandLine(main)), args)
-	for i := 1; i < len(words); i++ {
-		if words[i-1] == "--aws-s3-endpoint-url" {
-			endpoint = strings.Trim(words[i], `"'`)
-		}
-	}
-	address, err := url.Parse(endpoint)
-	if err != nil || !usesOtherTool(main, args) {
-		return false
-	}
-	service, domain, _ := strings.Cut(strings.ToLower(address.Hostname()), ".")
-	namespace, _, _ := strings.Cut(domain, ".")
-	return slices.ContainsFunc(objects, func(o *unstructured.Unstructured) bool {
-		return isMinIO(o) && service == o.GetName()+"-svc" && (namespace == "" || o.GetNamespace() == "" || namespace == o.GetNamespace())
-	})
 }
 
 // configHas reports whether a ConfigMap has a file that contains a text.

@@ -39,6 +39,9 @@ func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
 			unreadable = append(unreadable, m[2])
 		case "no-archive":
 			r.Failures = append(r.Failures, "backup-utility succeeded, but no archive is in the backup bucket: check its arguments and the bucket")
+		case "removed-store":
+			r.Failures = append(r.Failures, "the backup would go to the bundled MinIO, which the upgrade removes: "+
+				"set host_base in its s3cfg, or the endpoint of awscli, to a store that outlasts the upgrade")
 		case "archive-unchecked":
 			r.Unchecked = append(r.Unchecked, "the arrival of the archive, because its bucket cannot be listed")
 		case "pooled":

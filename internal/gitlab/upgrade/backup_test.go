@@ -161,27 +161,6 @@ func TestTheArchiveIsKnownAfterThePodOfACompleteJobIsDeleted(t *testing.T) {
 	}
 }
 
-func TestAnEndpointThatNamesTheBundledMinIOIsThatStore(t *testing.T) {
-	toolbox := manifest(t, toolboxYAML)
-	running := []*unstructured.Unstructured{
-		toolbox, manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-minio, namespace: git, labels: {app: minio}}}`),
-	}
-	for endpoint, want := range map[string]bool{
-		"http://gitlab-minio-svc:9000":                       true,
-		"http://gitlab-minio-svc.git.svc.cluster.local:9000": true,
-		"http://gitlab-minio-svc.other:9000":                 false,
-		"https://minio.example.com":                          false,
-	} {
-		args := []string{"--s3tool", "awscli", "--aws-s3-endpoint-url", endpoint}
-		_, err := upgrade.Backup{Args: args, Running: running, Next: running[:1]}.Job(toolbox)
-		if setup := upgrade.BackupSetupOf(running, args); setup.Bundled != want || (err != nil) != want {
-			t.Errorf("%s: got %+v and %v", endpoint, setup, err)
-		}
-		backupJob(t, upgrade.Backup{Args: args, Running: running, Next: running})
-		backupJob(t, upgrade.Backup{Args: args, Running: running[:1], Next: running[:1]})
-	}
-}
-
 func TestOnlyABackupWithTheScriptVerifiesItsArchive(t *testing.T) {
 	earlier := manifest(t, `{apiVersion: batch/v1, kind: Job, spec: {template: {spec: {containers: [{name: toolbox, args: [backup-utility]}]}}}}`)
 	if upgrade.VerifiesArchive(earlier) || !upgrade.VerifiesArchive(backupJob(t, upgrade.Backup{})) {

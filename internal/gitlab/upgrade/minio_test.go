@@ -1,0 +1,94 @@
+package upgrade_test
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+)
+
+// withMinIO is a release before chart 10, with its toolbox first.
+func withMinIO(t *testing.T) []*unstructured.Unstructured {
+	t.Helper()
+	return []*unstructured.Unstructured{
+		manifest(t, toolboxYAML),
+		manifest(t, `{apiVersion: v1, kind: ConfigMap, data: {configure: "[default]\nhost_base = minio.example.com\n"}}`),
+		manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-minio, namespace: git, labels: {app: minio}}}`),
+	}
+}
+
+var bundledHosts = map[string]bool{
+	"gitlab-minio-svc:9000":                       true,
+	"gitlab-minio-svc.git.svc.cluster.local:9000": true,
+	"MinIO.example.com.":                          true,
+	"gitlab-minio-svc.other:9000":                 false,
+	"minio.example.com.example.org":               false,
+}
+
+func TestAnEndpointThatNamesTheBundledMinIOIsThatStore(t *testing.T) {
+	running := withMinIO(t)
+	for host, want := range bundledHosts {
+		args := []string{"--s3tool", "awscli", "--aws-s3-endpoint-url", "https://" + host}
+		_, err := upgrade.Backup{Args: args, Running: running, Next: running[:2]}.Job(running[0])
+		if setup := upgrade.BackupSetupOf(running, args); setup.Bundled != want || (err != nil) != want {
+			t.Errorf("%s: got %+v and %v", host, setup, err)
+		}
+		backupJob(t, upgrade.Backup{Args: args, Running: running, Next: running})
+		backupJob(t, upgrade.Backup{Args: args, Running: running[:2], Next: running[:2]})
+	}
+}
+
+// runBackup runs the command of a backup with a backup-utility that does nothing, and returns what the status would say.
+func runBackup(t *testing.T, backup upgrade.Backup, s3cfg string, env ...string) string {
+	t.Helper()
+	backup.CronJob = manifest(t, cronJobYAML)
+	job, home := backupJob(t, backup), t.TempDir()
+	main := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[0]
+	main.Args[slices.Index(main.Args, corev1.TerminationMessagePathDefault)] = filepath.Join(home, "report")
+	err := errors.Join(os.WriteFile(filepath.Join(home, ".s3cfg"), []byte(s3cfg), 0o600), os.WriteFile(filepath.Join(home, "backup-utility"), []byte("#!/bin/sh\n"), 0o700))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), main.Args[0], main.Args[1:]...)
+	cmd.Env = slices.Concat(env, []string{"HOME=" + home, "CONFIG_DIRECTORY=" + home, "PATH=" + home + ":" + os.Getenv("PATH")})
+	for _, e := range main.Env {
+		cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
+	}
+	log, err := cmd.CombinedOutput()
+	report, unread := os.ReadFile(filepath.Join(home, "report"))
+	if err == nil || unread != nil {
+		t.Fatalf("it succeeds without an archive, or leaves no report: %v\n%s", unread, log)
+	}
+	pod := podOf(map[string]corev1.ContainerState{"toolbox": exited(10, string(report))})
+	return strings.Join(upgrade.ResultOf(job, []corev1.Pod{pod}).Failures, "; ")
+}
+
+func TestThePodFindsTheBundledMinIOInWhatSecretsSay(t *testing.T) {
+	if _, err := exec.LookPath("ruby"); err != nil {
+		t.Skip("ruby is not on the PATH")
+	}
+	running := withMinIO(t)
+	removed := upgrade.Backup{Running: running, Next: running[:2]}
+	check := func(name, failures string, want bool) {
+		if strings.Contains(failures, "bundled MinIO") != want {
+			t.Errorf("%s: got %q", name, failures)
+		}
+	}
+	for host, want := range bundledHosts {
+		check(host, runBackup(t, removed, "[default]\n# host_base = minio.example.com\nhost_base = "+host+"\n"), want)
+	}
+	const bundled = "host_base=minio.example.com"
+	check("a hop that keeps MinIO", runBackup(t, upgrade.Backup{Running: running, Next: running}, bundled), false)
+	check("another backend", runBackup(t, removed, bundled, "BACKUP_BACKEND=gcs"), false)
+	check("awscli with another store", runBackup(t, removed, bundled, "S3_TOOL=awscli"), false)
+	check("awscli with a variable", runBackup(t, removed, "", "S3_TOOL=awscli", "AWS_ENDPOINT_URL=https://minio.example.com/"), true)
+}
