@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -168,10 +169,19 @@ func Interrupted(live *unstructured.Unstructured) bool {
 	if !slices.Contains(Components(), live.GetLabels()[labelComponent]) {
 		return live.GetLabels()[LabelStep] != "" && live.GetAnnotations()[annotationReplaces] == "" // That one outlives the upgrade.
 	}
-	marked, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
-	changeContainer(live.DeepCopy(), "initContainers", containerDependencies, func(c map[string]any) {
-		env, _ := c["env"].([]any)
-		marked = marked || len(withoutEnv(c, envBypass)) < len(env)
-	})
-	return marked
+	paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused")
+	pod, err := templateOf(live)
+	if err != nil {
+		return paused
+	}
+	bypasses := func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == envBypass })
+	}
+	// An upgrade sets the variable in one init container. The chart gives a user's extraEnv to the other containers too.
+	permanent := slices.ContainsFunc(pod.Spec.Containers, bypasses)
+	marked := slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Name == containerDependencies && bypasses(c) })
+	if permanent {
+		return paused
+	}
+	return paused || marked
 }

@@ -161,3 +161,17 @@ func TestSuspendingDoesNotChangeTheSpecOfAJob(t *testing.T) {
 	core.Spec.Hostname = "git.example.com"
 	check("edited while suspended", true, false, false)
 }
+
+func TestTheUsersOwnBypassIsNoUnfinishedUpgrade(t *testing.T) {
+	for env, permanent := range map[string]bool{"[]": false, `[{name: BYPASS_SCHEMA_VERSION, value: "true"}]`: true} {
+		parts := upgrade.Parts{Workloads: []*unstructured.Unstructured{manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {labels: {app: webservice}},
+  spec: {template: {spec: {initContainers: [{name: dependencies, env: `+env+`}], containers: [{name: webservice, env: `+env+`}]}}}}`)}}
+		for step, want := range map[v2alpha1.UpgradeStep]bool{
+			v2alpha1.UpgradePreMigrations: true, v2alpha1.UpgradeRollout: !permanent, v2alpha1.UpgradeRestart: false,
+		} {
+			if got := upgrade.Interrupted(parts.Objects(step)[0]); got != want {
+				t.Errorf("%s with the variables %s: got %t", step, env, got)
+			}
+		}
+	}
+}
