@@ -18,7 +18,7 @@ const (
 	ReasonWaitingForApproval = "WaitingForApproval"
 	// ReasonInstanceUnhealthy is a wait, in the step Preflight: a workload of the running version is not rolled out, or a Job has failed.
 	ReasonInstanceUnhealthy = "InstanceUnhealthy"
-	// ReasonObjectsMissing says that objects of the running version were deleted and cannot be recreated while a change waits.
+	// ReasonObjectsMissing says that objects of the running version were deleted and cannot be recreated while a change or a Secret is waited for.
 	ReasonObjectsMissing = "ObjectsMissing"
 )
 

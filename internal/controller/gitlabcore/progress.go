@@ -44,11 +44,7 @@ func (p *pass) recordedHop() *v2alpha1.UpgradeStatus {
 	case p.hopBegan():
 		return p.hop
 	}
-	recorded := p.core.Status.Upgrade.DeepCopy()
-	if recorded != nil && recorded.NextWindow != nil && !recorded.NextWindow.After(p.Now) {
-		recorded.NextWindow = nil
-	}
-	return recorded
+	return decision.Carry(&p.core.Status, p.NewStatus.TargetVersion, !p.sameValues, p.Now)
 }
 
 // planHistory notes the hops to come. Those of the last upgrade stay until another one starts.

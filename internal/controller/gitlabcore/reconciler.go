@@ -67,6 +67,8 @@ type pass struct {
 	history upgrade.History
 	// action is the last one that was decided, zero where the target is applied.
 	action decision.Action
+	// sameValues says that the values are known to be those that the running version has.
+	sameValues bool
 	// backup and lastApplied become status.lastBackup and status.lastAppliedDigest.
 	backup      *v2alpha1.BackupRecord
 	lastApplied string
@@ -109,9 +111,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	}
 	r.Engine.Announce(ctx, p.Pass, r.Cached)
 	o := r.perform(ctx, p)
-	if p.needsRepair(o) {
-		r.Engine.Repair(ctx, p.Pass)
-	}
+	r.keepUp(ctx, p, o)
 	return r.report(ctx, p, o)
 }
 
@@ -133,16 +133,18 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	return r.applyVersion(ctx, p, in)
 }
 
-// needsRepair reports whether the pass has left a running release alone because a change waits or is refused. A failure says that
-// the cluster did not answer, no pod is started while generated keys are missing, and a release that Helm has taken back is not ours.
-func (p *pass) needsRepair(o outcome.Outcome) bool {
-	_, failed := o.(outcome.Fail)
-	wait, _ := o.(outcome.Wait)
-	refused, _ := o.(outcome.Refuse)
-	if failed || wait.Reason == v2alpha1.ReasonWaitingForSecrets || refused.Reason == v2alpha1.ReasonHelmReleaseExists {
-		return false
+// keepUp looks after a running release that the pass has left alone because a change waits, is refused or has failed.
+func (r *Reconciler) keepUp(ctx context.Context, p *pass, o outcome.Outcome) {
+	if p.Step >= release.Upgrading || !p.Ran() || !p.recordRead {
+		return
 	}
-	return p.Step < release.Upgrading && p.Ran() && p.recordRead
+	switch decision.UpkeepAfter(o) {
+	case decision.Repair:
+		r.Engine.Repair(ctx, p.Pass)
+	case decision.ReportMissing:
+		r.Engine.ReportMissing(ctx, p.Pass, o)
+	case decision.LeaveAlone:
+	}
 }
 
 // applyVersion applies the whole release, outside the steps of an upgrade.

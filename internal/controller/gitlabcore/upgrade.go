@@ -52,7 +52,7 @@ func (r *Reconciler) upgrade(ctx context.Context, p *pass, in plan.Inputs) outco
 		if err != nil {
 			return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 		}
-		p.action = decision.Decide(observation)
+		p.action, p.sameValues = decision.Decide(observation), !observation.ValuesChanged
 		logf.FromContext(ctx).V(1).Info("decided", "action", p.action.Kind, "version", p.hop.Version, "step", p.action.Upgrade.Step)
 		u.notePreparation()
 		if o, ends := u.act(ctx, p.action); ends {

@@ -117,7 +117,11 @@ func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action
 	}
 	intro := fmt.Sprintf("the upgrade %s has changed nothing yet", FromTo(status.Version, p.hop.Version))
 	if action.Upgrade.ValuesHeld {
-		intro += fmt.Sprintf(" (the changed values wait with it; to apply them first, write version %s)", status.Version)
+		running := status.Version
+		if p.Core.Spec.Version.Type != v2alpha1.VersionStatic {
+			running += " with type Static"
+		}
+		intro += fmt.Sprintf(" (the changed values wait with it; to apply them first, write version %s)", running)
 	}
 	action.Outcome = introduced(intro, why)
 	return action
@@ -138,6 +142,22 @@ func (d decider) holdsValues() bool {
 	}
 	// A restored instance that follows releases starts at its recorded version instead of staying down until the window.
 	return d.ValuesChanged && (status.EffectiveValuesDigest != "" || d.Core.Spec.Version.Type == v2alpha1.VersionStatic)
+}
+
+// Carry returns status.upgrade after a reconcile that neither held the hop nor began it, as when its hooks run. That reconcile records
+// the target, so the next one no longer sees that it is new: values that may have come with it are marked as held now.
+func Carry(s *v2alpha1.GitLabCoreStatus, target string, valuesChanged bool, now time.Time) *v2alpha1.UpgradeStatus {
+	hop := s.Upgrade.DeepCopy()
+	if hop == nil {
+		return nil
+	}
+	if hop.NextWindow != nil && !hop.NextWindow.After(now) {
+		hop.NextWindow = nil
+	}
+	if hop.Step.Prepares() && target != s.TargetVersion && valuesChanged {
+		hop.ValuesHeld = true
+	}
+	return hop
 }
 
 // introduced puts a phrase before the message of an outcome.

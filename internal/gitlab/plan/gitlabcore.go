@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	apimeta "k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -52,15 +50,7 @@ func (r gitlabCore) check(e values.Effective, defaults func() map[string]any) []
 	return slices.Concat(rules.HostValues(e), rules.BundledServers(e, defaults), rules.BackupNeedsToolbox(r.Spec.Upgrade, e))
 }
 
-func (r gitlabCore) running() version.Running {
-	running := version.Running{Version: r.Status.RanVersion()}
-	initialized := apimeta.FindStatusCondition(r.Status.Conditions, v2alpha1.ConditionInitialized)
-	backsUp := r.Status.Upgrade != nil && r.Status.Upgrade.Step == v2alpha1.UpgradeBackup
-	if r.Status.Upgrading() || backsUp || initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets {
-		running.Target = r.Status.TargetVersion
-	}
-	return running
-}
+func (r gitlabCore) running() version.Running { return version.RunningOf(&r.Status) }
 
 // steps begin at the version that is applied, or else at the one whose first installation did not get to its end. A hop
 // that has begun is never skipped.

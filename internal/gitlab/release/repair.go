@@ -31,7 +31,10 @@ func (e *Engine) Repair(ctx context.Context, p *Pass) {
 		logf.FromContext(ctx).Error(err, "the running version is not repaired")
 	}
 	if len(objects) == 0 {
-		p.unrepaired = e.checkInventory(ctx, p)
+		if missing := e.missingObjects(ctx, p); missing != "" {
+			p.unrepaired = outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: "the running version cannot be repaired while a change waits; " +
+				"write the version and the values that ran: " + missing}
+		}
 		return
 	}
 	p.digest = "repair/" + *p.LastApplied
@@ -49,11 +52,30 @@ func (e *Engine) Repair(ctx context.Context, p *Pass) {
 	e.remember(p, Applied{Changes: changes, Outcome: o})
 }
 
-// checkInventory names the deleted objects that the release cannot serve without. It is nil if no such object is known.
-func (e *Engine) checkInventory(ctx context.Context, p *Pass) outcome.Outcome {
+// ReportMissing is for a pass that may not repair because of the outcome that stopped it. The condition Available names what is gone.
+func (e *Engine) ReportMissing(ctx context.Context, p *Pass, stopped outcome.Outcome) {
+	uid := p.Object.GetUID()
+	last, _ := e.Memory.Last(uid)
+	if _, intact := e.Memory.Unchanged(ctx, e.Metadata, uid, last, p.Now); intact {
+		return
+	}
+	missing := e.missingObjects(ctx, p)
+	if missing == "" {
+		return
+	}
+	message := "nothing is repaired until the cause that the condition Ready names is removed: " + missing
+	if wait, waits := stopped.(outcome.Wait); waits { // The phase stays that of the wait.
+		p.unrepaired = outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: message, After: wait.After}
+	} else {
+		p.unrepaired = outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: message}
+	}
+}
+
+// missingObjects names the deleted objects that the release cannot serve without. It is empty if no such object is known.
+func (e *Engine) missingObjects(ctx context.Context, p *Pass) string {
 	inventory, err := e.Inventory(ctx, p)
 	if err != nil {
-		return nil
+		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -67,11 +89,7 @@ func (e *Engine) checkInventory(ctx context.Context, p *Pass) outcome.Outcome {
 			missing = append(missing, ref.GVK.Kind+" "+ref.Name+" does not exist")
 		}
 	}
-	if len(missing) == 0 {
-		return nil
-	}
-	return outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: "the running version cannot be repaired while a change waits; " +
-		"write the version and the values that ran: " + condition.Join(missing)}
+	return condition.Join(missing)
 }
 
 // Last returns the digest of the last full pass of a resource, and the workloads and Jobs that it applied.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/Masterminds/semver/v3"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
@@ -16,6 +17,18 @@ type Running struct {
 	Version string
 	// Target is the version that an upgrade goes to which is under way, empty for none.
 	Target string
+}
+
+// RunningOf reads the status of an instance. It keeps its target during an upgrade and its backup, and while it waits for its Secrets.
+func RunningOf(status *v2alpha1.GitLabCoreStatus) Running {
+	running := Running{Version: status.RanVersion()}
+	initialized := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionInitialized)
+	waitsForSecrets := initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets
+	backsUp := status.Upgrade != nil && status.Upgrade.Step == v2alpha1.UpgradeBackup
+	if status.Upgrading() || backsUp || waitsForSecrets {
+		running.Target = status.TargetVersion
+	}
+	return running
 }
 
 // UnreleasedError says that no chart has a version that the type could select.

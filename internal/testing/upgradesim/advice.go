@@ -15,10 +15,11 @@ var (
 	deleteCommand   = regexp.MustCompile(`kubectl delete job -n gitlab (\S*[^\s;.])`)
 	annotateCommand = regexp.MustCompile(`kubectl annotate gitlabcore -n gitlab instance --overwrite \S+ (\S+)=(\S+)$`)
 	windowTime      = regexp.MustCompile(`maintenance window at (\S+Z)`)
+	applyFirst      = regexp.MustCompile(`to apply them first, write version ([\d.]+)( with type Static)?`)
 )
 
 // CheckWayOut lets a person take a copy of the instance to its target, knowing nothing but the status. A patient one removes the
-// causes that it names, and waits for the window. The other one uses each annotation and switch that it offers.
+// causes that it names, in the values too, and waits for the window. The other one uses each annotation and switch that it offers.
 func (m *Model) CheckWayOut(patient bool) {
 	c := m.clone()
 	if c.core.Spec.Suspend {
@@ -29,13 +30,49 @@ func (m *Model) CheckWayOut(patient bool) {
 			m.violate("while following the advice: %s", c.Violation)
 			return
 		}
-		if c.core.Status.Version == c.target() {
+		if c.core.Status.Version == c.target() && c.blocked == "" {
 			return
 		}
+		c.unblock()
 		c.follow(c.message, patient)
 		c.progress()
 	}
-	m.violate("G4: no way out of %s for a person (patient: %t) who reads %q", c.reason, patient, c.message)
+	m.violate("G4: no way out of %s for a person (patient: %t) who reads %q and %q", c.reason, patient, c.message, c.blocked)
+}
+
+// unblock does what the status says of a hook or a Secret.
+func (m *Model) unblock() {
+	if strings.Contains(m.blocked, "runs again at") {
+		m.now = m.pause.until
+	}
+	m.mend(func(name string) bool { return strings.Contains(m.blocked, name) })
+}
+
+// correctValues writes values that work, if a message names a workload or a Job that faulty ones break.
+func (m *Model) correctValues(message string) {
+	workloadNamed := slices.ContainsFunc(m.workloads, func(w workload) bool {
+		return Breaks(w.wanted.values, w.app) && strings.Contains(message, "instance-"+w.app)
+	})
+	jobNamed := slices.ContainsFunc(m.jobs, func(j job) bool { return Breaks(j.values, j.app) && strings.Contains(message, j.name) })
+	if !workloadNamed && !jobNamed {
+		return
+	}
+	if m.values >= gitalyCrashes {
+		m.Do(Event{Kind: SetValues})
+		return
+	}
+	asked, advice := m.core.Spec.Version, applyFirst.FindStringSubmatch(message)
+	if advice == nil || asked.Type != v2alpha1.VersionStatic && advice[2] == "" { // The definition refuses a version beside another type.
+		return
+	}
+	m.Do(Event{Kind: Ask, Text: advice[1]})
+	for range 4 {
+		m.settle()
+		m.unblock()
+		m.progress()
+	}
+	m.core.Spec.Version = asked
+	m.edited(Event{Kind: Ask})
 }
 
 func (m *Model) follow(message string, patient bool) {
@@ -62,6 +99,7 @@ func (m *Model) follow(message string, patient bool) {
 		m.now = m.now.Add(5 * time.Minute)
 	}
 	m.mend(func(name string) bool { return strings.Contains(message, name) })
+	m.correctValues(message)
 }
 
 // Run plays a history and returns the first law that it breaks. Visit is called after each event.
@@ -89,17 +127,22 @@ func Shrink(h History, visit func(*Model, Event)) History {
 
 // Situation is equal for two states in which a person reads the same kind of status about the same causes.
 func (m *Model) Situation() string {
-	var b strings.Builder
-	if u := m.core.Status.Upgrade; u != nil {
-		fmt.Fprint(&b, u.Step, u.ValuesHeld, m.reason, m.core.Spec.Suspend, m.copyKept)
-	}
+	var causes []string
 	for _, w := range m.workloads {
-		fmt.Fprint(&b, w.broken)
+		if faulty := Breaks(w.wanted.values, w.app); w.broken || faulty {
+			causes = append(causes, fmt.Sprint(w.app, faulty))
+		}
 	}
 	for _, j := range m.jobs {
 		if j.pod != "" || j.state == readiness.Failed {
-			fmt.Fprint(&b, j.step, j.registry, j.state, j.pod)
+			causes = append(causes, fmt.Sprint(j.step, j.app, j.state, j.pod, Breaks(j.values, j.app)))
 		}
 	}
-	return b.String()
+	slices.Sort(causes)
+	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", m.secretLost)
+	if u := m.core.Status.Upgrade; u != nil {
+		heldForRelease := u.ValuesHeld && m.core.Spec.Version.Type != v2alpha1.VersionStatic
+		situation += fmt.Sprint(u.Step, u.ValuesHeld, heldForRelease, m.reason, m.core.Spec.Suspend, m.copyKept)
+	}
+	return situation
 }

@@ -3,18 +3,16 @@
 //
 //   - No irreversible step begins on an instance that is unwell, or without the way back that the user asked for.
 //   - Every state has a way out, and the status names it.
-//   - While anything waits, the running version is repaired, or its outage is reported.
+//   - While anything waits, the running version is repaired with the values that are meant for it, or its outage is reported.
 //
-// The suite in test/envtest/gitlabcore plays some of the histories against the reconciler and compares the states.
+// The suite in test/e2e plays some of the histories against the reconciler on the test cluster and compares the states.
 package upgradesim
 
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
-
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 )
@@ -24,7 +22,7 @@ type Kind string
 
 // What a person does.
 const (
-	Ask            Kind = "Ask"            // writes the version Text
+	Ask            Kind = "Ask"            // writes the version Text, or follows its minor or major with the type Key
 	SetValues      Kind = "SetValues"      // writes the values number N
 	AskWithValues  Kind = "AskWithValues"  // does both in one edit
 	Toggle         Kind = "Toggle"         // switches the setting Text
@@ -32,13 +30,15 @@ const (
 	DeleteFailed   Kind = "DeleteFailed"   // deletes the Jobs that have failed
 	DeleteService  Kind = "DeleteService"  // deletes the Service of webservice
 	LoseAppliedSet Kind = "LoseAppliedSet" // leaves no copy of what was applied, as an earlier operator does
+	LoseSecret     Kind = "LoseSecret"     // deletes a generated Secret, until it is mended
+	Release        Kind = "Release"        // makes the chart Text available
 )
 
-// What the cluster does. A fault of Jobs hits each one that has no pod yet.
+// What the cluster does. A fault of Jobs hits each one whose pod has not started.
 const (
 	Progress Kind = "Progress" // rolls out the workloads and ends the Jobs that can run. A backup fails while Gitaly is down
 	Break    Kind = "Break"    // takes the workload Text down until it is repaired
-	Mend     Kind = "Mend"     // removes every cause, so that Progress gets through
+	Mend     Kind = "Mend"     // removes every cause but faulty values, so that Progress gets through
 	Fail     Kind = "Fail"
 	Hang     Kind = "Hang"
 	NoImage  Kind = "NoImage"
@@ -65,29 +65,40 @@ func (e Event) String() string { return fmt.Sprintf("%s(%s %s %d)", e.Kind, e.Ke
 
 // History is an instance that runs the first of its charts, and what happens to it.
 type History struct {
-	Charts []string
-	// RegistryJob says that the charts render a second Job, as for the registry's database.
-	RegistryJob bool
-	Events      []Event
+	// Charts are in ascending order, and Released are those of them that are available at the start.
+	Charts, Released []string
+	// RegistryJob says that the charts render a second Job, as for the registry's database, and Hook that they have a Helm hook.
+	RegistryJob, Hook bool
+	// Replayable says that it can be played on a cluster. Its charts are among the stand-ins, and the operator settles after each
+	// event, since the model does not know which call of a reconcile a kill hits. Every Job has a pod at once, and those of an upgrade
+	// replace an evicted one. No Secret is lost, and no hook runs out of time, which the API server's clock decides.
+	Replayable bool
+	Events     []Event
 }
 
-// Start is the time at which every history begins, outside the window.
-func Start() time.Time { return time.Date(2027, time.January, 4, 12, 0, 0, 0, time.UTC) }
+// Start is the time at which every history begins, outside the window. It is earlier than any clock of a cluster.
+func Start() time.Time { return time.Date(2021, time.January, 4, 12, 0, 0, 0, time.UTC) }
 
 // Apps are the workloads of the model, by their label app.
 func Apps() []string { return []string{"gitaly", "webservice", "gitlab-shell"} }
 
-// Replayable reports whether the history of a seed can be played against the reconciler. Its charts are among the stand-ins, and the
-// operator settles after each event, since the model does not know which call of a reconcile a kill hits.
-func Replayable(seed uint64) bool { return seed%4 == 0 }
-
 // Generate returns the history of a seed.
 func Generate(seed uint64) History {
 	r := rand.New(rand.NewPCG(seed, 48))
-	h := History{Charts: []string{"10.3.0", "10.4.0", "10.4.1", "10.5.0"}[r.IntN(2):]}
-	if !Replayable(seed) {
-		if h.RegistryJob = r.IntN(2) == 0; r.IntN(2) == 0 {
-			h.Charts = []string{"9.10.0", "9.10.1", "9.11.0", "10.0.0", "10.0.2", "10.1.0"}
+	h := History{Replayable: seed%4 == 0, RegistryJob: r.IntN(2) == 0, Hook: r.IntN(2) == 0}
+	switch major := r.IntN(2) == 0; {
+	case !major:
+		h.Charts = []string{"10.3.0", "10.4.0", "10.4.1", "10.5.0"}[r.IntN(2):]
+	case h.Replayable:
+		h.Charts = []string{"9.11.4", "10.0.2", "10.1.2"}
+	default:
+		h.Charts = []string{"9.10.0", "9.10.1", "9.11.0", "10.0.0", "10.0.2", "10.1.0"}
+	}
+	// Only a patch or the last chart comes later, so that no minor is missing on the way.
+	for i, chart := range h.Charts {
+		mayComeLater := i == len(h.Charts)-1 || i > 0 && minorOf(chart) == minorOf(h.Charts[i-1])
+		if !mayComeLater || r.IntN(2) == 0 {
+			h.Released = append(h.Released, chart)
 		}
 	}
 	for _, setting := range []string{"window", "backup", "approval", "skipPreflight", "skipBatched"} {
@@ -95,109 +106,70 @@ func Generate(seed uint64) History {
 			h.Events = append(h.Events, Event{Kind: Toggle, Text: setting})
 		}
 	}
-	h.Events = append(h.Events, Event{Kind: Settle}, Event{Kind: Ask, Text: h.Charts[1+r.IntN(len(h.Charts)-1)]})
+	h.Events = append(h.Events, Event{Kind: Settle}, Event{Kind: Progress}, Event{Kind: Settle}, randomEdit(r, Ask, h.Charts[1:]))
+	suspend, suspended := Event{Kind: Toggle, Text: "suspend"}, false
 	for range 10 + r.IntN(35) {
 		switch n := r.IntN(10); {
-		case Replayable(seed) || n < 6:
+		case h.Replayable || n < 6:
 			h.Events = append(h.Events, Event{Kind: Settle})
 		case n < 8:
 			h.Events = append(h.Events, Event{Kind: Reconcile})
 		}
-		h.Events = append(h.Events, randomEvent(r, h.Charts))
+		e := randomEvent(r, h.Charts)
+		if suspended && r.IntN(3) == 0 { // Little happens to a suspended resource.
+			e = suspend
+		}
+		h.Events, suspended = append(h.Events, e), suspended != (e == suspend)
 	}
 	h.Events = append(h.Events, Event{Kind: Settle})
+	if h.Replayable {
+		h.Events = slices.DeleteFunc(h.Events, func(e Event) bool { return e.Kind == LoseSecret })
+	}
 	return h
+}
+
+// randomEdit follows releases one time in three, and writes faulty values one time in four.
+func randomEdit(r *rand.Rand, kind Kind, charts []string) Event {
+	e := Event{Kind: kind, Text: charts[r.IntN(len(charts))], N: r.IntN(gitalyCrashes)}
+	if r.IntN(3) == 0 {
+		types := []v2alpha1.VersionType{
+			v2alpha1.VersionPatch, v2alpha1.VersionPatch, v2alpha1.VersionLatest, v2alpha1.VersionLatest, v2alpha1.VersionPrevious, v2alpha1.VersionOldestSupported,
+		}
+		e.Key = string(types[r.IntN(len(types))])
+	}
+	if r.IntN(4) == 0 {
+		e.N = []int{gitalyCrashes, webserviceCrashes, migrationsImageMissing}[r.IntN(3)]
+	}
+	return e
 }
 
 func randomEvent(r *rand.Rand, charts []string) Event {
 	pick := func(from ...string) string { return from[r.IntN(len(from))] }
-	n := r.IntN(100)
+	n := r.IntN(108)
 	switch {
-	case n < 40:
+	case n < 42:
 		return Event{Kind: Progress}
-	case n < 47:
+	case n < 49:
 		return Event{Kind: Wait, N: []int{7, 61, 5 * 60, 13*60 + 1}[r.IntN(4)]}
-	case n < 52:
+	case n < 54:
 		return Event{Kind: Break, Text: pick(Apps()...)}
-	case n < 58:
+	case n < 60:
 		return Event{Kind: Mend}
-	case n < 66:
+	case n < 68:
 		return Event{Kind: []Kind{Fail, Fail, Hang, NoImage, Evict}[r.IntN(5)]}
-	case n < 72:
+	case n < 74:
 		return Event{Kind: Kill, N: r.IntN(5)}
-	case n < 80:
-		return Event{Kind: []Kind{Ask, SetValues, AskWithValues}[r.IntN(3)], Text: pick(charts...), N: r.IntN(3)}
-	case n < 86:
-		return Event{Kind: Toggle, Text: pick("suspend", "window", "backup", "approval", "skipPreflight", "skipBatched")}
+	case n < 84:
+		return randomEdit(r, []Kind{Ask, SetValues, AskWithValues}[r.IntN(3)], charts)
 	case n < 90:
+		return Event{Kind: Toggle, Text: pick("suspend", "window", "backup", "approval", "skipPreflight", "skipBatched")}
+	case n < 94:
 		return Event{Kind: Annotate, Key: pick(v2alpha1.AnnotationApproveUpgrade, v2alpha1.AnnotationUpgradeNow), Text: pick(charts[1:]...)}
-	case n < 93:
+	case n < 97:
 		return Event{Kind: Annotate, Key: v2alpha1.AnnotationIgnoreHealth,
 			Text: pick(charts[1:]...) + "/" + pick("Preflight", "PreMigrations", "Rollout", "Migrations", "Restart", "BatchedMigrations")}
+	case n < 100:
+		return Event{Kind: Release, Text: pick(charts[1:]...)}
 	}
-	return Event{Kind: []Kind{DeleteFailed, DeleteFailed, DeleteFailed, DeleteService, DeleteService, DeleteService, LoseAppliedSet}[n-93]}
-}
-
-// Values returns the chart values of a number.
-func Values(n int) *apiextensionsv1.JSON {
-	return &apiextensionsv1.JSON{Raw: fmt.Appendf(nil,
-		`{"shared-secrets":{"enabled":false},"prometheus":{"install":false},"global":{"extraEnv":{"NUMBER":"v%[1]d"}},`+
-			`"gitlab":{"gitaly":{"nodeSelector":{"number":"v%[1]d"}},"toolbox":{"backups":{"objectStorage":{"config":{"secret":"storage","key":"connection"}}}}}}`, n)}
-}
-
-// Edit makes the change of an event to a resource, and reports whether the event is one.
-func (e Event) Edit(core *v2alpha1.GitLabCore) bool {
-	switch e.Kind {
-	case Ask:
-		core.Spec.Version.Version = e.Text
-	case SetValues:
-		core.Spec.Chart = &v2alpha1.Chart{Values: Values(e.N)}
-	case AskWithValues:
-		core.Spec.Version.Version, core.Spec.Chart = e.Text, &v2alpha1.Chart{Values: Values(e.N)}
-	case Toggle:
-		toggle(&core.Spec, e.Text)
-	case Annotate:
-		metav1.SetMetaDataAnnotation(&core.ObjectMeta, e.Key, e.Text)
-	default:
-		return false
-	}
-	return true
-}
-
-func toggle(spec *v2alpha1.GitLabCoreSpec, setting string) {
-	u := spec.Upgrade
-	switch setting {
-	case "suspend":
-		spec.Suspend = !spec.Suspend
-	case "approval":
-		u.RequireApproval = !u.RequireApproval
-	case "skipPreflight":
-		u.SkipPreflight = !u.SkipPreflight
-	case "skipBatched":
-		u.SkipBatchedMigrationCheck = !u.SkipBatchedMigrationCheck
-	case "backup":
-		u.Backup = &v2alpha1.BackupBeforeUpgrade{Enabled: u.Backup == nil || !u.Backup.Enabled}
-	case "window":
-		if u.Window != nil {
-			u.Window = nil
-		} else {
-			u.Window = &v2alpha1.MaintenanceWindow{Schedule: "0 1 * * *", Duration: "8h"}
-		}
-	}
-}
-
-// State is what the model and a cluster have to agree on.
-type State struct {
-	// Version is the chart that is applied, and Floor the last one that was begun.
-	Version, Floor string
-	// Hop, Step and ValuesHeld are those of status.upgrade.
-	Hop        string
-	Step       v2alpha1.UpgradeStep
-	ValuesHeld bool
-	// Reason is that of the condition Progressing, while a hop waits or runs and the resource is not suspended.
-	Reason string
-	// Jobs are those of upgrades, each as "version step state", sorted.
-	Jobs []string
-	// Service says that the Service of webservice exists, and Outage that its absence is reported.
-	Service, Outage bool
+	return Event{Kind: []Kind{DeleteFailed, DeleteFailed, DeleteFailed, DeleteService, DeleteService, DeleteService, LoseAppliedSet, LoseSecret}[n-100]}
 }

@@ -2,10 +2,12 @@ package upgradesim
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
@@ -15,9 +17,13 @@ type facts struct {
 	successes []job
 	// failures are the migrations that have failed since a person last asked for another try.
 	failures []job
+	// valuesForTarget says that the values were written together with a later version, and that neither has changed since.
+	valuesForTarget bool
 }
 
-func (f *facts) clone() facts { return facts{slices.Clone(f.successes), slices.Clone(f.failures)} }
+func (f *facts) clone() facts {
+	return facts{slices.Clone(f.successes), slices.Clone(f.failures), f.valuesForTarget}
+}
 
 func (f *facts) succeeded(j job) { f.successes = append(f.successes, j) }
 
@@ -36,6 +42,7 @@ func (m *Model) recently(matches func(job) bool) bool {
 // checkBeginning is called before the floor rises.
 func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
 	status, spec, to := m.core.Status, m.core.Spec.Upgrade, hop.Version
+	m.facts.valuesForTarget = false
 	if slices.ContainsFunc(m.jobs, func(j job) bool { return j.migrating() && j.pod == Hang }) {
 		m.violate("G3: %s begins under running migrations", to)
 	}
@@ -46,8 +53,7 @@ func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
 		return
 	}
 	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return !w.healthy() }) ||
-		slices.ContainsFunc(m.jobs, func(j job) bool { return j.step == "" && j.state != readiness.Complete })
-	major := func(v string) string { first, _, _ := strings.Cut(v, "."); return first }
+		slices.ContainsFunc(m.jobs, func(j job) bool { return j.ordinary() && j.state != readiness.Complete })
 	switch hour := m.now.Hour(); {
 	case unwell && !version.LaterPatch(to, status.Version) && !m.ignores(to, v2alpha1.UpgradePreflight):
 		m.violate("G3: %s begins on an instance that is unwell", to)
@@ -57,7 +63,7 @@ func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
 		m.violate("G3: %s begins outside the window", to)
 	case !spec.SkipPreflight && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradePreflight && s.version == to && s.spec == m.spec }):
 		m.violate("G3: %s begins without a preflight of this spec", to)
-	case spec.Backup != nil && spec.Backup.Enabled && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradeBackup && major(s.version) == major(to) }):
+	case spec.Backup != nil && spec.Backup.Enabled && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradeBackup && majorOf(s.version) == majorOf(to) }):
 		m.violate("G3: %s begins without a recent backup that outlasts it", to)
 	}
 }
@@ -66,7 +72,7 @@ func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
 func (m *Model) checkMigration(hop v2alpha1.UpgradeStatus) {
 	runs := func(app string) bool {
 		w := m.workload(app)
-		return w.version == hop.Version && w.rolled && !w.down || m.ignores(hop.Version, hop.Step)
+		return w.wanted.version == hop.Version && w.rolled() || m.ignores(hop.Version, hop.Step)
 	}
 	prepared := slices.ContainsFunc(m.facts.successes, func(s job) bool { return s.step == v2alpha1.UpgradePreMigrations && s.version == hop.Version })
 	switch {
@@ -93,7 +99,7 @@ func (m *Model) checkDeletion(name string) {
 
 // checkCompletion is called before a hop counts as complete.
 func (m *Model) checkCompletion(hop v2alpha1.UpgradeStatus) {
-	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return w.version != hop.Version || !w.rolled || w.down }) ||
+	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return w.wanted.version != hop.Version || !w.rolled() }) ||
 		slices.ContainsFunc(m.jobs, func(j job) bool {
 			return j.state != readiness.Complete && slices.ContainsFunc(m.appliedJobs, func(a job) bool { return a.name == j.name })
 		})
@@ -107,13 +113,42 @@ func (m *Model) checkCompletion(hop v2alpha1.UpgradeStatus) {
 
 // checkRepaired is called after each reconcile that ran to its end.
 func (m *Model) checkRepaired() {
-	if !m.service && (m.copyKept || !m.outage) {
-		m.violate("G5: the Service stays deleted while the status says %s", m.reason)
+	repairable := m.copyKept && !m.secretLost
+	if !m.service && (repairable || !m.outage) {
+		m.violate("G5: the Service stays deleted while the status says %s %s", m.reason, m.blocked)
 	}
 	for _, j := range m.jobs {
 		hop := m.core.Status.Upgrade
 		if j.pod == Evict && hop != nil && j.version == hop.Version && j.step == hop.Step && strings.Contains(m.message, j.name) {
 			m.violate("G4: the evicted Job of %s is reported instead of being tried again", j.step)
 		}
+	}
+}
+
+// bothAreNew reports whether an edit of version and values has changed both, also against what the operator saw last, before any hop has begun.
+func (m *Model) bothAreNew(values int) bool {
+	status, target := &m.core.Status, m.target()
+	newValues := values != m.values && strconv.Itoa(values) != status.EffectiveValuesDigest
+	return newValues && decision.Cancelable(status) && target != status.Version && target != status.TargetVersion
+}
+
+// checkValuesFit is called before the running version gets the values of the spec.
+func (m *Model) checkValuesFit() {
+	changes := m.workload("webservice").wanted.values != m.values
+	if changes && m.facts.valuesForTarget && m.target() != m.core.Status.Version {
+		m.violate("G5: the running chart gets values that came with version %s", m.target())
+	}
+}
+
+// checkValuesApplied is called after each reconcile that ran to its end. Values are applied, or the status says what they wait for.
+func (m *Model) checkValuesApplied() {
+	hop := m.core.Status.Upgrade
+	held := hop != nil && hop.ValuesHeld && strings.Contains(m.message, "values wait")
+	jobRuns := m.reason == string(v2alpha1.UpgradePreflight) || m.reason == string(v2alpha1.UpgradeBackup)
+	if held || jobRuns || m.blocked != "" || strings.Contains(m.message, "waits for running migrations") {
+		return
+	}
+	if slices.ContainsFunc(m.workloads, func(w workload) bool { return w.wanted.values != m.values }) {
+		m.violate("G5: the values are not applied, and the status says only %s", m.reason)
 	}
 }

@@ -20,17 +20,22 @@ type Model struct {
 	spec   string
 	values int
 	now    time.Time
+	// released are the charts that are available.
+	released []string
 
-	workloads []workload
-	jobs      []job
-	service   bool
+	workloads           []workload
+	jobs                []job
+	service, secretLost bool
 	// appliedJobs are those among what was applied last, and copyKept says that the operator has a copy of that.
 	appliedJobs []job
 	copyKept    bool
 
 	// reason and message are what the status says of the upgrade.
 	reason, message string
-	outage          bool
+	// blocked is what it says of the hook or the Secret that the last reconcile stopped at.
+	blocked string
+	outage  bool
+	pause   hookPause
 	// writes counts the changes of the operator, and dieAt is the count at which it is killed, negative for never.
 	writes, dieAt int
 	facts         facts
@@ -38,48 +43,67 @@ type Model struct {
 	Violation string
 }
 
-type workload struct {
-	app string
-	// version, values and phase are its specification.
+// revision is the specification of a workload.
+type revision struct {
 	version, phase string
 	values         int
-	// rolled says that its pods have that specification, down that none is available, and broken that this lasts.
-	rolled, down, broken bool
 }
 
-func (w workload) healthy() bool { return !w.down && (w.rolled || w.phase == "paused") }
+type workload struct {
+	app string
+	// wanted is its specification, and runs that of its pods.
+	wanted, runs revision
+	// down says that no pod is available, and broken that this lasts.
+	down, broken bool
+}
+
+func (w workload) rolled() bool { return !w.down && w.runs == w.wanted }
+
+func (w workload) healthy() bool { return w.rolled() || !w.down && w.wanted.phase == "paused" }
+
+// The labels app of the pods of Jobs.
+const (
+	appMigrations = "migrations"
+	appRegistry   = "registry-migrations"
+	appHook       = "hook"
+)
+
+const secretName = "instance-rails-secret"
 
 type job struct {
-	name, version, spec string
-	step                v2alpha1.UpgradeStep
-	values              int
-	registry            bool
-	state               readiness.State
-	at                  time.Time
-	// pod is Hang, NoImage or Evict, and empty while it has none. Mended lets Progress complete it all the same.
+	name, app string
+	// version, step and spec are what a Job of an upgrade was created for. The spec of a hook is the token of its run.
+	version, spec string
+	step          v2alpha1.UpgradeStep
+	values        int
+	state         readiness.State
+	at            time.Time
+	// pod is Hang, NoImage or Evict, and empty while it has not started. Mended lets Progress complete it all the same.
 	pod    Kind
 	mended bool
 }
 
 func (j job) migrating() bool {
-	return j.state == readiness.Running && !j.registry && !j.step.Prepares()
+	return j.state == readiness.Running && j.app == appMigrations && !j.step.Prepares()
 }
+
+// ordinary reports whether it is one of the objects of the chart.
+func (j job) ordinary() bool { return j.step == "" && j.app != appHook }
 
 // New returns an instance that runs the first chart of a history.
 func New(h History) *Model {
-	m := &Model{history: h, now: Start(), dieAt: -1, core: &v2alpha1.GitLabCore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance"},
-		Spec: v2alpha1.GitLabCoreSpec{
-			Version: v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: h.Charts[0]}, Upgrade: &v2alpha1.Upgrade{},
-			Chart: &v2alpha1.Chart{Values: Values(0)},
-		},
+	m := &Model{history: h, released: h.Released, now: Start(), dieAt: -1, core: &v2alpha1.GitLabCore{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance", Generation: 1},
 	}}
+	h.Install(m.core)
 	for _, app := range Apps() {
 		m.workloads = append(m.workloads, workload{app: app})
 	}
 	m.spec, m.core.Status.LastAttemptedVersion, m.core.Status.Version = upgrade.SpecDigest(m.core.Spec), h.Charts[0], h.Charts[0]
-	m.reconcile()
-	m.progress()
+	for range 2 { // The hook comes first.
+		m.reconcile()
+		m.progress()
+	}
 	return m
 }
 
@@ -92,7 +116,8 @@ func (m *Model) clone() *Model {
 
 // Do lets an event happen.
 func (m *Model) Do(e Event) {
-	if e.Edit(m.core) {
+	m.released = e.Released(m.released)
+	if m.history.Edit(m.core, e) {
 		m.edited(e)
 		return
 	}
@@ -102,7 +127,11 @@ func (m *Model) Do(e Event) {
 	case DeleteService:
 		m.service = false
 	case LoseAppliedSet:
-		m.copyKept = false
+		m.copyKept, m.pause = false, hookPause{}
+	case LoseSecret:
+		m.secretLost = true
+	case Release:
+		m.facts.valuesForTarget = false
 	case Progress:
 		m.progress()
 	case Break:
@@ -119,9 +148,9 @@ func (m *Model) Do(e Event) {
 	case Settle:
 		m.settle()
 	case Kill:
-		m.dieAt = m.writes + e.N
+		m.dieAt, m.pause = m.writes+e.N, hookPause{}
 		m.reconcile()
-		m.dieAt = -1
+		m.dieAt, m.pause = -1, hookPause{}
 	}
 }
 
@@ -129,14 +158,20 @@ func (m *Model) edited(e Event) {
 	if e.Kind == Annotate {
 		return
 	}
+	if e.Kind != Toggle {
+		m.facts.valuesForTarget = e.Kind == AskWithValues && m.bothAreNew(e.N)
+	}
 	if e.Kind == SetValues || e.Kind == AskWithValues {
 		m.values = e.N
 	}
-	m.core.Generation++
-	m.spec = upgrade.SpecDigest(m.core.Spec)
-	if e.Text != "suspend" {
+	spec := upgrade.SpecDigest(m.core.Spec)
+	if spec != m.spec {
 		m.facts.mayRetry()
 	}
+	if spec != m.spec || e.Kind == Toggle {
+		m.core.Generation++
+	}
+	m.spec = spec
 }
 
 func (m *Model) workload(app string) *workload {
@@ -145,13 +180,19 @@ func (m *Model) workload(app string) *workload {
 
 func (m *Model) progress() {
 	for i, w := range m.workloads {
-		if !w.broken {
-			m.workloads[i].rolled, m.workloads[i].down = true, false
+		switch {
+		case w.broken:
+		case Breaks(w.wanted.values, w.app):
+			m.workloads[i].down = w.app == "gitaly" // A Deployment keeps its old pod.
+		case w.wanted.phase == "paused":
+			m.workloads[i].down = false
+		default:
+			m.workloads[i].runs, m.workloads[i].down = w.wanted, false
 		}
 	}
 	for i, j := range m.jobs {
 		switch {
-		case j.state != readiness.Running || j.pod != "" && !j.mended:
+		case j.state != readiness.Running || j.pod != "" && !j.mended, Breaks(j.values, j.app):
 		case j.step == v2alpha1.UpgradeBackup && m.workload("gitaly").down:
 			m.jobs[i].state, m.jobs[i].at = readiness.Failed, m.now
 		default:
@@ -163,7 +204,8 @@ func (m *Model) progress() {
 
 func (m *Model) hitJobs(fault Kind) {
 	for i, j := range m.jobs {
-		if j.state != readiness.Running || j.pod != "" {
+		replaced := fault == Evict && j.step != "" && m.history.Replayable
+		if j.state != readiness.Running || j.pod != "" || replaced {
 			continue
 		}
 		if fault != Fail {
@@ -178,8 +220,9 @@ func (m *Model) hitJobs(fault Kind) {
 	}
 }
 
-// mend removes the cause of each workload and Job whose name is chosen.
+// mend removes the cause of each workload, Job and Secret whose name is chosen.
 func (m *Model) mend(chosen func(name string) bool) {
+	m.secretLost = m.secretLost && !chosen(secretName)
 	for i, w := range m.workloads {
 		m.workloads[i].broken = w.broken && !chosen("instance-"+w.app)
 	}
@@ -208,27 +251,4 @@ func (m *Model) violate(format string, args ...any) {
 	if m.Violation == "" {
 		m.Violation = fmt.Sprintf(format, args...)
 	}
-}
-
-// State returns what a cluster would show.
-func (m *Model) State() State {
-	status := m.core.Status
-	s := State{Version: status.Version, Floor: status.RanVersion(), Service: m.service, Outage: m.outage && !m.core.Spec.Suspend}
-	if u := status.Upgrade; u != nil {
-		if s.Hop, s.Step, s.ValuesHeld = u.Version, u.Step, u.ValuesHeld; !m.core.Spec.Suspend {
-			s.Reason = m.reason
-		}
-	}
-	for _, j := range m.jobs {
-		if j.step != "" {
-			s.Jobs = append(s.Jobs, JobState(j.version, j.step, j.state))
-		}
-	}
-	slices.Sort(s.Jobs)
-	return s
-}
-
-// JobState is an entry of State.Jobs.
-func JobState(version string, step v2alpha1.UpgradeStep, state readiness.State) string {
-	return version + " " + string(step) + " " + []string{"running", "complete", "failed"}[state]
 }

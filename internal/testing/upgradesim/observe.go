@@ -12,15 +12,15 @@ import (
 func (p *pass) observe() decision.Observation {
 	o := decision.Observation{
 		Core: p.core, Path: p.path, Now: p.now, StepApplied: p.applied, LastBackup: p.hops.LastBackup(p.path[0]),
-		ValuesChanged: p.core.Status.EffectiveValuesDigest != strconv.Itoa(p.values),
+		ValuesChanged: p.valuesChanged(),
 	}
 	step := decision.Hop(&p.core.Status, p.path, p.now).Step
 	for _, j := range p.jobs {
-		if !j.registry {
+		if j.app == appMigrations || j.step != "" {
 			o.Jobs = append(o.Jobs, p.observeJob(j, step))
 		}
 		rendered := slices.ContainsFunc(p.appliedJobs, func(a job) bool { return a.name == j.name })
-		if j.step == "" && j.state != readiness.Complete && (rendered || !p.applied) {
+		if j.ordinary() && j.state != readiness.Complete && (rendered || !p.applied) {
 			c := decision.Component{Finding: readiness.Finding{Name: "Job " + j.name, Message: j.message(), Stuck: j.pod == NoImage}}
 			if j.state == readiness.Failed {
 				c.FailedJob, c.Stuck, c.Down = j.name, true, true
@@ -47,13 +47,17 @@ func (p *pass) observeJob(j job, step v2alpha1.UpgradeStep) decision.Job {
 		Outdated: j.spec != p.spec, Evicted: j.pod == Evict, Batched: j.step == v2alpha1.UpgradeBatchedMigrations,
 	}
 	if j.state == readiness.Running {
-		out.Working, out.NeverStarted = j.pod == Hang, j.pod == NoImage
+		out.Working, out.NeverStarted = j.pod == Hang, j.pod == NoImage || j.pod == "" && p.history.Replayable
 		out.OtherPod = p.applied && (j.step != step || j.version != p.path[0] || j.values != p.values)
-		if out.NeverStarted {
+		if j.pod == NoImage {
 			out.Obstacle = "container migrations: ImagePullBackOff"
 		}
 	}
 	return out
+}
+
+func (m *Model) valuesChanged() bool {
+	return m.core.Status.EffectiveValuesDigest != strconv.Itoa(m.values)
 }
 
 func (j job) message() string {

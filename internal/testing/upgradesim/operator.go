@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -24,6 +22,8 @@ type pass struct {
 	// raised is the floor once this pass has raised it.
 	raised          string
 	reason, message string
+	// initialized is what the condition of that name reports, and stopped why nothing was applied. Both may be nil.
+	initialized, stopped outcome.Outcome
 }
 
 // write makes one change, unless the operator is dead.
@@ -34,10 +34,20 @@ func (m *Model) write(change func()) {
 	}
 }
 
-// target is the version that is asked for, or the floor where that would be a downgrade.
+// target is the version that is asked for or followed, or the one that is kept where that is a downgrade or has no chart.
 func (m *Model) target() string {
-	asked, floor := m.core.Spec.Version.Version, m.core.Status.RanVersion()
-	return m.history.Charts[max(slices.Index(m.history.Charts, asked), slices.Index(m.history.Charts, floor))]
+	spec, status := m.core.Spec.Version, &m.core.Status
+	if spec.Type == v2alpha1.VersionStatic {
+		return m.history.Charts[max(slices.Index(m.history.Charts, spec.Version), slices.Index(m.history.Charts, status.RanVersion()))]
+	}
+	target, err := version.Follow(spec, m.released, version.RunningOf(status))
+	switch {
+	case err == nil:
+		return target
+	case status.Upgrading():
+		return status.TargetVersion
+	}
+	return status.RanVersion()
 }
 
 func (m *Model) reconcile() {
@@ -48,7 +58,7 @@ func (m *Model) reconcile() {
 	p := &pass{Model: m, status: *old.DeepCopy()}
 	p.status.TargetVersion, m.outage = m.target(), false
 	if old.Version != p.status.TargetVersion {
-		p.path, _ = version.Path(old.Version, old.LastAttemptedVersion, p.status.TargetVersion, m.history.Charts)
+		p.path, _ = version.Path(old.Version, old.LastAttemptedVersion, p.status.TargetVersion, m.released)
 	}
 	if old.Upgrade != nil {
 		p.hops = p.status.UpgradeHops
@@ -58,12 +68,16 @@ func (m *Model) reconcile() {
 	} else {
 		p.upgrade()
 	}
+	if p.stopped != nil {
+		p.keepUp()
+	}
 	if p.raised != "" {
 		old.LastAttemptedVersion, p.status.LastAttemptedVersion = p.raised, p.raised
 	}
 	if m.writes != m.dieAt {
 		p.report()
 		m.checkRepaired()
+		m.checkValuesApplied()
 	}
 }
 
@@ -93,7 +107,10 @@ func (p *pass) act(action decision.Action) bool {
 		p.checkMigration(hop)
 		p.start(hop.Version, hop.Step)
 	case decision.ApplyStep:
-		p.applyStep(hop)
+		if p.applyStep(hop); !p.applied {
+			p.end(action)
+			return true
+		}
 	default:
 		p.end(action)
 		return true
@@ -117,24 +134,42 @@ func (p *pass) end(action decision.Action) {
 	case action.Kind == decision.CompleteHop:
 		p.checkCompletion(hop)
 		p.status.Version = hop.Version
-	case !p.applied:
-		p.repair()
+	case !p.applied && p.stopped == nil:
+		p.stopped = action.Outcome
+		if action.Kind == decision.Hold && p.initializedReason() != v2alpha1.ReasonChartRendered {
+			p.initialized = action.Outcome
+		}
 	}
 	if begun := p.status.BegunHop(); action.Holds() || p.applied || begun != nil && begun.Version == hop.Version {
 		p.status.Upgrade = &hop
 	} else {
-		p.reason = v2alpha1.ReasonProgressing
+		p.reason, p.status.Upgrade = v2alpha1.ReasonProgressing, decision.Carry(&p.core.Status, p.status.TargetVersion, p.valuesChanged(), p.now)
 	}
 }
 
 func (p *pass) start(version string, step v2alpha1.UpgradeStep) {
-	name := "instance-" + string(step) + "-" + strconv.Itoa(p.writes) + "x"
-	p.write(func() {
-		p.jobs = append(p.jobs, job{name: name, version: version, step: step, spec: p.spec, values: p.values, at: p.now})
-	})
+	j := job{name: "instance-" + string(step) + "-" + strconv.Itoa(p.writes) + "x", app: appMigrations, version: version, step: step, spec: p.spec, values: p.values}
+	if step == v2alpha1.UpgradeBackup {
+		j.app = "toolbox"
+	}
+	p.create(j)
+}
+
+func (p *pass) create(j job) {
+	if j.at = p.now; Breaks(j.values, j.app) {
+		j.pod = NoImage
+	}
+	p.write(func() { p.jobs = append(p.jobs, j) })
 }
 
 func (p *pass) applyStep(hop v2alpha1.UpgradeStatus) {
+	ready := p.prepare(hop.Version)
+	if ready || !decision.Cancelable(&p.core.Status) {
+		p.status.EffectiveValuesDigest = strconv.Itoa(p.values)
+	}
+	if !ready {
+		return
+	}
 	if p.core.Status.RanVersion() != hop.Version {
 		p.checkBeginning(hop, p.path)
 		p.write(func() { p.raised = hop.Version })
@@ -153,7 +188,7 @@ func (p *pass) applyStep(hop v2alpha1.UpgradeStatus) {
 // ordinaryJobs are those that a chart renders, the migrations first. Their names change with the version and the values.
 func (p *pass) ordinaryJobs(version string) []job {
 	suffix := version + "-" + strconv.Itoa(p.values)
-	jobs := []job{{name: "instance-migrations-" + suffix}, {name: "instance-registry-" + suffix, registry: true}}
+	jobs := []job{{name: "instance-migrations-" + suffix, app: appMigrations, values: p.values}, {name: "instance-registry-" + suffix, app: appRegistry}}
 	if !p.history.RegistryJob {
 		return jobs[:1]
 	}
@@ -163,6 +198,10 @@ func (p *pass) ordinaryJobs(version string) []job {
 // applyVersion applies and prunes the running version.
 func (p *pass) applyVersion(waiting bool) {
 	version := p.status.Version
+	if p.status.EffectiveValuesDigest = strconv.Itoa(p.values); !p.prepare(version) {
+		return
+	}
+	p.checkValuesFit()
 	jobs := p.ordinaryJobs(version)
 	migrations := jobs[0].name
 	standsIn := func(j job) bool {
@@ -179,7 +218,7 @@ func (p *pass) applyVersion(waiting bool) {
 	}
 	p.apply(version, "", jobs)
 	obsolete := func(j job) bool {
-		return !standsIn(j) && (!waiting || !j.step.Prepares()) && !slices.ContainsFunc(kept, func(k job) bool { return k.name == j.name })
+		return j.app != appHook && !standsIn(j) && (!waiting || !j.step.Prepares()) && !slices.ContainsFunc(kept, func(k job) bool { return k.name == j.name })
 	}
 	if slices.ContainsFunc(p.jobs, obsolete) {
 		p.write(func() { p.jobs = slices.DeleteFunc(p.jobs, obsolete) })
@@ -187,21 +226,33 @@ func (p *pass) applyVersion(waiting bool) {
 }
 
 func (p *pass) apply(version, phase string, jobs []job) {
-	p.status.EffectiveValuesDigest = strconv.Itoa(p.values)
 	if p.writes != p.dieAt {
 		p.appliedJobs, p.copyKept = jobs, true
 	}
 	for i, w := range p.workloads {
 		next := w
-		if next.version, next.values = version, p.values; w.app == "webservice" {
-			next.phase = phase
+		if next.wanted = (revision{version: version, values: p.values}); w.app == "webservice" {
+			next.wanted.phase = phase
 		}
 		if next != w {
-			next.rolled = false
+			if w.app == "gitaly" {
+				next.runs = revision{} // A StatefulSet deletes its pod at once.
+			}
 			p.write(func() { p.workloads[i] = next })
 		}
 	}
 	p.repair()
+}
+
+// keepUp looks after the running version in a pass that has applied nothing.
+func (p *pass) keepUp() {
+	switch decision.UpkeepAfter(p.stopped) {
+	case decision.Repair:
+		p.repair()
+	case decision.ReportMissing:
+		p.outage = !p.service
+	case decision.LeaveAlone:
+	}
 }
 
 // repair recreates what is missing of the copy, or reports the outage.
@@ -215,7 +266,7 @@ func (p *pass) repair() {
 	}
 	for _, wanted := range p.appliedJobs {
 		if !p.hasJob(wanted.name) {
-			p.write(func() { p.jobs = append(p.jobs, wanted) })
+			p.create(wanted)
 		}
 	}
 }
@@ -231,23 +282,4 @@ func (p *pass) notePreparation(action decision.Action) {
 			p.hops.Pass(version, j.step, j.at, "")
 		}
 	}
-}
-
-// report stores the status.
-func (p *pass) report() {
-	s, old := &p.status, &p.core.Status
-	if s.Version == s.TargetVersion {
-		s.Upgrade = nil
-	}
-	if u := s.Upgrade; u != nil && u.Version != s.Version {
-		p.hops.Enter(u.Version, u.Step, u.StepStartedAt.Time)
-	}
-	s.UpgradeHops, s.Conditions = p.hops, []metav1.Condition{{
-		Type: v2alpha1.ConditionUpgradeable, Reason: p.reason, Message: p.message, ObservedGeneration: p.core.Generation,
-	}}
-	if s.Version != old.Version || p.reason != p.Model.reason || (s.Upgrade == nil) != (old.Upgrade == nil) ||
-		s.Upgrade != nil && (s.Upgrade.Step != old.Upgrade.Step || s.Upgrade.Version != old.Upgrade.Version) {
-		p.writes++
-	}
-	p.core.Status, p.Model.reason, p.Model.message = *s, p.reason, p.message
 }

@@ -9,6 +9,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,6 +21,22 @@ import (
 )
 
 const lastApplied = "instance-last-applied"
+
+func (i *instance) workloads(ctx context.Context) []client.Object {
+	GinkgoHelper()
+	var deployments appsv1.DeploymentList
+	var sets appsv1.StatefulSetList
+	Expect(w.Live.List(ctx, &deployments, client.InNamespace(i.namespace))).To(Succeed())
+	Expect(w.Live.List(ctx, &sets, client.InNamespace(i.namespace))).To(Succeed())
+	var out []client.Object
+	for _, d := range deployments.Items {
+		out = append(out, &d)
+	}
+	for _, s := range sets.Items {
+		out = append(out, &s)
+	}
+	return out
+}
 
 // takeDown leaves the workloads of a component without an available pod.
 func (i *instance) takeDown(ctx context.Context, app string) {
@@ -144,6 +161,34 @@ var _ = Describe("Values that wait with a version", func() {
 		i.ended(ctx, nil)
 		Expect(i.pass(ctx).Status.Upgrade.ValuesHeld).To(BeTrue())
 		Expect(i.webservice(ctx).Spec).To(Equal(before))
+	})
+
+	It("stay away from the running chart also where they replace a version that waited without any", func(ctx context.Context) {
+		i := old(ctx)
+		before := i.webservice(ctx).Spec
+		i.takeDown(ctx, "gitaly")
+		i.asks(ctx, "10.4.0")
+		i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)
+		i.rolledOut(ctx)
+		i.asks(ctx, "10.4.1")
+		i.setValues(ctx, `{"shared-secrets":null,"global":{"extraEnv":{"NEW":"x"}}}`)
+		says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonHooksRunning)
+		i.takeDown(ctx, "gitaly")
+		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("the changed values wait"))
+		Expect(i.webservice(ctx).Spec).To(Equal(before))
+	})
+
+	It("leave the running version repaired while a hook of the hop is overdue", func(ctx context.Context) {
+		i := old(ctx)
+		i.asks(ctx, "10.4.1")
+		i.setValues(ctx, `{"shared-secrets":null}`)
+		i.pass(ctx)
+		i.now = i.now.Add(time.Hour)
+		Expect(w.Live.Delete(ctx, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: webservice}})).To(Succeed())
+		_, err := i.reconciler.Reconcile(ctx, request(i.namespace))
+		Expect(err).To(HaveOccurred())
+		says(i.read(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonHooksFailed)
+		Expect(i.exists(ctx, &corev1.Service{}, webservice)).To(BeTrue())
 	})
 
 	It("report the outage where the copy of what was applied is not the operator's", func(ctx context.Context) {

@@ -89,7 +89,7 @@ var _ = Describe("A GitLabCore whose chart renders a GitLabSecrets", func() {
 			Expect(waits(core)).To(And(ContainSubstring(v2alpha1.ReasonUnitsReported), ContainSubstring(lost)))
 			Expect(core.Status.HooksGeneration).To(Equal(before.Status.HooksGeneration))
 			Expect(core.Status.Version).To(Equal("10.5.0"))
-			says(core, v2alpha1.ConditionAvailable, metav1.ConditionTrue, v2alpha1.ReasonWorkloadsReady)
+			Expect(says(core, v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonObjectsMissing)).To(ContainSubstring("Deployment " + shell))
 			Expect(i.exists(ctx, &appsv1.Deployment{}, shell)).To(BeFalse(), "no drift is repaired")
 			Expect(i.exists(ctx, &appsv1.Deployment{}, webservice)).To(BeTrue(), "what runs keeps running")
 		}

@@ -133,33 +133,6 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 			"the migrations Job of the chart has run already")
 	})
 
-	It("names a Job that failed for good, and tries again when the spec changes, never beside a running one", func(ctx context.Context) {
-		i := old(ctx)
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
-		i.begin(ctx)
-		first := i.job(ctx)
-		i.ends(ctx, first.Name, batchv1.JobFailed)
-		core := i.pass(ctx)
-		message := says(core, v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonMigrationsFailed)
-		Expect(message).To(And(ContainSubstring(first.Name), ContainSubstring("kubectl delete job")))
-		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseFailed))
-		Expect(core.Status.Version).To(Equal("10.3.0"))
-		i.pass(ctx)
-		Expect(i.told(v2alpha1.EventMigrationsFailed)).To(HaveLen(1))
-
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Hostname = "code.example.com" })
-		i.pass(ctx)
-		i.pass(ctx)
-		second := i.job(ctx)
-		Expect(second.UID).NotTo(Equal(first.UID))
-
-		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Hostname = "git.example.com" })
-		i.pass(ctx)
-		Expect(i.job(ctx).UID).To(Equal(second.UID), "one is running")
-		i.ends(ctx, second.Name, batchv1.JobComplete)
-		Expect(i.pass(ctx).Status.Upgrade.Step).To(Equal(v2alpha1.UpgradeRollout))
-	})
-
 	It("goes on where another process left it, whichever call that one died at", func(ctx context.Context) {
 		i := old(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
@@ -173,7 +146,7 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 			if u := core.Status.Upgrade; u != nil && step != string(u.Step) {
 				step, calls = string(u.Step), 1 // Every step is begun by processes that die early.
 			}
-			i.client = dying(whole, calls, life%2 == 0)
+			i.client = world.Dying(whole, calls, life%2 == 0)
 			i.restart()
 			_, _ = i.reconciler.Reconcile(ctx, request(i.namespace))
 			i.ended(ctx, jobs)
@@ -191,18 +164,4 @@ func (i *instance) job(ctx context.Context) batchv1.Job {
 	Expect(jobs.Items).To(HaveLen(1))
 	Expect(jobs.Items[0].Spec.Template.Spec.Containers[0].Env).To(ContainElement(corev1.EnvVar{Name: "SKIP_POST_DEPLOYMENT_MIGRATIONS", Value: "true"}))
 	return jobs.Items[0]
-}
-
-// dying returns a client of a process that is killed at one of its calls: it sends no other, and that one may have arrived.
-func dying(c client.WithWatch, at int, arrives bool) client.WithWatch {
-	sent := 0
-	return world.Through(c, func(_ context.Context, _ world.Call, send func() error) error {
-		sent++
-		if sent < at || sent == at && arrives {
-			if err := send(); err != nil || sent < at {
-				return err
-			}
-		}
-		return world.ErrNoAnswer
-	})
 }

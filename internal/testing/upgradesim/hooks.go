@@ -1,0 +1,79 @@
+package upgradesim
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+const (
+	hookName    = "instance-hook"
+	hookTimeout = 10 * time.Minute
+	// hookRetry stands for the back-off after a failed hook, which is shorter than any wait of a history.
+	hookRetry = 5 * time.Minute
+)
+
+// hookPause is the back-off of a failed run of the hooks. A restart forgets it.
+type hookPause struct {
+	token string
+	until time.Time
+}
+
+// prepare does what comes before the objects of a version, and reports whether they may be applied.
+func (p *pass) prepare(version string) bool {
+	if p.secretLost {
+		p.initialized = outcome.Wait{Reason: v2alpha1.ReasonWaitingForSecrets, Message: "Secret " + secretName + " is missing"}
+	} else {
+		p.initialized = p.runHook(version)
+	}
+	if p.initialized.Stops() {
+		p.stopped = p.initialized
+	}
+	return p.stopped == nil
+}
+
+// runHook takes the hook as far as it goes. It runs once for each generation and version.
+func (p *pass) runHook(version string) outcome.Outcome {
+	old := &p.core.Status
+	done := old.HooksGeneration == p.core.Generation && old.HooksVersion == version
+	if done || !p.history.Hook {
+		return outcome.Continue{}
+	}
+	token := version + "/" + strconv.FormatInt(p.core.Generation, 10)
+	reported := p.initializedReason() == v2alpha1.ReasonHooksFailed
+	if reported && p.pause.token == token && p.now.Before(p.pause.until) {
+		return outcome.Wait{Reason: v2alpha1.ReasonHooksFailed, Message: "Job " + hookName + " failed; it runs again at " + p.pause.until.Format(time.TimeOnly)}
+	}
+	at := slices.IndexFunc(p.jobs, func(j job) bool { return j.app == appHook && j.spec == token })
+	if at < 0 {
+		return p.startHook(token)
+	}
+	hook := p.jobs[at]
+	late := !p.history.Replayable && p.now.Sub(hook.at) >= hookTimeout
+	// One that is late without a visible cause is left to finish.
+	runsOn := hook.state == readiness.Running && hook.pod != NoImage
+	switch {
+	case hook.state == readiness.Complete:
+		p.status.HooksVersion, p.status.HooksGeneration, p.pause = version, p.core.Generation, hookPause{}
+		return outcome.Continue{}
+	case hook.state == readiness.Running && !late:
+		return outcome.Wait{Reason: v2alpha1.ReasonHooksRunning, Message: hook.message()}
+	case runsOn:
+	case reported:
+		return p.startHook(token)
+	default:
+		p.pause = hookPause{token: token, until: p.now.Add(hookRetry)}
+	}
+	return outcome.Fail{Reason: v2alpha1.ReasonHooksFailed, Err: errors.New(hook.message())}
+}
+
+func (p *pass) startHook(token string) outcome.Outcome {
+	hook := job{name: hookName, app: appHook, spec: token, at: p.now}
+	p.write(func() { p.jobs = append(slices.DeleteFunc(p.jobs, func(j job) bool { return j.app == appHook }), hook) })
+	return outcome.Wait{Reason: v2alpha1.ReasonHooksRunning, Message: hook.message()}
+}
