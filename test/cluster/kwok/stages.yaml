@@ -160,9 +160,12 @@ spec:
       hostIP: {{ . | Quote }}
       hostIPs: [{ip: {{ . | Quote }}}]
       {{ end }}
+      {{/* A pod that is ready again keeps its address: the API server refuses a second one. */}}
+      {{ if not .status.podIP }}
       {{ with PodIPWith .spec.nodeName (default false .spec.hostNetwork) .metadata.uid .metadata.name .metadata.namespace }}
       podIP: {{ . | Quote }}
       podIPs: [{ip: {{ . | Quote }}}]
+      {{ end }}
       {{ end }}
 ---
 apiVersion: kwok.x-k8s.io/v1alpha1
