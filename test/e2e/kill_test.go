@@ -64,7 +64,12 @@ func manager(env ...string) *exec.Cmd {
 
 func managerWith(flags []string, env ...string) *exec.Cmd {
 	GinkgoHelper()
-	cmd := exec.Command(os.Getenv("MANAGER"), append([]string{"--metrics-bind-address", "0", "--health-probe-bind-address", freeAddress()}, flags...)...)
+	return startManager(os.Getenv("MANAGER"), flags, env...)
+}
+
+func startManager(program string, flags []string, env ...string) *exec.Cmd {
+	GinkgoHelper()
+	cmd := exec.Command(program, append([]string{"--metrics-bind-address", "0", "--health-probe-bind-address", freeAddress()}, flags...)...)
 	cmd.Env = append(append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false"), env...)
 	cmd.Stdout, cmd.Stderr = GinkgoWriter, GinkgoWriter
 	cmd.WaitDelay = 5 * time.Second

@@ -105,13 +105,18 @@ func serverSecrets(ctx context.Context, namespace string) {
 func old(ctx context.Context, version string) string {
 	GinkgoHelper()
 	ns := namespace(ctx)
+	install(ctx, ns, version)
+	return ns
+}
+
+func install(ctx context.Context, ns, version string) {
+	GinkgoHelper()
 	serverSecrets(ctx, ns)
 	core := instance(ns)
 	core.Spec.Version.Version = version
 	core.Spec.Chart.Values = build.Values(`{"gitlab":{"gitaly":{"persistence":{"enabled":false}},"toolbox":` + backupStorage + `}}`)
 	Expect(cluster.Create(ctx, core)).To(Succeed())
 	Expect(ready(ctx, ns).Status.Version).To(Equal(version))
-	return ns
 }
 
 var _ = Describe("An upgrade over three minors", func() {

@@ -1,0 +1,51 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"os"
+	"slices"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
+)
+
+var _ = Describe("An upgrade that the previous release began", func() {
+	It("is taken to its target from each step, with each Job created once", func(ctx context.Context) {
+		previous := os.Getenv("PREVIOUS_MANAGER")
+		if previous == "" {
+			Skip("PREVIOUS_MANAGER names the manager of the previous release")
+		}
+		steps := slices.Concat([]v2alpha1.UpgradeStep{v2alpha1.UpgradePreflight}, upgrade.Steps())
+		namespaces := map[v2alpha1.UpgradeStep]string{}
+		for _, step := range steps {
+			namespaces[step] = namespace(ctx)
+		}
+		spec.SideBySide(steps, func(step v2alpha1.UpgradeStep) {
+			ns := namespaces[step]
+			flags := []string{"--webhook-port", "0", "--watch-namespaces", ns}
+			running := startManager(previous, flags)
+			defer func() { kill(running) }()
+			install(ctx, ns, "10.3.0")
+			seen := watchJobs(ctx, ns)
+			change(ctx, ns, "10.5.0", map[string]string{simulated: "slow", "portcullis.dev/simulate-delay": "1s"})
+			Eventually(func() string { place, _ := at(ctx, ns); return place }).
+				WithContext(ctx).WithTimeout(8 * time.Minute).WithPolling(50 * time.Millisecond).Should(HaveSuffix(" " + string(step)))
+			kill(running)
+			place, _ := at(ctx, ns)
+			GinkgoWriter.Printf("the previous release stopped at %s\n", place)
+			running = managerWith(flags)
+			Eventually(func() string { _, runs := at(ctx, ns); return runs }).
+				WithContext(ctx).WithTimeout(8 * time.Minute).WithPolling(time.Second).Should(Equal("10.5.0"))
+			ready(ctx, ns)
+			Expect(seen.all()).To(HaveExactElements("10.4.1 BatchedMigrations", "10.4.1 Migrations", "10.4.1 PreMigrations",
+				"10.5.0 BatchedMigrations", "10.5.0 Migrations", "10.5.0 PreMigrations"))
+		})
+	}, NodeTimeout(20*time.Minute))
+})
