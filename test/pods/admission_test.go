@@ -43,7 +43,9 @@ func TestBackupsAtAdmissionOnThePublishedCharts(t *testing.T) {
 	admits(t, published(t), map[string]admissionCase{
 		"the AWS CLI needs no file": {to: "9.11.4", after: []string{noMinIO, awsCLI}},
 		"no storage":                {to: "10.3.0", want: []string{"error: the backup has no storage"}},
-		"Workload Identity":         {to: "10.3.0", after: []string{gcs}},
+		"MinIO's public hostname": {from: "9.11.4", to: "10.0.2", before: []string{storage}, want: []string{"error: the backup before this upgrade goes to the bundled MinIO"},
+			after: []string{storage, `upgrade: {backup: {extraArgs: [--s3tool, awscli, --aws-s3-endpoint-url, "https://minio.example.com"]}}`}},
+		"Workload Identity": {to: "10.3.0", after: []string{gcs}},
 		"PgBouncer and databases": {to: "10.3.0", after: []string{storage, pooler, registry, openBao}, want: []string{
 			"warning: the backup leaves out the openbao", "warning: the backup leaves out the registry", "warning: the database seems to be behind PgBouncer",
 		}},

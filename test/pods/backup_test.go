@@ -89,6 +89,14 @@ func TestTheBackupPod(t *testing.T) {
 			t.Error("the archive has no database")
 		}
 	})
+	t.Run("does not go to the MinIO that the hop removes", func(t *testing.T) {
+		k := release(t, "9.11.4", `chart: {values: {global: {hosts: {minio: {name: 127.0.0.1}}}}}`) // The s3cfg names it too.
+		job, err := upgrade.Backup{Running: k.objects, Next: []*unstructured.Unstructured{k.toolbox()}}.Job(k.toolbox())
+		k.must(err)
+		if got, log := k.job(job); got.State != readiness.Failed || !strings.Contains(strings.Join(got.Failures, ""), "bundled MinIO") {
+			t.Errorf("got %+v\n%s", got, log)
+		}
+	})
 	for name, tc := range map[string]struct{ part, failure string }{
 		"a bucket in use cannot be read": {`chart: {values: {global: {appConfig: {uploads: {bucket: elsewhere}}}}}`, "the backup could not read the buckets of uploads:"},
 		"nothing is uploaded":            {`chart: {values: {gitlab: {toolbox: {extraEnv: {S3_TOOL: other}, backups: {cron: {enabled: true, extraArgs: --skip uploads}}}}}}`, "no archive"},
