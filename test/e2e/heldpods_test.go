@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -196,7 +197,7 @@ func (h *heldPods) progress(ctx context.Context) {
 	for _, pod := range h.pods(ctx, true) {
 		switch fault := h.faults[pod.UID]; {
 		case fault == sim.Hang, fault == sim.NoImage, neverStarts(pod):
-		case gitalyDown && pod.Labels["app"] == "toolbox":
+		case gitalyDown && strings.HasPrefix(pod.Name, "instance-backup-"):
 			h.exit(ctx, pod, 1)
 		default:
 			h.exit(ctx, pod, 0)
