@@ -54,7 +54,10 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	}
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
-		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource), PatchedLater: r.PostRender.Later, SkippedHooks: skippedHooks(r.Resource),
+		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource), PatchedLater: r.PostRender.Later,
+	}
+	if r.Applier == chartcheck.Flux {
+		release.SkippedHooks = flux.HelmRelease{Resource: r.Resource}.SkippedHooks()
 	}
 	release.Target.KubeVersion, release.Target.VersionAssumed = req.Capabilities.KubeVersion, req.KubeVersionAssumed
 	if undecided(r.Key.Name, true) {

@@ -75,3 +75,36 @@ func TestMarksFollowTheTrackingMethod(t *testing.T) {
 		}
 	}
 }
+
+func TestTracksNeitherHooksNorCRDs(t *testing.T) {
+	for _, c := range []struct {
+		kind, name, annotations string
+		want                    bool
+	}{
+		{"v1 ConfigMap", "a", "", true},
+		{"v1 ConfigMap", "a", "helm.sh/hook: crd-install", true},
+		{"v1 ConfigMap", "a", AnnotationHook + ": Sync", false},
+		{"v1 ConfigMap", "''", "", false},
+		{"apiextensions.k8s.io/v1 CustomResourceDefinition", "a", "", false},
+	} {
+		if got := Tracks(manifest.Deployed(t, c.kind, c.name, c.annotations).Unstructured); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestACustomHealthCheckOfApplicationsMakesWavesWait(t *testing.T) {
+	const current, legacy = "resource.customizations.health.argoproj.io_Application: x", "resource.customizations: 'argoproj.io/Application: x'"
+	for text, want := range map[string]bool{
+		"kind: ConfigMap, metadata: {name: argocd-cm}, data: {" + current + "}": true,
+		"kind: ConfigMap, metadata: {name: argocd-cm}, data: {" + legacy + "}":  true,
+		"kind: ConfigMap, metadata: {name: argocd-cm}, data: {Application: x}":  false,
+		"kind: ConfigMap, metadata: {name: other}, data: {" + current + "}":     false,
+		"kind: Secret, metadata: {name: argocd-cm}, data: {" + current + "}":    false,
+	} {
+		settings, _ := SettingsIn(manifest.Of(t, text))
+		if got := (Application{Settings: settings}).Stages(nil).AwaitsChildren; got != want {
+			t.Errorf("%s: got %v", text, got)
+		}
+	}
+}

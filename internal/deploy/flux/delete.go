@@ -1,8 +1,6 @@
 package flux
 
 import (
-	"cmp"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
@@ -62,18 +60,15 @@ func (i Installation) text(path ...string) string {
 	return values.StringAt(i.Resource.Object["spec"], path...)
 }
 
-func (i Installation) storageNamespace() string {
-	return cmp.Or(i.text("storageNamespace"), i.Resource.GetNamespace())
-}
-
 // ReinstalledFor returns the field whose change makes Flux uninstall a release before it installs it again, if any.
 func ReinstalledFor(before, after Installation) string {
+	storage := func(i Installation) Storage { return HelmRelease{Resource: i.Resource}.Storage(i.Key.Name) }
 	switch {
 	case before.Key.Name != after.Key.Name && before.text("releaseName") != after.text("releaseName"):
 		return "spec.releaseName"
 	case before.Key != after.Key:
 		return "spec.targetNamespace"
-	case before.storageNamespace() != after.storageNamespace():
+	case storage(before).Namespace != storage(after).Namespace:
 		return "spec.storageNamespace"
 	case before.Chart == after.Chart || after.text("upgrade", "chartNameChangeStrategy") == "InPlaceUpdate":
 		return ""

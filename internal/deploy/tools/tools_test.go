@@ -81,3 +81,20 @@ func TestAHookGetsTheLabelsOfItsHelmReleaseFromThePostRenderer(t *testing.T) {
 		}
 	}
 }
+
+func TestKindsAreToldApartByTheirGroup(t *testing.T) {
+	for text, want := range map[string]struct{ owner, resource bool }{
+		ownerKustomization: {true, true}, ownerRelease: {true, true}, ownerResourceSet: {true, false}, ownerApplication: {true, true},
+		"apiVersion: argoproj.io/v1alpha1, kind: ApplicationSet":           {true, true},
+		"apiVersion: argoproj.io/v1alpha1, kind: AppProject":               {false, true},
+		"apiVersion: source.toolkit.fluxcd.io/v1, kind: Bucket":            {false, true},
+		"apiVersion: argoproj.io/v1alpha1, kind: Rollout":                  {},
+		"apiVersion: app.k8s.io/v1beta1, kind: Application":                {},
+		"apiVersion: kustomize.config.k8s.io/v1beta1, kind: Kustomization": {},
+	} {
+		u := manifest.Of(t, text)
+		if owner, resource := IsOwner(deploy.KindOf(u)), IsResource(u); owner != want.owner || resource != want.resource {
+			t.Errorf("%s: is an owner %v, is a resource %v", text, owner, resource)
+		}
+	}
+}

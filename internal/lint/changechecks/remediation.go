@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
@@ -36,7 +36,7 @@ func remediations(ctx context.Context, c *compare.Comparison) []Finding {
 }
 
 func uninstallsAfterFailure(r *compare.ReleaseNode) bool {
-	return r.Upgrade != nil && r.Upgrade.Err == nil && gitops.UninstallsAfterFailure(r.Resource.Unstructured)
+	return r.Upgrade != nil && r.Upgrade.Err == nil && (flux.HelmRelease{Resource: r.Resource.Unstructured}).UninstallsAfterFailure()
 }
 
 // upgradeFailure returns the most certain finding that fails an upgrade while it is applied.
@@ -68,7 +68,7 @@ func failsUpgrade(r *compare.ReleaseNode, f lint.Finding) bool {
 // curedByReinstall says why a refused update is no error, if Flux gets around it.
 func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) string {
 	refused := f.Code == finding.UpdateRefused && f.Severity == finding.Error
-	if refused && uninstallsAfterFailure(r) && failsUpgrade(r, f) && gitops.ReinstallsAfterFailure(r.Resource.Unstructured) {
+	if refused && uninstallsAfterFailure(r) && failsUpgrade(r, f) && (flux.HelmRelease{Resource: r.Resource.Unstructured}).ReinstallsAfterFailure() {
 		return "Flux then uninstalls the release and installs it again"
 	}
 	return ""

@@ -6,7 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
@@ -14,11 +14,11 @@ import (
 // storedRelease identifies a release in Helm's storage.
 type storedRelease struct {
 	cluster, scope string
-	gitops.Storage
+	flux.Storage
 }
 
 func stored(r *compare.ReleaseNode) storedRelease {
-	return storedRelease{r.Resource.Cluster(), r.Entry.Scope(), gitops.StorageOf(r.Resource.Unstructured, r.Key)}
+	return storedRelease{r.Resource.Cluster(), r.Entry.Scope(), flux.HelmRelease{Resource: r.Resource.Unstructured}.Storage(r.Key.Name)}
 }
 
 // takeovers returns the data that is deleted when a HelmRelease gets the release of another one: Flux upgrades what it finds

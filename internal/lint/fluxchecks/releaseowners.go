@@ -9,7 +9,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -22,14 +21,14 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 	type stored struct {
 		site  *lint.Site
 		scope string
-		gitops.Storage
+		flux.Storage
 	}
 	managers := map[stored]*lint.Entry{}
 	for _, e := range c.Releases() {
 		if e.Release.Applier != chartcheck.Flux || suspended(e) {
 			continue
 		}
-		key := stored{c.SiteOfDocument(e.Root()), e.Scope(), gitops.StorageOf(e.Installer(), e.Release.Key)}
+		key := stored{c.SiteOfDocument(e.Root()), e.Scope(), flux.HelmRelease{Resource: e.Installer()}.Storage(e.Release.Key.Name)}
 		first := managers[key]
 		if first == nil {
 			managers[key] = e

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -16,7 +16,7 @@ import (
 func UninstallRemediation(_ context.Context, c *lint.Cluster) error {
 	for _, e := range c.Releases() {
 		r, resource := e.Release, e.Installer()
-		if r.Applier != chartcheck.Flux || r.Rendered == nil || !gitops.UninstallsAfterFailure(resource) ||
+		if r.Applier != chartcheck.Flux || r.Rendered == nil || !(flux.HelmRelease{Resource: resource}).UninstallsAfterFailure() ||
 			values.StringAt(resource.Object, "spec", "commonMetadata", "annotations", object.AnnotationResourcePolicy) == "keep" {
 			continue
 		}
