@@ -5,7 +5,6 @@ import (
 	"context"
 	"path"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -56,7 +56,7 @@ func isAppliedAsWritten(c *lint.Cluster, o lint.Object) bool {
 	if o.Entry.Refused() {
 		return false
 	}
-	return o.Owner != nil || d.Built != nil || (!strings.Contains(d.File, "patch") && !c.BelowKustomization(d))
+	return o.Owner != nil || d.Built != nil || (!convention.IsPatch(d.File) && !c.BelowKustomization(d))
 }
 
 // transformedLater reports whether Kustomize renames the rendered objects and rewrites their references, which the render does not show.
