@@ -136,7 +136,7 @@ func (r Release) withoutNullKeys(ctx context.Context, tools Tools, problems []cr
 }
 
 // mayBeSwitchedOff reports whether a missing object may be one of the chart's own. A name that the values spell out is that of an existing one.
-func (r Release) mayBeSwitchedOff(missing references.ID) bool {
+func (r Release) mayBeSwitchedOff(missing object.ID) bool {
 	spelled := values.Any(r.Effective.Values(), nil, func(_ values.Path, value any) bool { return value == any(missing.Name) })
 	return !spelled && missing.Namespace == r.Key.Namespace
 }

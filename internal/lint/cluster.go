@@ -40,15 +40,16 @@ type Cluster struct {
 	// Notes go to Result.Notes, and WithoutCRD gets the kind of each custom resource that no CRD describes.
 	Notes, WithoutCRD []string
 
+	assumed  assumptions
 	snapshot *repo.Snapshot
 	lines    memo.Map[string, []string]
 }
 
 // Surroundings are all that the checks of a cluster know about the rest of the repository.
 type Surroundings struct {
-	// Complete says that every part of the cluster was read and built.
-	Complete bool
-	Layout   Layout
+	// Gaps are its parts that have no entry.
+	Gaps   []Gap
+	Layout Layout
 }
 
 // Object is one that a cluster gets, as a manifest or from a release.

@@ -76,13 +76,10 @@ func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
 	}
 	r.documents = append(r.documents, charts...)
 	r.entries = make([][]*Entry, len(r.documents))
-	layout, broken := layoutOf(snapshot.Documents), map[string]bool{}
-	for _, d := range snapshot.Documents {
-		broken[d.Cluster] = broken[d.Cluster] || d.Problem != nil
-	}
+	layout := layoutOf(snapshot.Documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{!broken[d.Cluster] && !broken[""], layout.seenFrom(d.Cluster)})
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{gapsOf(snapshot, d.Cluster), layout.seenFrom(d.Cluster)})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}

@@ -19,7 +19,7 @@ func (r *Fleet) chartNotes() []string {
 func (r *Fleet) notes(notes []string) []string {
 	var withoutCRD []string
 	for _, c := range r.clusters {
-		notes, withoutCRD = append(notes, c.Notes...), append(withoutCRD, c.WithoutCRD...)
+		notes, withoutCRD = slices.Concat(notes, c.Notes, c.gapNotes()), append(withoutCRD, c.WithoutCRD...)
 	}
 	slices.Sort(notes)
 	return append(slices.Compact(notes), withoutCRDNote(withoutCRD)...)

@@ -1,42 +1,71 @@
 package lint
 
 import (
-	"cmp"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // References returns the table of what objects need and provide, with the providers that the configuration declares.
 func (t Target) References() *references.Table { return references.NewTable(t.Providers...) }
 
-// KustomizeChart is an item of helmCharts. Its objects are checked apart from the clusters that get them.
-type KustomizeChart struct {
-	// Namespace is empty if the applier decides it.
-	Namespace, Release, Chart string
+// Index finds what provides an object on one API server, and what may do so without being known.
+type Index struct {
+	*references.Index
+	Table *references.Table
+	Gaps  references.Gaps
+
+	cluster *Cluster
+	// objects has several items for an object that releases with equal inputs share.
+	objects map[*unstructured.Unstructured][]Object
+	owners  map[*references.Gap]*Owner
 }
 
-// kustomizeCharts returns those of a kustomization file.
-func kustomizeCharts(d *repo.Document) []KustomizeChart {
-	if d.GroupVersionKind().Group != groupKustomize {
-		return nil
+// IndexAt returns the index of a site. It is not safe for concurrent use, but the index is.
+func (c *Cluster) IndexAt(at *Site) *Index {
+	if at.index != nil {
+		return at.index
 	}
-	var out []KustomizeChart
-	for _, entry := range slices.Concat(values.MapsAt(d.Object, "helmCharts"), values.MapsAt(d.Object, "generators")) {
-		namespace := cmp.Or(values.StringAt(d.Object, "namespace"), values.StringAt(entry, "namespace"))
-		out = append(out, KustomizeChart{namespace, values.StringAt(entry, "releaseName"), values.StringAt(entry, "name")})
+	table := c.References()
+	x := &Index{Index: table.NewIndex(), Table: table, cluster: c, objects: map[*unstructured.Unstructured][]Object{}}
+	for _, o := range at.Objects {
+		x.Add(o.Unstructured, o.AppliedNamespace())
+		x.objects[o.Unstructured] = append(x.objects[o.Unstructured], o)
 	}
-	return out
+	// The resource of an owner may be generated, or be on another API server.
+	for _, o := range c.Owners.All {
+		resource := o.Object.Unstructured
+		switch created := tools.Of(resource).Destination().Created; {
+		case c.SiteOfOwned(o) != at:
+		case created != nil:
+			x.Insert(references.Provided{ID: references.Namespace(created.GetName()), By: resource})
+		case flux.CreatesOwnNamespace(resource): // That is too late for the resource, which the check of the order explains.
+			x.Insert(references.Provided{ID: references.Namespace(o.Namespace), By: resource})
+		}
+	}
+	x.addGaps(at)
+	at.index = x
+	return x
 }
+
+// Causes returns the objects of the site that something is provided by.
+func (x *Index) Causes(p references.Provided) []Object { return x.objects[p.By] }
 
 func argoNamespaces(documents []*repo.Document) []string {
 	var out []string
 	table := references.NewTable()
 	for _, d := range documents {
 		by := d.AppliedBy()
-		if d.GetKind() == "Application" || (d.GetKind() == "Namespace" && by != nil && by.Object["kind"] == "Application") {
+		appliedNamespace := d.GetKind() == "Namespace" && by != nil && deploy.KindIn(by.Object) == argocd.KindApplication
+		if deploy.KindOf(&d.Unstructured) == argocd.KindApplication || appliedNamespace {
 			for _, p := range table.Provides(&d.Unstructured, "") {
 				if p.Kind == "Namespace" && !references.HasPlaceholder(p.Name) {
 					out = append(out, p.Name)
@@ -51,5 +80,5 @@ func argoNamespaces(documents []*repo.Document) []string {
 // BelowKustomization reports whether a file lies in or below the folder of a kustomization.
 func (c *Cluster) BelowKustomization(d *repo.Document) bool {
 	name, inside := c.snapshot.Inside(d.File)
-	return inside && above(c.snapshot.Files, name, "kustomization.yaml", "kustomization.yml", "Kustomization") != ""
+	return inside && above(c.snapshot.Files, name, konfig.RecognizedKustomizationFileNames()...) != ""
 }

@@ -21,6 +21,7 @@ type Site struct {
 	Name    string
 	Objects []Object
 
+	index *Index
 	crds  crds
 	known *KnownCRDs
 	// namespaces are the labels of each declaration of a Namespace.

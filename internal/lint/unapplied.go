@@ -14,8 +14,6 @@ import (
 type Layout struct {
 	// Managed says that some document has a known applier.
 	Managed bool
-	// KustomizeCharts are those of the whole repository. Any cluster may get their objects.
-	KustomizeCharts []KustomizeChart
 	// ArgoNamespaces are those that Argo CD creates, sorted. Its Applications can be clusters of their own here and still share a real one.
 	ArgoNamespaces []string
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
@@ -28,7 +26,6 @@ func layoutOf(documents []*repo.Document) Layout {
 	l := Layout{releases: map[string]bool{}, undefined: undefinedDependencies(documents)}
 	for _, d := range documents {
 		l.Managed = l.Managed || d.AppliedBy() != nil
-		l.KustomizeCharts = append(l.KustomizeCharts, kustomizeCharts(d)...)
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
 			l.releases[path.Dir(d.File)] = true
 		}

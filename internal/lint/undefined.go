@@ -16,15 +16,11 @@ type dependencyName struct {
 	name    string
 }
 
-// undefinedDependencies returns the items of dependsOn that name nothing in any cluster or file. There are none if a part of the
-// repository was not read.
+// undefinedDependencies returns the items of dependsOn that name nothing in any cluster or file.
 func undefinedDependencies(documents []*repo.Document) map[dependencyName]bool {
 	defined := map[dependencyName]bool{}
 	var dependents []*repo.Document
 	for _, d := range documents {
-		if d.Problem != nil {
-			return nil
-		}
 		if kind := deploy.KindOf(&d.Unstructured); flux.IsOwner(kind) {
 			defined[dependencyName{kind: kind, name: d.GetName()}], dependents = true, append(dependents, d)
 		}
@@ -50,5 +46,6 @@ func (c *Cluster) Undefined(o *Owner, d Dependency) bool {
 	document := o.Object.Entry.Document
 	name, inside := c.snapshot.Inside(document.File)
 	_, err := fs.Stat(c.snapshot.Files, name) // Standard input has a name too.
-	return document.Built != nil || inside && err == nil
+	isFile := inside && err == nil
+	return document.Built != nil || isFile
 }

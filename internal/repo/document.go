@@ -12,6 +12,7 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -36,6 +37,8 @@ type Document struct {
 	// FailedBuild is the build that has the Problem, as in Built.BuiltBy, and Suspects are the files that may cause it.
 	FailedBuild string
 	Suspects    []string
+	// OtherRelease is the release of helmfile or Fleet that the Problem is about. What is not known of it is a placeholder or empty.
+	OtherRelease *types.NamespacedName
 	// ChartFolder is the folder of the repository whose Chart.yaml the document is.
 	ChartFolder string
 	// Data is that of a ConfigMap or Secret, and DataFaults what is wrong with it if chart values are read from it.

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
@@ -17,7 +19,7 @@ var (
 	topLevelKind     = regexp.MustCompile(`(?m)^kind:`)
 	fleetChart       = regexp.MustCompile(`(?m)^helm:`)
 	helmfileSettings = regexp.MustCompile(`(?m)^(helmDefaults|repositories):`)
-	releaseName      = regexp.MustCompile(`^(?:- +\{? *)?name: *["']?([\w.-]+)`)
+	releaseField     = regexp.MustCompile(`^(?:- +\{? *)?(name|namespace): *["']?([\w.-]+)`)
 )
 
 func otherToolFault(what, command string) finding.Fault {
@@ -30,25 +32,27 @@ func otherToolFault(what, command string) finding.Fault {
 // otherToolReleases returns a document for each release in a file of helmfile or Fleet. It reads lines, since a helmfile may be a template.
 func otherToolReleases(s source) []*Document {
 	var out []*Document
-	add := func(line int, f finding.Fault) {
-		out = append(out, &Document{File: s.name, Problem: &Located{Position{s.name, line, 1}, f}})
+	add := func(line int, release types.NamespacedName, f finding.Fault) {
+		out = append(out, &Document{File: s.name, OtherRelease: &release, Problem: &Located{Position{s.name, line, 1}, f}})
 	}
 	switch base, text := path.Base(s.name), string(s.text); {
 	case (base == "fleet.yaml" || base == "fleet.yml") && !topLevelKind.MatchString(text):
 		if at := fleetChart.FindStringIndex(text); at != nil {
-			add(1+strings.Count(text[:at[0]], "\n"), otherToolFault("the Fleet release", "helm template CHART -f VALUES"))
+			release := types.NamespacedName{Name: path.Base(path.Dir(s.name))}
+			add(1+strings.Count(text[:at[0]], "\n"), release, otherToolFault("the Fleet release", "helm template CHART -f VALUES"))
 		}
 	case strings.Contains(text, "releases:") && !topLevelKind.MatchString(text) && (convention.IsHelmfile(s.name) || helmfileSettings.MatchString(text)):
 		for _, r := range helmfileReleases(text) {
-			add(r.line, otherToolFault("helmfile release "+cmp.Or(r.name, "with a templated name"), "helmfile template"))
+			release := types.NamespacedName{Namespace: r.namespace, Name: cmp.Or(r.name, "{{ name }}")}
+			add(r.line, release, otherToolFault("helmfile release "+cmp.Or(r.name, "with a templated name"), "helmfile template"))
 		}
 	}
 	return out
 }
 
 type helmfileRelease struct {
-	name string
-	line int
+	name, namespace string
+	line            int
 }
 
 // helmfileReleases returns the items of the top-level lists named releases.
@@ -69,8 +73,12 @@ func helmfileReleases(text string) []helmfileRelease {
 			itemIndent, out = indent, append(out, helmfileRelease{line: i + 1})
 		}
 		ownField := indent == itemIndent || indent == itemIndent+2 && !isItem
-		if name := releaseName.FindStringSubmatch(content); name != nil && itemIndent >= 0 && ownField {
-			out[len(out)-1].name = name[1]
+		switch field := releaseField.FindStringSubmatch(content); {
+		case field == nil || itemIndent < 0 || !ownField:
+		case field[1] == "name":
+			out[len(out)-1].name = field[2]
+		default:
+			out[len(out)-1].namespace = field[2]
 		}
 	}
 	return out

@@ -15,6 +15,8 @@ var marked = regexp.MustCompile(`^(.*: )(\S+) # reference$`)
 type mutant struct {
 	chart, text, change string
 	line                int
+	// slip says that one letter or digit is wrong.
+	slip bool
 }
 
 // mutants returns two for each marked line: a slip of the keyboard, and a name or number that is wrong as a whole.
@@ -25,10 +27,10 @@ func mutants(chart, text string, random *rand.Rand) []mutant {
 		if parts == nil {
 			continue
 		}
-		for _, wrong := range []string{slip(parts[2], random), rename(parts[2], random)} {
+		for n, wrong := range []string{slip(parts[2], random), rename(parts[2], random)} {
 			changed := slices.Clone(lines)
 			changed[i] = parts[1] + wrong
-			out = append(out, mutant{chart, strings.Join(changed, "\n"), strings.TrimSpace(parts[1]) + " " + parts[2] + " -> " + wrong, i + 1})
+			out = append(out, mutant{chart, strings.Join(changed, "\n"), strings.TrimSpace(parts[1]) + " " + parts[2] + " -> " + wrong, i + 1, n == 0})
 		}
 	}
 	return out

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -54,7 +54,7 @@ func Meant(name string, known map[string]string) string {
 	names := slices.Sorted(maps.Keys(known))
 	at := slices.IndexFunc(names, func(other string) bool { return known[other] == name })
 	if at < 0 {
-		at = slices.IndexFunc(names, func(other string) bool { return crosscheck.Misspells(name, other) })
+		at = slices.IndexFunc(names, func(other string) bool { return references.NewName(name).Misspells(references.NewName(other), 1) })
 	}
 	if at < 0 {
 		return ""

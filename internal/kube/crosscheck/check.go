@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -26,13 +27,24 @@ type Problem struct {
 	// Other is the object that it does not fit, or the one that was probably meant. It may be nil.
 	Other *unstructured.Unstructured
 	// Missing is the object that nothing provides, if that is the problem.
-	Missing references.ID
+	Missing object.ID
 	// Key is the key that Other does not have, if that is the problem.
 	Key string
-	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own.
+	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own. Other then has at most
+	// a similar name.
 	Unproven bool
+	// Gap may have the object that resolves it. Only Input.Hidden gets such a problem.
+	Gap *references.Gap
 	// Unreachable says that no Service reaches any port that the pods declare.
 	Unreachable bool
+}
+
+// Lacks names what would resolve the problem.
+func (p Problem) Lacks() string {
+	if p.Missing.Name != "" {
+		return p.Missing.String()
+	}
+	return fmt.Sprintf("what %s of %s refers to", p.Path, object.RefOf(p.Object))
 }
 
 // maxProblems is how many problems of one object are returned, and maxListed how many names a message lists.
@@ -54,7 +66,10 @@ func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
 	} {
 		for _, p := range check(n) {
 			repeated := slices.ContainsFunc(out, func(old Problem) bool { return old.Code == p.Code && old.Subject == p.Subject })
-			if p.Object = u; !repeated && len(out) < maxProblems {
+			switch p.Object = u; {
+			case p.Gap != nil && c.input.Hidden != nil:
+				c.input.Hidden(p)
+			case p.Gap == nil && !repeated && len(out) < maxProblems:
 				out = append(out, p)
 			}
 		}
@@ -114,8 +129,8 @@ func quoted(names []string) string {
 // choose returns the remedy for a name that is not among some others.
 func choose(wrong string, names []string, otherwise string) string {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	for most := 1; most <= min(maxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
-		if i := slices.IndexFunc(names, func(name string) bool { return edits(wrong, name) <= most }); i >= 0 {
+	for most := 1; most <= min(references.MaxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
+		if i := slices.IndexFunc(names, func(name string) bool { return references.Edits(wrong, name) <= most }); i >= 0 {
 			return finding.DidYouMean(names[i])
 		}
 	}

@@ -5,14 +5,13 @@
 package crosscheck
 
 import (
-	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 )
 
@@ -30,23 +29,19 @@ type Object struct {
 	Creates string
 }
 
-// Unrendered is a release whose objects are not known.
-type Unrendered struct {
-	// Namespace may be any if it is empty or has a placeholder.
-	Namespace string
-	// Names are those that its objects are likely named after, and Values its values.
-	Names  []string
-	Values map[string]any
-}
-
 // Input is what one API server gets.
 type Input struct {
-	Table      *references.Table
-	Objects    []Object
-	Unrendered []Unrendered
+	Table   *references.Table
+	Objects []Object
+	// Index has what the Objects provide, and may have more. It is made of them if it is nil.
+	Index *references.Index
+	Gaps  references.Gaps
+	// Hidden, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
+	Hidden func(Problem)
 	// Namespaces are sorted. Other parts of the repository create them, perhaps on this API server.
 	Namespaces []string
-	// Complete says that there are no further objects in the files. Whole says also that the files describe a whole cluster.
+	// Complete says that the Objects and Gaps are all that the files have, not just one release. Whole says also that the files describe
+	// a whole cluster.
 	Complete, Whole bool
 }
 
@@ -57,9 +52,8 @@ type Cluster struct {
 	index *references.Index
 	// spaces are by namespace, with the cluster-scoped objects under the empty name.
 	spaces map[string]*space
-	// named are the provided objects by name, and needed has those that something refers to, as true unless that is optional.
-	named  map[string][]*candidate
-	needed map[references.ID]bool
+	// needed has the objects that something refers to, as true unless that is optional.
+	needed map[object.ID]bool
 	// namespaces are the problems of missing namespaces, each at the first object of a group that goes there.
 	namespaces func() map[*node]Problem
 	// outside are the kinds of which the cluster has many that the files do not.
@@ -67,12 +61,11 @@ type Cluster struct {
 	all     []*node
 }
 
-// node is an object with what it needs and provides.
+// node is an object with what it needs.
 type node struct {
 	Object
-	id       references.ID
-	needs    []references.Need
-	provides []references.Provided
+	id    object.ID
+	needs []references.Need
 	// pod has no Spec for a kind without pods.
 	pod    references.Pod
 	labels map[string]string
@@ -82,17 +75,14 @@ type node struct {
 type space struct {
 	all    []*node
 	byKind map[string][]*node
-	// candidates are the provided objects with a known name.
-	candidates map[schema.GroupKind][]*candidate
 	// pods and services find them by label.
 	pods, services labelIndex
 	// scalers are the autoscalers by target.
-	scalers map[references.ID]*node
+	scalers map[object.ID]*node
 	// operated are the custom resources whose operators may make objects.
-	operated   []*node
-	unrendered []Unrendered
+	operated []*node
 	// mentioned are the words in places that may use an object, and promised those in places that may make one.
-	mentioned, promised func() map[string]bool
+	mentioned, promised func() references.Mentions
 	// targeted are the ports that the Services send traffic to.
 	targeted func() map[string]bool
 }
@@ -107,10 +97,7 @@ func New(input Input) *Cluster {
 }
 
 func newNode(table *references.Table, o Object) *node {
-	n := &node{
-		Object: o, id: references.IDOf(o.Unstructured, o.Namespace), needs: table.Needs(o.Unstructured, o.Namespace),
-		provides: table.Provides(o.Unstructured, o.Namespace),
-	}
+	n := &node{Object: o, id: references.IDOf(o.Unstructured, o.Namespace), needs: table.Needs(o.Unstructured, o.Namespace)}
 	if n.pod, _ = references.PodOf(o.Unstructured); n.pod.Spec != nil {
 		n.labels = n.pod.Labels
 	} else if n.is("Service") || n.is("Namespace") {
@@ -121,36 +108,26 @@ func newNode(table *references.Table, o Object) *node {
 
 func newCluster(input Input, nodes []*node) *Cluster {
 	c := &Cluster{
-		input: input, nodes: make(map[*unstructured.Unstructured]*node, len(nodes)), index: input.Table.NewIndex(), all: nodes,
-		spaces: map[string]*space{}, named: map[string][]*candidate{}, needed: map[references.ID]bool{},
+		input: input, nodes: make(map[*unstructured.Unstructured]*node, len(nodes)), index: input.Index, all: nodes,
+		spaces: map[string]*space{}, needed: map[object.ID]bool{},
 	}
 	c.namespaces = sync.OnceValue(c.missingNamespaces)
 	c.outside = sync.OnceValue(c.findOutside)
+	if c.index == nil {
+		c.index = input.Table.NewIndex()
+		for _, n := range nodes {
+			c.index.Add(n.Unstructured, n.Namespace)
+		}
+	}
 	c.addSpace("")
 	for _, n := range nodes {
 		c.add(n)
-	}
-	for _, r := range input.Unrendered {
-		namespaces := []string{"", r.Namespace}
-		if r.Namespace == "" || unknown(r.Namespace) {
-			namespaces = slices.Collect(maps.Keys(c.spaces))
-		}
-		for _, namespace := range namespaces {
-			c.addSpace(namespace).unrendered = append(c.addSpace(namespace).unrendered, r)
-		}
 	}
 	return c
 }
 
 func (c *Cluster) add(n *node) {
 	c.nodes[n.Unstructured] = n
-	c.index.Insert(n.provides...)
-	for _, p := range n.provides {
-		if !p.Pattern() && !unknown(p.Name) && p.Namespace != "*" {
-			one, s := newCandidate(p, n), c.addSpace(p.Namespace)
-			s.candidates[p.GroupKind], c.named[p.Name] = append(s.candidates[p.GroupKind], one), append(c.named[p.Name], one)
-		}
-	}
 	s := c.addSpace(n.id.Namespace)
 	s.all, s.byKind[n.id.GroupKind.String()] = append(s.all, n), append(s.byKind[n.id.GroupKind.String()], n)
 	for _, need := range n.needs {
@@ -165,7 +142,7 @@ func (c *Cluster) add(n *node) {
 		s.pods.add(n)
 	case n.is("Service"):
 		s.services.add(n)
-	case mayMakeObjects(n.id.GroupKind):
+	case references.MayMakeObjects(n.id.GroupKind):
 		s.operated = append(s.operated, n)
 	}
 }
@@ -178,9 +155,10 @@ func (c *Cluster) addSpace(namespace string) *space {
 }
 
 func newSpace(table *references.Table) *space {
-	s := &space{byKind: map[string][]*node{}, candidates: map[schema.GroupKind][]*candidate{}, scalers: map[references.ID]*node{}}
-	s.mentioned, s.targeted = sync.OnceValue(s.findMentioned), sync.OnceValue(s.findTargeted)
-	s.promised = sync.OnceValue(func() map[string]bool { return s.findPromised(table) })
+	s := &space{byKind: map[string][]*node{}, scalers: map[object.ID]*node{}}
+	s.targeted = sync.OnceValue(s.findTargeted)
+	s.mentioned = sync.OnceValue(func() references.Mentions { return s.findMentioned(table) })
+	s.promised = sync.OnceValue(func() references.Mentions { return s.findPromised(table) })
 	return s
 }
 
@@ -192,17 +170,12 @@ func (c *Cluster) in(namespace string) *space {
 	return newSpace(c.input.Table)
 }
 
-// closed reports whether all that the files put into a namespace is known.
-func (c *Cluster) closed(namespace string) bool {
-	return c.input.Complete && len(c.in(namespace).unrendered) == 0
-}
-
 // written returns the objects that are an identity, and nothing if something else may provide it too.
-func (c *Cluster) written(id references.ID) []*node {
+func (c *Cluster) written(id object.ID) []*node {
 	found := c.index.Find(id)
 	out := make([]*node, len(found))
 	for i, p := range found {
-		if !p.Itself || p.ID != id {
+		if !p.Itself || p.ID != id || c.nodes[p.By] == nil {
 			return nil
 		}
 		out[i] = c.nodes[p.By]
@@ -231,32 +204,12 @@ func (c *Cluster) Replacing(problems []Problem, old, with []*unstructured.Unstru
 		o := Object{Unstructured: u, Namespace: references.IDOf(u, namespace).Namespace, Group: like.Group, Scope: like.Scope}
 		nodes = append(nodes, newNode(c.input.Table, o))
 	}
-	part := newCluster(c.input, nodes)
+	input := c.input
+	input.Index, input.Hidden = nil, nil
+	part := newCluster(input, nodes)
 	part.outside = c.outside
 	return part
 }
 
 // Has reports whether something provides an object, or may do so.
-func (c *Cluster) Has(id references.ID) bool { return len(c.index.Find(id)) > 0 }
-
-// mayMakeObjects is false for the built-in kinds, and for add-ons that make no pods or Services, and only the Secrets that the table knows.
-func mayMakeObjects(kind schema.GroupKind) bool {
-	switch kind.Group {
-	case "cert-manager.io", "external-secrets.io", "bitnami.com", "traefik.io", "traefik.containo.us", "cilium.io", "metallb.io", "kyverno.io",
-		"route.openshift.io", "networking.istio.io", "security.istio.io", "onepassword.com", "secrets.hashicorp.com":
-		return false
-	case "monitoring.coreos.com":
-		return slices.Contains([]string{"Prometheus", "PrometheusAgent", "Alertmanager", "ThanosRuler"}, kind.Kind)
-	case "gateway.networking.k8s.io":
-		return kind.Kind == "Gateway"
-	case "argoproj.io":
-		return !strings.HasPrefix(kind.Kind, "App")
-	case "keda.sh":
-		return kind.Kind == "ScaledJob"
-	}
-	return isCustom(kind) && !strings.HasSuffix(kind.Group, ".toolkit.fluxcd.io")
-}
-
-func isCustom(kind schema.GroupKind) bool {
-	return strings.Contains(kind.Group, ".") && (!strings.HasSuffix(kind.Group, ".k8s.io") || kind.Group == "gateway.networking.k8s.io")
-}
+func (c *Cluster) Has(id object.ID) bool { return c.index.Has(id) }

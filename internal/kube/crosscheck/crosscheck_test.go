@@ -53,7 +53,7 @@ func input(t *testing.T, manifests []string) crosscheck.Input {
 	in := crosscheck.Input{Table: references.NewTable(), Complete: true, Whole: true}
 	for _, manifest := range manifests {
 		if name, found := strings.CutPrefix(manifest, "unrendered "); found {
-			in.Unrendered = append(in.Unrendered, crosscheck.Unrendered{Namespace: "shop", Names: []string{name}})
+			in.Gaps = append(in.Gaps, references.ReleaseGap(name, "shop", []string{name}, nil))
 			continue
 		}
 		tree, err := values.Decode([]byte(manifest))
@@ -115,8 +115,17 @@ func TestProblems(t *testing.T) {
 		"key of an empty one":   {"", web("", "", "env: [{valueFrom: {secretKeyRef: {name: db, key: a}}}]"), object("v1/Secret", "db", "type: Opaque")},
 		"subPath":               {"an empty folder", web("", "volumes: [{name: v, secret: {secretName: db}}]", "volumeMounts: [{name: v, subPath: a}]"), secret("db")},
 		"class of the platform": {"", claim("storageClassName: gp2"), object("storage.k8s.io/v1/StorageClass", "gp3", "provisioner: a")},
-		"ingress class": {
-			`did you mean "traefik"?`, object("networking.k8s.io/v1/Ingress", "web", "spec: {ingressClassName: nginx}"),
+		"merely similar":        {"", needing("db-auth"), secret("db-login")},
+		"assumed object":        {"", route("rules: [{backendRefs: [{name: edge-e}]}]"), object(gateways+"Gateway", "edge", "spec: {gatewayClassName: eg}")},
+		"in use elsewhere": {
+			"", needing("db"), secret("db, namespace: other"),
+			object("v1/Pod", "user, namespace: other", "spec: {imagePullSecrets: [{name: db}]}"),
+		},
+		"claim of another": {
+			"", web("", "volumes: [{persistentVolumeClaim: {claimName: date}}]", ""), claim(""), object("v1/Pod", "user", "spec: {"+mounted+"}"),
+		},
+		"another ingress class": {
+			"", object("networking.k8s.io/v1/Ingress", "web", "spec: {ingressClassName: nginx}"),
 			object("networking.k8s.io/v1/IngressClass", "traefik", "spec: {}"),
 		},
 

@@ -1,6 +1,7 @@
 package crosscheck
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,17 +26,18 @@ func (c *Cluster) monitor(n *node) []Problem {
 		what, endpoints, index = "pod", "podMetricsEndpoints", func(in *space) *labelIndex { return &in.pods }
 	}
 	var targets, all []*node
-	open := false
+	var release *references.Gap
+	operated := false
 	for _, namespace := range namespaces {
 		in := c.in(namespace)
 		targets, all = append(targets, index(in).find(s)...), append(all, index(in).all[:min(len(index(in).all), maxCompared)]...)
-		open = open || mayBeReleased(s, in) || mayBeOperated(s, in)
+		release, operated = cmp.Or(release, c.releaseNamedBy(s, namespace)), operated || mayBeOperated(s, in)
 	}
 	if len(targets) > 0 {
-		if open {
+		if operated {
 			return nil
 		}
-		return missingEndpoints(n.items("spec", endpoints), targets, ofPods)
+		return behind(release, missingEndpoints(n.items("spec", endpoints), targets, ofPods))
 	}
 	if own := index(c.in(n.id.Namespace)).find(s); len(own) > 0 && own[0].Group == n.Group && len(s.labels) > 0 {
 		return []Problem{{
@@ -44,10 +46,11 @@ func (c *Cluster) monitor(n *node) []Problem {
 			Remedy: fmt.Sprintf("%s is in namespace %q", own[0], n.id.Namespace),
 		}}
 	}
-	if found := c.unmatched(n, s, all, what, "nothing is scraped"); len(found) > 0 || open {
+	if found := c.unmatched(n, s, all, what, "nothing is scraped"); len(found) > 0 || operated {
 		return found
 	}
-	return c.targetElsewhere(n, s, what, index)
+	manifests := c.input.Gaps.First(func(g *references.Gap) bool { return !g.IsRelease() && slices.ContainsFunc(namespaces, g.Reaches) })
+	return behind(cmp.Or(release, manifests), c.targetElsewhere(n, s, what, index))
 }
 
 func (c *Cluster) monitoredNamespaces(n *node) []string {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -32,30 +33,36 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		seen[at], used[at.namespace] = true, true
 		_, elsewhere := slices.BinarySearch(c.input.Namespaces, at.namespace)
 		// Argo CD runs before it applies anything.
-		if !elsewhere && !c.Has(references.Namespace(at.namespace)) && len(c.in(at.namespace).byKind["Application.argoproj.io"]) == 0 {
+		if !elsewhere && !c.Has(references.Namespace(at.namespace)) && len(c.in(at.namespace).byKind[string(argocd.KindApplication)]) == 0 {
 			firsts, missing[at.namespace] = append(firsts, n), true
 		}
 	}
-	created, names := c.in("").candidates[references.Namespace("").GroupKind], map[string]bool{}
-	for _, namespace := range created {
+	names := map[string]bool{}
+	for _, namespace := range c.index.In(references.Namespace("").GroupKind, "") {
 		names[namespace.Name] = true
 	}
-	createsAll := c.input.Complete && c.input.Whole && (len(missing)*createdPerMissing <= len(names) || (len(missing) == 1 && len(names) > 0))
+	createsMost := len(missing)*createdPerMissing <= len(names)
+	createsOthers := len(missing) == 1 && len(names) > 0
+	createsAll := c.input.Whole && (createsMost || createsOthers)
 	out := map[*node]Problem{}
 	for _, n := range firsts {
-		wanted := newName(n.id.Namespace)
+		wanted := references.Namespace(n.id.Namespace)
 		p := Problem{
-			Code: finding.NamespaceMissing, Path: values.Path{"metadata", "namespace"}, Subject: wanted.text, Missing: references.Namespace(wanted.text),
-			Rule: fmt.Sprintf("is %q, which nothing in the cluster's files creates, so applying fails unless the cluster has it", wanted.text),
+			Code: finding.NamespaceMissing, Path: values.Path{"metadata", "namespace"}, Subject: wanted.Name, Missing: wanted,
+			Rule: fmt.Sprintf("is %q, which nothing in the cluster's files creates, so applying fails unless the cluster has it", wanted.Name),
 		}
-		switch near := slices.IndexFunc(created, func(other *candidate) bool { return wanted.misspells(other.name, 1) }); {
-		case near >= 0:
-			p.Remedy = finding.DidYouMean(created[near].Name)
-		case c.mayCreateNamespace(wanted.text):
+		meant, misspelled := c.index.Meant(wanted, func(m references.Match) bool { return m.Evidence == references.OneLetter })
+		if !misspelled {
+			p.Gap = c.input.Gaps.Hiding(wanted, 0)
+		}
+		switch {
+		case misspelled:
+			p.Remedy = meant.Hint()
+		case c.mayCreateNamespace(wanted.Name):
 			continue
 		case n.Creates != "" && !used[n.Creates] && !unknown(n.Creates):
 			p.Remedy = fmt.Sprintf("its applier creates %q instead", n.Creates)
-		case createsAll:
+		case createsAll, c.input.Whole && p.Gap != nil && !p.Gap.IsRelease(): // The manifests of the gap may create the others too.
 			p.Remedy = "add a Namespace, or declare it under providers in .portcullis.yaml"
 		default:
 			continue
@@ -65,8 +72,8 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 	return out
 }
 
-// mayCreateNamespace reports whether a release that was not rendered, or an unknown operator's resource, has to do with a namespace.
+// mayCreateNamespace reports whether an unknown operator's resource has to do with a namespace.
 func (c *Cluster) mayCreateNamespace(namespace string) bool {
 	s := c.in("")
-	return s.promised()[namespace] || len(c.in(namespace).unrendered) > 0 || slices.ContainsFunc(s.operated, func(n *node) bool { return n.id.Name == namespace })
+	return s.promised()[namespace] || slices.ContainsFunc(s.operated, func(n *node) bool { return n.id.Name == namespace })
 }

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -42,8 +43,8 @@ func (c *Cluster) quotas(n *node) []Problem {
 				return !set && (res == "cpu" || res == "memory")
 			})
 			switch {
-			case unset >= 0 && c.input.Complete && !c.mayHaveLimitRange(n.id.Namespace):
-				p.Path = containers[unset].path
+			case unset >= 0 && c.input.Complete:
+				p.Path, p.Gap = containers[unset].path, c.gapWithLimitRange(n.id.Namespace)
 				p.Rule = fmt.Sprintf("sets no %s.%s, which %s demands, so its pods are refused", field, res, quota)
 				p.Remedy = "set it, or add a LimitRange with a default"
 			case used.exceeds(hard, name):
@@ -59,9 +60,10 @@ func (c *Cluster) quotas(n *node) []Problem {
 	return out
 }
 
-func (c *Cluster) mayHaveLimitRange(namespace string) bool {
-	return slices.ContainsFunc(c.in(namespace).unrendered, func(r Unrendered) bool {
-		return values.AnyString(r.Values, func(text string) bool { return strings.Contains(strings.ToLower(text), "limitrange") })
+// gapWithLimitRange returns a release of a namespace whose values mention a LimitRange, or nil.
+func (c *Cluster) gapWithLimitRange(namespace string) *references.Gap {
+	return c.input.Gaps.First(func(g *references.Gap) bool {
+		return g.Reaches(namespace) && values.AnyString(g.Values, func(text string) bool { return strings.Contains(strings.ToLower(text), "limitrange") })
 	})
 }
 
@@ -119,7 +121,7 @@ func (c *Cluster) quotaTotals(n *node) []Problem {
 	if !n.is("ResourceQuota") || !slices.Contains(c.rulesOf(n, "ResourceQuota"), n) {
 		return nil
 	}
-	hard, total, counted := hardLimits(n), amounts{}, map[references.ID]bool{}
+	hard, total, counted := hardLimits(n), amounts{}, map[object.ID]bool{}
 	for _, other := range c.in(n.id.Namespace).all {
 		passing := other.id.Group == "batch" || other.at("metadata", "annotations", "helm.sh/hook") != nil
 		if counted[other.id] || other.Scope != n.Scope || passing {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -17,7 +18,7 @@ const maxAbsences = 50
 // references reports the objects, keys and ports that an object names and the cluster does not have.
 func (c *Cluster) references(n *node) []Problem {
 	var out []Problem
-	absent := map[references.ID]bool{}
+	absent := map[object.ID]bool{}
 	for _, need := range n.needs {
 		if need.Optional || unknown(need.Name) || unknown(need.Namespace) || absent[need.ID] || len(out) > maxProblems {
 			continue
@@ -37,7 +38,7 @@ func (c *Cluster) references(n *node) []Problem {
 }
 
 func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
-	a := absence{c, n, need, newName(need.Name), c.in(need.Namespace).candidates[need.GroupKind]}
+	a := absence{c, n, need}
 	if a.mayBeBeside() {
 		return nil
 	}
@@ -49,16 +50,22 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 		Code: finding.ReferenceMissing, Path: need.Path, Subject: need.String(), Missing: need.ID,
 		Rule: fmt.Sprintf("names %s %q, which nothing provides %s, so %s", need.Kind, need.Name, where, need.Effect),
 	}
-	meant, remedy := a.evidence()
-	if meant == nil {
-		if c.Has(need.ID) || !c.input.Complete || a.mayBeMade() || a.namedAfterUnknown() {
-			return nil
-		}
-		p.Unproven = true
-		return []Problem{p}
+	meant, found := c.index.Meant(need.ID, a.shownBy)
+	p.Gap, p.Unproven = c.input.Gaps.Hiding(need.ID, meant.Evidence), !found || !references.Exact(meant)
+	if p.Unproven && (!c.input.Complete || c.index.Has(need.ID) || a.mayBeMade() || a.namedAfterOperated()) {
+		return nil
 	}
-	if p.Other, p.Remedy = meant.By, remedy; meant.Namespace != need.Namespace && meant.Kind == need.Kind && need.NamespacePath != nil {
-		p.Path, p.Rule = need.NamespacePath, fmt.Sprintf("has no %s %q, so %s", need.Kind, need.Name, need.Effect)
+	if found {
+		p.Other, p.Remedy = meant.By, meant.Hint()
+	}
+	if meant.Evidence == references.Hash && c.nodes[meant.By].Group == n.Group {
+		p.Gap = nil
+	}
+	if meant.Evidence == references.OtherNamespace {
+		p.Remedy = fmt.Sprintf("there is one in namespace %q", meant.Namespace) // As the rule quotes the other one.
+		if need.NamespacePath != nil {
+			p.Path, p.Rule = need.NamespacePath, fmt.Sprintf("has no %s %q, so %s", need.Kind, need.Name, need.Effect)
+		}
 	}
 	return []Problem{p}
 }
@@ -96,7 +103,7 @@ func (c *Cluster) subPaths(n *node) []Problem {
 	sources := map[string]references.Need{}
 	for _, need := range n.needs {
 		at := len(n.pod.Path) + 1
-		if len(need.Path) == at+4 && need.Path[at] == "volumes" && !need.Optional && len(need.Keys) == 0 && (need.Kind == "ConfigMap" || need.Kind == "Secret") {
+		if len(need.Path) == at+4 && need.Path[at] == "volumes" && !need.Optional && len(need.Keys) == 0 && references.IsData(need.Kind) {
 			sources[values.StringAt(n.at(need.Path[:at+2]...), "name")] = need
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -152,6 +153,9 @@ func (c *Cluster) grants(n *node) []Problem {
 		}
 		out = append(out, Problem{
 			Code: finding.RouteNotAccepted, Path: need.NamespacePath, Subject: need.String(), Other: found[0].By,
+			Gap: c.input.Gaps.First(func(g *references.Gap) bool {
+				return g.Reaches(need.Namespace) && (!g.IsRelease() || g.Mentions[n.id.Namespace])
+			}),
 			Rule:   fmt.Sprintf("is %q, where no ReferenceGrant permits the use of %s %q, so %s", need.Namespace, need.Kind, need.Name, need.Effect),
 			Remedy: fmt.Sprintf("add a ReferenceGrant there, from the %ss of namespace %q", n.id.Kind, n.id.Namespace),
 		})
@@ -159,7 +163,7 @@ func (c *Cluster) grants(n *node) []Problem {
 	return out
 }
 
-func (n *node) permits(from, to references.ID) bool {
+func (n *node) permits(from, to object.ID) bool {
 	fromFits := func(i item) bool {
 		return i.text("kind") == from.Kind && i.text("group") == from.Group && i.text("namespace") == from.Namespace
 	}

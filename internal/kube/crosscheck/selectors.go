@@ -1,6 +1,7 @@
 package crosscheck
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -150,6 +151,7 @@ func (c *Cluster) unmatched(n *node, s selector, among []*node, what, effect str
 	}
 	return []Problem{{
 		Code: finding.SelectorUnmatched, Path: append(slices.Clip(s.path), key), Subject: what, Other: meant.Unstructured, Remedy: remedy,
+		Gap:  c.gapAgainst(n, s, meant, differing),
 		Rule: fmt.Sprintf("is %q, and the selector matches no %s, so %s", s.labels[key], what, effect),
 	}}
 }
@@ -167,10 +169,10 @@ func (c *Cluster) meantFor(n *node, s selector, other *node, differing []string)
 	if !namesake && !sharesLabel(s, other) {
 		return false // Some controllers label their pods only once they are ready.
 	}
-	if !c.closed(other.id.Namespace) {
-		return together && namesake && !mayBeReleased(s, space)
+	if !c.input.Complete {
+		return together && namesake
 	}
-	resembles := newName(n.id.Name).resembles(newName(other.id.Name))
+	resembles := references.NewName(n.id.Name).Resembles(references.NewName(other.id.Name))
 	return namesake || (together && (nearly || resembles || len(differing) == 1)) || (nearly && resembles && other.Scope == n.Scope)
 }
 
@@ -186,16 +188,16 @@ func sharesLabel(s selector, other *node) bool {
 
 func misspelledLabel(s selector, other *node, key string) bool {
 	if value, has := other.labels[key]; has {
-		return newName(s.labels[key]).misspells(newName(value), 1)
+		return references.NewName(s.labels[key]).Misspells(references.NewName(value), 1)
 	}
 	return slices.ContainsFunc(slices.Collect(maps.Keys(other.labels)), func(has string) bool {
-		return other.labels[has] == s.labels[key] && newName(key).misspells(newName(has), 1)
+		return other.labels[has] == s.labels[key] && references.NewName(key).Misspells(references.NewName(has), 1)
 	})
 }
 
 // closeness ranks objects that differ from a selector in as many labels.
 func closeness(n *node, s selector, other *node, differing []string) int {
-	score := newName(n.id.Name).shared(newName(other.id.Name))
+	score := references.NewName(n.id.Name).Shared(references.NewName(other.id.Name))
 	if other.id.Name == n.id.Name {
 		score += 100
 	}
@@ -207,7 +209,7 @@ func closeness(n *node, s selector, other *node, differing []string) int {
 
 // setAtRunTime reports whether a label looks like one that a pod or its operator sets after an election.
 func setAtRunTime(key, value string) bool {
-	words := newName(strings.ReplaceAll(key, "/", "-") + "-" + value).words
+	words := references.NewName(strings.ReplaceAll(key, "/", "-") + "-" + value).Words
 	return slices.ContainsFunc([]string{"true", "false", "role", "active", "leader", "master", "primary", "ismaster"}, func(word string) bool {
 		return slices.Contains(words, word) && !strings.HasSuffix(key, "component")
 	})
@@ -225,10 +227,29 @@ func mayBeOperated(s selector, in *space) bool {
 	})
 }
 
-// mayBeReleased reports whether a selector names a release that was not rendered.
-func mayBeReleased(s selector, in *space) bool {
+// gapAgainst returns a gap that may have what a selector was written for, in place of the object that it nearly matches.
+func (c *Cluster) gapAgainst(n *node, s selector, meant *node, differing []string) *references.Gap {
+	switch together := meant.Group == n.Group; {
+	case together && len(differing) == 1 && misspelledLabel(s, meant, differing[0]):
+		return nil
+	case together && meant.id.Name == n.id.Name:
+		return c.releaseNamedBy(s, meant.id.Namespace)
+	}
+	return c.input.Gaps.First(func(g *references.Gap) bool { return g.Reaches(meant.id.Namespace) })
+}
+
+// releaseNamedBy returns a release of a namespace that was not rendered and that a selector names, or nil.
+func (c *Cluster) releaseNamedBy(s selector, namespace string) *references.Gap {
 	text := s.String()
-	return slices.ContainsFunc(in.unrendered, func(r Unrendered) bool {
-		return slices.ContainsFunc(r.Names, func(name string) bool { return unknown(name) || strings.Contains(text, name) })
+	return c.input.Gaps.First(func(g *references.Gap) bool {
+		return g.Reaches(namespace) && slices.ContainsFunc(g.Names, func(name string) bool { return unknown(name) || strings.Contains(text, name) })
 	})
+}
+
+// behind marks problems as those that a gap may resolve, unless it is nil.
+func behind(gap *references.Gap, problems []Problem) []Problem {
+	for i := range problems {
+		problems[i].Gap = cmp.Or(problems[i].Gap, gap)
+	}
+	return problems
 }

@@ -26,7 +26,7 @@ func (c *Cluster) service(n *node) []Problem {
 		return c.unmatched(n, s, in.pods.all, "pod", "the Service has no endpoints")
 	}
 	names, numbers := containerPorts(pods)
-	if slices.ContainsFunc(slices.Concat(names, numbers), unknown) || mayBeReleased(s, in) || onlyJobs(pods) {
+	if slices.ContainsFunc(slices.Concat(names, numbers), unknown) || onlyJobs(pods) {
 		return nil
 	}
 	var out []Problem
@@ -51,7 +51,7 @@ func (c *Cluster) service(n *node) []Problem {
 			}
 		}
 	}
-	return out
+	return behind(c.releaseNamedBy(s, n.id.Namespace), out)
 }
 
 func onlyJobs(pods []*node) bool {
@@ -101,7 +101,7 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) (meant 
 					continue
 				}
 				free = append(free, number)
-				if edits(number, target) == 1 && c.mentionsPort(n, number) {
+				if references.Edits(number, target) == 1 && c.mentionsPort(n, number) {
 					configured = append(configured, number)
 				}
 			}
@@ -116,7 +116,7 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) (meant 
 // mentionsPort reports whether a ConfigMap or Secret that a workload uses has a number in its text.
 func (c *Cluster) mentionsPort(workload *node, number string) bool {
 	for _, need := range workload.needs {
-		if need.Kind != "ConfigMap" && need.Kind != "Secret" {
+		if !references.IsData(need.Kind) {
 			continue
 		}
 		for _, settings := range c.written(need.ID) {

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -141,7 +142,7 @@ func (c *Cluster) budget(n *node) []Problem {
 	if len(workloads) == 0 {
 		return c.unmatched(n, s, in.pods.all, "pod", "the budget protects nothing")
 	}
-	total, counted := 0, map[references.ID]int{}
+	total, counted := 0, map[object.ID]int{}
 	for _, w := range workloads {
 		replicas, known := c.replicas(w)
 		if !known && w.id.Group != "batch" {
@@ -159,8 +160,9 @@ func (c *Cluster) budget(n *node) []Problem {
 		return nil
 	case limited && unavailable == 0:
 		p.Path, p.Remedy = values.Path{"spec", "maxUnavailable"}, "allow at least 1"
-	case required && available >= total && !mayBeReleased(s, in) && !mayBeOperated(s, in):
+	case required && available >= total && !mayBeOperated(s, in):
 		p.Path, p.Remedy = values.Path{"spec", "minAvailable"}, "add a replica, or set maxUnavailable: 1 instead"
+		p.Gap = c.releaseNamedBy(s, n.id.Namespace)
 	default:
 		return nil
 	}

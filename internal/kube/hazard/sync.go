@@ -1,70 +1,12 @@
 package hazard
 
 import (
-	"slices"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// Sync is how Argo CD sends one object to the API server.
-type Sync struct {
-	// Force deletes the object if its update is refused, and Replace sends it with a PUT.
-	Force, Replace bool
-	// ServerSide is false with Replace, which wins.
-	ServerSide bool
-	// OnlyChanged says that a sync leaves the object out unless it differs from the live one.
-	OnlyChanged bool
-	// KeepsIgnored says that the fields which the Application ignores are taken from the live object.
-	KeepsIgnored bool
-}
-
-// SyncOf reads the options of an Application, of the object that it applies, and of the live one. The first and last may be nil.
-// Argo CD takes Force only from annotations, and no annotation turns the Application's Replace off.
-func SyncOf(application, target, live *unstructured.Unstructured) Sync {
-	shared := argocd.SyncOptions(application)
-	own := argocd.ObjectOptions(target)
-	annotated := slices.Concat(own, argocd.ObjectOptions(live))
-	s := Sync{
-		Force:        slices.Contains(annotated, "Force=true"),
-		Replace:      slices.Contains(annotated, "Replace=true") || slices.Contains(shared, "Replace=true"),
-		OnlyChanged:  slices.Contains(shared, "ApplyOutOfSyncOnly=true"),
-		KeepsIgnored: slices.Contains(shared, "RespectIgnoreDifferences=true") && ignoresKind(application, target.GetKind()),
-	}
-	if !s.Replace && !slices.Contains(own, "ServerSideApply=false") {
-		s.ServerSide = slices.Contains(own, "ServerSideApply=true") || slices.Contains(shared, "ServerSideApply=true")
-	}
-	return s
-}
-
-func ignoresKind(application *unstructured.Unstructured, kind string) bool {
-	return slices.ContainsFunc(values.MapsAt(application.Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
-		return rule["kind"] == kind || rule["kind"] == "*"
-	})
-}
-
-// Recreates reports whether each sync deletes an object before it creates it. Argo CD exempts Namespaces and CRDs.
-func (s Sync) Recreates(u *unstructured.Unstructured) bool {
-	return s.Force && s.Replace && !alwaysUpdated(u)
-}
-
-// RecreatesRefused reports whether Argo CD deletes an object whose update would be refused.
-func (s Sync) RecreatesRefused(u *unstructured.Unstructured) bool {
-	if s.Replace {
-		return s.Recreates(u)
-	}
-	return s.Force && !s.ServerSide
-}
-
-func alwaysUpdated(u *unstructured.Unstructured) bool { return is(u, "Namespace") || is(u, kindCRD) }
-
-// Refusal is SyncRefusal.
-func (s Sync) Refusal(u *unstructured.Unstructured) (Refusal, bool) {
-	return SyncRefusal(u, deploy.Apply{Replace: s.Replace, Force: s.Force, KeepsIgnored: s.KeepsIgnored})
-}
 
 // SyncRefusal returns why Argo CD's Replace=true fails on an existing object.
 func SyncRefusal(u *unstructured.Unstructured, s deploy.Apply) (Refusal, bool) {

@@ -6,20 +6,33 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Index finds what provides an object. After the last Add it is safe for concurrent use.
+// Index finds what provides an object on one API server. After the last Add it is safe for concurrent use.
 type Index struct {
 	table *Table
-	exact map[ID][]Provided
+	exact map[object.ID][]Provided
 	// patterns are by kind and namespace. Those whose namespace is a pattern too are under "*".
-	patterns map[ID][]Provided
+	patterns map[object.ID][]Provided
+	// beside and named have the objects that certainly exist, by kind and namespace, and by name.
+	beside map[object.ID][]*candidate
+	named  map[string][]*candidate
+}
+
+// candidate is a provided object that a reference may have meant.
+type candidate struct {
+	Provided
+	name Name
 }
 
 // NewIndex returns an index of what every cluster has, and of the providers that were declared without a cause.
 func (t *Table) NewIndex() *Index {
-	x := &Index{table: t, exact: map[ID][]Provided{}, patterns: map[ID][]Provided{}}
+	x := &Index{
+		table: t, exact: map[object.ID][]Provided{}, patterns: map[object.ID][]Provided{},
+		beside: map[object.ID][]*candidate{}, named: map[string][]*candidate{},
+	}
 	for _, p := range t.always {
 		x.Insert(p.provided(nil, "*")...)
 	}
@@ -37,23 +50,27 @@ func (x *Index) Insert(provided ...Provided) {
 		p.Name, p.Namespace = asPattern(p.Name), asPattern(p.Namespace)
 		switch {
 		case strings.Contains(p.Namespace, "*"):
-			key := ID{p.GroupKind, "*", ""}
+			key := object.ID{GroupKind: p.GroupKind, Namespace: "*"}
 			x.patterns[key] = append(x.patterns[key], p)
 		case p.Pattern():
-			key := ID{p.GroupKind, p.Namespace, ""}
+			key := object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
 			x.patterns[key] = append(x.patterns[key], p)
 		default:
 			x.exact[p.ID] = append(x.exact[p.ID], p)
+			if p.By != nil && !p.Assumed {
+				c, key := &candidate{p, NewName(p.Name)}, object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
+				x.beside[key], x.named[p.Name] = append(x.beside[key], c), append(x.named[p.Name], c)
+			}
 		}
 	}
 }
 
 // Find returns all that provides an object, or may do so. Do not change the result.
-func (x *Index) Find(id ID) []Provided {
+func (x *Index) Find(id object.ID) []Provided {
 	out := x.exact[id]
 	out = out[:len(out):len(out)]
 	for _, namespace := range []string{id.Namespace, "*"} {
-		for _, p := range x.patterns[ID{id.GroupKind, namespace, ""}] {
+		for _, p := range x.patterns[object.ID{GroupKind: id.GroupKind, Namespace: namespace}] {
 			if matches(p.Name, id.Name) && matches(p.Namespace, id.Namespace) {
 				out = append(out, p)
 			}
@@ -62,14 +79,36 @@ func (x *Index) Find(id ID) []Provided {
 	return out
 }
 
+// Has reports whether something provides an object, or may do so.
+func (x *Index) Has(id object.ID) bool { return len(x.Find(id)) > 0 }
+
+// Named returns the objects of a name, of any kind and in any namespace.
+func (x *Index) Named(name string) []Provided { return providedOf(x.named[name]) }
+
+// In returns the objects of a kind in a namespace.
+func (x *Index) In(kind schema.GroupKind, namespace string) []Provided {
+	return providedOf(x.beside[object.ID{GroupKind: kind, Namespace: namespace}])
+}
+
+func providedOf(candidates []*candidate) []Provided {
+	out := make([]Provided, len(candidates))
+	for i, c := range candidates {
+		out[i] = c.Provided
+	}
+	return out
+}
+
+// Definition returns the identity under which the CRD of a kind is provided. Its real name has the plural, which an object does not tell.
+func Definition(kind schema.GroupKind) object.ID { return IDOfKind(definition, "", kind.String()) }
+
 // Pattern reports whether the name stands for many.
 func (p Provided) Pattern() bool { return strings.Contains(p.Name, "*") }
 
 // Namespace returns the identity of a Namespace.
-func Namespace(name string) ID { return IDOfKind("Namespace", "", name) }
+func Namespace(name string) object.ID { return IDOfKind("Namespace", "", name) }
 
 // IDOfKind returns the identity of an object whose kind is given as Kind.group.
-func IDOfKind(kind, namespace, name string) ID {
+func IDOfKind(kind, namespace, name string) object.ID {
 	return newID(schema.ParseGroupKind(kind), namespace, name)
 }
 

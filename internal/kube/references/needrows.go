@@ -8,7 +8,9 @@ const (
 	claim     = "PersistentVolumeClaim"
 	account   = "ServiceAccount"
 
+	definition   = "CustomResourceDefinition.apiextensions.k8s.io"
 	deployment   = "Deployment.apps"
+	rollout      = "Rollout.argoproj.io"
 	ingress      = "Ingress.networking.k8s.io"
 	ingressClass = "IngressClass.networking.k8s.io"
 	storageClass = "StorageClass.storage.k8s.io"
@@ -78,7 +80,7 @@ func needRows() []needRow {
 
 		{from: "HorizontalPodAutoscaler.autoscaling ScaledObject.keda.sh", at: "spec.scaleTargetRef", to: deployment, typed: true, effect: NoEffect},
 		{from: "VerticalPodAutoscaler.autoscaling.k8s.io", at: "spec.targetRef", to: deployment, typed: true, effect: NoEffect},
-		{from: "Rollout.argoproj.io", at: "spec.workloadRef", to: deployment, typed: true, effect: NotReady},
+		{from: rollout, at: "spec.workloadRef", to: deployment, typed: true, effect: NotReady},
 		{from: monitors, at: "spec.endpoints[].basicAuth[]", to: secret, keys: "key", effect: NoEffect},
 		{from: monitors, at: "spec.endpoints[].bearerTokenSecret", to: secret, keys: "key", effect: NoEffect},
 		{from: monitors, at: "spec.endpoints[].authorization.credentials", to: secret, keys: "key", effect: NoEffect},

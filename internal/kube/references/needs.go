@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -27,7 +28,7 @@ const (
 
 // Need is a field that names another object.
 type Need struct {
-	ID
+	object.ID
 	// Path leads to the name, and NamespacePath to the namespace if the reference has one.
 	Path, NamespacePath values.Path
 	// Keys are those needed of a ConfigMap or Secret.

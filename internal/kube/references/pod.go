@@ -30,7 +30,7 @@ func PodOf(u *unstructured.Unstructured) (Pod, bool) {
 	switch u.GroupVersionKind().GroupKind().String() {
 	case "Pod":
 	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "ReplicationController", "Job.batch",
-		"Rollout.argoproj.io", "DeploymentConfig.apps.openshift.io":
+		rollout, "DeploymentConfig.apps.openshift.io":
 		path = values.Path{"spec", "template"}
 	case "CronJob.batch":
 		path = values.Path{"spec", "jobTemplate", "spec", "template"}

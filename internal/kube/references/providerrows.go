@@ -13,7 +13,7 @@ const anyPart = "Secret ConfigMap Service ServiceAccount PersistentVolumeClaim S
 
 func providerRows() []Provider { return slices.Concat(kubernetesRows(), secretRows(), operatorRows()) }
 
-// kubernetesRows are what Kubernetes, its common distributions and the appliers make.
+// kubernetesRows are what Kubernetes and its common distributions make.
 func kubernetesRows() []Provider {
 	return []Provider{
 		{Kind: "Namespace", Name: "default kube-system kube-public kube-node-lease flux-system argocd openshift openshift-*"},
@@ -33,8 +33,6 @@ func kubernetesRows() []Provider {
 		{From: "PersistentVolume", Kind: storageClass, Name: "{spec.storageClassName}"},
 		{From: service, Kind: secret, Name: "{metadata.annotations[service.beta.openshift.io/serving-cert-secret-name]}"},
 		{From: "Project.project.openshift.io ProjectRequest.project.openshift.io SubnamespaceAnchor.hnc.x-k8s.io", Kind: "Namespace", Name: ownName},
-		{From: "Application.argoproj.io", Kind: "Namespace", Name: "{spec.destination.namespace}", When: "spec.syncPolicy.syncOptions[]=CreateNamespace=true"},
-		{From: "HelmRelease.helm.toolkit.fluxcd.io", Kind: "Namespace", Name: "{spec.targetNamespace}", When: "spec.install.createNamespace=true"},
 		{From: "HelmChart.helm.cattle.io", Kind: "Namespace", Name: "{spec.targetNamespace}", When: "spec.createNamespace=true"},
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -31,11 +34,13 @@ type Provider struct {
 
 // Provided is an object that a cluster has because of another one, or that object itself. Its name and namespace may be patterns.
 type Provided struct {
-	ID
+	object.ID
 	// By is the object that causes it; nil for what every cluster has.
 	By *unstructured.Unstructured
 	// Itself says that By is the provided object. Any other appears only after a controller has seen By.
 	Itself bool
+	// Assumed says that no object need have this very identity, as when an operator gives such names to objects of several kinds.
+	Assumed bool
 	// Keys are all keys of a ConfigMap or Secret, and nil if they are not known.
 	Keys []string
 }
@@ -49,9 +54,16 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 			out = append(out, p.provided(u, cmp.Or(id.Namespace, "*"))...)
 		}
 	}
+	if id.GroupKind.String() == definition || id.Kind == "CompositeResourceDefinition" { // Crossplane makes a CRD of the latter.
+		kind := schema.GroupKind{Group: values.StringAt(u.Object, "spec", "group"), Kind: values.StringAt(u.Object, "spec", "names", "kind")}
+		out = append(out, Provided{ID: Definition(kind), By: u, Assumed: true})
+	}
+	if created := tools.Of(u).Destination().Created; created != nil && created.GetName() != "" {
+		out = append(out, Provided{ID: Namespace(created.GetName()), By: u})
+	}
 	if copiedToNamespaces(u) {
 		for _, p := range out {
-			if p.Kind == secret || p.Kind == configMap {
+			if IsData(p.Kind) {
 				p.Namespace, p.Itself = "*", false
 				out = append(out, p)
 			}
@@ -64,36 +76,37 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 func (t *Table) HasProviders(kind schema.GroupKind) bool { return len(t.providers[kind]) > 0 }
 
 func (p Provider) provided(by *unstructured.Unstructured, namespace string) []Provided {
-	var object map[string]any
+	var cause map[string]any
 	if by != nil {
-		object = by.Object
+		cause = by.Object
 	}
-	namespaces, keys := expand(object, cmp.Or(p.Namespace, namespace)), p.keys(object)
+	namespaces, keys := expand(cause, cmp.Or(p.Namespace, namespace)), p.keys(cause)
 	if len(namespaces) == 0 {
 		namespaces = []string{namespace}
 	} else if len(namespaces) > 1 {
 		namespaces = []string{"*"} // Which name goes with which is not known.
 	}
 	var out []Provided
+	assumed := strings.Contains(p.Kind, " ")
 	for template := range strings.FieldsSeq(p.Name) {
-		for _, name := range expand(object, template) {
+		for _, name := range expand(cause, template) {
 			for kind := range strings.FieldsSeq(p.Kind) {
-				out = append(out, Provided{ID: newID(schema.ParseGroupKind(kind), namespaces[0], name), By: by, Keys: keys})
+				out = append(out, Provided{ID: newID(schema.ParseGroupKind(kind), namespaces[0], name), By: by, Keys: keys, Assumed: assumed})
 			}
 		}
 	}
 	return out
 }
 
-func (p Provider) keys(object map[string]any) []string {
-	if holds(object, p.MoreKeys) {
+func (p Provider) keys(cause map[string]any) []string {
+	if holds(cause, p.MoreKeys) {
 		return nil
 	}
 	var out []string
 	for _, template := range p.Keys {
-		out = append(out, expand(object, template)...)
+		out = append(out, expand(cause, template)...)
 		if field, whole := strings.CutPrefix(template, "{"); whole {
-			each(object, nil, strings.TrimSuffix(field, "}"), func(_ values.Path, value any) {
+			each(cause, nil, strings.TrimSuffix(field, "}"), func(_ values.Path, value any) {
 				table, _ := value.(map[string]any)
 				out = append(out, slices.Sorted(maps.Keys(table))...)
 			})
@@ -104,13 +117,13 @@ func (p Provider) keys(object map[string]any) []string {
 
 // ownKeys is nil for an object without data, which is usually filled at run time, and for one that asks a controller for more.
 func ownKeys(u *unstructured.Unstructured) []string {
-	if u.GetKind() != secret && u.GetKind() != configMap {
+	if !IsData(u.GetKind()) {
 		return nil
 	}
 	filled := "type=kubernetes.io/service-account-token|metadata.annotations[sealedsecrets.bitnami.com/patch]|" +
 		"metadata.annotations[secret-generator.v1.mittwald.de/autogenerate]|metadata.annotations[secret-generator.v1.mittwald.de/type]|" +
 		"metadata.annotations[replicator.v1.mittwald.de/replicate-from]|metadata.annotations[reflector.v1.k8s.emberstack.com/reflects]|" +
-		"metadata.annotations[kustomize.toolkit.fluxcd.io/ssa]|metadata.annotations[service.beta.openshift.io/inject-cabundle]"
+		"metadata.annotations[" + flux.KeySSA + "]|metadata.annotations[service.beta.openshift.io/inject-cabundle]"
 	// The Secret of Argo CD gets its signing key and certificate from the server.
 	return Provider{Keys: []string{"{data}", "{stringData}", "{binaryData}"}, MoreKeys: filled + "|metadata.name=argocd-secret"}.keys(u.Object)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
-// ID identifies an object whatever its API version. A cluster-scoped object has no namespace.
+// ID is object.ID.
 type ID = object.ID
 
 // Table holds the rows by kind. Make one for many objects; it is safe for concurrent use.
@@ -49,15 +49,15 @@ func NewTable(declared ...Provider) *Table {
 }
 
 // IDOf returns the identity of an object. Namespace is where its applier puts an object that names none.
-func IDOf(u *unstructured.Unstructured, namespace string) ID {
+func IDOf(u *unstructured.Unstructured, namespace string) object.ID {
 	return newID(u.GroupVersionKind().GroupKind(), cmp.Or(u.GetNamespace(), namespace, "default"), u.GetName())
 }
 
-func newID(kind schema.GroupKind, namespace, name string) ID {
+func newID(kind schema.GroupKind, namespace, name string) object.ID {
 	if clusterScoped(kind) {
 		namespace = ""
 	}
-	return ID{GroupKind: kind, Namespace: namespace, Name: name}
+	return object.ID{GroupKind: kind, Namespace: namespace, Name: name}
 }
 
 // clusterScoped is exact for the kinds that a row names.

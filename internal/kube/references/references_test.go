@@ -9,11 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-func object(t *testing.T, apiVersion, kind, rest string) *unstructured.Unstructured {
+func manifest(t *testing.T, apiVersion, kind, rest string) *unstructured.Unstructured {
 	t.Helper()
 	tree, err := values.Decode(fmt.Appendf(nil, "{apiVersion: %s, kind: %s, metadata: {name: shop}, %s}", apiVersion, kind, rest))
 	if err != nil {
@@ -36,7 +37,7 @@ func TestNeeds(t *testing.T) {
 		{"v1", "Pod", "spec: {volumes: 3, containers: [null, {envFrom: x}]}", ""},
 	} {
 		var got []string
-		for _, n := range references.NewTable().Needs(object(t, c.apiVersion, c.kind, c.rest), "team") {
+		for _, n := range references.NewTable().Needs(manifest(t, c.apiVersion, c.kind, c.rest), "team") {
 			got = append(got, n.String())
 			for _, key := range append(n.Keys, n.Port) {
 				got = append(got, key.Value)
@@ -80,8 +81,8 @@ func TestProviders(t *testing.T) {
 		{"example.com/v1", "Queue", "spec: {users: [{name: a}, {name: b}]}", "Secret team b-login", true, []string{"url"}},
 	} {
 		index, parts := table.NewIndex(), strings.Split(c.wanted, " ")
-		index.Add(object(t, c.apiVersion, c.kind, c.rest), "team")
-		got := index.Find(references.ID{GroupKind: schema.ParseGroupKind(parts[0]), Namespace: parts[1], Name: parts[2]})
+		index.Add(manifest(t, c.apiVersion, c.kind, c.rest), "team")
+		got := index.Find(object.ID{GroupKind: schema.ParseGroupKind(parts[0]), Namespace: parts[1], Name: parts[2]})
 		if (len(got) > 0) != c.found || (c.found && !slices.Equal(got[0].Keys, c.keys)) {
 			t.Errorf("%s with %s, looking for %s: got %v", c.kind, c.rest, c.wanted, got)
 		}

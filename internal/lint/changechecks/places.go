@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -35,52 +36,79 @@ type placeChange struct {
 	// left are the old states, and namespaces those in which they are.
 	left       []*compare.Change
 	namespaces map[string]bool
+	written    []writtenReference
+	// unchangedGaps are releases that are the same in both revisions and not rendered. They cannot take over a removed object.
+	unchangedGaps references.Gaps
 	// nodes are the objects of the new revision.
 	nodes         []*compare.Node
 	before, after *crosscheck.Cluster
 }
 
-// changedPlaces returns the places where an object is removed, or changed in a way that others may notice.
+// changedPlaces returns the places where an object is removed, is changed in a way that others may notice, or gets a reference.
 func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 	var out []*placeChange
 	places := map[place]*placeChange{}
+	tables := map[string]*references.Table{}
+	tableOf := func(n *compare.Node) *references.Table {
+		if tables[n.Cluster()] == nil {
+			tables[n.Cluster()] = c.Head.Options.Cluster(n.Cluster()).References()
+		}
+		return tables[n.Cluster()]
+	}
+	placeFor := func(n *compare.Node) *placeChange {
+		at, table := placeOf(n), tableOf(n)
+		if places[at] == nil {
+			places[at] = &placeChange{table: table, changes: map[*unstructured.Unstructured]*compare.Change{}, lost: table.NewIndex(), namespaces: map[string]bool{}}
+			out = append(out, places[at])
+		}
+		return places[at]
+	}
 	for _, ch := range c.Changes {
+		if needs := newNeeds(tableOf(cmp.Or(ch.After, ch.Before)), ch); len(needs) > 0 {
+			p := placeFor(ch.After)
+			p.written, p.namespaces[ch.After.ID.Namespace] = append(p.written, writtenReference{ch, needs}), true
+		}
 		noticed := ch.After == nil || slices.ContainsFunc(ch.Fields, mayBeReferredTo)
 		if ch.Before == nil || !noticed || !isApplied(ch.Before) {
 			continue
 		}
-		n, at := ch.Before, placeOf(ch.Before)
-		if places[at] == nil {
-			table := c.Head.Options.Cluster(n.Cluster()).References()
-			places[at] = &placeChange{table: table, changes: map[*unstructured.Unstructured]*compare.Change{}, lost: table.NewIndex(), namespaces: map[string]bool{}}
-			out = append(out, places[at])
-		}
-		p := places[at]
+		n, p := ch.Before, placeFor(ch.Before)
 		p.lost.Add(n.Unstructured, n.ID.Namespace)
 		p.left, p.changes[n.Unstructured], p.namespaces[n.ID.Namespace] = append(p.left, ch), ch, true
 		if ch.After != nil {
 			p.changes[ch.After.Unstructured] = ch
 		}
 	}
-	if len(places) == 0 {
-		return nil
+	if len(places) > 0 {
+		addRevisions(ctx, c, places)
 	}
-	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[place][]crosscheck.Unrendered{}
+	return out
+}
+
+// addRevisions gives each place its objects in both revisions.
+func addRevisions(ctx context.Context, c *compare.Comparison, places map[place]*placeChange) {
+	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[place]references.Gaps{}
 	for _, r := range c.Head.Releases {
 		at := placeOf(&compare.Node{Entry: r.Entry, Side: c.Head, Owner: r.Resource})
 		switch p := places[at]; {
 		case p == nil || r.Rendered != nil:
 		case !r.Same:
-			unrendered[at] = append(unrendered[at], crosscheck.Unrendered{Namespace: r.Key.Namespace, Names: []string{r.Key.Name, r.ChartName()}, Values: r.Effective.Values()})
+			unrendered[at] = append(unrendered[at], gapOf(r))
 		case p.namespaces[r.Key.Namespace]:
 			skipped := r.SkippedNodes(ctx)
+			if len(skipped) == 0 {
+				p.unchangedGaps = append(p.unchangedGaps, gapOf(r))
+			}
 			old[at], next[at] = append(old[at], skipped...), append(next[at], skipped...)
 		}
 	}
 	for at, p := range places {
 		p.nodes, p.before, p.after = next[at], p.cluster(old[at], nil), p.cluster(next[at], unrendered[at])
 	}
-	return out
+}
+
+func gapOf(r *compare.ReleaseNode) *references.Gap {
+	return references.ReleaseGap(r.Resource.String(), r.Key.Namespace, []string{r.Key.Name, r.ChartName()}, r.Effective.Values())
 }
 
 // mayBeReferredTo is false for what changes in most upgrades and means nothing to other objects.
@@ -113,8 +141,8 @@ func nodesAt(s *compare.Side, places map[place]*placeChange) map[place][]*compar
 	return out
 }
 
-func (p *placeChange) cluster(nodes []*compare.Node, unrendered []crosscheck.Unrendered) *crosscheck.Cluster {
-	input := crosscheck.Input{Table: p.table, Complete: true, Unrendered: unrendered, Objects: make([]crosscheck.Object, len(nodes))}
+func (p *placeChange) cluster(nodes []*compare.Node, gaps references.Gaps) *crosscheck.Cluster {
+	input := crosscheck.Input{Table: p.table, Complete: true, Gaps: gaps, Objects: make([]crosscheck.Object, len(nodes))}
 	for i, n := range nodes {
 		input.Objects[i] = crosscheck.Object{Unstructured: n.Unstructured, Namespace: lint.NamespaceOf(n.Unstructured, "")}
 	}
@@ -122,7 +150,7 @@ func (p *placeChange) cluster(nodes []*compare.Node, unrendered []crosscheck.Unr
 }
 
 // loser returns the change that takes an object away, or nil if the base did not have it or the new revision still does.
-func (p *placeChange) loser(id references.ID) *compare.Change {
+func (p *placeChange) loser(id object.ID) *compare.Change {
 	if p.after.Has(id) {
 		return nil
 	}

@@ -7,10 +7,12 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -94,30 +96,20 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	if d.Kind != o.Kind || o.Kind == flux.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
 		return objectcheck.Problem{}
 	}
-	kind, complete := o.Object.GetKind(), (c.Complete && o.Object.Entry.Applier() != nil) || c.Undefined(o, d)
-	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.DependencyMissing,
-		Rule: fmt.Sprintf("waits for %s %s/%s, which this cluster does not define", kind, d.Namespace, d.Name),
-	}
-	var names []string
-	for _, other := range c.Owners.All {
-		switch {
-		case other == o || !other.Beside(o):
-		case other.Name != d.Name:
-			if other.Kind == d.Kind && other.Namespace == d.Namespace {
-				names = append(names, other.Name)
-			}
-		case other.Kind == d.Kind:
-			p.Note = max(p.Note, "there is one in namespace "+other.Namespace)
-		case complete && (other.Kind == flux.KindHelmRelease || other.Kind == flux.KindKustomization):
-			p.Note = max(p.Note, fmt.Sprintf("a %s cannot depend on %s", kind, other))
-		}
-	}
-	if !complete && p.Note == "" {
+	id, index := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}, c.IndexAt(c.SiteOf(o.Object))
+	meant, found := index.Meant(id, func(m references.Match) bool {
+		other := c.Owners.Find(o, deploy.Kind(m.GroupKind.String()), m.Namespace, m.Name)
+		return references.Exact(m) && other != nil && other != o
+	})
+	known := o.Object.Entry.Applier() != nil || c.Undefined(o, d)
+	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}
-	if p.Note == "" {
-		p.Note = finding.DidYouMean(definition.Suggest(d.Name, names))
+	p := objectcheck.Problem{Severity: finding.Warning, Code: finding.DependencyMissing, Rule: fmt.Sprintf("waits for %s, which this cluster does not define", id)}
+	if meant.Evidence == references.OtherKind {
+		p.Note = fmt.Sprintf("a %s cannot depend on %s", id.Kind, meant.ID)
+	} else if found {
+		p.Note = meant.Hint()
 	}
 	return p
 }

@@ -43,7 +43,7 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 	u, t := &d.Unstructured, gitops.TargetOf(by)
 	described := at.Describes(u)
 	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.Literal()
-	t.BundleIsCurrent = c.Flux.Before(flux.Newest+1) && strings.Contains(u.GetAPIVersion(), ".toolkit.fluxcd.io/")
+	t.BundleIsCurrent = c.Flux.Before(flux.Newest+1) && flux.IsGroup(u.GroupVersionKind().Group)
 	if by == nil && (tools.IsResource(u) || !described) {
 		t.Fragment = true
 	}

@@ -8,9 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -28,19 +31,68 @@ func order(ctx context.Context, c *lint.Cluster) error {
 		what  string
 	}
 	reported := map[subject]bool{}
-	for _, r := range s.deadlocks() {
-		if key := (subject{r.blocks.owner, r.what}); !reported[key] {
-			reported[key] = true
-			reportAtCause(ctx, r.by, s.problem(r))
+	reached := s.reached()
+	for _, r := range s.deadlocks(reached) {
+		key := subject{r.blocks.owner, r.what}
+		if reported[key] || !r.clusterIsKnown() {
+			continue
 		}
+		if gap := s.earlierGap(r, reached); gap != nil {
+			c.Assume(gap, r.what)
+			continue
+		}
+		reported[key] = true
+		reportAtCause(ctx, r.by, s.problem(r), finding.Digest(key.owner.String()+" "+key.what))
 	}
 	return nil
 }
 
+// isFoundation reports whether a CRD or a Namespace is needed. Any part of a cluster may bring one, also a second time.
+func (r *requirement) isFoundation() bool {
+	kind := deploy.Kind(r.id.GroupKind.String())
+	return kind == deploy.KindCRD || kind == deploy.KindNamespace
+}
+
+// clusterIsKnown is false for a CRD or a Namespace below a resource of Flux that no known cluster applies, such as that of an
+// application which is switched off.
+func (r *requirement) clusterIsKnown() bool {
+	if !r.isFoundation() || !flux.IsOwner(r.blocks.owner.Kind) {
+		return true
+	}
+	built := r.by.Entry.Document.Built
+	return built != nil && built.Settled
+}
+
+// earlierGap returns a gap that a new cluster gets in time and that may meet a requirement, or nil.
+func (s *startup) earlierGap(r *requirement, reached map[*step]bool) *references.Gap {
+	if r.index == nil {
+		return nil
+	}
+	provider := r.providers[0].owner
+	return r.index.Gaps.First(func(g *references.Gap) bool {
+		owner := r.index.OwnerOf(g)
+		if owner == nil && g.IsRelease() && installs(provider, g.Names) {
+			return true // Another tool installs the same release first, to bootstrap the cluster.
+		}
+		inTime := owner == nil || reached[s.owners[owner].start]
+		return inTime && owner != provider && r.isFoundation() && g.MayProvide(r.id)
+	})
+}
+
+// installs reports whether an owner has a release of one of some names.
+func installs(o *lint.Owner, names []string) bool {
+	return slices.ContainsFunc(o.Releases, func(e *lint.Entry) bool {
+		return slices.Contains(names, e.Release.Key.Name) || slices.Contains(names, o.Name)
+	})
+}
+
 // reportAtCause puts the finding of a rendered object at the value without which its template does not give that field.
-func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem) {
+// The identity is equal in two revisions with the same problem, whichever object shows it first.
+func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, identity string) {
 	if !o.Rendered {
-		o.Report(p)
+		f := p.Fault(o.Unstructured)
+		f.Value, o.Entry.Skipped = identity, false
+		o.Entry.Add(f)
 		return
 	}
 	r := o.Entry.Release
@@ -56,6 +108,7 @@ func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem) {
 	if cause := r.Check.Locate(ctx, r.Tools, []chartcheck.Symptom{{Object: o.Unstructured, Field: p.Path, Persists: persists}})[0]; cause != nil {
 		f = f.At(r.Effective.Origin(cause))
 	}
+	f.Value = identity
 	o.Entry.AddRendered(f)
 }
 

@@ -3,12 +3,12 @@ package checks
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -18,7 +18,10 @@ import (
 
 // ownerConflicts reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
 func ownerConflicts(_ context.Context, c *lint.Cluster) error {
-	type identity struct{ site, scope, kind, namespace, name string }
+	type identity struct {
+		site, scope string
+		object.ID
+	}
 	owners := map[identity]*lint.Entry{}
 	for _, e := range c.Entries {
 		r := e.Release
@@ -27,15 +30,15 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		}
 		at, near, reported := c.SiteOfRelease(e), e.Scope(), map[*lint.Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
-			id := identity{at.Name, near, u.GroupVersionKind().GroupKind().String(), "", u.GetName()}
+			id := identity{at.Name, near, object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Name: u.GetName()}}
 			if standIn := r.Check.Key.Name; standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.
-				id.name = strings.ReplaceAll(id.name, standIn, r.Key.Name)
+				id.Name = strings.ReplaceAll(id.Name, standIn, r.Key.Name)
 			}
 			if namespaced, _ := c.Namespaced(u, at); namespaced {
-				id.namespace = lint.NamespaceOf(u, r.Key.Namespace)
+				id.Namespace = lint.NamespaceOf(u, r.Key.Namespace)
 			}
 			first := cmp.Or(owners[id], e)
-			if owners[id] = first; first == e || ownerName(first) == ownerName(e) || id.name == "" || r.Check.Target.Unresolved(at.Name+id.namespace+id.name) {
+			if owners[id] = first; first == e || ownerName(first) == ownerName(e) || id.Name == "" || r.Check.Target.Unresolved(at.Name+id.Namespace+id.Name) {
 				continue
 			}
 			p := conflict(u, first, e)
@@ -62,8 +65,7 @@ func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectche
 		if len(e.Release.Missing) > 0 || spec["suspend"] == true || (e.Applier() == nil && e.Document.File != first.Document.File) {
 			return p
 		}
-		options, _, _ := unstructured.NestedStringSlice(spec, "syncPolicy", "syncOptions")
-		strict = strict || slices.Contains(options, "FailOnSharedResource=true") || values.At(spec, "install", "disableTakeOwnership") == true
+		strict = strict || argocd.SyncOptions(e.Installer()).Has("FailOnSharedResource=true") || values.At(spec, "install", "disableTakeOwnership") == true
 	}
 	switch {
 	case strict:

@@ -8,8 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -51,7 +51,7 @@ func projectsOf(c *lint.Cluster) projects {
 	known := projects{}
 	for _, at := range c.Sites {
 		for _, o := range at.Objects {
-			if o.GetKind() != "AppProject" || !tools.IsResource(o.Unstructured) || values.Unknown(o.Object["spec"]) {
+			if deploy.KindOf(o.Unstructured) != argocd.KindAppProject || values.Unknown(o.Object["spec"]) {
 				continue
 			}
 			if p, err := argocd.ReadProject(o.Unstructured); err == nil { // Its schema reports the others.
@@ -64,7 +64,7 @@ func projectsOf(c *lint.Cluster) projects {
 
 // denies returns the problem if the project of an Application is known and does not permit the subject.
 func (known projects) denies(application *unstructured.Unstructured, at values.Path, subject string, permits func(argocd.Project) bool) (objectcheck.Problem, bool) {
-	if application == nil || application.GetKind() != "Application" || values.Unknown(subject) {
+	if deploy.KindOf(application) != argocd.KindApplication || values.Unknown(subject) {
 		return objectcheck.Problem{}, false
 	}
 	name := values.StringAt(application.Object, "spec", "project")

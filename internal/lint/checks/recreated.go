@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -61,13 +62,13 @@ func recreation(o lint.Object) (objectcheck.Problem, bool) {
 			Path: at(h.Annotation), Rule: "makes Argo CD delete the object in every sync", Remedy: "remove it; a sync wave orders an object without deleting it",
 		}, true
 	}
-	s, when := hazard.SyncOf(application, o.Unstructured, nil), "in every sync"
+	s, when := argocd.Application{Resource: application}.Apply(o.Deployed(), nil), "in every sync"
 	if s.OnlyChanged {
 		when = "whenever it changes"
 	}
 	return objectcheck.Problem{
 		Path: at(argocd.AnnotationSyncOptions), Rule: "has Force=true, which with Replace=true makes Argo CD delete the object " + when, Remedy: "remove Force=true",
-	}, s.Recreates(o.Unstructured) && (h.Annotation == "" || h.Stays())
+	}, s.Recreates && (h.Annotation == "" || h.Stays())
 }
 
 // applicationOf returns the Application that applies an object. Where the files name no applier, it may be Argo CD.
@@ -75,7 +76,7 @@ func applicationOf(o lint.Object) (application *unstructured.Unstructured, mayBe
 	switch {
 	case o.Owner == nil:
 		return nil, true
-	case o.Owner.GetKind() == "Application":
+	case deploy.KindOf(o.Owner) == argocd.KindApplication:
 		return o.Owner, true
 	}
 	return nil, o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize

@@ -6,15 +6,12 @@ import (
 	"path"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -22,27 +19,42 @@ import (
 
 // objectsFit reports the objects that do not work together with the others of their API server.
 func objectsFit(ctx context.Context, c *lint.Cluster) error {
-	table, sites := c.References(), map[*lint.Site]*crosscheck.Cluster{}
+	sites := map[*lint.Site]*crosscheck.Cluster{}
 	for _, at := range c.Sites {
-		sites[at] = crosscheck.New(crossInput(c, at, table))
+		sites[at] = crosscheck.New(crossInput(c, at))
 		for _, o := range at.Objects {
-			if o.Rendered {
-				continue
-			}
-			if problems := sites[at].Check(o.Unstructured); len(problems) > 0 && isAppliedAsWritten(c, o) {
-				reportMisfits(o, problems)
+			if !o.Rendered && isAppliedAsWritten(c, o) {
+				reportProven(o, sites[at].Check(o.Unstructured))
 			}
 		}
 	}
 	return c.EachRendered(ctx, func(e *lint.Entry) {
 		if r := e.Release; !e.Guessed() && !transformedLater(r) {
 			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, sites[c.SiteOfRelease(e)])
-			e.AddRendered(slices.DeleteFunc(faults, func(f finding.Fault) bool { return isReported(e, f) || dependsOnUnknownValues(r, f) })...)
+			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool { return isReported(e, f) || dependsOnUnknownValues(r, f) }) {
+				e.AddRendered(atNamespaceField(e, f))
+			}
 		}
 	})
 }
 
-func reportMisfits(o lint.Object, problems []crosscheck.Problem) {
+// atNamespaceField moves the finding of a missing namespace to the field that sends the whole release there.
+func atNamespaceField(e *lint.Entry, f finding.Fault) finding.Fault {
+	namespace := e.Release.Key.Namespace
+	if f.Code != finding.NamespaceMissing || cmp.Or(f.Object.Namespace, namespace) != namespace {
+		return f
+	}
+	for _, field := range []values.Path{
+		{"spec", "targetNamespace"}, {"spec", "destination", "namespace"}, {"spec", "template", "spec", "destination", "namespace"},
+	} {
+		if values.StringAt(e.Object.Object, field...) != "" {
+			return f.At(values.Origin{Field: field.String()})
+		}
+	}
+	return f
+}
+
+func reportProven(o lint.Object, problems []crosscheck.Problem) {
 	for _, p := range problems {
 		if !p.Unproven {
 			o.Report(chartcheck.AsWarning(p))
@@ -75,49 +87,29 @@ func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
 	return len(r.Missing) > 0 && f.Code != finding.NamespaceMissing && (f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
 }
 
-// crossInput returns what a site gets, with the releases whose objects are not all known.
-func crossInput(c *lint.Cluster, at *lint.Site, table *references.Table) crosscheck.Input {
-	input := crosscheck.Input{Table: table, Complete: c.Complete, Namespaces: c.Layout.ArgoNamespaces}
+// crossInput returns what a site gets.
+func crossInput(c *lint.Cluster, at *lint.Site) crosscheck.Input {
+	index := c.IndexAt(at)
+	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true, Namespaces: c.Layout.ArgoNamespaces}
+	input.Hidden = func(p crosscheck.Problem) {
+		if !p.Unproven {
+			c.Assume(p.Gap, p.Lacks())
+		}
+	}
 	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
 	input.Whole = c.Name != "" && slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return tools.IsResource(o.Unstructured) })
-	creates := map[object.Ref]string{}
-	// An Application that is generated, or written outside the cluster, creates its namespace too.
-	addApplier := func(u *unstructured.Unstructured) string {
-		if u == nil {
-			return ""
-		}
-		ref := object.RefOf(u)
-		if _, known := creates[ref]; !known {
-			creates[ref] = ""
-			for _, p := range table.Provides(u, "") {
-				if p.Kind == "Namespace" {
-					creates[ref] = p.Name
-					input.Objects = append(input.Objects, crosscheck.Object{Unstructured: &unstructured.Unstructured{Object: u.Object}})
-				}
-			}
-		}
-		return creates[ref]
-	}
 	for _, o := range at.Objects {
 		namespaced, known := c.Namespaced(o.Unstructured, at)
-		created := addApplier(o.Owner)
 		namespaced = (namespaced && known) || tools.IsResource(o.Unstructured)
-		input.Objects = append(input.Objects, crosscheck.Object{
-			Unstructured: o.Unstructured, Namespace: o.AppliedNamespace(), Group: groupOf(o.Entry), Scope: scopeOf(o.Entry), Creates: created,
-			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced && !createsOwnNamespace(o),
+		one := crosscheck.Object{
+			Unstructured: o.Unstructured, Namespace: o.AppliedNamespace(), Group: groupOf(o.Entry), Scope: scopeOf(o.Entry),
+			Namespaced:       o.Owner != nil && !o.Entry.Guessed() && namespaced,
 			NamespaceAssumed: namespaceAssumed(o),
-		})
-	}
-	for _, e := range c.Releases() {
-		r := e.Release
-		if c.SiteOfRelease(e) != at || (r.Rendered != nil && len(r.Missing) == 0) {
-			continue
 		}
-		addApplier(e.Installer())
-		input.Unrendered = append(input.Unrendered, unrendered(e))
-	}
-	for _, k := range c.Layout.KustomizeCharts {
-		input.Unrendered = append(input.Unrendered, crosscheck.Unrendered{Namespace: k.Namespace, Names: []string{cmp.Or(k.Release, k.Chart), k.Chart}})
+		if created := tools.Of(o.Owner).Destination().Created; created != nil {
+			one.Creates = created.GetName()
+		}
+		input.Objects = append(input.Objects, one)
 	}
 	return input
 }
@@ -131,29 +123,6 @@ func namespaceAssumed(o lint.Object) bool {
 	}
 	isRoot := e.Document.ChartFolder != "" && e.Parent == nil
 	return isRoot && gitops.InstallNamespace(e.Object) == "" && o.AppliedNamespace() == e.Release.Key.Namespace
-}
-
-// createsOwnNamespace is true for a HelmRelease that waits for the namespace that it would create, which the check of the order explains.
-func createsOwnNamespace(o lint.Object) bool {
-	return values.At(o.Object, "spec", "install", "createNamespace") == true && values.At(o.Object, "spec", "targetNamespace") == nil
-}
-
-func unrendered(e *lint.Entry) crosscheck.Unrendered {
-	r := e.Release
-	out := crosscheck.Unrendered{Namespace: cmp.Or(r.Key.Namespace, e.Object.GetNamespace()), Names: []string{r.Key.Name, e.Installer().GetName()}}
-	if r.Rendered == nil {
-		out.Values = map[string]any{"values": r.Effective.Values(), "spec": e.Installer().Object["spec"]}
-	}
-	if r.GitOps != nil {
-		out.Names = append(out.Names, r.GitOps.Chart.Name)
-	}
-	for at, name := range values.All[string](out.Values, nil) {
-		if key := at[len(at)-1]; key == "fullnameOverride" || key == "nameOverride" {
-			out.Names = append(out.Names, name)
-		}
-	}
-	out.Names = slices.DeleteFunc(out.Names, func(name string) bool { return name == "" })
-	return out
 }
 
 // groupOf is equal for the entries of one applier, or else of one build or folder. What a release renders belongs with its resource.

@@ -5,13 +5,12 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -21,6 +20,9 @@ import (
 type requirement struct {
 	blocks    *step
 	providers []*step
+	// id is what is needed, and index that of its site. Both are zero for the pod of a claim.
+	id    object.ID
+	index *lint.Index
 	// by is the object that needs it, path the field that says so, and what a noun phrase for it.
 	by   lint.Object
 	path values.Path
@@ -29,36 +31,31 @@ type requirement struct {
 	binds, mutual bool
 }
 
-// supply says which steps bring the objects and the kinds of one site. A nil step stands for something that is there from the start.
-type supply struct {
-	index   *references.Index
-	steps   map[*unstructured.Unstructured][]*step
-	objects map[*unstructured.Unstructured]lint.Object
-	kinds   map[schema.GroupKind][]*step
-	// namespaces are those that owners create by themselves, and consumers the steps with a pod for each claim.
-	namespaces map[string][]*step
-	consumers  map[references.ID][]*step
-	// defaultClass is the name of the default StorageClass, if the site has one.
-	defaultClass string
-}
-
 // requirementFinder adds the requirements of a cluster's objects to the steps of its startup.
 type requirementFinder struct {
 	*startup
-	cluster  *lint.Cluster
-	table    *references.Table
-	supplies map[*lint.Site]*supply
+	cluster *lint.Cluster
+	// consumers are the steps with a pod for each claim, and defaultClass has the default StorageClass of the sites that have one.
+	consumers    map[placedClaim][]*step
+	defaultClass map[*lint.Site]string
+}
+
+type placedClaim struct {
+	site            *lint.Site
+	namespace, name string
 }
 
 func addRequirements(c *lint.Cluster, s *startup) {
-	f := &requirementFinder{startup: s, cluster: c, table: c.References(), supplies: map[*lint.Site]*supply{}}
+	f := &requirementFinder{startup: s, cluster: c, consumers: map[placedClaim][]*step{}, defaultClass: map[*lint.Site]string{}}
 	for _, at := range c.Sites {
-		f.supplies[at] = f.supplyOf(at)
-	}
-	for _, o := range c.Owners.All {
-		for _, name := range s.owners[o].plan.Namespaces {
-			if has := f.supplies[c.SiteOfOwned(o)]; has != nil {
-				has.namespaces[name] = append(has.namespaces[name], s.owners[o].start)
+		for _, o := range at.Objects {
+			if deploy.Annotation(o.Unstructured, "storageclass.kubernetes.io/is-default-class") == "true" {
+				f.defaultClass[at] = o.GetName()
+			}
+			pod, _ := references.PodOf(o.Unstructured)
+			for _, volume := range values.MapsAt(pod.Spec, "volumes") {
+				claim := placedClaim{at, o.AppliedNamespace(), values.StringAt(volume, "persistentVolumeClaim", "claimName")}
+				f.consumers[claim] = append(f.consumers[claim], f.stepOf(o))
 			}
 		}
 	}
@@ -73,59 +70,24 @@ func addRequirements(c *lint.Cluster, s *startup) {
 	}
 }
 
-func (f *requirementFinder) supplyOf(at *lint.Site) *supply {
-	has := &supply{
-		index: f.table.NewIndex(), steps: map[*unstructured.Unstructured][]*step{}, kinds: map[schema.GroupKind][]*step{},
-		namespaces: map[string][]*step{}, consumers: map[references.ID][]*step{}, objects: map[*unstructured.Unstructured]lint.Object{},
-	}
-	for _, o := range at.Objects {
-		applied, namespace := f.stepOf(o), o.AppliedNamespace()
-		has.index.Add(o.Unstructured, namespace)
-		has.steps[o.Unstructured], has.objects[o.Unstructured] = append(has.steps[o.Unstructured], applied), o
-		if kind, defines := definedKind(o.Unstructured); defines {
-			has.kinds[kind] = append(has.kinds[kind], applied)
-		}
-		if values.At(o.Object, "metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true" {
-			has.defaultClass = o.GetName()
-		}
-		if pod, found := references.PodOf(o.Unstructured); found {
-			for _, volume := range values.MapsAt(pod.Spec, "volumes") {
-				id := claimID(namespace, values.StringAt(volume, "persistentVolumeClaim", "claimName"))
-				has.consumers[id] = append(has.consumers[id], applied)
+// need returns the requirement of an object for another one at a site. A nil provider stands for something that is there from the start.
+func (f *requirementFinder) need(at *lint.Site, by lint.Object, id object.ID, path values.Path) requirement {
+	r := requirement{index: f.cluster.IndexAt(at), id: id, by: by, path: path, what: id.String()}
+	for _, p := range r.index.Find(id) {
+		switch creator := f.starts[p.By]; {
+		case p.By == nil:
+			r.providers = append(r.providers, nil)
+		case creator != nil && id == references.Namespace(id.Name): // An owner creates its namespace when it starts.
+			if f.cluster.SiteOfOwned(creator.owner) == at {
+				r.providers = append(r.providers, creator)
+			}
+		default:
+			for _, cause := range r.index.Causes(p) {
+				r.providers = append(r.providers, f.stepOf(cause))
 			}
 		}
 	}
-	return has
-}
-
-func claimID(namespace, name string) references.ID {
-	return references.ID{GroupKind: schema.GroupKind{Kind: "PersistentVolumeClaim"}, Namespace: namespace, Name: name}
-}
-
-// definedKind returns the kind of a CRD, or of a definition from which Crossplane makes one.
-func definedKind(u *unstructured.Unstructured) (schema.GroupKind, bool) {
-	if !object.IsDefinition(u.GroupVersionKind()) && u.GetKind() != "CompositeResourceDefinition" {
-		return schema.GroupKind{}, false
-	}
-	return schema.GroupKind{Group: values.StringAt(u.Object, "spec", "group"), Kind: values.StringAt(u.Object, "spec", "names", "kind")}, true
-}
-
-func (has *supply) providers(id references.ID) []*step {
-	var out []*step
-	isNamespace := id == references.Namespace(id.Name)
-	if isNamespace {
-		out = slices.Clone(has.namespaces[id.Name])
-	}
-	for _, p := range has.index.Find(id) {
-		switch {
-		case p.By == nil:
-			return nil
-		case isNamespace && !p.Itself && tools.IsResource(p.By) && len(has.namespaces[id.Name]) > 0: // The owner does it when it starts.
-		default:
-			out = append(out, has.steps[p.By]...)
-		}
-	}
-	return out
+	return r
 }
 
 // require notes a requirement unless it is met from the start. What nothing provides is left to the check of references.
@@ -148,8 +110,7 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 		}
 		f.requireKind(next, o)
 		if namespaced, known := f.cluster.Namespaced(o.Unstructured, at); namespaced && (known || o.GetNamespace() != "") {
-			id := references.Namespace(o.AppliedNamespace())
-			applied.require(requirement{providers: f.supplies[at].providers(id), by: o, path: values.Path{"metadata", "namespace"}, what: id.String()})
+			applied.require(f.need(at, o, references.Namespace(o.AppliedNamespace()), values.Path{"metadata", "namespace"}))
 		}
 		if stage.Awaits != nil && stage.Awaits(o.Unstructured) {
 			f.requireHealth(next, o)
@@ -159,53 +120,52 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 
 func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
 	at, kind := f.cluster.SiteOf(o), o.GroupVersionKind().GroupKind()
-	if providers := f.supplies[at].kinds[kind]; len(providers) > 0 && !at.Preinstalled(o.Unstructured) {
-		blocked.require(requirement{providers: providers, by: o, path: values.Path{"kind"}, what: "the CRD of " + kind.String()})
+	if !objectcheck.BuiltIn(o.GroupVersionKind()) && !at.Preinstalled(o.Unstructured) {
+		r := f.need(at, o, references.Definition(kind), values.Path{"kind"})
+		r.what = "the CRD of " + kind.String()
+		blocked.require(r)
 	}
 }
 
 // requireHealth adds what an object needs to become healthy.
 func (f *requirementFinder) requireHealth(blocked *step, o lint.Object) {
-	has, namespace := f.supplies[f.cluster.SiteOf(o)], o.AppliedNamespace()
+	at, namespace := f.cluster.SiteOf(o), o.AppliedNamespace()
 	if _, isWorkload := references.PodOf(o.Unstructured); isWorkload && !lint.RunsPods(o.Unstructured) {
 		return
 	}
-	for _, need := range f.table.Needs(o.Unstructured, namespace) {
+	for _, need := range f.cluster.IndexAt(at).Table.Needs(o.Unstructured, namespace) {
 		if !need.Optional && slices.Contains([]references.Effect{references.PodsWait, references.ClaimWaits, references.NotReady}, need.Effect) {
-			blocked.require(requirement{providers: has.providers(need.ID), by: o, path: need.Path, what: need.String()})
+			blocked.require(f.need(at, o, need.ID, need.Path))
 		}
 	}
-	if id := references.IDOf(o.Unstructured, namespace); id == claimID(namespace, id.Name) && has.bindsLate(o.Unstructured) {
+	if id := references.IDOf(o.Unstructured, namespace); id.GroupKind.String() == "PersistentVolumeClaim" && f.bindsLate(at, o.Unstructured) {
 		path := values.Path{"metadata", "annotations", argocd.AnnotationWave}
 		if values.At(o.Object, path...) == nil {
 			path = values.Path{"spec", "storageClassName"}
 		}
-		blocked.require(requirement{providers: has.consumers[id], by: o, path: path, what: id.String(), binds: true})
+		blocked.require(requirement{providers: f.consumers[placedClaim{at, namespace, id.Name}], by: o, path: path, what: id.String(), binds: true})
 	}
 }
 
 // bindsLate reports whether a claim stays pending until a pod uses it.
-func (has *supply) bindsLate(claim *unstructured.Unstructured) bool {
+func (f *requirementFinder) bindsLate(at *lint.Site, claim *unstructured.Unstructured) bool {
 	spec := claim.Object["spec"]
 	if values.At(spec, "volumeName") != nil || values.At(spec, "storageClassName") == "" {
 		return false
 	}
-	name := cmp.Or(values.StringAt(spec, "storageClassName"), has.defaultClass)
-	if found := has.index.Find(references.ID{GroupKind: schema.GroupKind{Group: "storage.k8s.io", Kind: "StorageClass"}, Name: name}); len(found) > 0 {
+	name := cmp.Or(values.StringAt(spec, "storageClassName"), f.defaultClass[at])
+	if found := f.cluster.IndexAt(at).Find(references.IDOfKind("StorageClass.storage.k8s.io", "", name)); len(found) > 0 {
 		return !slices.ContainsFunc(found, func(p references.Provided) bool {
 			return !p.Itself || p.By.Object["volumeBindingMode"] != "WaitForFirstConsumer"
 		})
 	}
-	// k3s, EKS, GKE and AKS come with these classes.
-	return slices.Contains([]string{"local-path", "gp2", "standard-rwo", "premium-rwo", "managed-csi"}, name)
+	return references.PlatformClassBindsLate(name)
 }
 
 // addOwn adds what the resource of an owner names: its inputs and its health checks.
 func (f *requirementFinder) addOwn(o *lint.Owner, steps *ownerSteps) {
-	if has := f.supplies[f.cluster.SiteOf(o.Object)]; has != nil {
-		for _, need := range steps.plan.Inputs {
-			steps.start.require(requirement{providers: has.providers(need.ID), by: o.Object, path: need.Path, what: need.String()})
-		}
+	for _, need := range steps.plan.Inputs {
+		steps.start.require(f.need(f.cluster.SiteOf(o.Object), o.Object, need.ID, need.Path))
 	}
 	at := f.cluster.SiteOfOwned(o)
 	if at == nil || len(steps.plan.Checked) == 0 {
@@ -215,10 +175,11 @@ func (f *requirementFinder) addOwn(o *lint.Owner, steps *ownerSteps) {
 		if f.cluster.Owners.Find(o, deploy.Kind(need.GroupKind.String()), need.Namespace, need.Name) != nil {
 			continue // The graph of owners has it.
 		}
-		steps.ready.require(requirement{providers: f.supplies[at].providers(need.ID), by: o.Object, path: need.Path, what: need.String()})
-		for _, p := range f.supplies[at].index.Find(need.ID) {
-			if checked, found := f.supplies[at].objects[p.By]; found && p.Itself && !flux.HasHealthExpression(o.Object.Unstructured, need.Kind) {
-				f.requireHealth(steps.ready, checked)
+		r := f.need(at, o.Object, need.ID, need.Path)
+		steps.ready.require(r)
+		for _, p := range r.index.Find(need.ID) {
+			if p.Itself && !flux.HasHealthExpression(o.Object.Unstructured, need.Kind) {
+				f.requireHealth(steps.ready, r.index.Causes(p)[0])
 			}
 		}
 	}

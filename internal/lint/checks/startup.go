@@ -42,6 +42,8 @@ type startup struct {
 	owners map[*lint.Owner]*ownerSteps
 	// applies has the step that applies an object. Releases with equal inputs share their objects, so the entry is a part of the key.
 	applies map[placed]*step
+	// starts has the start of each owner, by its resource.
+	starts map[*unstructured.Unstructured]*step
 }
 
 type placed struct {
@@ -52,7 +54,7 @@ type placed struct {
 func (s *startup) stepOf(o lint.Object) *step { return s.applies[placed{o.Unstructured, o.Entry}] }
 
 func newStartup(c *lint.Cluster) *startup {
-	s := &startup{owners: map[*lint.Owner]*ownerSteps{}, applies: map[placed]*step{}}
+	s := &startup{owners: map[*lint.Owner]*ownerSteps{}, applies: map[placed]*step{}, starts: map[*unstructured.Unstructured]*step{}}
 	installed := c.Tools()
 	for _, o := range c.Owners.All {
 		plan := o.Plan(installed)
@@ -60,6 +62,7 @@ func newStartup(c *lint.Cluster) *startup {
 			plan.Inputs, plan.Checked = fluxchecks.AwaitedInputs(o), fluxchecks.HealthChecks(o)
 		}
 		s.owners[o] = s.addOwner(o, plan)
+		s.starts[o.Object.Unstructured] = s.owners[o].start
 	}
 	declared := cyclesOf(milestones(c.Owners), lint.Milestone.Prerequisites)
 	for _, m := range milestones(c.Owners) {
@@ -122,8 +125,7 @@ func (s *startup) addOwner(o *lint.Owner, plan lint.Plan) *ownerSteps {
 }
 
 // deadlocks returns the requirements that keep their own providers from being applied.
-func (s *startup) deadlocks() []*requirement {
-	reached := s.reached()
+func (s *startup) deadlocks(reached map[*step]bool) []*requirement {
 	blocking := func(at *step) []*requirement {
 		return slices.DeleteFunc(slices.Clone(at.needs), func(r *requirement) bool {
 			return slices.ContainsFunc(r.providers, func(p *step) bool { return reached[p] })

@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -90,7 +92,7 @@ func lookupOutput(e *lint.Entry) (*unstructured.Unstructured, objectcheck.Proble
 
 // compared reports whether Argo CD compares all of an object with the live one.
 func compared(e *lint.Entry, u *unstructured.Unstructured) bool {
-	return u.GetAnnotations()["argocd.argoproj.io/hook"] == "" &&
+	return argocd.RoleOf(u) == deploy.Regular &&
 		!slices.ContainsFunc(values.MapsAt(e.Installer().Object, "spec", "ignoreDifferences"), func(rule map[string]any) bool {
 			return (rule["kind"] == u.GetKind() || rule["kind"] == "*") && (rule["name"] == nil || rule["name"] == u.GetName())
 		})

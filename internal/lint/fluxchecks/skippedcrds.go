@@ -10,19 +10,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // SkippedCRDs reports a HelmRelease that skips the crds folder of its chart, although the cluster uses one of those kinds and gets its
 // CRD from nowhere else.
 func SkippedCRDs(_ context.Context, c *lint.Cluster) error {
-	releases := c.Releases()
-	if !c.Complete || slices.ContainsFunc(releases, func(e *lint.Entry) bool { return e.Release.Rendered == nil }) {
-		return nil // The CRDs may be in what is not known.
-	}
-	for _, e := range releases {
+	for _, e := range c.Releases() {
 		owner := c.Owners.OfRelease(e)
-		if owner == nil || owner.Kind != flux.KindHelmRelease || owner.Parent == nil || len(e.InstalledCRDs()) == len(e.Release.Rendered.Definitions) {
+		if owner == nil || owner.Kind != flux.KindHelmRelease || owner.Parent == nil || e.Release.Rendered == nil || len(e.InstalledCRDs()) == len(e.Release.Rendered.Definitions) {
 			continue
 		}
 		skipped := map[schema.GroupKind]bool{}
@@ -35,7 +32,7 @@ func SkippedCRDs(_ context.Context, c *lint.Cluster) error {
 		i := slices.IndexFunc(site.Objects, func(o lint.Object) bool {
 			return skipped[o.GroupVersionKind().GroupKind()] && !site.Describes(o.Unstructured)
 		})
-		if i < 0 {
+		if i < 0 || c.IndexAt(site).Hides(references.Definition(site.Objects[i].GroupVersionKind().GroupKind()), 0) {
 			continue
 		}
 		field := "spec.install.crds"

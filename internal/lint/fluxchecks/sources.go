@@ -5,11 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -21,33 +22,16 @@ import (
 // are still checked if the repository shows which are meant.
 func Sources(_ context.Context, c *lint.Cluster) error {
 	for _, site := range c.Sites {
-		var has *inventory
 		for _, o := range site.Objects {
-			field := sourceField(o)
+			field := flux.SourceField(o.Unstructured)
 			if built := o.Entry.Document.Built; field == nil || built == nil || !built.Settled || (o.GetNamespace() == "" && !o.Rendered) {
 				continue
 			}
-			if has == nil {
-				has = inventoryOf(c, site)
-			}
 			if p, denied := deniedSource(c, o, field); denied && site.Name == "" {
 				o.Report(unlessSuspended(c.Owners.Declared(o), p))
-			} else if p, missing := missingSource(c, has, o, field); missing {
+			} else if p, missing := missingSource(c.IndexAt(site), o, field); missing {
 				o.Report(p)
 			}
-		}
-	}
-	return nil
-}
-
-// sourceField returns the path of the reference to the source of an object, or nil.
-func sourceField(o lint.Object) values.Path {
-	if !strings.Contains(o.GetAPIVersion(), ".toolkit.fluxcd.io/") {
-		return nil
-	}
-	for _, field := range []values.Path{{"spec", "sourceRef"}, {"spec", "chartRef"}, {"spec", "chart", "spec", "sourceRef"}} {
-		if values.At(o.Object, field...) != nil {
-			return field
 		}
 	}
 	return nil
@@ -63,30 +47,34 @@ func deniedSource(c *lint.Cluster, o lint.Object, field values.Path) (objectchec
 	}, c.Flux.OwnNamespaceOnly[o.GetKind()] && namespace != "" && namespace != own && !values.Unknown(namespace+own)
 }
 
-func missingSource(c *lint.Cluster, has *inventory, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
+func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectcheck.Problem, bool) {
 	ref := values.At(o.Object, field...)
-	id := references.ID{
-		GroupKind: schema.GroupKind{Group: groupSource, Kind: values.StringAt(ref, "kind")},
+	id := object.ID{
+		GroupKind: schema.GroupKind{Group: flux.GroupSource, Kind: values.StringAt(ref, "kind")},
 		Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.AppliedNamespace()), Name: values.StringAt(ref, "name"),
 	}
 	// The installer of Flux makes its first source, and controllers make HelmCharts and ExternalArtifacts.
 	bootstrap := id.Name == remote.Bootstrap && id.Namespace == remote.Bootstrap
 	written := slices.Contains([]string{"GitRepository", "OCIRepository", "HelmRepository", "Bucket"}, id.Kind)
-	if bootstrap || !written || id.Name == "" || values.Unknown(id.String()) || len(has.index.Find(id)) > 0 {
+	if bootstrap || !written || id.Name == "" || values.Unknown(id.String()) || index.Has(id) {
 		return objectcheck.Problem{}, false
 	}
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.ReferenceMissing, Path: field, Note: has.meant(id),
+		Severity: finding.Warning, Code: finding.ReferenceMissing, Path: field,
 		Rule: fmt.Sprintf("names %s, which this cluster does not get, so the %s is never reconciled", id, o.GetKind()),
 	}
-	if p.Note == "" && id.Name == remote.Bootstrap {
+	meant, found := index.Meant(id, references.Exact)
+	switch r := o.Entry.Release; {
+	case found:
+		p.Note = meant.Hint()
+	case id.Name == remote.Bootstrap:
 		p.Note = "Flux looks in the namespace of the " + o.GetKind() + " unless the reference names one"
-	}
-	if p.Note != "" {
 		return p, true
+	case !o.Rendered && r != nil && r.GitOps != nil && r.GitOps.Chart.Unresolved == "":
+		// The source stands in some file: that is how the chart of the release was found.
+		p.Remedy = "list its file in a kustomization that the cluster applies"
+	default:
+		return p, false
 	}
-	// Without a hint, the source must stand in some file: that is how the chart of the release was found.
-	p.Remedy = "list its file in a kustomization that the cluster applies"
-	r := o.Entry.Release
-	return p, c.Complete && !o.Rendered && r != nil && r.GitOps != nil && r.GitOps.Chart.Unresolved == ""
+	return p, !index.Hides(id, meant.Evidence)
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -24,7 +25,7 @@ var variableName = regexp.MustCompile(`^[_[:alpha:]][_[:alpha:][:digit:]]*$`)
 
 // Variables reports what keeps a Kustomization from replacing its postBuild variables, which fails its build.
 func Variables(_ context.Context, c *lint.Cluster) error {
-	check := &variableCheck{cluster: c, inventories: map[*lint.Site]*inventory{}, reported: map[string]bool{}}
+	check := &variableCheck{cluster: c, reported: map[string]bool{}}
 	for _, k := range c.Owners.All {
 		if k.Kind == flux.KindKustomization && k.Spec("postBuild") != nil {
 			check.undefined(k, check.sources(k))
@@ -34,8 +35,7 @@ func Variables(_ context.Context, c *lint.Cluster) error {
 }
 
 type variableCheck struct {
-	cluster     *lint.Cluster
-	inventories map[*lint.Site]*inventory
+	cluster *lint.Cluster
 	// reported keeps a source or a patch that many Kustomizations share from giving a finding for each.
 	reported map[string]bool
 }
@@ -54,16 +54,13 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 	}
 	v.names(k, k.Object, values.Path{"spec", "postBuild", "substitute"})
 	known = true
+	index := v.cluster.IndexAt(v.cluster.SiteOf(k.Object))
 	for i, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
-		site := siteOf(v.cluster, k.Object)
-		if v.inventories[site] == nil {
-			v.inventories[site] = inventoryOf(v.cluster, site)
-		}
-		has := v.inventories[site]
-		id := references.ID{GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")}, Namespace: k.Namespace, Name: values.StringAt(ref, "name")}
-		provided := has.index.Find(id)
+		id := object.ID{GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")}, Namespace: k.Namespace, Name: values.StringAt(ref, "name")}
+		provided := index.Find(id)
 		known = known && len(provided) == 1 && provided[0].Itself && provided[0].Keys != nil
-		if source, written := has.objects[id]; written {
+		if written := slices.IndexFunc(provided, func(p references.Provided) bool { return p.Itself }); written >= 0 {
+			source := index.Causes(provided[written])[0]
 			v.names(k, source, values.Path{"data"})
 			v.names(k, source, values.Path{"stringData"})
 		}
@@ -71,10 +68,10 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 			continue
 		}
 		// A bootstrap script often creates such a Secret, so its absence from the files says nothing by itself.
-		if hint := has.meant(id); hint != "" && v.first("source", id) {
+		if meant, found := index.Meant(id, references.Exact); found && v.first("source", id) && !index.Hides(id, meant.Evidence) {
 			k.Object.Report(objectcheck.Problem{
 				Severity: finding.Warning, Code: finding.ReferenceMissing, Path: values.Path{"spec", "postBuild", "substituteFrom", strconv.Itoa(i), "name"},
-				Rule: fmt.Sprintf("names %s, which this cluster does not get, so the build fails", id), Note: hint,
+				Rule: fmt.Sprintf("names %s, which this cluster does not get, so the build fails", id), Note: meant.Hint(),
 			})
 		}
 	}

@@ -1,0 +1,100 @@
+package references
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Gap is a part of a cluster whose objects are not known: manifests that were not built, or a release that was not rendered.
+type Gap struct {
+	// Owner names it for the reader.
+	Owner string
+	// Namespace is the one that its objects go to. They may go to any if it is empty or has a placeholder.
+	Namespace string
+	// Names are those that the objects of a release are named after, and Mentions those of its values. Manifests have neither.
+	Names    []string
+	Mentions Mentions
+	// Values are those of a release that was not rendered.
+	Values any
+}
+
+// ReleaseGap returns the gap of a release. Names are those of the release and its chart. The values may be nil.
+func ReleaseGap(owner, namespace string, names []string, settings any) *Gap {
+	g := &Gap{Owner: owner, Namespace: namespace, Names: slices.Clone(names), Mentions: Mentions{}, Values: settings}
+	g.Mentions.Add(settings)
+	for at, name := range values.All[string](settings, nil) {
+		if key := at[len(at)-1]; key == "fullnameOverride" || key == "nameOverride" {
+			g.Names = append(g.Names, name)
+		}
+	}
+	g.Names = slices.DeleteFunc(g.Names, func(name string) bool { return name == "" })
+	return g
+}
+
+// IsRelease reports whether the gap is a Helm release.
+func (g *Gap) IsRelease() bool { return g.Mentions != nil }
+
+// Reaches reports whether the gap may have objects in a namespace. Every gap may have cluster-scoped ones.
+func (g *Gap) Reaches(namespace string) bool {
+	return namespace == "" || g.Namespace == "" || g.Namespace == namespace || HasPlaceholder(g.Namespace)
+}
+
+// SpellsOut reports whether a release has the very name of an object in its own name or its values.
+func (g *Gap) SpellsOut(id object.ID) bool {
+	switch {
+	case !g.Reaches(id.Namespace), flux.IsGroup(id.Group):
+		return false
+	case id == Namespace(id.Name):
+		isTarget := g.Namespace == id.Name || HasPlaceholder(g.Namespace)
+		return g.IsRelease() && (isTarget || g.Mentions[id.Name] || slices.Contains(g.Names, id.Name))
+	}
+	// Values name a class, an issuer or a Gateway in order to use it.
+	inValues := g.Mentions[id.Name] && id.Namespace != "" && id.Kind != "Gateway"
+	return inValues || slices.Contains(g.Names, id.Name)
+}
+
+// MayProvide reports whether the gap could have an object. A release has only those that are named after it or in its values, and no
+// resources of Flux.
+func (g *Gap) MayProvide(id object.ID) bool {
+	switch {
+	case !g.IsRelease():
+		return g.Reaches(id.Namespace)
+	case g.SpellsOut(id):
+		return true
+	case !g.Reaches(id.Namespace), flux.IsGroup(id.Group), id == Namespace(id.Name):
+		return false
+	}
+	wanted := NewName(id.Name)
+	return slices.ContainsFunc(g.Names, func(text string) bool {
+		name := NewName(text)
+		if id.GroupKind.String() == definition {
+			return mayShipDefinition(name, wanted)
+		}
+		return HasPlaceholder(text) || name.Resembles(wanted)
+	})
+}
+
+// Gaps are those of one API server.
+type Gaps []*Gap
+
+// First returns the first gap that a function accepts, or nil.
+func (gaps Gaps) First(accept func(*Gap) bool) *Gap {
+	if i := slices.IndexFunc(gaps, accept); i >= 0 {
+		return gaps[i]
+	}
+	return nil
+}
+
+// Hiding returns a gap that could have an object, or nil. The evidence may be 0. Against a missing hash, a slip of a letter, or a
+// resource of Flux with that very name, only a gap counts that spells out the name.
+func (gaps Gaps) Hiding(id object.ID, against Evidence) *Gap {
+	nearName := against == Hash || against == OneLetter || against == TwoLetters
+	namesake := against == OtherKind || against == OtherNamespace
+	if nearName || (namesake && flux.IsGroup(id.Group)) {
+		return gaps.First(func(g *Gap) bool { return g.SpellsOut(id) })
+	}
+	return gaps.First(func(g *Gap) bool { return g.MayProvide(id) })
+}

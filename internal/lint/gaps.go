@@ -1,0 +1,171 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Gap is a part of a cluster that has no entry in it: a build that failed, or a release that the files do not assign to a cluster.
+type Gap struct {
+	*references.Gap
+	// Site names the API server that gets its objects, unless it is Anywhere.
+	Site     string
+	Anywhere bool
+	// By is the resource that applies it, if one is known.
+	By object.ID
+}
+
+// gapsOf returns those of a cluster.
+func gapsOf(snapshot *repo.Snapshot, cluster string) []Gap {
+	var out []Gap
+	for _, failed := range snapshot.Gaps() {
+		if failed.Cluster == cluster {
+			out = append(out, buildGap(failed))
+		}
+	}
+	for _, d := range snapshot.Documents {
+		if r := d.OtherRelease; r != nil {
+			owner := "the release " + r.Name + " in " + d.File
+			out = append(out, Gap{Gap: references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil), Anywhere: true})
+		}
+		if repo.GroupOf(d.GetAPIVersion()) != groupKustomize {
+			continue
+		}
+		for _, entry := range slices.Concat(values.MapsAt(d.Object, "helmCharts"), values.MapsAt(d.Object, "generators")) {
+			chart, namespace := values.StringAt(entry, "name"), cmp.Or(values.StringAt(d.Object, "namespace"), values.StringAt(entry, "namespace"))
+			names := []string{values.StringAt(entry, "releaseName"), chart}
+			out = append(out, Gap{Gap: references.ReleaseGap("Kustomize's chart "+chart, namespace, names, nil), Anywhere: true})
+		}
+	}
+	return out
+}
+
+func buildGap(failed build.Gap) Gap {
+	g := Gap{Gap: &references.Gap{Owner: failed.Name}}
+	if failed.Owner == nil {
+		return g
+	}
+	owner := &unstructured.Unstructured{Object: failed.Owner.Object}
+	g.By, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
+	for by := failed.Owner; by != nil && g.Site == ""; by = by.AppliedBy {
+		g.Site = tools.Of(&unstructured.Unstructured{Object: by.Object}).Destination().APIServer
+	}
+	return g
+}
+
+// addGaps adds those of the cluster and of its entries that reach a site.
+func (x *Index) addGaps(at *Site) {
+	c := x.cluster
+	x.owners = map[*references.Gap]*Owner{}
+	add := func(g *references.Gap, owner *Owner) { x.Gaps, x.owners[g] = append(x.Gaps, g), owner }
+	for _, e := range c.Entries {
+		r := e.Release
+		switch {
+		case r != nil && c.SiteOfRelease(e) == at && (r.Rendered == nil || len(r.Missing) > 0):
+			add(releaseGap(e), c.Owners.OfRelease(e))
+		case c.SiteOfDocument(e) == at && c.isUnread(e.Document):
+			add(documentGap(e.Document), c.Owners.OfDocument(e))
+		}
+	}
+	owners := map[object.ID]*Owner{}
+	for _, o := range c.Owners.All {
+		owners[references.IDOf(o.Object.Unstructured, "")] = o
+	}
+	for _, g := range c.Gaps {
+		if g.Anywhere || g.Site == at.Name {
+			add(g.Gap, owners[g.By])
+		}
+	}
+}
+
+// isUnread reports whether a document is meant for the cluster and was not understood. Builds and other tools have a Gap instead.
+func (c *Cluster) isUnread(d *repo.Document) bool {
+	if d.Problem == nil || d.FailedBuild != "" || d.OtherRelease != nil {
+		return false
+	}
+	standsAlone := !c.Layout.Managed && !isSample(d.File)
+	return d.Built != nil || d.AppliedBy() != nil || standsAlone
+}
+
+func documentGap(d *repo.Document) *references.Gap {
+	if d.Problem.Unchecked != repo.OtherTool {
+		return &references.Gap{Owner: d.Problem.File}
+	}
+	spec := d.Object["spec"]
+	namespace := cmp.Or(values.StringAt(spec, "targetNamespace"), d.GetNamespace())
+	names := []string{d.GetName(), path.Base(values.StringAt(spec, "chart"))}
+	return references.ReleaseGap(object.RefOf(&d.Unstructured).String(), namespace, names, d.Object)
+}
+
+// releaseGap has no values for a release that is rendered without some of them.
+func releaseGap(e *Entry) *references.Gap {
+	r, installer := e.Release, e.Installer()
+	names := []string{r.Key.Name, installer.GetName()}
+	if r.GitOps != nil {
+		names = append(names, r.GitOps.Chart.Name)
+	}
+	var settings any
+	if r.Rendered == nil {
+		settings = []any{r.Effective.Values(), installer.Object["spec"]}
+	}
+	return references.ReleaseGap(object.RefOf(installer).String(), cmp.Or(r.Key.Namespace, e.Object.GetNamespace()), names, settings)
+}
+
+// OwnerOf returns the owner that applies a gap, or nil.
+func (x *Index) OwnerOf(g *references.Gap) *Owner { return x.owners[g] }
+
+// Hides reports whether a gap may have a missing object, in spite of some evidence, and notes that for the summary.
+func (x *Index) Hides(id object.ID, against references.Evidence) bool {
+	g := x.Gaps.Hiding(id, against)
+	if g != nil {
+		x.cluster.Assume(g, id.String())
+	}
+	return g != nil
+}
+
+// assumptions has, for the owner of each gap, what a finding would be about without it.
+type assumptions struct {
+	sync.Mutex
+	of map[string][]string
+}
+
+// Assume notes that something is not reported because a gap may provide it. It is safe for concurrent use.
+func (c *Cluster) Assume(g *references.Gap, what string) {
+	c.assumed.Lock()
+	defer c.assumed.Unlock()
+	if c.assumed.of == nil {
+		c.assumed.of = map[string][]string{}
+	}
+	c.assumed.of[g.Owner] = append(c.assumed.of[g.Owner], what)
+}
+
+// gapNotes has a line for each gap that hides a finding.
+func (c *Cluster) gapNotes() []string {
+	const listed = 5
+	if len(c.assumed.of) == 0 {
+		return nil
+	}
+	secrets := Secrets(c.Entries...).With(SecretValues(c.Entries...))
+	out := make([]string, 0, len(c.assumed.of))
+	for _, owner := range slices.Sorted(maps.Keys(c.assumed.of)) {
+		hidden := finding.List(slices.Compact(slices.Sorted(slices.Values(c.assumed.of[owner]))), listed)
+		note := fmt.Sprintf("assumed to come from %s, whose objects are not all known: %s", owner, hidden)
+		out = append(out, finding.WithoutCredentials(secrets.Clean(note)))
+	}
+	return out
+}
