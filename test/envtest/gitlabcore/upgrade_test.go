@@ -133,6 +133,33 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 			"the migrations Job of the chart has run already")
 	})
 
+	It("names a Job that failed for good, and tries again when the spec changes, never beside a running one", func(ctx context.Context) {
+		i := old(ctx)
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
+		i.begin(ctx)
+		first := i.job(ctx)
+		i.ends(ctx, first.Name, batchv1.JobFailed)
+		core := i.pass(ctx)
+		message := says(core, v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonMigrationsFailed)
+		Expect(message).To(And(ContainSubstring(first.Name), ContainSubstring("kubectl delete job")))
+		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseFailed))
+		Expect(core.Status.Version).To(Equal("10.3.0"))
+		i.pass(ctx)
+		Expect(i.told(v2alpha1.EventMigrationsFailed)).To(HaveLen(1))
+
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Hostname = "code.example.com" })
+		i.pass(ctx)
+		i.pass(ctx)
+		second := i.job(ctx)
+		Expect(second.UID).NotTo(Equal(first.UID))
+
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Hostname = "git.example.com" })
+		i.pass(ctx)
+		Expect(i.job(ctx).UID).To(Equal(second.UID), "one is running")
+		i.ends(ctx, second.Name, batchv1.JobComplete)
+		Expect(i.pass(ctx).Status.Upgrade.Step).To(Equal(v2alpha1.UpgradeRollout))
+	})
+
 	It("goes on where another process left it, whichever call that one died at", func(ctx context.Context) {
 		i := old(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
