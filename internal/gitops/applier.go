@@ -14,7 +14,7 @@ func TargetOf(u *unstructured.Unstructured) objectcheck.Target { return targetUn
 
 // targetUnder is TargetOf in a cluster whose Flux may be known.
 func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck.Target {
-	switch deploy.KindOf(u) {
+	switch deploy.KindOf(u) { //nolint:exhaustive // any kind may occur
 	case argocd.KindApplication:
 		return objectcheck.Target{Method: objectcheck.ClientSide}.WithSyncOptions(argocd.SyncOptions(u))
 	case flux.KindHelmRelease:
@@ -38,7 +38,7 @@ func helmTarget(version flux.Version, u *unstructured.Unstructured) objectcheck.
 		return objectcheck.Target{Method: objectcheck.ServerSide, AtInstall: true}
 	case flux.No:
 		return objectcheck.Target{Method: objectcheck.Direct}
-	default:
-		return objectcheck.Target{Method: objectcheck.Undetermined}
+	case flux.Unknown:
 	}
+	return objectcheck.Target{Method: objectcheck.Undetermined}
 }

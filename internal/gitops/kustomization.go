@@ -3,10 +3,10 @@ package gitops
 import (
 	"cmp"
 	"path"
-	"sigs.k8s.io/kustomize/api/types"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"

@@ -3,12 +3,12 @@ package lint
 import (
 	"context"
 	"fmt"
-	"sigs.k8s.io/kustomize/api/types"
 	"slices"
 	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/gitops"

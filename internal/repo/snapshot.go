@@ -138,7 +138,7 @@ func (r *Snapshot) Follows(object map[string]any) bool {
 func Read(paths []string, options Options) ([]*Document, error) {
 	r := &Snapshot{options: options}
 	sources, err := r.read(paths)
-	var out []*Document
+	var out []*Document //nolint:prealloc // a source has any number of documents
 	for _, s := range sources {
 		out = append(out, r.documentsIn(s)...)
 	}

@@ -26,7 +26,7 @@ type form struct {
 //nolint:gochecknoglobals // constant, and too slow to compile for every string
 var forms = sync.OnceValue(func() []form {
 	const token = `[\w.~+/=-]`
-	var out []form
+	var out []form //nolint:prealloc // it is built once
 	for _, f := range [][2]string{
 		{"@", `://[^\s:/@"']*:([^\s/"$<{\[][^\s/"]*|[^\s/"$<{\[\d][^\s"@]*)@`},
 		{"@", `https?://([\w-]{16,})@`},
@@ -85,7 +85,7 @@ func inProse(text string, parsed bool) []span {
 }
 
 func matches(text string, pattern *regexp.Regexp) []span {
-	var out []span
+	var out []span //nolint:prealloc // most texts have none
 	for _, match := range pattern.FindAllStringSubmatchIndex(text, -1) {
 		out = append(out, span{match[2], match[3], text[match[2]:match[3]], certain})
 	}

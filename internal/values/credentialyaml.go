@@ -96,7 +96,7 @@ func treeOf(n *nodes.Node, budget *int) any {
 	if *budget--; *budget < 0 {
 		return nil
 	}
-	switch n.Kind {
+	switch n.Kind { //nolint:exhaustive // a scalar is read below
 	case nodes.AliasNode:
 		return treeOf(n.Alias, budget)
 	case nodes.DocumentNode:

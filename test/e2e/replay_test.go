@@ -192,11 +192,11 @@ func (r *replay) play(ctx context.Context, agreed func(sim.State)) string {
 		}
 		if diff := r.difference(ctx, model.State()); diff != "" {
 			h.Events = slices.DeleteFunc(h.Events[:n], func(e sim.Event) bool { return e.Kind == sim.Settle })
-			out := fmt.Sprintf("%+v\n(-model +cluster)\n%slast error: %v", h, diff, r.failure)
+			out := fmt.Appendf(nil, "%+v\n(-model +cluster)\n%slast error: %v", h, diff, r.failure)
 			for _, c := range r.core(ctx).Status.Conditions {
-				out += fmt.Sprintf("\n%s %s: %.300s", c.Type, c.Reason, c.Message)
+				out = fmt.Appendf(out, "\n%s %s: %.300s", c.Type, c.Reason, c.Message)
 			}
-			return out
+			return string(out)
 		}
 		agreed(model.State())
 	}

@@ -22,7 +22,7 @@ func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
 	if owner == nil {
 		return unknown{}
 	}
-	switch deploy.KindOf(owner) {
+	switch deploy.KindOf(owner) { //nolint:exhaustive // any kind may occur
 	case flux.KindKustomization:
 		return flux.Kustomization{Resource: owner}
 	case flux.KindResourceSet:

@@ -24,7 +24,7 @@ func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 		defer lock.Unlock()
 		found[u.After] = own
 	})
-	var out []Finding //nolint:prealloc // most releases have none
+	var out []Finding
 	for _, r := range c.Head.Releases {
 		out = append(out, found[r]...)
 	}

@@ -35,22 +35,22 @@ func EditAt(p repo.Position, removed bool) Edit {
 	return Edit{Cause: Cause{File: p.File, Line: p.Line, Removed: removed}, Position: p}
 }
 
-// editedLine is a line that the other revision does not have at that place.
-type editedLine struct {
+// EditedLine is a line that the other revision does not have at that place.
+type EditedLine struct {
 	repo.Position
 	text string
 }
 
 // isProse reports whether the line is a comment, other than an item of a list that is commented out.
-func (l editedLine) isProse() bool {
+func (l EditedLine) isProse() bool {
 	comment, found := strings.CutPrefix(strings.TrimSpace(l.text), "#")
 	return found && !strings.HasPrefix(strings.TrimLeft(comment, "# "), "- ")
 }
 
 // EditedLines takes a file as the output names it.
-func (s *Side) EditedLines(file string) []editedLine {
+func (s *Side) EditedLines(file string) []EditedLine {
 	if found, ok := s.edited.Load(file); ok {
-		return found.([]editedLine)
+		return found.([]EditedLine)
 	}
 	name, _ := s.Snapshot.Inside(file)
 	read := func(from *Side) []string {
@@ -59,9 +59,9 @@ func (s *Side) EditedLines(file string) []editedLine {
 	}
 	lines := read(s)
 	numbers := diff.ChangedLines(read(s.Other), lines)
-	out := make([]editedLine, len(numbers))
+	out := make([]EditedLine, len(numbers))
 	for i, number := range numbers {
-		out[i] = editedLine{repo.Position{File: file, Line: number, Column: 1}, lines[number-1]}
+		out[i] = EditedLine{repo.Position{File: file, Line: number, Column: 1}, lines[number-1]}
 	}
 	s.edited.Store(file, out)
 	return out
@@ -239,8 +239,8 @@ func (c *Comparison) AtReplacement(at Edit) Edit {
 	}
 	name, _ := c.Base.Snapshot.Inside(at.Cause.File)
 	if lines := c.Head.EditedLines(c.Head.Snapshot.Display(name)); len(lines) > 0 {
-		distance := func(line editedLine) int { return max(line.Line-at.Cause.Line, at.Cause.Line-line.Line) }
-		at.Position = slices.MinFunc(lines, func(a, b editedLine) int { return distance(a) - distance(b) }).Position
+		distance := func(line EditedLine) int { return max(line.Line-at.Cause.Line, at.Cause.Line-line.Line) }
+		at.Position = slices.MinFunc(lines, func(a, b EditedLine) int { return distance(a) - distance(b) }).Position
 	}
 	return at
 }

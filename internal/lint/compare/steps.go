@@ -75,7 +75,7 @@ func oldSpecStep(n *Node) *Step {
 		return nil
 	}
 	s := &Step{Applier: n, Spec: n}
-	switch n.Kind {
+	switch n.Kind { //nolint:exhaustive // any kind may occur
 	case flux.KindHelmRelease:
 		if !n.ChartArrivesAlone() {
 			return nil

@@ -70,7 +70,8 @@ func (c *Comparison) affects(failed *repo.Document, still bool) bool {
 // foldersOf returns the folders that a failed build is known to read: where it fails, and where it starts.
 func (s *Side) foldersOf(failed *repo.Document, builders []*Node) []string {
 	file, _ := s.Snapshot.Inside(failed.Problem.File)
-	folders := []string{path.Dir(file)}
+	folders := make([]string, 1, 1+len(builders))
+	folders[0] = path.Dir(file)
 	for _, n := range builders {
 		if n.Entry.Document.Position("").File == failed.Problem.File {
 			folders[0] = "." // The problem stands at the resource, among others.

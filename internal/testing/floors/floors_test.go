@@ -138,7 +138,7 @@ func TestCheckFinds(t *testing.T) {
 			tree: fstest.MapFS{
 				"cmd/portcullis/a.go":          file("@internal/gitlab/facts"),
 				"internal/gitlab/facts/a.go":   file("@internal/runtime/certs"),
-				"internal/runtime/certs/a.go":   file(),
+				"internal/runtime/certs/a.go":  file(),
 				"internal/cli/a.go":            file(),
 				"internal/gitlab/release/a.go": file("@internal/runtime/certs"),
 			},

@@ -102,7 +102,10 @@ func (e Event) version() v2alpha1.VersionSpec {
 	}
 }
 
-func majorOf(chart string) string { return chart[:strings.Index(chart, ".")] }
+func majorOf(chart string) string {
+	major, _, _ := strings.Cut(chart, ".")
+	return major
+}
 
 func minorOf(chart string) string { return chart[:strings.LastIndex(chart, ".")] }
 
