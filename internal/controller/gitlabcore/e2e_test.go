@@ -108,7 +108,14 @@ func (c *cluster) hookOf(ctx context.Context, core *v2alpha1.GitLabCore) time.Ti
 	jobs.Items = slices.DeleteFunc(jobs.Items, func(job batchv1.Job) bool { return !strings.HasPrefix(job.Name, core.Name+"-shared-secrets") })
 	Expect(jobs.Items).To(HaveLen(1), "the pass that sees a hook done does not delete it yet")
 	job := jobs.Items[0]
-	Expect(job.Status.Succeeded).To(BeEquivalentTo(1))
+	// A hook is done when its main container is, which the Job's status shows only later.
+	var pods corev1.PodList
+	Expect(c.client.List(ctx, &pods, client.InNamespace(core.Namespace), client.MatchingLabels{batchv1.JobNameLabel: job.Name})).To(Succeed())
+	Expect(pods.Items).To(HaveLen(1))
+	Expect(pods.Items[0].Status.ContainerStatuses).To(HaveLen(1))
+	ended := pods.Items[0].Status.ContainerStatuses[0].State.Terminated
+	Expect(ended).NotTo(BeNil())
+	Expect(ended.ExitCode).To(BeZero())
 	Expect(job.Spec.Template.Spec.ServiceAccountName).To(Equal("gitlab-manager"))
 	Expect(metav1.IsControlledBy(&job, core)).To(BeTrue())
 	if !c.simulated(ctx) {
@@ -118,7 +125,7 @@ func (c *cluster) hookOf(ctx context.Context, core *v2alpha1.GitLabCore) time.Ti
 			Expect(secret.Data).NotTo(BeEmpty(), name)
 		}
 	}
-	return job.Status.CompletionTime.Time
+	return ended.FinishedAt.Time
 }
 
 // simulated reports whether no node of the cluster runs containers.
