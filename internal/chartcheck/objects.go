@@ -64,6 +64,12 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 	}
 	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
 		found, gvk := tools.Passed.Check(ctx, u, target), u.GroupVersionKind()
+		for _, p := range objectcheck.Kubelet(u, target) {
+			if r.Applier == Operator { // An error would stop the repair of an instance that runs despite it.
+				p.Severity = finding.Warning
+			}
+			found = append(found, p)
+		}
 		if tools.CRDs == nil { // A live cluster says itself what it serves.
 			found = append(found, objectcheck.Served(u, target)...)
 		}

@@ -48,7 +48,7 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 		t.Fragment = true
 	}
 	found := o.once(ctx, at, u, argocd.DestinationOf(by).Namespace, t, "manifest", func() []objectcheck.Problem {
-		return slices.Concat(objectcheck.Served(u, t), objectcheck.Check(ctx, u, t))
+		return slices.Concat(objectcheck.Served(u, t), objectcheck.Check(ctx, u, t), objectcheck.Kubelet(u, t))
 	})
 	if by == nil && d.Built == nil && !described { // Backstage and other tools use the same form with more metadata.
 		found = slices.DeleteFunc(found, func(p objectcheck.Problem) bool { return p.Code == finding.FieldUnknown })
