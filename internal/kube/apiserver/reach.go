@@ -75,6 +75,8 @@ func withReach(errs, tolerated field.ErrorList) []Violation {
 	for i, e := range errs {
 		out[i].Err = e
 		switch kept := slices.ContainsFunc(tolerated, func(t *field.Error) bool { return sameRule(t, e) }); {
+		case isStrictAddress(e.Detail):
+			out[i].Reach = ByVersion
 		case gated(e.Detail), kept && e.Type != field.ErrorTypeInvalid:
 			out[i].Reach = ByConfiguration
 		case kept, e.Field == "spec.serviceName": // The update of a StatefulSet skips too much to ask it.
@@ -84,8 +86,12 @@ func withReach(errs, tolerated field.ErrorList) []Violation {
 	return out
 }
 
-// gated reports whether an error names a feature gate, or comes from the gate StrictIPCIDRValidation.
+// gated reports whether an error names a feature gate.
 func gated(detail string) bool {
-	return slices.ContainsFunc([]string{"feature gate", "feature-gate", "featuregate", "leading 0s", "IPv4-mapped", "bits set beyond"},
-		func(mark string) bool { return strings.Contains(detail, mark) })
+	return slices.ContainsFunc([]string{"feature gate", "feature-gate", "featuregate"}, func(mark string) bool { return strings.Contains(detail, mark) })
+}
+
+// isStrictAddress reports whether an error comes from StrictIPCIDRValidation, which is on by default from 1.36.
+func isStrictAddress(detail string) bool {
+	return slices.ContainsFunc([]string{"leading 0s", "IPv4-mapped", "bits set beyond"}, func(mark string) bool { return strings.Contains(detail, mark) })
 }
