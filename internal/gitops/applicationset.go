@@ -56,7 +56,7 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 		}
 		faults = append(faults, f)
 	}
-	return out, faults
+	return out, append(faults, leftOutOfRollout(u, expanded)...)
 }
 
 // generatedApplications returns those to check. One list of overrides often serves several environments, so an Application that may
