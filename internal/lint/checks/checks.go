@@ -40,6 +40,7 @@ func All() []lint.Check {
 		fluxchecks.APIVersions,
 		fluxchecks.Settings,
 		fluxchecks.AppliedObjects,
+		fluxchecks.Decryption,
 		fluxchecks.Variables,
 		fluxchecks.Sources,
 		fluxchecks.RenamedNamespaces,

@@ -20,7 +20,7 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 		if k.Kind != flux.KindKustomization {
 			continue
 		}
-		var withoutNamespace, secrets, encrypted []lint.Object
+		var withoutNamespace []lint.Object
 		for _, o := range k.Objects {
 			built := o.Entry.Document.Built
 			if o.Rendered || built == nil {
@@ -32,26 +32,11 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 			if built.MistypedLabel != "" {
 				reportMistypedLabel(o)
 			}
-			switch {
-			case !built.Encrypted || k.Spec("decryption") != nil || decryptedElsewhere(o):
-			case o.GetAPIVersion() == "v1" && o.GetKind() == "Secret":
-				secrets = append(secrets, o)
-			default:
-				encrypted = append(encrypted, o)
-			}
 		}
 		reportFirst(k, withoutNamespace, objectcheck.Problem{
 			Code: finding.FieldInvalid, Path: values.Path{"metadata", "namespace"},
 			Rule:   fmt.Sprintf("is not set and Flux has no default, so %s applies nothing", k),
 			Remedy: "set it, or spec.targetNamespace of the Kustomization",
-		})
-		const decrypt = "set spec.decryption of the Kustomization"
-		reportFirst(k, secrets, objectcheck.Problem{
-			Code: finding.ManifestInvalid, Rule: fmt.Sprintf("is encrypted with SOPS, so %s, which does not decrypt, applies nothing", k), Remedy: decrypt,
-		})
-		reportFirst(k, encrypted, objectcheck.Problem{
-			Severity: finding.Warning, Code: finding.ManifestInvalid, Remedy: decrypt,
-			Rule: fmt.Sprintf("is encrypted with SOPS, and %s sends it to the cluster without decrypting it", k),
 		})
 	}
 	return nil
@@ -61,11 +46,6 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 func isNamespaced(c *lint.Cluster, o lint.Object) bool {
 	namespaced, known := c.Namespaced(o.Unstructured, c.SiteOfDocument(o.Entry))
 	return (known && namespaced) || (!known && tools.IsResource(o.Unstructured))
-}
-
-// decryptedElsewhere reports whether an object is meant to reach the cluster encrypted.
-func decryptedElsewhere(o lint.Object) bool {
-	return o.GetKind() == "SopsSecret" || !flux.Decrypts(o.Unstructured)
 }
 
 // reportFirst reports a problem once for all the objects of a Kustomization that have it, since one edit usually cures them.

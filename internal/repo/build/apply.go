@@ -163,7 +163,9 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	for i, replaced := range r.repository.cache.substitute(variables, written) {
 		out := common
 		out.Object, out.origins = replaced.object, b.resources[i].origins
-		_, out.Encrypted = b.resources[i].object["sops"]
+		if _, out.Encrypted = b.resources[i].object["sops"]; out.Encrypted {
+			out.Undecryptable = flux.Undecryptable(b.resources[i].object)
+		}
 		out.Undefined = undefinedIn(written[i].object, replaced.undefined)
 		if replaced.err != nil {
 			at, _ := out.Position(nil)

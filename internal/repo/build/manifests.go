@@ -130,6 +130,8 @@ type Resource struct {
 	Implied bool
 	// Encrypted says that Flux gets it with the metadata of SOPS, which Object does not have.
 	Encrypted bool
+	// Undecryptable is a plain value where that metadata promises an encrypted one, or nil.
+	Undecryptable values.Path
 	// Undefined are the variables that it uses without a default, and that no source of its Flux Kustomization has.
 	Undefined []Variable
 	// MistypedLabel is the key of a label that is not a string. Flux then drops all the labels that the resource has itself.

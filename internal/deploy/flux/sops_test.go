@@ -1,0 +1,29 @@
+package flux
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
+)
+
+func TestUndecryptable(t *testing.T) {
+	for _, c := range []struct{ content, settings, want string }{
+		{"kind: Secret, data: {a: SEALED, b: '', c: null}", "mac: x, encrypted_regex: ^data$", ""},
+		{"kind: Secret, data: {a: SEALED, b: typed}", "mac: x, encrypted_regex: ^data$", "data.b"},
+		{"kind: Secret, data: {a: [SEALED, 5]}", "mac: x, encrypted_regex: ^data$", "data.a[1]"},
+		{"kind: Secret, data: {a: typed}", "encrypted_regex: ^data$", ""},
+		{"kind: Secret, data: {a: typed}", "mac: x, encrypted_regex: '('", ""},
+		{"kind: Secret, list: [plain]", "mac: x, encrypted_regex: ^0$", ""},
+		{"kind: Secret, data: {a: typed}", "mac: x, encrypted_comment_regex: secret", ""},
+		{"kind: Secret, data: {a: SEALED}, type: Opaque", "mac: x, unencrypted_regex: ^kind$", "type"},
+		{"kind: Secret, data: {a_enc: SEALED, b: plain, c_enc: typed}", "mac: x, encrypted_suffix: _enc", "data.c_enc"},
+		{"a_clear: plain, b_unencrypted: typed", "mac: x, unencrypted_suffix: _clear", "b_unencrypted"},
+		{"a_unencrypted: plain, b: SEALED, c: typed", "mac: x", "c"},
+	} {
+		content := strings.ReplaceAll(c.content, "SEALED", "'ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]'")
+		if got := Undecryptable(manifest.Of(t, content+", sops: {"+c.settings+"}").Object).String(); got != c.want {
+			t.Errorf("%s with %s: got %q, want %q", c.content, c.settings, got, c.want)
+		}
+	}
+}
