@@ -62,9 +62,7 @@ type Marks struct{ Labels, Annotations map[string]string }
 
 // Order is how an owner applies its objects for the first time.
 type Order struct {
-	// Namespaces are those that the owner is asked to create when it starts.
-	Namespaces []string
-	Stages     []Stage
+	Stages []Stage
 	// Later are the objects that the first time leaves out, such as upgrade hooks.
 	Later []Object
 	// AwaitsChildren says that each stage waits until the owners that it applies are ready.

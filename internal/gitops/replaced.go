@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -18,17 +19,20 @@ type Replaced struct {
 	Namespace string
 }
 
-// Before returns the release without the objects that the later sources of its Application render.
-func (r Release) Before(later []Outcome) Release {
+// Before returns a resolved release without the objects that the later sources of its Application render.
+func (o Outcome) Before(later []Outcome) Outcome {
 	for _, source := range later {
-		if r.Applier != chartcheck.ArgoCD || source.Release.Resource != r.Resource {
+		if o.Release.Applier != chartcheck.ArgoCD || source.Release.Resource != o.Release.Resource {
 			break
 		}
 		if source.Rendered != nil {
-			r.replaceWith(source.Rendered.Objects)
+			o.Release.replaceWith(source.Rendered.Objects)
 		}
 	}
-	return r
+	if len(o.Release.PostRender.Replaced.Names) > 0 && o.Inputs != (memo.Digest{}) {
+		o.Inputs = o.Release.inputs(o.request, o.Values)
+	}
+	return o
 }
 
 // replaceWith notes objects of a later source.

@@ -36,17 +36,17 @@ type Applied struct {
 	written   deploy.Object
 }
 
-// Applied returns what the appliers send to all sites of the cluster.
+// Applied returns what the appliers send to all API servers of the cluster.
 func (c *Cluster) Applied() []Applied {
-	sites := make([][]Applied, len(c.Sites))
-	for i, name := range slices.Sorted(maps.Keys(c.Sites)) {
-		sites[i] = c.AppliedAt(c.Sites[name])
+	servers := make([][]Applied, len(c.APIServers))
+	for i, name := range slices.Sorted(maps.Keys(c.APIServers)) {
+		servers[i] = c.AppliedAt(c.APIServers[name])
 	}
-	return slices.Concat(sites...)
+	return slices.Concat(servers...)
 }
 
-// AppliedAt returns what the appliers send to one site.
-func (c *Cluster) AppliedAt(at *Site) []Applied {
+// AppliedAt returns what the appliers send to one API server.
+func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 	installed := c.Tools()
 	namespaces := map[string]bool{"": true}
 	for _, o := range at.Objects {
@@ -72,7 +72,7 @@ func (c *Cluster) AppliedAt(at *Site) []Applied {
 }
 
 // AppliedInstead returns what the applier of an object would send for another one, such as that of a render with other values.
-func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *Site) Applied {
+func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *APIServer) Applied {
 	a.Source.Unstructured, a.Sent = u, withOwnMetadata(u)
 	c.setNamespace(a.Sent, a.Source, a.By, at)
 	a.written.Unstructured = a.Sent
@@ -116,15 +116,15 @@ func applierOf(o Object) *unstructured.Unstructured {
 
 // Destinations names the clusters that get the resource of an entry and what it renders.
 func (c *Cluster) Destinations(e *Entry) []string {
-	return []string{c.destination(documentSite(e), e.Applier()), c.destination(releaseSite(e), e.Installer())}
+	return []string{c.destination(documentServer(e), e.Applier()), c.destination(releaseServer(e), e.Installer())}
 }
 
-// destination names a site. Argo CD's names hold everywhere, while that of a kubeconfig Secret holds only within its cluster.
-func (c *Cluster) destination(site string, by *unstructured.Unstructured) string {
-	if site == "" || c.Name == "" || isApplication(by) {
-		return cmp.Or(site, c.Name)
+// destination names an API server. Argo CD's names hold everywhere, while that of a kubeconfig Secret holds only within its cluster.
+func (c *Cluster) destination(server string, by *unstructured.Unstructured) string {
+	if server == "" || c.Name == "" || isApplication(by) {
+		return cmp.Or(server, c.Name)
 	}
-	return c.Name + "/" + site
+	return c.Name + "/" + server
 }
 
 func isApplication(u *unstructured.Unstructured) bool {
@@ -141,7 +141,7 @@ func withOwnMetadata(u *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 // setNamespace gives an object the default namespace of its applier. A Flux Kustomization has none.
-func (c *Cluster) setNamespace(sent *unstructured.Unstructured, o Object, by *unstructured.Unstructured, at *Site) {
+func (c *Cluster) setNamespace(sent *unstructured.Unstructured, o Object, by *unstructured.Unstructured, at *APIServer) {
 	namespaced, known := c.Namespaced(sent, at)
 	switch {
 	case !namespaced:

@@ -37,15 +37,15 @@ func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
 	return e.Release.Rendered.Definitions
 }
 
-// documentSite names the site of an entry's resource, and releaseSite that of the objects which it renders.
-func documentSite(e *Entry) string {
+// documentServer names the API server of an entry's resource, and releaseServer that of the objects which it renders.
+func documentServer(e *Entry) string {
 	if e.Parent != nil {
-		return releaseSite(e.Parent)
+		return releaseServer(e.Parent)
 	}
 	return e.Document.AppliedBy().APIServer()
 }
 
-func releaseSite(e *Entry) string { return cmp.Or(remote(e.Installer()), documentSite(e)) }
+func releaseServer(e *Entry) string { return cmp.Or(remote(e.Installer()), documentServer(e)) }
 
 // Scope is equal for entries that are applied together. Files outside any cluster are so only within one folder:
 // the folders may be environments.

@@ -55,7 +55,7 @@ func (r *Fleet) placeholderNotes() []string {
 	sets, fields, ofClusters := map[string]bool{}, map[string]bool{}, false
 	seen := map[*unstructured.Unstructured]bool{}
 	for _, e := range slices.Concat(r.entries...) {
-		if e.surveyed || e.Object == nil || seen[e.Object] || deploy.KindOf(e.Object) != argocd.KindApplicationSet || !applicationset.NeedsCluster(e.Object.Object) {
+		if e.stage == surveyed || e.Object == nil || seen[e.Object] || deploy.KindOf(e.Object) != argocd.KindApplicationSet || !applicationset.NeedsCluster(e.Object.Object) {
 			continue
 		}
 		seen[e.Object] = true

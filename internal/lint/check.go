@@ -27,15 +27,18 @@ var errTimedOut = errors.New("check timed out")
 // document returns the entries of a document. An error ends the run.
 func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*Entry, error) {
 	e := NewEntry(r.snapshot, d, r.options.Checkers)
-	e.surveyed = r.clusters[d.Cluster].stage == surveyed
+	e.stage = r.clusters[d.Cluster].stage
 	switch {
 	case d.Problem != nil:
 		e.AddAt(*d.Problem)
-		e.Skipped = d.Problem.Severity == finding.Warning && e.Findings[0].Unchecked == ""
+		if d.Problem.Severity == finding.Warning && e.Findings[0].Unchecked == "" {
+			e.State = Skipped
+		}
 	case !belongsToOperator(d, r.kinds):
 		// A second kind means that a separator is missing, so that one resource hides another.
 		e.AddAt(slices.DeleteFunc(d.Duplicates(), func(f repo.Located) bool { return f.Field != "kind" })...)
-		if e.Skipped = len(e.Findings) == 0; e.Skipped {
+		if len(e.Findings) == 0 {
+			e.State = Skipped
 			e.Add(d.DataFaults...)
 		}
 	case r.options.Checkers.For(d.GroupVersionKind()) == nil:
@@ -67,15 +70,22 @@ func (r *Fleet) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([
 	var out []*Entry
 	for _, o := range outcomes {
 		e := base.with(o.Release)
-		if r.checkedByItself(e) && (o.Skipped && len(o.Faults) == 0 || o.Release.Chart == nil) {
-			continue
-		}
-		if r.checkedByItself(e) {
-			e.Release, o.Skipped = nil, false // What remains is about the resource itself.
-		}
-		e.Unchanged = o.Skipped
-		if !o.Skipped && !r.options.NoRender && e.Release != nil && e.Release.GitOps != nil {
-			e.Rendered, e.Unrendered = e.Release.Rendered != nil, e.Release.Rendered == nil
+		switch {
+		case r.checkedByItself(e):
+			if len(o.Faults) == 0 || o.Release.Chart == nil {
+				continue
+			}
+			e.Release = nil // What remains is about the resource itself.
+		case o.Render != nil:
+			e.State = Unchanged
+			if o.Release.GitOps != nil {
+				o.Release.render = o.Render
+			}
+		case r.options.NoRender, o.Release == nil, o.Release.GitOps == nil:
+		case o.Release.Rendered != nil:
+			o.Release.status = Rendered
+		default:
+			o.Release.status = Unrendered
 		}
 		e.Add(e.belowUnknownValues(o.Faults)...)
 		below, err := r.rendered(ctx, e, levels)
@@ -105,6 +115,7 @@ func (e *Entry) with(release *Release) *Entry {
 	return &out
 }
 
+// check resolves the releases of a resource, and renders those that the stage of its cluster needs.
 func (r *Fleet) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	r.slots <- struct{}{}
 	defer func() { <-r.slots }()
@@ -112,17 +123,33 @@ func (r *Fleet) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 	if r.options.ChartFiles != nil {
 		e.chartFiles = r.options.ChartFiles(e)
 	}
-	req := Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, entry: e}
-	if c.Policies != nil && !e.surveyed {
+	req := Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, Survey: e.stage == surveyed, entry: e}
+	if c.Policies != nil && !req.Survey {
 		req.Policies = c.Policies(e.Object.GetNamespace())
 	}
 	timer := time.NewTimer(checkLimit)
 	defer timer.Stop()
-	req.Skip = func(release *Release) bool {
-		timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
-		return r.checkedByItself(e.with(release)) || e.surveyed && !release.mayDeclareReleases(r.options.Cache)
+	return until(ctx, timer.C, func(ctx context.Context) ([]Outcome, error) {
+		outcomes, err := r.options.Checkers.For(e.Object.GroupVersionKind()).Check(ctx, req)
+		for i := len(outcomes) - 1; i >= 0 && err == nil; i-- {
+			if o := outcomes[i]; o.Render != nil && r.needsRender(e.with(o.Release)) {
+				timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
+				outcomes[i], err = o.Render(ctx)
+			}
+		}
+		return outcomes, err
+	})
+}
+
+// needsRender is true for a release without a chart too, whose render only says why.
+func (r *Fleet) needsRender(e *Entry) bool {
+	if e.Release.Chart == nil {
+		return true
 	}
-	return until(ctx, timer.C, r.options.Checkers.For(e.Object.GroupVersionKind()), req)
+	if r.checkedByItself(e) {
+		return false
+	}
+	return e.stage == checked || e.Release.mayDeclareReleases(r.options.Cache)
 }
 
 // rendered checks the rendered resources of a release that install charts themselves. An app of apps often renders itself too.
@@ -141,7 +168,7 @@ func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) 
 		if !slices.ContainsFunc(slices.Concat(levels...), func(above *Entry) bool { return *above.Resource == *name }) {
 			children = append(children, &Entry{
 				Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u,
-				snapshot: r.snapshot, siblings: beside, surveyed: parent.surveyed,
+				snapshot: r.snapshot, siblings: beside, stage: parent.stage,
 			})
 		}
 	}
@@ -161,7 +188,7 @@ func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) 
 }
 
 // until abandons a check at the deadline; it may run on until the program ends. A panic fails only its own resource.
-func until(ctx context.Context, deadline <-chan time.Time, checker Checker, req Request) ([]Outcome, error) {
+func until(ctx context.Context, deadline <-chan time.Time, check func(context.Context) ([]Outcome, error)) ([]Outcome, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var outcomes []Outcome
@@ -174,7 +201,7 @@ func until(ctx context.Context, deadline <-chan time.Time, checker Checker, req 
 			}
 			ended <- err
 		}()
-		outcomes, err = checker.Check(ctx, req)
+		outcomes, err = check(ctx)
 	}()
 	select {
 	case err := <-ended:

@@ -76,7 +76,8 @@ func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
 	deadline, u := make(chan time.Time), &unstructured.Unstructured{}
 	close(deadline)
 	u.SetName("hangs")
-	if _, err := until(t.Context(), deadline, byName{}, Request{Object: u}); !errors.Is(err, errTimedOut) {
+	check := func(ctx context.Context) ([]Outcome, error) { return byName{}.Check(ctx, Request{Object: u}) }
+	if _, err := until(t.Context(), deadline, check); !errors.Is(err, errTimedOut) {
 		t.Errorf("got %v", err)
 	}
 }

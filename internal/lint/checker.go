@@ -21,7 +21,7 @@ type Checker interface {
 	Kinds() []schema.GroupVersionKind
 	// Namespaced reports whether a resource of one of its kinds gets the default namespace.
 	Namespaced(kind string) bool
-	// Check returns one outcome per release of a resource, or one without a release.
+	// Check returns one outcome per release of a resource, or one without a release. It may leave rendering to Outcome.Render.
 	Check(ctx context.Context, req Request) ([]Outcome, error)
 	// Schema returns the JSON schema of a resource, with the values of its chart.
 	Schema(ctx context.Context, req Request) (map[string]any, error)
@@ -36,8 +36,8 @@ type Request struct {
 	NoRender  bool
 	// Policies are those of its namespace.
 	Policies policy.Set
-	// Skip, if not nil, is asked for each release once its chart is open and its values are merged. A survey stops there.
-	Skip func(*Release) bool
+	// Survey says that most releases will not be rendered.
+	Survey bool
 
 	entry *Entry
 }
@@ -46,8 +46,9 @@ type Request struct {
 type Outcome struct {
 	Release *Release
 	Faults  []finding.Fault
-	// Skipped says that Request.Skip left the release out.
-	Skipped bool
+	// Render, unless it is nil, returns the final outcome of a release that has only its chart and values so far. The releases of a
+	// resource are rendered from the last to the first, because the last source of an Application wins.
+	Render func(context.Context) (Outcome, error)
 }
 
 // FatalError ends a run. Any other error of a Checker is reported for its resource.

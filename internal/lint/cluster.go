@@ -28,8 +28,8 @@ type Cluster struct {
 	Surroundings
 	// Entries are its documents and releases. A release whose chart is missing, or that does not render, is among them without objects.
 	Entries []*Entry
-	// Sites are the API servers that its objects go to, with its own under the empty name. Argo CD and Flux can apply to others.
-	Sites map[string]*Site
+	// APIServers are the API servers that its objects go to, with its own under the empty name. Argo CD and Flux can apply to others.
+	APIServers map[string]*APIServer
 	// Owners are the resources that apply its objects.
 	Owners *Owners
 	// Policies returns those of a namespace. It is nil if none are enforced.
@@ -68,7 +68,7 @@ func (o Object) Report(p objectcheck.Problem) {
 		o.Entry.AddRendered(r.Check.FaultOf(o.Unstructured, p, *r.Rendered))
 		return
 	}
-	o.Entry.Skipped = false
+	o.Entry.State = Checked
 	o.Entry.Add(p.Fault(o.Unstructured))
 }
 
@@ -80,11 +80,11 @@ func (o Object) AppliedNamespace() string {
 	return NamespaceOf(o.Unstructured, argocd.DestinationOf(o.Entry.Applier()).Namespace)
 }
 
-func (o Object) site() string {
+func (o Object) server() string {
 	if o.Rendered {
-		return releaseSite(o.Entry)
+		return releaseServer(o.Entry)
 	}
-	return documentSite(o.Entry)
+	return documentServer(o.Entry)
 }
 
 // objectsOf yields the documents of some entries that are applied, and what their releases render.
@@ -110,34 +110,34 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 	}
 }
 
-// collect sorts the objects of the entries into their sites, and finds their owners.
+// collect sorts the objects of the entries into their API servers, and finds their owners.
 func (c *Cluster) collect(known *KnownCRDs) {
-	c.Sites = map[string]*Site{}
-	site := func(name string) *Site {
-		if c.Sites[name] == nil {
-			c.Sites[name] = &Site{Name: name, known: known, namespaces: map[string][]map[string]string{}, mutated: map[string]bool{}}
+	c.APIServers = map[string]*APIServer{}
+	server := func(name string) *APIServer {
+		if c.APIServers[name] == nil {
+			c.APIServers[name] = &APIServer{Name: name, known: known, namespaces: map[string][]map[string]string{}, mutated: map[string]bool{}}
 		}
-		return c.Sites[name]
+		return c.APIServers[name]
 	}
 	for o := range objectsOf(c.Entries, c.Layout) {
-		site(o.site()).add(o)
+		server(o.server()).add(o)
 	}
 	for _, e := range c.Entries {
 		if e.Release != nil && e.Release.Rendered != nil {
-			site(releaseSite(e)).addManagedNamespace(e.Installer())
+			server(releaseServer(e)).addManagedNamespace(e.Installer())
 		}
 	}
 	c.Owners = NewOwners(c.Entries)
 }
 
-// SiteOfDocument returns where the resource of an entry is applied.
-func (c *Cluster) SiteOfDocument(e *Entry) *Site { return c.Sites[documentSite(e)] }
+// APIServerOfDocument returns where the resource of an entry is applied.
+func (c *Cluster) APIServerOfDocument(e *Entry) *APIServer { return c.APIServers[documentServer(e)] }
 
-// SiteOfRelease returns where the objects that an entry renders are applied.
-func (c *Cluster) SiteOfRelease(e *Entry) *Site { return c.Sites[releaseSite(e)] }
+// APIServerOfRelease returns where the objects that an entry renders are applied.
+func (c *Cluster) APIServerOfRelease(e *Entry) *APIServer { return c.APIServers[releaseServer(e)] }
 
 // Namespaced reports the scope of an object, and whether it is known.
-func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *Site) (namespaced, known bool) {
+func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *APIServer) (namespaced, known bool) {
 	kind := u.GroupVersionKind().GroupKind()
 	if crds := at.crds[kind]; len(crds) > 0 {
 		return crds[0].Namespaced, true

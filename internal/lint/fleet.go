@@ -96,7 +96,7 @@ func (r *Fleet) newMember(name string, around Surroundings) *member {
 	return c
 }
 
-// Survey finds the releases of every cluster with their charts and values, and returns the clusters by name. They have no Sites yet.
+// Survey finds the releases of every cluster with their charts and values, and returns the clusters by name. They have no APIServers yet.
 func (r *Fleet) Survey(ctx context.Context) (map[string]*Cluster, error) {
 	clusters := make(map[string]*Cluster, len(r.clusters))
 	for name, c := range r.clusters {
@@ -168,7 +168,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			return err
 		}
 	}
-	c.Sites, c.Owners = nil, nil
+	c.APIServers, c.Owners = nil, nil
 	for _, e := range c.Entries {
 		if e.Guessed() {
 			r.softenGuesses(e)

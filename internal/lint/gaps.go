@@ -23,9 +23,9 @@ import (
 // Gap is a part of a cluster that has no entry in it: a build that failed, or a release that the files do not assign to a cluster.
 type Gap struct {
 	*references.Gap
-	// Site names the API server that gets its objects, unless it is Anywhere.
-	Site     string
-	Anywhere bool
+	// APIServer names the API server that gets its objects, unless it is Anywhere.
+	APIServer string
+	Anywhere  bool
 	// By is the resource that applies it, if one is known.
 	By object.ID
 }
@@ -62,23 +62,23 @@ func buildGap(failed build.Gap) Gap {
 	}
 	owner := &unstructured.Unstructured{Object: failed.Owner.Object}
 	g.By, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
-	for by := failed.Owner; by != nil && g.Site == ""; by = by.AppliedBy {
-		g.Site = tools.Of(&unstructured.Unstructured{Object: by.Object}).Destination().APIServer
+	for by := failed.Owner; by != nil && g.APIServer == ""; by = by.AppliedBy {
+		g.APIServer = tools.Of(&unstructured.Unstructured{Object: by.Object}).Destination().APIServer
 	}
 	return g
 }
 
-// addGaps adds those of the cluster and of its entries that reach a site.
-func (x *Index) addGaps(at *Site) {
+// addGaps adds those of the cluster and of its entries that reach an API server.
+func (x *Index) addGaps(at *APIServer) {
 	c := x.cluster
 	x.owners = map[*references.Gap]*Owner{}
 	add := func(g *references.Gap, owner *Owner) { x.Gaps, x.owners[g] = append(x.Gaps, g), owner }
 	for _, e := range c.Entries {
 		r := e.Release
 		switch {
-		case r != nil && c.SiteOfRelease(e) == at && (r.Rendered == nil || len(r.Missing) > 0):
+		case r != nil && c.APIServerOfRelease(e) == at && (r.Rendered == nil || len(r.Missing) > 0):
 			add(releaseGap(e), c.Owners.OfRelease(e))
-		case c.SiteOfDocument(e) == at && c.isUnread(e.Document):
+		case c.APIServerOfDocument(e) == at && c.isUnread(e.Document):
 			add(documentGap(e.Document), c.Owners.OfDocument(e))
 		}
 	}
@@ -87,7 +87,7 @@ func (x *Index) addGaps(at *Site) {
 		owners[references.IDOf(o.Object.Unstructured, "")] = o
 	}
 	for _, g := range c.Gaps {
-		if g.Anywhere || g.Site == at.Name {
+		if g.Anywhere || g.APIServer == at.Name {
 			add(g.Gap, owners[g.By])
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 )
 
@@ -31,7 +32,7 @@ func (GitOps) Namespaced(kind string) bool {
 	return !slices.Contains([]string{gitops.ChartKind().Kind, types.KustomizationKind, types.ComponentKind}, kind)
 }
 
-// Check checks every chart that a resource installs. A finding of the resource itself concerns each of its releases.
+// Check resolves every chart that a resource installs. A finding of the resource itself concerns each of its releases.
 func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	charts, err := k.Charts()
 	if err != nil {
@@ -45,21 +46,30 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
 		Flux: req.Flux, ForOwner: true,
 	}
-	// The last source of an Application wins, so it is rendered first.
 	found, out := make([]gitops.Outcome, len(releases)), make([]Outcome, len(releases))
-	for i, release := range slices.Backward(releases) {
-		resolved := release.Before(found[i+1:]).Resolve(ctx, k.Cache, charts, request)
-		if left := releaseOf(resolved); resolved.Chart != nil && req.Skip != nil && req.Skip(left) {
-			left.check = resolved.Check
-			found[i], out[i] = resolved, Outcome{Release: left, Faults: slices.Clone(own), Skipped: true}
-			continue
+	for i, release := range releases {
+		found[i] = release.Resolve(ctx, k.Cache, charts, request)
+		render := func(ctx context.Context) (Outcome, error) {
+			checked, err := found[i].Before(found[i+1:]).Check(ctx)
+			if err != nil {
+				return Outcome{}, err
+			}
+			found[i].Rendered = checked.Rendered
+			violations, err := checkPolicies(ctx, checked, req)
+			return Outcome{Release: releaseOf(checked), Faults: slices.Concat(checked.Faults, own, violations)}, err
 		}
-		if found[i], err = resolved.Check(ctx); err != nil {
-			return nil, err
-		}
-		out[i] = Outcome{Release: releaseOf(found[i]), Faults: slices.Concat(found[i].Faults, own)}
+		out[i] = Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
 	}
 	return out, nil
+}
+
+// checkPolicies applies the policies that cover a release. The operator's kinds apply them as their webhook does.
+func checkPolicies(ctx context.Context, o gitops.Outcome, req Request) ([]finding.Fault, error) {
+	if len(req.Policies.Policies) == 0 {
+		return nil, nil
+	}
+	o.Effective = o.Effective.ForOwner()
+	return o.CheckPolicies(ctx, req.Policies, req.Object, nil)
 }
 
 func releaseOf(o gitops.Outcome) *Release {

@@ -35,7 +35,7 @@ type Owner struct {
 }
 
 // ownerPlace is equal for owners that can refer to each other by name.
-type ownerPlace struct{ cluster, scope, site string }
+type ownerPlace struct{ cluster, scope, server string }
 
 // Dependency is an item of spec.dependsOn.
 type Dependency struct {

@@ -126,7 +126,7 @@ func resourceOf(e *Entry) Object {
 }
 
 func nameOfOwner(o Object) ownerName {
-	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.site()}, nameOf(deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName())}
+	return ownerName{ownerPlace{o.Entry.Cluster, o.Entry.Scope(), o.server()}, nameOf(deploy.KindOf(o.Unstructured), o.AppliedNamespace(), o.GetName())}
 }
 
 // add returns the owner that an object is, and creates it at its first mention.

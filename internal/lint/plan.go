@@ -16,9 +16,7 @@ import (
 type Plan struct {
 	// Inputs are what the owner reads before it applies anything.
 	Inputs []references.Need
-	// Namespaces are those that the owner creates when it starts.
-	Namespaces []string
-	Stages     []Stage
+	Stages []Stage
 	// Later are the objects that the first time leaves out, such as upgrade hooks.
 	Later []Object
 	// Checked are the objects that must be healthy before the owner is ready, whichever owner applies them.
@@ -57,7 +55,7 @@ func (o *Owner) Plan(installed tools.Installed) Plan {
 		return out
 	}
 	order := installed.Of(o.Object.Unstructured).Stages(deployed)
-	plan := Plan{Namespaces: order.Namespaces, Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
+	plan := Plan{Later: originals(order.Later), AwaitsChildren: order.AwaitsChildren, Remedy: order.Remedy}
 	for _, s := range order.Stages {
 		plan.Stages = append(plan.Stages, Stage{s.Name, originals(s.Objects), originals(s.Resolved), s.Atomic, s.Awaits})
 	}
@@ -75,17 +73,17 @@ func RunsPods(u *unstructured.Unstructured) bool {
 
 // Preinstalled reports whether the kind of an object needs no CRD from the repository: it was given with --crds, or belongs to Flux or
 // Argo CD, which are installed before they apply anything.
-func (s *Site) Preinstalled(u *unstructured.Unstructured) bool {
+func (s *APIServer) Preinstalled(u *unstructured.Unstructured) bool {
 	return tools.IsResource(u) || tools.IsOwner(deploy.KindOf(u)) || s.known != nil && len(s.known.given[u.GroupVersionKind().GroupKind()]) > 0
 }
 
-// SiteOf returns where an object is applied.
-func (c *Cluster) SiteOf(o Object) *Site { return c.Sites[o.site()] }
+// APIServerOf returns where an object is applied.
+func (c *Cluster) APIServerOf(o Object) *APIServer { return c.APIServers[o.server()] }
 
-// SiteOfOwned returns where an owner applies its objects, or nil if nothing goes there.
-func (c *Cluster) SiteOfOwned(o *Owner) *Site {
+// APIServerOfOwned returns where an owner applies its objects, or nil if nothing goes there.
+func (c *Cluster) APIServerOfOwned(o *Owner) *APIServer {
 	if len(o.Objects) > 0 {
-		return c.SiteOf(o.Objects[0])
+		return c.APIServerOf(o.Objects[0])
 	}
-	return c.Sites[cmp.Or(remote(o.Object.Unstructured), o.place.site)]
+	return c.APIServers[cmp.Or(remote(o.Object.Unstructured), o.place.server)]
 }

@@ -1,13 +1,9 @@
 package lint
 
 import (
-	"slices"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -29,8 +25,8 @@ type Index struct {
 	owners  map[*references.Gap]*Owner
 }
 
-// IndexAt returns the index of a site. It is not safe for concurrent use, but the index is.
-func (c *Cluster) IndexAt(at *Site) *Index {
+// IndexAt returns the index of an API server. It is not safe for concurrent use, but the index is.
+func (c *Cluster) IndexAt(at *APIServer) *Index {
 	if at.index != nil {
 		return at.index
 	}
@@ -44,7 +40,7 @@ func (c *Cluster) IndexAt(at *Site) *Index {
 	for _, o := range c.Owners.All {
 		resource := o.Object.Unstructured
 		switch created := tools.Of(resource).Destination().Created; {
-		case c.SiteOfOwned(o) != at:
+		case c.APIServerOfOwned(o) != at:
 		case created != nil:
 			x.Insert(references.Provided{ID: references.Namespace(created.GetName()), By: resource})
 		case flux.CreatesOwnNamespace(resource): // That is too late for the resource, which the check of the order explains.
@@ -56,26 +52,8 @@ func (c *Cluster) IndexAt(at *Site) *Index {
 	return x
 }
 
-// Causes returns the objects of the site that something is provided by.
+// Causes returns the objects of the API server that something is provided by.
 func (x *Index) Causes(p references.Provided) []Object { return x.objects[p.By] }
-
-func argoNamespaces(documents []*repo.Document) []string {
-	var out []string
-	table := references.NewTable()
-	for _, d := range documents {
-		by := d.AppliedBy()
-		appliedNamespace := d.GetKind() == "Namespace" && by != nil && deploy.KindIn(by.Object) == argocd.KindApplication
-		if deploy.KindOf(&d.Unstructured) == argocd.KindApplication || appliedNamespace {
-			for _, p := range table.Provides(&d.Unstructured, "") {
-				if p.Kind == "Namespace" && !references.HasPlaceholder(p.Name) {
-					out = append(out, p.Name)
-				}
-			}
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
 
 // BelowKustomization reports whether a file lies in or below the folder of a kustomization.
 func (c *Cluster) BelowKustomization(d *repo.Document) bool {

@@ -10,7 +10,7 @@ import (
 // recoverAt is deferred. It turns a panic into the failure of one entry, so that the rest of the run still reports.
 func recoverAt(e *Entry) {
 	if cause := recover(); cause != nil {
-		e.Skipped, e.Failure = false, fmt.Errorf("the check stopped unexpectedly: %v", cause)
+		e.State, e.Failure = Checked, fmt.Errorf("the check stopped unexpectedly: %v", cause)
 		e.Add(finding.Fault{Code: finding.CheckFailed, Message: e.Failure.Error()})
 	}
 }

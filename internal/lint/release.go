@@ -36,17 +36,33 @@ type Release struct {
 	Check chartcheck.Release
 	Tools chartcheck.Tools
 
-	// check is the check that a survey left out, or nil.
-	check func(context.Context) (gitops.Outcome, error)
+	status RenderStatus
+	// render is the Outcome.Render that a survey left out, or nil.
+	render func(context.Context) (Outcome, error)
 }
+
+// RenderStatus says whether a Flux, Argo CD or Kustomize release was rendered.
+type RenderStatus int
+
+const (
+	// NoRenderDue is for any other release, and for one that the run leaves out.
+	NoRenderDue RenderStatus = iota
+	// Rendered releases had their objects checked.
+	Rendered
+	// Unrendered releases lack their chart, or failed.
+	Unrendered
+)
 
 // RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one that does not render.
 func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
-	if r.check == nil {
+	if r.render == nil {
 		return nil
 	}
-	checked, _ := r.check(ctx) // A check of its cluster reports the error.
-	return checked.Rendered
+	o, err := r.render(ctx)
+	if err != nil { // A check of its cluster reports it.
+		return nil
+	}
+	return o.Release.Rendered
 }
 
 // Rerender renders the release with another chart or other values.
@@ -62,7 +78,7 @@ func (r *Release) Rerender(ctx context.Context, c *chart.Chart, effective values
 
 // mayDeclareReleases is false only if the release certainly renders no others, which have inputs of their own.
 func (r *Release) mayDeclareReleases(cache *memo.Cache) bool {
-	if r.Chart == nil || namesRelease(memo.Encode(r.Effective.Values())) {
+	if namesRelease(memo.Encode(r.Effective.Values())) {
 		return true
 	}
 	return memo.Value(cache, memo.Sum("names a release", r.Chart.Digest), func() (bool, bool) {

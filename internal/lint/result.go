@@ -43,12 +43,7 @@ type Entry struct {
 	// Release is nil for a resource that installs no chart.
 	Release  *Release
 	Findings []Finding
-	// Skipped says that nothing checks resources of this kind.
-	Skipped bool
-	// Unchanged says that the release has the same inputs in the base revision, or that a survey left it out.
-	Unchanged bool
-	// Rendered says that a Flux, Argo CD or Kustomize release was rendered, and Unrendered that it should have been and was not.
-	Rendered, Unrendered bool
+	State    State
 	// Failure says why the check did not finish.
 	Failure error
 
@@ -56,9 +51,21 @@ type Entry struct {
 	siblings siblings
 	// chartFiles replace the files of the snapshot for its chart, unless they are nil.
 	chartFiles fs.FS
-	// surveyed says that its cluster is not checked, so that its findings are only counted.
-	surveyed bool
+	// stage is that of its cluster. The findings of a survey are only counted.
+	stage stage
 }
+
+// State says how an entry counts when it has no error.
+type State int
+
+const (
+	// Checked entries pass.
+	Checked State = iota
+	// Skipped entries are of a kind that nothing checks, or have an accepted gap.
+	Skipped
+	// Unchanged releases have the same inputs in the base revision, or a survey left them out.
+	Unchanged
+)
 
 // Finding is a fault with its position.
 type Finding struct {
@@ -118,7 +125,7 @@ func (e *Entry) locate(f finding.Fault) repo.Located {
 	for at := e; at.Parent != nil; at = at.Parent {
 		f = at.inParent(f)
 	}
-	if inFile := f.Source.Name != "" && f.Source.Kind == ""; e.surveyed && e.Document.Built != nil && !inFile {
+	if inFile := f.Source.Name != "" && f.Source.Kind == ""; e.stage == surveyed && e.Document.Built != nil && !inFile {
 		return repo.Located{Fault: f} // A position in an overlay takes another build.
 	}
 	return repo.Located{Position: e.snapshot.Locate(e.Document, f), Fault: f}
@@ -173,6 +180,14 @@ func (e *Entry) fingerprintedCluster() string {
 		return ""
 	}
 	return e.Cluster
+}
+
+// RenderStatus returns that of the entry's release.
+func (e *Entry) RenderStatus() RenderStatus {
+	if e.Release == nil {
+		return NoRenderDue
+	}
+	return e.Release.status
 }
 
 // Refused reports whether the entry has an error.

@@ -1,12 +1,12 @@
 package lint
 
-// Revisit returns a cluster that was checked with Options.Keep, with its Sites. It is nil for any other.
+// Revisit returns a cluster that was checked with Options.Keep, with its APIServers. It is nil for any other.
 func (r *Fleet) Revisit(name string) *Cluster {
 	c := r.clusters[name]
 	if c == nil || c.stage != checked || !r.options.Keep {
 		return nil
 	}
-	if c.Sites == nil {
+	if c.APIServers == nil {
 		c.collect(r.options.CRDs)
 	}
 	return &c.Cluster

@@ -169,7 +169,7 @@ func (r *Fleet) writtenOut(e *Entry, f Finding) bool {
 
 // countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.
 func (e *Entry) countUnrendered() {
-	if !e.Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f Finding) bool { return f.Unchecked != "" }) {
+	if e.RenderStatus() != Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f Finding) bool { return f.Unchecked != "" }) {
 		return
 	}
 	i := slices.IndexFunc(e.Findings, func(f Finding) bool { return f.Code == finding.RenderFailed })

@@ -13,8 +13,8 @@ import (
 
 // Tools returns what the cluster shows of Flux and Argo CD. The settings on its own API server come first.
 func (c *Cluster) Tools() tools.Installed {
-	for _, name := range slices.Sorted(maps.Keys(c.Sites)) {
-		for _, o := range c.Sites[name].Objects {
+	for _, name := range slices.Sorted(maps.Keys(c.APIServers)) {
+		for _, o := range c.APIServers[name].Objects {
 			if settings, found := argocd.SettingsIn(o.Unstructured); found {
 				return tools.Installed{Flux: c.Flux, ArgoCD: settings}
 			}

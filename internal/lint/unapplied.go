@@ -14,8 +14,6 @@ import (
 type Layout struct {
 	// Managed says that some document has a known applier.
 	Managed bool
-	// ArgoNamespaces are those that Argo CD creates, sorted. Its Applications can be clusters of their own here and still share a real one.
-	ArgoNamespaces []string
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
 	// undefined are the dependencies that no document defines.
@@ -30,7 +28,6 @@ func layoutOf(documents []*repo.Document) Layout {
 			l.releases[path.Dir(d.File)] = true
 		}
 	}
-	l.ArgoNamespaces = argoNamespaces(documents)
 	return l
 }
 

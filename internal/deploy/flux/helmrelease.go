@@ -1,7 +1,6 @@
 package flux
 
 import (
-	"cmp"
 	"maps"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -44,16 +43,11 @@ func (r HelmRelease) Marks(o deploy.Object) deploy.Marks {
 
 // Stages returns Helm's install with the options of spec.install.
 func (r HelmRelease) Stages(objects []deploy.Object) deploy.Order {
-	order := helm.Release{
+	return helm.Release{
 		NoHooks:       r.spec("install", "disableHooks") == true,
 		NoWait:        r.spec("install", "disableWait") == true,
 		NoWaitForJobs: r.spec("install", "disableWaitForJobs") == true,
 	}.Stages(objects)
-	if r.spec("install", "createNamespace") == true {
-		target, _ := r.spec("targetNamespace").(string)
-		order.Namespaces = []string{cmp.Or(target, r.Resource.GetNamespace())}
-	}
-	return order
 }
 
 // PostRendersHooks answers whether post-renderers get the hooks of the release.

@@ -78,9 +78,8 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 		return []lint.Outcome{{Faults: append(reviewer.Definitions.Check(ctx, req.Object, nil), reviewer.Definitions.Unknown(req.Object)...)}}, nil
 	}
 	skipped := false
-	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender, SkipRender: func(p plan.Plan) bool {
-		// A policy may have changed although the release has not.
-		skipped = req.Skip != nil && len(req.Policies.Policies) == 0 && req.Skip(outcome(admit.Review{Plan: p}, k.tools).Release)
+	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender, SkipRender: func(plan.Plan) bool {
+		skipped = req.Survey
 		return skipped
 	}})
 	if err != nil {
@@ -90,7 +89,17 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 		return []lint.Outcome{{Faults: review.Verdict.Faults}}, nil
 	}
 	out := outcome(review, k.tools)
-	if out.Skipped = skipped; review.Plan.Rendered != nil {
+	if skipped {
+		req.Survey = false
+		out.Render = func(ctx context.Context) (lint.Outcome, error) {
+			whole, err := k.Check(ctx, req)
+			if err != nil {
+				return lint.Outcome{}, err
+			}
+			return whole[0], nil
+		}
+	}
+	if review.Plan.Rendered != nil {
 		out.Faults, err = k.confirmed(ctx, out.Release.Check, out.Faults)
 	}
 	return []lint.Outcome{*out}, err

@@ -38,8 +38,6 @@ type Input struct {
 	Gaps  references.Gaps
 	// Hidden, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
 	Hidden func(Problem)
-	// Namespaces are sorted. Other parts of the repository create them, perhaps on this API server.
-	Namespaces []string
 	// Complete says that the Objects and Gaps are all that the files have, not just one release. Whole says also that the files describe
 	// a whole cluster.
 	Complete, Whole bool

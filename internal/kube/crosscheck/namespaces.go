@@ -31,9 +31,8 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 			continue
 		}
 		seen[at], used[at.namespace] = true, true
-		_, elsewhere := slices.BinarySearch(c.input.Namespaces, at.namespace)
 		// Argo CD runs before it applies anything.
-		if !elsewhere && !c.Has(references.Namespace(at.namespace)) && len(c.in(at.namespace).byKind[string(argocd.KindApplication)]) == 0 {
+		if !c.Has(references.Namespace(at.namespace)) && len(c.in(at.namespace).byKind[string(argocd.KindApplication)]) == 0 {
 			firsts, missing[at.namespace] = append(firsts, n), true
 		}
 	}

@@ -15,9 +15,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
-// ID is object.ID.
-type ID = object.ID
-
 // Table holds the rows by kind. Make one for many objects; it is safe for concurrent use.
 type Table struct {
 	needs     map[schema.GroupKind][]needRow

@@ -33,14 +33,14 @@ func (k *Checker) Check(ctx context.Context, c *lint.Cluster) error { return k.C
 
 // CheckOver checks a cluster that runs the objects of an earlier revision, so that those are updated. That may be nil.
 func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) error {
-	for _, name := range slices.Sorted(maps.Keys(c.Sites)) {
-		at := c.Sites[name]
+	for _, name := range slices.Sorted(maps.Keys(c.APIServers)) {
+		at := c.APIServers[name]
 		if !slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return IsBinding(o.Unstructured) }) {
 			continue
 		}
-		s, running := k.newSite(c, at), map[identity]*unstructured.Unstructured{}
-		if earlier != nil && earlier.Sites[name] != nil {
-			for _, a := range earlier.AppliedAt(earlier.Sites[name]) {
+		s, running := k.newServer(c, at), map[identity]*unstructured.Unstructured{}
+		if earlier != nil && earlier.APIServers[name] != nil {
+			for _, a := range earlier.AppliedAt(earlier.APIServers[name]) {
 				running[identityOf(a)] = a.Sent
 			}
 		}
@@ -63,11 +63,11 @@ func identityOf(a lint.Applied) identity {
 	return identity{a.Sent.GroupVersionKind().GroupKind(), a.Sent.GetNamespace(), a.Sent.GetName(), a.Source.Entry.Scope()}
 }
 
-func (s *site) check(ctx context.Context, running map[identity]*unstructured.Unstructured) error {
+func (s *server) check(ctx context.Context, running map[identity]*unstructured.Unstructured) error {
 	var entries []*lint.Entry
 	reviews := map[*lint.Entry][]review{}
 	for _, a := range s.objects {
-		r, e := review{site: s, applied: a}, a.Source.Entry
+		r, e := review{server: s, applied: a}, a.Source.Entry
 		if old := running[identityOf(a)]; old != nil && old.GetAPIVersion() == a.Sent.GetAPIVersion() && !recreated(a) {
 			r.old, r.unchanged = old, memo.Sum(old.Object) == memo.Sum(a.Sent.Object)
 		}
@@ -144,7 +144,7 @@ func reportRendered(ctx context.Context, e *lint.Entry, reviews []review) {
 }
 
 // noteLimitedReach names the policies of an Application that is checked by itself, because its cluster is not declared.
-func (s *site) noteLimitedReach() {
+func (s *server) noteLimitedReach() {
 	for _, b := range s.bindings {
 		by := b.written.By
 		if deploy.KindOf(by) != argocd.KindApplication || s.cluster.Name == "" {

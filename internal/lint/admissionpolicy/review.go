@@ -24,7 +24,7 @@ import (
 
 // review is the way of one object through admission.
 type review struct {
-	*site
+	*server
 	applied lint.Applied
 	// old is nil if the object is created. Unchanged says that it is equal to the applied one.
 	old       *unstructured.Unstructured

@@ -19,12 +19,12 @@ import (
 // Argo CD has no default, and refuses to sync.
 func ObjectsWithoutNamespace(_ context.Context, c *lint.Cluster) error {
 	reported := map[object.Ref]bool{}
-	for _, name := range slices.Sorted(maps.Keys(c.Sites)) {
-		for _, o := range c.Sites[name].Objects {
+	for _, name := range slices.Sorted(maps.Keys(c.APIServers)) {
+		for _, o := range c.APIServers[name].Objects {
 			if deploy.KindOf(o.Owner) != argocd.KindApplication || o.GetNamespace() != "" || argocd.RoleOf(o.Unstructured) != deploy.Regular {
 				continue
 			}
-			if namespaced, known := c.Namespaced(o.Unstructured, c.Sites[name]); (!namespaced || !known) && !tools.IsResource(o.Unstructured) {
+			if namespaced, known := c.Namespaced(o.Unstructured, c.APIServers[name]); (!namespaced || !known) && !tools.IsResource(o.Unstructured) {
 				continue
 			}
 			destination, complete := values.At(o.Owner.Object, "spec", "destination").(map[string]any)

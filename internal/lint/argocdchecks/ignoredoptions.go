@@ -14,8 +14,8 @@ import (
 
 // IgnoredOptions warns of a sync option in the annotation of an object that Argo CD does not read, such as prune=false.
 func IgnoredOptions(_ context.Context, c *lint.Cluster) error {
-	for _, site := range c.Sites {
-		for _, o := range site.Objects {
+	for _, server := range c.APIServers {
+		for _, o := range server.Objects {
 			options := argocd.ObjectOptions(o.Unstructured)
 			if len(options) == 0 || deploy.KindOf(o.Owner) != argocd.KindApplication {
 				continue

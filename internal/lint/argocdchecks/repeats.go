@@ -19,7 +19,7 @@ import (
 // RepeatedObjects reports an object that one source has twice, and, once per pair, one that two Applications or ApplicationSets have.
 // Another check has the objects that two charts render.
 func RepeatedObjects(_ context.Context, c *lint.Cluster) error {
-	for name, server := range c.Sites {
+	for name, server := range c.APIServers {
 		if values.Unknown(name) {
 			continue
 		}
@@ -94,7 +94,7 @@ func (r repeats) add(id scopedID, second lint.Object) {
 		return
 	}
 	r.reported[pair] = pair[0] != pair[1]
-	second.Entry.Skipped = false
+	second.Entry.State = lint.Checked
 	second.Entry.Add(repeatFault(id.id, first, second.Owner))
 }
 

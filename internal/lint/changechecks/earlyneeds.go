@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -111,7 +112,7 @@ func updatedBefore(first, second *compare.Node) bool {
 }
 
 // provides reports whether the revision has an object at the place of another one: by itself, or from what that one's owner applied.
-func provides(s *compare.Side, table *references.Table, beside *compare.Node, id references.ID) bool {
+func provides(s *compare.Side, table *references.Table, beside *compare.Node, id object.ID) bool {
 	written := s.Named[id]
 	if slices.ContainsFunc(written, func(n *compare.Node) bool { return placeOf(n) == placeOf(beside) }) {
 		return true

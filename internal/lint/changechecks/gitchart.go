@@ -44,7 +44,7 @@ func addPending(c *compare.Comparison) {
 				if f.Transition {
 					f.Severity, f.Message = finding.Warning, "once the chart is deployed, "+f.Message
 				}
-				e.Findings, e.Unchanged, e.Skipped = append(e.Findings, f), false, false
+				e.Findings, e.State = append(e.Findings, f), lint.Checked
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
@@ -48,5 +49,5 @@ func installOnlyObjects(c *compare.Comparison) []Finding {
 
 type clusterObject struct {
 	cluster string
-	references.ID
+	object.ID
 }

@@ -167,7 +167,7 @@ func add(c *compare.Comparison, f Finding) {
 	if !slices.Contains(c.Result.Entries, e) {
 		e.Findings, e.Failure, c.Result.Entries = nil, nil, append(c.Result.Entries, e)
 	}
-	e.Skipped, e.Unchanged = false, false
+	e.State = lint.Checked
 	if n != nil {
 		f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: known(n.ID.Name), Field: f.Object.Field}
 	}

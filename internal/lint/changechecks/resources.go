@@ -28,20 +28,20 @@ func resourceChanges(ctx context.Context, c *compare.Comparison) []Finding {
 		if !ok {
 			continue
 		}
-		kinds, sites := checker.Kinds(), map[[2]string][]*compare.Node{}
+		kinds, servers := checker.Kinds(), map[[2]string][]*compare.Node{}
 		var order [][2]string
 		for _, n := range slices.Concat(c.Base.Nodes, c.Head.Nodes) {
 			if n.Role != deploy.Regular || !n.Known() || !slices.Contains(kinds, n.GroupVersionKind()) {
 				continue
 			}
-			site := [2]string{n.Scope(), n.Destination()}
-			if sites[site] == nil {
-				order = append(order, site)
+			server := [2]string{n.Scope(), n.Destination()}
+			if servers[server] == nil {
+				order = append(order, server)
 			}
-			sites[site] = append(sites[site], n)
+			servers[server] = append(servers[server], n)
 		}
-		for _, site := range order {
-			out = append(out, resourceChange(ctx, c, checker, sites[site])...)
+		for _, server := range order {
+			out = append(out, resourceChange(ctx, c, checker, servers[server])...)
 		}
 	}
 	return out

@@ -96,7 +96,7 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	if d.Kind != o.Kind || o.Kind == flux.KindResourceSet || d.Name == "" || values.Unknown(d.Namespace+"/"+d.Name) {
 		return objectcheck.Problem{}
 	}
-	id, index := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}, c.IndexAt(c.SiteOf(o.Object))
+	id, index := object.ID{GroupKind: d.Kind.GroupKind(), Namespace: d.Namespace, Name: d.Name}, c.IndexAt(c.APIServerOf(o.Object))
 	meant, found := index.Meant(id, func(m references.Match) bool {
 		other := c.Owners.Find(o, deploy.Kind(m.GroupKind.String()), m.Namespace, m.Name)
 		return references.Exact(m) && other != nil && other != o

@@ -39,7 +39,7 @@ func manifests(ctx context.Context, c *lint.Cluster) error {
 }
 
 func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Entry) []objectcheck.Problem {
-	d, at, by := e.Document, c.SiteOfDocument(e), e.Applier()
+	d, at, by := e.Document, c.APIServerOfDocument(e), e.Applier()
 	u, t := &d.Unstructured, gitops.TargetOf(by)
 	described := at.Describes(u)
 	t.KubeVersion, t.VersionAssumed, t.Literal = c.Capabilities.KubeVersion, c.KubeVersionAssumed, e.Literal()
@@ -54,7 +54,7 @@ func (o *objectCheck) manifest(ctx context.Context, c *lint.Cluster, e *lint.Ent
 		found = slices.DeleteFunc(found, func(p objectcheck.Problem) bool { return p.Code == finding.FieldUnknown })
 	}
 	if described || len(found) > 0 {
-		e.Skipped = false
+		e.State = lint.Checked
 	}
 	return withoutGuesses(c.Layout, d, found)
 }

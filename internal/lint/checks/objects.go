@@ -19,7 +19,7 @@ import (
 func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 	check := &objectCheck{cache: c.Cache}
 	err := c.EachRendered(ctx, func(e *lint.Entry) {
-		r, at := e.Release, c.SiteOfRelease(e)
+		r, at := e.Release, c.APIServerOfRelease(e)
 		faults := r.Check.CheckObjects(ctx, r.Tools, *r.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
 			if repo.IsOperatorGroup(u.GroupVersionKind().Group) && repo.IsOperatorGroup(e.Document.GroupVersionKind().Group) {
 				return nil // The check of the resource has covered it.
@@ -36,7 +36,7 @@ func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 	return errors.Join(err, check.failure())
 }
 
-// objectCheck checks objects at their sites, and does not repeat a check that has passed.
+// objectCheck checks objects at their API servers, and does not repeat a check that has passed.
 type objectCheck struct {
 	cache  *memo.Cache
 	failed atomic.Pointer[error]
@@ -49,22 +49,22 @@ func (o *objectCheck) failure() error {
 	return nil
 }
 
-// once returns the problems that a named check finds in the object alone, followed by what the CRDs and Namespaces of a site say about it.
-func (o *objectCheck) once(ctx context.Context, at *lint.Site, u *unstructured.Unstructured, namespace string, t objectcheck.Target,
+// once returns the problems that a named check finds in the object alone, followed by what the CRDs and Namespaces of an API server say about it.
+func (o *objectCheck) once(ctx context.Context, at *lint.APIServer, u *unstructured.Unstructured, namespace string, t objectcheck.Target,
 	name string, alone func() []objectcheck.Problem,
 ) (found []objectcheck.Problem) {
 	labels := at.Labels(lint.NamespaceOf(u, namespace))
 	var inputs any = labels
-	atSite := func() []objectcheck.Problem { return objectcheck.PodSecurity(u, labels, t) }
+	atServer := func() []objectcheck.Problem { return objectcheck.PodSecurity(u, labels, t) }
 	if !objectcheck.BuiltIn(u.GroupVersionKind()) {
 		schema, err := at.Schema(u)
 		if err != nil {
 			o.failed.Store(&err)
 		}
-		inputs, atSite = schema.Digest(), func() []objectcheck.Problem { return objectcheck.CheckCustom(ctx, u, schema.Schema, t) }
+		inputs, atServer = schema.Digest(), func() []objectcheck.Problem { return objectcheck.CheckCustom(ctx, u, schema.Schema, t) }
 	}
 	o.cache.Holds(memo.Sum(name, u.Object, t, inputs), func() bool {
-		found = slices.Concat(alone(), atSite())
+		found = slices.Concat(alone(), atServer())
 		return len(found) == 0 && ctx.Err() == nil
 	})
 	return found

@@ -91,7 +91,7 @@ func installs(o *lint.Owner, names []string) bool {
 func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, identity string) {
 	if !o.Rendered {
 		f := p.Fault(o.Unstructured)
-		f.Value, o.Entry.Skipped = identity, false
+		f.Value, o.Entry.State = identity, lint.Checked
 		o.Entry.Add(f)
 		return
 	}

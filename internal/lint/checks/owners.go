@@ -19,7 +19,7 @@ import (
 // ownerConflicts reports objects that two releases render, once per pair. Hooks and the crds folder have no owner.
 func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 	type identity struct {
-		site, scope string
+		server, scope string
 		object.ID
 	}
 	owners := map[identity]*lint.Entry{}
@@ -28,7 +28,7 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		if r == nil || r.Rendered == nil || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
 			continue
 		}
-		at, near, reported := c.SiteOfRelease(e), e.Scope(), map[*lint.Entry]finding.Severity{}
+		at, near, reported := c.APIServerOfRelease(e), e.Scope(), map[*lint.Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
 			id := identity{at.Name, near, object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Name: u.GetName()}}
 			if standIn := r.Check.Key.Name; standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.

@@ -34,7 +34,7 @@ func projectLimits(_ context.Context, c *lint.Cluster) error {
 			e.Add(p.Fault(e.Object))
 		}
 	}
-	for _, at := range c.Sites {
+	for _, at := range c.APIServers {
 		reported := map[*lint.Entry][]string{}
 		for _, o := range at.Objects {
 			namespaced, scoped := c.Namespaced(o.Unstructured, at)
@@ -49,7 +49,7 @@ func projectLimits(_ context.Context, c *lint.Cluster) error {
 
 func projectsOf(c *lint.Cluster) projects {
 	known := projects{}
-	for _, at := range c.Sites {
+	for _, at := range c.APIServers {
 		for _, o := range at.Objects {
 			if deploy.KindOf(o.Unstructured) != argocd.KindAppProject || values.Unknown(o.Object["spec"]) {
 				continue

@@ -19,18 +19,18 @@ import (
 
 // objectsFit reports the objects that do not work together with the others of their API server.
 func objectsFit(ctx context.Context, c *lint.Cluster) error {
-	sites := map[*lint.Site]*crosscheck.Cluster{}
-	for _, at := range c.Sites {
-		sites[at] = crosscheck.New(crossInput(c, at))
+	servers := map[*lint.APIServer]*crosscheck.Cluster{}
+	for _, at := range c.APIServers {
+		servers[at] = crosscheck.New(crossInput(c, at))
 		for _, o := range at.Objects {
 			if !o.Rendered && isAppliedAsWritten(c, o) {
-				reportProven(o, sites[at].Check(o.Unstructured))
+				reportProven(o, servers[at].Check(o.Unstructured))
 			}
 		}
 	}
 	return c.EachRendered(ctx, func(e *lint.Entry) {
 		if r := e.Release; !e.Guessed() && !transformedLater(r) {
-			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, sites[c.SiteOfRelease(e)])
+			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, servers[c.APIServerOfRelease(e)])
 			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool { return isReported(e, f) || dependsOnUnknownValues(r, f) }) {
 				e.AddRendered(atNamespaceField(e, f))
 			}
@@ -87,10 +87,10 @@ func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
 	return len(r.Missing) > 0 && f.Code != finding.NamespaceMissing && (f.Field == r.Check.Fields.Spec || f.Code == finding.QuotaViolated)
 }
 
-// crossInput returns what a site gets.
-func crossInput(c *lint.Cluster, at *lint.Site) crosscheck.Input {
+// crossInput returns what an API server gets.
+func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
 	index := c.IndexAt(at)
-	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true, Namespaces: c.Layout.ArgoNamespaces}
+	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true}
 	input.Hidden = func(p crosscheck.Problem) {
 		if !p.Unproven {
 			c.Assume(p.Gap, p.Lacks())

@@ -20,7 +20,7 @@ import (
 type requirement struct {
 	blocks    *step
 	providers []*step
-	// id is what is needed, and index that of its site. Both are zero for the pod of a claim.
+	// id is what is needed, and index that of its API server. Both are zero for the pod of a claim.
 	id    object.ID
 	index *lint.Index
 	// by is the object that needs it, path the field that says so, and what a noun phrase for it.
@@ -35,19 +35,19 @@ type requirement struct {
 type requirementFinder struct {
 	*startup
 	cluster *lint.Cluster
-	// consumers are the steps with a pod for each claim, and defaultClass has the default StorageClass of the sites that have one.
+	// consumers are the steps with a pod for each claim, and defaultClass has the default StorageClass of the API servers that have one.
 	consumers    map[placedClaim][]*step
-	defaultClass map[*lint.Site]string
+	defaultClass map[*lint.APIServer]string
 }
 
 type placedClaim struct {
-	site            *lint.Site
+	server          *lint.APIServer
 	namespace, name string
 }
 
 func addRequirements(c *lint.Cluster, s *startup) {
-	f := &requirementFinder{startup: s, cluster: c, consumers: map[placedClaim][]*step{}, defaultClass: map[*lint.Site]string{}}
-	for _, at := range c.Sites {
+	f := &requirementFinder{startup: s, cluster: c, consumers: map[placedClaim][]*step{}, defaultClass: map[*lint.APIServer]string{}}
+	for _, at := range c.APIServers {
 		for _, o := range at.Objects {
 			if deploy.Annotation(o.Unstructured, "storageclass.kubernetes.io/is-default-class") == "true" {
 				f.defaultClass[at] = o.GetName()
@@ -70,15 +70,15 @@ func addRequirements(c *lint.Cluster, s *startup) {
 	}
 }
 
-// need returns the requirement of an object for another one at a site. A nil provider stands for something that is there from the start.
-func (f *requirementFinder) need(at *lint.Site, by lint.Object, id object.ID, path values.Path) requirement {
+// need returns the requirement of an object for another one at an API server. A nil provider stands for something that is there from the start.
+func (f *requirementFinder) need(at *lint.APIServer, by lint.Object, id object.ID, path values.Path) requirement {
 	r := requirement{index: f.cluster.IndexAt(at), id: id, by: by, path: path, what: id.String()}
 	for _, p := range r.index.Find(id) {
 		switch creator := f.starts[p.By]; {
 		case p.By == nil:
 			r.providers = append(r.providers, nil)
 		case creator != nil && id == references.Namespace(id.Name): // An owner creates its namespace when it starts.
-			if f.cluster.SiteOfOwned(creator.owner) == at {
+			if f.cluster.APIServerOfOwned(creator.owner) == at {
 				r.providers = append(r.providers, creator)
 			}
 		default:
@@ -104,7 +104,7 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 		f.requireKind(steps.stages[i], o)
 	}
 	for _, o := range stage.Objects {
-		applied, at := next, f.cluster.SiteOf(o)
+		applied, at := next, f.cluster.APIServerOf(o)
 		if stage.Atomic {
 			applied = steps.stages[i]
 		}
@@ -119,7 +119,7 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 }
 
 func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
-	at, kind := f.cluster.SiteOf(o), o.GroupVersionKind().GroupKind()
+	at, kind := f.cluster.APIServerOf(o), o.GroupVersionKind().GroupKind()
 	if !objectcheck.BuiltIn(o.GroupVersionKind()) && !at.Preinstalled(o.Unstructured) {
 		r := f.need(at, o, references.Definition(kind), values.Path{"kind"})
 		r.what = "the CRD of " + kind.String()
@@ -129,7 +129,7 @@ func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
 
 // requireHealth adds what an object needs to become healthy.
 func (f *requirementFinder) requireHealth(blocked *step, o lint.Object) {
-	at, namespace := f.cluster.SiteOf(o), o.AppliedNamespace()
+	at, namespace := f.cluster.APIServerOf(o), o.AppliedNamespace()
 	if _, isWorkload := references.PodOf(o.Unstructured); isWorkload && !lint.RunsPods(o.Unstructured) {
 		return
 	}
@@ -148,7 +148,7 @@ func (f *requirementFinder) requireHealth(blocked *step, o lint.Object) {
 }
 
 // bindsLate reports whether a claim stays pending until a pod uses it.
-func (f *requirementFinder) bindsLate(at *lint.Site, claim *unstructured.Unstructured) bool {
+func (f *requirementFinder) bindsLate(at *lint.APIServer, claim *unstructured.Unstructured) bool {
 	spec := claim.Object["spec"]
 	if values.At(spec, "volumeName") != nil || values.At(spec, "storageClassName") == "" {
 		return false
@@ -165,9 +165,9 @@ func (f *requirementFinder) bindsLate(at *lint.Site, claim *unstructured.Unstruc
 // addOwn adds what the resource of an owner names: its inputs and its health checks.
 func (f *requirementFinder) addOwn(o *lint.Owner, steps *ownerSteps) {
 	for _, need := range steps.plan.Inputs {
-		steps.start.require(f.need(f.cluster.SiteOf(o.Object), o.Object, need.ID, need.Path))
+		steps.start.require(f.need(f.cluster.APIServerOf(o.Object), o.Object, need.ID, need.Path))
 	}
-	at := f.cluster.SiteOfOwned(o)
+	at := f.cluster.APIServerOfOwned(o)
 	if at == nil || len(steps.plan.Checked) == 0 {
 		return
 	}

@@ -15,11 +15,11 @@ func secretFormats(ctx context.Context, c *lint.Cluster) error {
 			return
 		}
 		gitlab, ok := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
-		if !ok || c.SiteOfRelease(e) == nil {
+		if !ok || c.APIServerOfRelease(e) == nil {
 			return
 		}
 		for _, use := range gitlab.SecretUses() {
-			if content, found := secretKey(c.SiteOfRelease(e), r.Key.Namespace, use.Name, use.Key); found {
+			if content, found := secretKey(c.APIServerOfRelease(e), r.Key.Namespace, use.Name, use.Key); found {
 				if problem := use.Format.Problem(content); problem != "" {
 					e.Add(use.Fault(problem))
 				}
@@ -28,8 +28,8 @@ func secretFormats(ctx context.Context, c *lint.Cluster) error {
 	})
 }
 
-func secretKey(site *lint.Site, namespace, name, key string) (content string, found bool) {
-	for _, o := range site.Objects {
+func secretKey(server *lint.APIServer, namespace, name, key string) (content string, found bool) {
+	for _, o := range server.Objects {
 		if !o.Rendered && o.GetKind() == "Secret" && o.GetName() == name && o.AppliedNamespace() == namespace {
 			content, found = o.Entry.Document.Data[key]
 			break

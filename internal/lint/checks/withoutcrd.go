@@ -10,7 +10,7 @@ import (
 
 // kindsWithoutCRD counts the custom resources that nothing describes.
 func kindsWithoutCRD(_ context.Context, c *lint.Cluster) error {
-	for _, at := range c.Sites {
+	for _, at := range c.APIServers {
 		for _, o := range at.Objects {
 			group := o.GroupVersionKind().Group
 			checkedAsResource := !o.Rendered && repo.IsOperatorGroup(group)

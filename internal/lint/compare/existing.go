@@ -70,9 +70,13 @@ func (c *Comparison) HideExisting() {
 			}
 		}
 		existed[of] = existed[of][len(found):]
-		e.Unchanged = same[e]
-		if e.Resource == nil && len(e.Findings) == 0 {
-			e.Skipped = true
+		switch {
+		case same[e]:
+			e.State = lint.Unchanged
+		case e.Resource == nil && len(e.Findings) == 0:
+			e.State = lint.Skipped
+		case e.State == lint.Unchanged:
+			e.State = lint.Checked
 		}
 	}
 	if unchecked > 0 {

@@ -38,7 +38,7 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 	for _, e := range result.Entries {
 		refused := e.Refused()
 		result.Ignored += c.filter(e, rules, comments.byLine)
-		if refused && !e.Refused() && e.Unrendered {
+		if refused && !e.Refused() && e.RenderStatus() == lint.Unrendered {
 			unrendered = append(unrendered, e.Resource.String())
 		}
 	}
@@ -76,8 +76,11 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 		if ignored && f.Code == finding.CheckFailed {
 			e.Failure = nil
 		}
-		// An accepted gap is not a pass.
-		e.Skipped = e.Skipped || ignored && before == 1 && (e.Resource == nil || f.Code == finding.CheckFailed || f.Unchecked != "" && e.Unrendered)
+		notRendered := f.Unchecked != "" && e.RenderStatus() == lint.Unrendered
+		isGap := e.Resource == nil || f.Code == finding.CheckFailed || notRendered
+		if ignored && before == 1 && isGap && e.State == lint.Checked {
+			e.State = lint.Skipped // An accepted gap is not a pass.
+		}
 		return ignored
 	})
 	for i, f := range e.Findings {

@@ -14,14 +14,14 @@ import (
 // APIVersions reports the resources of Flux whose version the cluster's Flux does not serve. Where the cluster gets the CRD, that
 // decides instead.
 func APIVersions(_ context.Context, c *lint.Cluster) error {
-	for _, site := range c.Sites {
+	for _, server := range c.APIServers {
 		// Without a known version, one warning for each API is enough.
 		warned := map[string]bool{}
-		for _, o := range site.Objects {
+		for _, o := range server.Objects {
 			if !flux.IsGroup(o.GroupVersionKind().Group) {
 				continue
 			}
-			if schema, _ := site.Schema(o.Unstructured); !schema.Bundled { // The check of the object reports the error.
+			if schema, _ := server.Schema(o.Unstructured); !schema.Bundled { // The check of the object reports the error.
 				continue
 			}
 			if p, found := notServed(o, c.Flux); found && !warned[p.Rule] {

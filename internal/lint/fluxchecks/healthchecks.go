@@ -17,13 +17,13 @@ import (
 // HealthCheckTargets reports the health checks of objects that nothing makes. Operators make objects too, so it takes evidence.
 func HealthCheckTargets(_ context.Context, c *lint.Cluster) error {
 	for _, k := range c.Owners.All {
-		checks, site := HealthChecks(k), c.SiteOfOwned(k)
-		if len(checks) == 0 || k.Object.Entry == nil || site == nil {
+		checks, server := HealthChecks(k), c.APIServerOfOwned(k)
+		if len(checks) == 0 || k.Object.Entry == nil || server == nil {
 			continue
 		}
-		index := c.IndexAt(site)
+		index := c.IndexAt(server)
 		for _, check := range checks {
-			if check.Name == "" || values.Unknown(check.String()) || isProvided(c, site, check.ID) {
+			if check.Name == "" || values.Unknown(check.String()) || isProvided(c, server, check.ID) {
 				continue
 			}
 			if hint, against, missing := missingTarget(index, k, check.ID, checks); missing && !index.Hides(check.ID, against) {
@@ -78,10 +78,10 @@ func missingTarget(index *lint.Index, k *lint.Owner, id object.ID, checks []refe
 }
 
 // isProvided also finds a cluster-scoped object that a health check names with a namespace.
-func isProvided(c *lint.Cluster, site *lint.Site, id object.ID) bool {
-	index := c.IndexAt(site)
+func isProvided(c *lint.Cluster, server *lint.APIServer, id object.ID) bool {
+	index := c.IndexAt(server)
 	return index.Has(id) || slices.ContainsFunc(index.Named(id.Name), func(p references.Provided) bool {
-		namespaced, _ := c.Namespaced(p.By, site)
+		namespaced, _ := c.Namespaced(p.By, server)
 		return p.Itself && p.GroupKind == id.GroupKind && !namespaced
 	})
 }

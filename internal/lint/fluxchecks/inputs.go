@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -30,9 +31,9 @@ func HealthChecks(o *lint.Owner) []references.Need {
 }
 
 // idOf reads a reference with an apiVersion. Flux gives it no default namespace.
-func idOf(ref map[string]any) references.ID {
+func idOf(ref map[string]any) object.ID {
 	kind := (&unstructured.Unstructured{Object: ref}).GroupVersionKind().GroupKind()
-	return references.ID{GroupKind: kind, Namespace: values.StringAt(ref, "namespace"), Name: values.StringAt(ref, "name")}
+	return object.ID{GroupKind: kind, Namespace: values.StringAt(ref, "namespace"), Name: values.StringAt(ref, "name")}
 }
 
 // Inputs returns the objects without which a resource of Flux applies nothing. The key for decryption is left out,
@@ -42,7 +43,7 @@ func Inputs(o *lint.Owner) []references.Need {
 	add := func(group, kind string, path ...string) {
 		ref := o.Spec(path...)
 		if name := values.StringAt(ref, "name"); name != "" && values.At(ref, "optional") != true {
-			id := references.ID{
+			id := object.ID{
 				GroupKind: schema.GroupKind{Group: group, Kind: cmp.Or(values.StringAt(ref, "kind"), kind)},
 				Namespace: cmp.Or(values.StringAt(ref, "namespace"), o.Namespace), Name: name,
 			}

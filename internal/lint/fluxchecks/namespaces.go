@@ -15,11 +15,11 @@ import (
 
 // RenamedNamespaces reports a Namespace that spec.targetNamespace gives another name. Kustomize does that to every Namespace of a build.
 func RenamedNamespaces(_ context.Context, c *lint.Cluster) error {
-	for _, site := range c.Sites {
+	for _, server := range c.APIServers {
 		var renamed []lint.Object
 		// A name that several Kustomizations replace is a template for their namespaces.
 		uses := map[string]int{}
-		for _, o := range site.Objects {
+		for _, o := range server.Objects {
 			if written, _ := nameBeforeTarget(o); written != "" {
 				renamed = append(renamed, o)
 				uses[written]++
@@ -30,7 +30,7 @@ func RenamedNamespaces(_ context.Context, c *lint.Cluster) error {
 			if uses[written] > 1 {
 				continue
 			}
-			o.Entry.Skipped = false
+			o.Entry.State = lint.Checked
 			o.Entry.AddAt(repo.Located{Position: at, Fault: finding.Fault{
 				Severity: finding.Warning, Code: finding.NamespaceRenamed, Field: "metadata.name",
 				Message: fmt.Sprintf("spec.targetNamespace of Kustomization %s/%s renames %q to %q, so it owns that namespace and does not create this one",

@@ -44,7 +44,7 @@ func AppliedObjects(_ context.Context, c *lint.Cluster) error {
 
 // isNamespaced is false where the scope of the kind is not known.
 func isNamespaced(c *lint.Cluster, o lint.Object) bool {
-	namespaced, known := c.Namespaced(o.Unstructured, c.SiteOfDocument(o.Entry))
+	namespaced, known := c.Namespaced(o.Unstructured, c.APIServerOfDocument(o.Entry))
 	return (known && namespaced) || (!known && tools.IsResource(o.Unstructured))
 }
 
@@ -88,7 +88,7 @@ func joinNotes(first, second string) string {
 func reportMistypedLabel(o lint.Object) {
 	d := o.Entry.Document
 	path := values.Path{"metadata", "labels", d.Built.MistypedLabel}
-	o.Entry.Skipped = false
+	o.Entry.State = lint.Checked
 	o.Entry.AddAt(repo.Located{Position: d.At(path), Fault: finding.Fault{
 		Severity: finding.Warning, Code: finding.FieldInvalid, Field: path.String(),
 		Message: "is not a string, so Flux applies the object without any of its labels", Remedy: "make it a string",

@@ -19,8 +19,8 @@ import (
 // SharedReleaseNames reports two HelmReleases that manage one Helm release. Each upgrades it to its own chart and values.
 func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 	type stored struct {
-		site  *lint.Site
-		scope string
+		server *lint.APIServer
+		scope  string
 		flux.Storage
 	}
 	managers := map[stored]*lint.Entry{}
@@ -28,7 +28,7 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 		if e.Release.Applier != chartcheck.Flux || suspended(e) {
 			continue
 		}
-		key := stored{c.SiteOfDocument(e.Root()), e.Scope(), flux.HelmRelease{Resource: e.Installer()}.Storage(e.Release.Key.Name)}
+		key := stored{c.APIServerOfDocument(e.Root()), e.Scope(), flux.HelmRelease{Resource: e.Installer()}.Storage(e.Release.Key.Name)}
 		first := managers[key]
 		if first == nil {
 			managers[key] = e
@@ -57,13 +57,13 @@ func suspended(e *lint.Entry) bool { return values.At(e.Installer().Object, "spe
 // RenderedAndApplied reports the objects that a HelmRelease renders and a Kustomization applies as well, once for each release.
 func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 	type place struct {
-		site *lint.Site
-		references.ID
+		server *lint.APIServer
+		object.ID
 	}
 	applied, reported := map[place]lint.Object{}, map[*lint.Entry]bool{}
 	for o := range c.Objects() {
 		if !o.Rendered && deploy.KindOf(o.Owner) == flux.KindKustomization && !sharesFields(o) {
-			applied[place{c.SiteOfDocument(o.Entry), references.IDOf(o.Unstructured, "")}] = o
+			applied[place{c.APIServerOfDocument(o.Entry), references.IDOf(o.Unstructured, "")}] = o
 		}
 	}
 	for _, e := range c.Releases() {
@@ -72,10 +72,10 @@ func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 		}
 		for _, u := range e.Release.Rendered.Objects {
 			id := references.IDOf(u, e.Release.Key.Namespace)
-			if namespaced, known := c.Namespaced(u, c.SiteOfRelease(e)); known && !namespaced {
+			if namespaced, known := c.Namespaced(u, c.APIServerOfRelease(e)); known && !namespaced {
 				id = references.IDOf(u, "")
 			}
-			written, both := applied[place{c.SiteOfRelease(e), id}]
+			written, both := applied[place{c.APIServerOfRelease(e), id}]
 			if both && !reported[e] && !values.Unknown(id.String()) {
 				reported[e] = true
 				lint.Object{Unstructured: u, Entry: e, Rendered: true}.Report(sharedWith(c, written, e))

@@ -21,8 +21,8 @@ import (
 
 // Settings reports the fields of Flux's resources that their CRDs admit and their controllers fail on.
 func Settings(_ context.Context, c *lint.Cluster) error {
-	for _, site := range c.Sites {
-		for _, o := range site.Objects {
+	for _, server := range c.APIServers {
+		for _, o := range server.Objects {
 			if group := repo.GroupOf(o.GetAPIVersion()); !flux.IsGroup(group) && group != flux.GroupOperator {
 				continue
 			}

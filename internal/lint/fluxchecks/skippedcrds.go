@@ -28,11 +28,11 @@ func SkippedCRDs(_ context.Context, c *lint.Cluster) error {
 				skipped[crd.Kind] = true
 			}
 		}
-		site := c.SiteOfRelease(e)
-		i := slices.IndexFunc(site.Objects, func(o lint.Object) bool {
-			return skipped[o.GroupVersionKind().GroupKind()] && !site.Describes(o.Unstructured)
+		server := c.APIServerOfRelease(e)
+		i := slices.IndexFunc(server.Objects, func(o lint.Object) bool {
+			return skipped[o.GroupVersionKind().GroupKind()] && !server.Describes(o.Unstructured)
 		})
-		if i < 0 || c.IndexAt(site).Hides(references.Definition(site.Objects[i].GroupVersionKind().GroupKind()), 0) {
+		if i < 0 || c.IndexAt(server).Hides(references.Definition(server.Objects[i].GroupVersionKind().GroupKind()), 0) {
 			continue
 		}
 		field := "spec.install.crds"
@@ -42,7 +42,7 @@ func SkippedCRDs(_ context.Context, c *lint.Cluster) error {
 		e.Add(finding.Fault{
 			Severity: finding.Warning, Code: finding.AppliedTooLate, Field: field, Remedy: "let the release install its CRDs, or apply them earlier",
 			Message: fmt.Sprintf("skips the CRD of %s, which this cluster uses and nothing else installs; this works only while it exists already, "+
-				"and fails on a new cluster", site.Objects[i].GroupVersionKind().GroupKind()),
+				"and fails on a new cluster", server.Objects[i].GroupVersionKind().GroupKind()),
 		})
 	}
 	return nil

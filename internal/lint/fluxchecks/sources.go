@@ -21,15 +21,15 @@ import (
 // Sources reports references to a source that the cluster does not get under that name and namespace. The files of such a source
 // are still checked if the repository shows which are meant.
 func Sources(_ context.Context, c *lint.Cluster) error {
-	for _, site := range c.Sites {
-		for _, o := range site.Objects {
+	for _, server := range c.APIServers {
+		for _, o := range server.Objects {
 			field := flux.SourceField(o.Unstructured)
 			if built := o.Entry.Document.Built; field == nil || built == nil || !built.Settled || (o.GetNamespace() == "" && !o.Rendered) {
 				continue
 			}
-			if p, denied := deniedSource(c, o, field); denied && site.Name == "" {
+			if p, denied := deniedSource(c, o, field); denied && server.Name == "" {
 				o.Report(unlessSuspended(c.Owners.Declared(o), p))
-			} else if p, missing := missingSource(c.IndexAt(site), o, field); missing {
+			} else if p, missing := missingSource(c.IndexAt(server), o, field); missing {
 				o.Report(p)
 			}
 		}

@@ -54,7 +54,7 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 	}
 	v.names(k, k.Object, values.Path{"spec", "postBuild", "substitute"})
 	known = true
-	index := v.cluster.IndexAt(v.cluster.SiteOf(k.Object))
+	index := v.cluster.IndexAt(v.cluster.APIServerOf(k.Object))
 	for i, ref := range values.MapsAt(k.Object.Object, "spec", "postBuild", "substituteFrom") {
 		id := object.ID{GroupKind: schema.GroupKind{Kind: values.StringAt(ref, "kind")}, Namespace: k.Namespace, Name: values.StringAt(ref, "name")}
 		provided := index.Find(id)
@@ -123,7 +123,7 @@ func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
 			p.Path = variable.Field
 			f := p.Fault(&unstructured.Unstructured{})
 			f.Value = finding.Digest(variable.Name)
-			o.Entry.Skipped = false
+			o.Entry.State = lint.Checked
 			o.Entry.AddAt(repo.Located{Position: d.OfVariable(variable), Fault: f})
 		}
 	}

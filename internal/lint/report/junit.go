@@ -84,7 +84,7 @@ func (v verdict) junit() junitCase {
 		first := v.causes()[0]
 		first.Resource = nil // The test case names it.
 		test.Failure = &junitProblem{first.text(), string(first.Code), lines.String()}
-	case v.Skipped || v.Unchanged:
+	case v.State != lint.Checked:
 		test.Skipped = &struct{}{}
 	case slices.ContainsFunc(v.Findings, func(f lint.Finding) bool { return f.Unchecked != "" }):
 		test.Skipped, test.Output = &struct{}{}, lines.String()

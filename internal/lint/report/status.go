@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // writeStatus prints a list with a Status for each resource, as the API server answers when it is applied. Warnings are left out
@@ -17,7 +18,7 @@ func writeStatus(r *report, w io.Writer) error {
 		Items           []metav1.Status `json:"items"`
 	}{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"}, Items: []metav1.Status{}}
 	for _, v := range r.verdicts() {
-		if !v.Skipped || v.failed {
+		if v.State != lint.Skipped || v.failed {
 			list.Items = append(list.Items, v.status())
 		}
 	}

@@ -40,18 +40,18 @@ func Summarize(found *lint.Result, options Options) Summary {
 	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes}
 	for _, e := range found.Entries {
 		s.Incomplete = s.Incomplete || e.Failure != nil
-		if e.Rendered {
+		if e.RenderStatus() == lint.Rendered {
 			s.Rendered++
-		} else if e.Unrendered && e.Release.Tools.Schemas != nil { // Only a release with a chart gets that far.
+		} else if e.RenderStatus() == lint.Unrendered && e.Release.Tools.Schemas != nil { // Only a release with a chart gets that far.
 			s.NotRendered++
 		}
 		switch unchecked := s.addGaps(e); {
 		case options.fails(e):
 			s.Failed++
 		case unchecked:
-		case e.Unchanged:
+		case e.State == lint.Unchanged:
 			s.Unchanged++
-		case e.Skipped:
+		case e.State == lint.Skipped:
 			s.Skipped++
 		default:
 			s.Passed++
@@ -88,7 +88,7 @@ func (s *Summary) addGaps(e *lint.Entry) bool {
 
 // fails never counts ObjectSkipped: most charts cause it whatever their values are.
 func (o Options) fails(e *lint.Entry) bool {
-	return e.Refused() || o.FailOnWarning && !e.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
+	return e.Refused() || o.FailOnWarning && e.State != lint.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
 		return f.Code != finding.ObjectSkipped && f.Unchecked == ""
 	})
 }

@@ -48,7 +48,6 @@ func (w *Workspace) addPolicies(snapshot *repo.Snapshot, options *lint.Options) 
 		}
 		return set
 	}
-	options.Checkers = options.Checkers.WithPolicies()
 	return err
 }
 

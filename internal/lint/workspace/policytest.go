@@ -140,7 +140,7 @@ func (w *Workspace) testedPolicies(file string, test policyTest) ([]*policy.Poli
 // runCase returns what is different from what a case expects, nothing where it passes.
 func (w *Workspace) runCase(ctx context.Context, in *repo.Snapshot, test policyTest, example policyCase, policies []*policy.Policy) ([]string, error) {
 	u := &unstructured.Unstructured{Object: values.MergePatch(test.Resource, example.Change)}
-	checker := w.Checkers(ctx).WithPolicies().For(u.GroupVersionKind())
+	checker := w.Checkers(ctx).For(u.GroupVersionKind())
 	if checker == nil {
 		return nil, errors.New("the resource: " + lint.Unsupported(u.GroupVersionKind(), w.Checkers(ctx).Kinds()))
 	}
@@ -155,7 +155,12 @@ func (w *Workspace) runCase(ctx context.Context, in *repo.Snapshot, test policyT
 		return nil, err
 	}
 	faults := make([][]finding.Fault, len(result))
-	for i, outcome := range result {
+	for i, outcome := range slices.Backward(result) {
+		if outcome.Render != nil {
+			if outcome, err = outcome.Render(ctx); err != nil {
+				return nil, err
+			}
+		}
 		faults[i] = outcome.Faults
 	}
 	return compareViolations(example.Violations, slices.Concat(faults...)), nil

@@ -16,8 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Site is what is applied to one API server.
-type Site struct {
+// APIServer is what is applied to one API server.
+type APIServer struct {
 	Name    string
 	Objects []Object
 
@@ -65,7 +65,7 @@ func NewKnownCRDs(given []*unstructured.Unstructured) (*KnownCRDs, error) {
 	return known, err
 }
 
-// Schema is what describes a custom resource at a site.
+// Schema is what describes a custom resource at an API server.
 type Schema struct {
 	objectcheck.Schema
 	written []crd
@@ -81,7 +81,7 @@ func (s Schema) Digest() memo.Digest {
 }
 
 // Schema prefers the CRDs that the cluster installs, then the given ones, then the bundled ones. The error says that the bundle is damaged.
-func (s *Site) Schema(u *unstructured.Unstructured) (Schema, error) {
+func (s *APIServer) Schema(u *unstructured.Unstructured) (Schema, error) {
 	kind := u.GroupVersionKind().GroupKind()
 	out := Schema{Schema: objectcheck.Schema{Mutated: s.mutated[kind.Group]}, written: s.crds[kind]}
 	if len(out.written) == 0 && s.known != nil {
@@ -103,7 +103,7 @@ func (s *Site) Schema(u *unstructured.Unstructured) (Schema, error) {
 }
 
 // Describes reports whether the kind of an object is built in or has a CRD.
-func (s *Site) Describes(u *unstructured.Unstructured) bool {
+func (s *APIServer) Describes(u *unstructured.Unstructured) bool {
 	if objectcheck.BuiltIn(u.GroupVersionKind()) {
 		return true
 	}
@@ -111,7 +111,7 @@ func (s *Site) Describes(u *unstructured.Unstructured) bool {
 	return len(found.CRDs) > 0
 }
 
-func (s *Site) add(o Object) {
+func (s *APIServer) add(o Object) {
 	s.Objects = append(s.Objects, o)
 	switch o.GetKind() {
 	case "CustomResourceDefinition":
@@ -130,7 +130,7 @@ func (s *Site) add(o Object) {
 	}
 }
 
-func (s *Site) addManagedNamespace(application *unstructured.Unstructured) {
+func (s *APIServer) addManagedNamespace(application *unstructured.Unstructured) {
 	labels, found, _ := unstructured.NestedStringMap(application.Object, "spec", "syncPolicy", "managedNamespaceMetadata", "labels")
 	if name := argocd.DestinationOf(application).Namespace; found {
 		s.namespaces[name] = append(s.namespaces[name], labels)
@@ -138,7 +138,7 @@ func (s *Site) addManagedNamespace(application *unstructured.Unstructured) {
 }
 
 // Labels returns those of a Namespace, and nil where its declarations disagree.
-func (s *Site) Labels(namespace string) map[string]string {
+func (s *APIServer) Labels(namespace string) map[string]string {
 	all := s.namespaces[namespace]
 	if len(all) == 0 || slices.ContainsFunc(all, func(labels map[string]string) bool { return !maps.Equal(labels, all[0]) }) {
 		return nil

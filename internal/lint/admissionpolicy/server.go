@@ -21,10 +21,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// site is one API server with its policies and what they read.
-type site struct {
+// server is one API server with its policies and what they read.
+type server struct {
 	cluster *lint.Cluster
-	at      *lint.Site
+	at      *lint.APIServer
 	objects []lint.Applied
 	byKind  map[schema.GroupKind][]lint.Applied
 	// namespaces has every declaration of each, and plurals the resource names that CRDs declare.
@@ -42,8 +42,8 @@ type binding struct {
 	written lint.Applied
 }
 
-func (k *Checker) newSite(c *lint.Cluster, at *lint.Site) *site {
-	s := &site{
+func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
+	s := &server{
 		cluster: c, at: at, objects: c.AppliedAt(at), byKind: map[schema.GroupKind][]lint.Applied{},
 		namespaces: map[string][]lint.Applied{}, plurals: map[schema.GroupKind]string{},
 	}
@@ -70,7 +70,7 @@ func (k *Checker) newSite(c *lint.Cluster, at *lint.Site) *site {
 	return s
 }
 
-func (s *site) index(a lint.Applied) {
+func (s *server) index(a lint.Applied) {
 	kind, spec := a.Sent.GroupVersionKind().GroupKind(), a.Sent.Object["spec"]
 	s.byKind[kind] = append(s.byKind[kind], a)
 	switch kind.String() {
@@ -93,7 +93,7 @@ func (s *site) index(a lint.Applied) {
 	}
 }
 
-func (s *site) addMutator(constraints map[string]any) {
+func (s *server) addMutator(constraints map[string]any) {
 	var m admissionregistrationv1.MatchResources
 	if runtime.DefaultUnstructuredConverter.FromUnstructured(constraints, &m) == nil && len(m.ResourceRules) > 0 {
 		s.mutators = append(s.mutators, m)
@@ -101,7 +101,7 @@ func (s *site) addMutator(constraints map[string]any) {
 }
 
 // beside returns the wanted objects of a kind. If some are certainly in the cluster of another object, it returns only those.
-func (s *site) beside(a lint.Applied, kind schema.GroupKind, wanted func(*unstructured.Unstructured) bool) []lint.Applied {
+func (s *server) beside(a lint.Applied, kind schema.GroupKind, wanted func(*unstructured.Unstructured) bool) []lint.Applied {
 	var near, far []lint.Applied
 	for _, other := range s.byKind[kind] {
 		switch {
@@ -119,7 +119,7 @@ func (s *site) beside(a lint.Applied, kind schema.GroupKind, wanted func(*unstru
 }
 
 // together reports whether two objects certainly go to one cluster. Outside a named one, folders may be environments.
-func (s *site) together(a, b lint.Applied) bool {
+func (s *server) together(a, b lint.Applied) bool {
 	if a.Source.Entry.Guessed() || b.Source.Entry.Guessed() {
 		return a.Source.Entry == b.Source.Entry
 	}
@@ -127,7 +127,7 @@ func (s *site) together(a, b lint.Applied) bool {
 }
 
 // rootScope is the scope of the outermost resource that leads to an object.
-func (s *site) rootScope(a lint.Applied) string {
+func (s *server) rootScope(a lint.Applied) string {
 	scope := a.Source.Entry.Scope()
 	for owner := s.cluster.Owners.Of(a.Source); owner != nil && owner.Object.Entry != nil; owner = owner.Parent {
 		scope = owner.Object.Entry.Scope()
@@ -140,7 +140,7 @@ func placeholders(a lint.Applied) values.Placeholders {
 }
 
 // request returns the creation or the update of an object. Old may be nil. The objects have no defaults yet.
-func (s *site) request(a lint.Applied, sent, old *unstructured.Unstructured) validating.Request {
+func (s *server) request(a lint.Applied, sent, old *unstructured.Unstructured) validating.Request {
 	gvk := cmp.Or(sent, old).GroupVersionKind()
 	unknown := placeholders(a)
 	r := validating.Request{Object: sent, OldObject: old, Resource: s.resource(gvk), Placeholder: func(text string) bool { return unknown.In(text) }}
@@ -160,7 +160,7 @@ func (s *site) request(a lint.Applied, sent, old *unstructured.Unstructured) val
 	return r
 }
 
-func (s *site) resource(gvk schema.GroupVersionKind) schema.GroupVersionResource {
+func (s *server) resource(gvk schema.GroupVersionKind) schema.GroupVersionResource {
 	if plural := s.plurals[gvk.GroupKind()]; plural != "" {
 		return gvk.GroupVersion().WithResource(plural)
 	}
@@ -172,7 +172,7 @@ func (s *site) resource(gvk schema.GroupVersionKind) schema.GroupVersionResource
 }
 
 // namespace returns a Namespace as far as the files tell, and whether they tell all its labels and annotations.
-func (s *site) namespace(name string) (*corev1.Namespace, bool) {
+func (s *server) namespace(name string) (*corev1.Namespace, bool) {
 	out := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
 	declared := s.namespaces[name]
 	known := len(declared) == 1 && !declared[0].Implied
@@ -188,7 +188,7 @@ func (s *site) namespace(name string) (*corev1.Namespace, bool) {
 }
 
 // withDefaults returns an object as admission sees it, and false if its defaults are not known. Nil stays nil.
-func (s *site) withDefaults(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+func (s *server) withDefaults(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	if u == nil {
 		return nil, true
 	}
@@ -202,7 +202,7 @@ func (s *site) withDefaults(u *unstructured.Unstructured) (*unstructured.Unstruc
 }
 
 // params returns the parameters of a binding for a request in a namespace. A binding without any has one that is nil.
-func (s *site) params(b binding, namespace string) []*unstructured.Unstructured {
+func (s *server) params(b binding, namespace string) []*unstructured.Unstructured {
 	kind, ref := b.Policy.ParamKind(), b.ParamRef
 	if kind == nil || ref == nil {
 		return []*unstructured.Unstructured{nil}
