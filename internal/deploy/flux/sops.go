@@ -1,7 +1,6 @@
 package flux
 
 import (
-	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -29,7 +28,7 @@ func Undecryptable(object map[string]any) values.Path {
 	return firstPlain(content, nil, encryptsUnder(metadata))
 }
 
-// encryptsUnder returns the rule of a file: whether SOPS encrypts the value below some keys. A file has one such setting at most.
+// encryptsUnder returns the rule of a file: whether SOPS encrypts the value below some keys.
 func encryptsUnder(metadata map[string]any) func(keys []string) bool {
 	matching := func(pattern string, encrypts bool) func([]string) bool {
 		compiled, err := regexp.Compile(pattern)
@@ -45,8 +44,11 @@ func encryptsUnder(metadata map[string]any) func(keys []string) bool {
 		return matching(setting("unencrypted_regex"), false)
 	case setting("encrypted_suffix") != "":
 		return matching(regexp.QuoteMeta(setting("encrypted_suffix"))+"$", true)
+	case setting("unencrypted_suffix") != "":
+		return matching(regexp.QuoteMeta(setting("unencrypted_suffix"))+"$", false)
 	}
-	return matching(regexp.QuoteMeta(cmp.Or(setting("unencrypted_suffix"), "_unencrypted"))+"$", false)
+	// SOPS records its setting, the default too. Metadata without one is shortened, and does not say what is encrypted.
+	return func([]string) bool { return false }
 }
 
 // firstPlain returns the path below a value. Keys are those above it, without list positions, which SOPS does not count.

@@ -19,7 +19,8 @@ func TestUndecryptable(t *testing.T) {
 		{"kind: Secret, data: {a: SEALED}, type: Opaque", "mac: x, unencrypted_regex: ^kind$", "type"},
 		{"kind: Secret, data: {a_enc: SEALED, b: plain, c_enc: typed}", "mac: x, encrypted_suffix: _enc", "data.c_enc"},
 		{"a_clear: plain, b_unencrypted: typed", "mac: x, unencrypted_suffix: _clear", "b_unencrypted"},
-		{"a_unencrypted: plain, b: SEALED, c: typed", "mac: x", "c"},
+		{"a_unencrypted: plain, b: SEALED, c: typed", "mac: x, unencrypted_suffix: _unencrypted", "c"},
+		{"kind: Secret, data: {a: SEALED}", "mac: x", ""},
 	} {
 		content := strings.ReplaceAll(c.content, "SEALED", "'ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]'")
 		if got := Undecryptable(manifest.Of(t, content+", sops: {"+c.settings+"}").Object).String(); got != c.want {
