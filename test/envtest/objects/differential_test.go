@@ -141,10 +141,16 @@ func (t trial) run() {
 		case stable(rendered) == unchanged && len(faults) == len(known) && t.dryRun(rendered) == nil:
 			candidates = slices.Delete(candidates, i, i+1)
 		default:
-			t.compare(name, path, t.dryRun(rendered), slices.DeleteFunc(faults, func(f finding.Fault) bool { return f.Code != finding.ObjectInvalid }))
+			t.compare(name, path, t.dryRun(rendered), slices.DeleteFunc(faults, notForTheServer))
 		}
 	}
 	t.Logf("%s: %d mutations", t.release.Chart.Ref, t.total.mutated-start)
+}
+
+// notForTheServer reports whether a dry run cannot confirm a fault. The server accepts images and probes that the kubelet fails on.
+func notForTheServer(f finding.Fault) bool {
+	ofKubelet := strings.Contains(f.Message, "so the container never starts") || strings.Contains(f.Message, "names no port of its container")
+	return f.Code != finding.ObjectInvalid || ofKubelet
 }
 
 // likelyRendered saves a large chart the renders for values that no object holds under the same key.
