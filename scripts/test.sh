@@ -2,7 +2,7 @@
 # Every test: those that need no cluster (unit), the suites against a real API server (envtest), and those against a whole
 # cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four, or the
 # race detector (race), which needs a C compiler. "quick [PACKAGE ...]" runs only the unit tests of the packages that you have changed.
-# The output has the time of each package and stage, and ends with what was skipped.
+# Long series of trials run as a sample unless ALL_TRIALS is set. The output has the time of each package and stage, and ends with what was skipped.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
@@ -84,7 +84,7 @@ envtest() {
   export KUBEBUILDER_ASSETS
   go build -tags bridge -o bin/ ./test/envtest/share
   # The longest suites start first, so that none of them is left to run alone.
-  bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{gitlabcore,gitlabsecrets,addons,harbor,tenants,releases,...}
+  bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{gitlabcore,harbor,tenants,addons,gitlabsecrets,releases,...}
 }
 
 e2e() {
@@ -112,8 +112,8 @@ demo() {
 
 # The packages that start goroutines or share caches between them, and whose tests need no cluster.
 concurrent=(
-  ./internal/{chart/pull/...,controller/gitlabsecrets,gitlab/facts,gitlab/tables,harborclient,harbor/importer,lint/...,memo,render/...,repo}
-  ./internal/runtime/{certs,turns} ./test/changes
+  ./internal/{chart/pull/...,controller/gitlabsecrets,gitlab/facts,gitlab/tables,harborclient,harbor/importer,lint,lint/diskcache,memo,parallel,render/...,repo}
+  ./internal/runtime/{certs,turns}
 )
 with_race() { CGO_ENABLED=1 go "$1" -race -tags bridge -gcflags='k8s.io/...=-N -l -dwarf=false' "${@:2}"; }
 
@@ -121,7 +121,9 @@ with_race() { CGO_ENABLED=1 go "$1" -race -tags bridge -gcflags='k8s.io/...=-N -
 race() {
   echo "== race detector"
   with_race test -timeout 30m -skip TestNothingATemplateDoesTakesTheParentDown "${concurrent[@]}"
-  with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|ImportHarbor' ./internal/cli
+  # These tests reach the goroutines of the checker. The other tests of its rules reach the same ones with other inputs.
+  with_race test -timeout 30m -run 'TheCacheChecks|Shards|OneWrittenKey|ImportHarbor|TestDiff$|TestOrder$|TestShortcutsReport' ./internal/cli ./test/changes
+  [[ -z ${ALL_TRIALS:-} ]] || with_race test -timeout 60m ./internal/lint/... ./test/changes
 }
 
 # lane STAGE ... runs stages one after another, each also if the one before failed, and prints a stage's output when it ends.

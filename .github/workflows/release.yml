@@ -13,8 +13,12 @@ jobs:
     uses: ./.github/workflows/ci.yml
     permissions:
       contents: read
+  trials:
+    uses: ./.github/workflows/trials.yml
+    permissions:
+      contents: read
   release:
-    needs: check
+    needs: [check, trials]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     permissions:

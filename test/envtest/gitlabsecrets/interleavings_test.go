@@ -20,7 +20,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
-// How many interleavings the suite plays. Each is drawn from its number alone.
+// How many interleavings a run with ALL_TRIALS plays. Each is drawn from its number alone.
 const (
 	interleavings = 2000
 	// heavyEvery is how often one of them makes RSA keys.
@@ -35,20 +35,22 @@ const (
 // are let through one at a time in a drawn order; a call may fail before or after it took effect, answer a conflict, read
 // an older state, or be the last one of a manager that is then started anew. A watch sees every state a Secret was in.
 var _ = Describe("A value that is present", Label("slow"), func() {
-	It("is never replaced, in thousands of drawn interleavings of controllers, faults and another writer", func(ctx context.Context) {
+	It("is never replaced, in drawn interleavings of controllers, faults and another writer", func(ctx context.Context) {
 		var faults, calls atomic.Int64
 		var seeds []uint64
 		for n := range uint64(interleavings) {
 			seeds = append(seeds, n+1)
 		}
+		// Seven shares no factor with the numbers that choose a scenario, so each sample has every scenario.
+		seeds = spec.Sample(seeds, 7)
 		spec.SideBySide(seeds, func(seed uint64) {
 			play := newPlay(ctx, seed)
 			play.run(ctx)
 			faults.Add(play.faults)
 			calls.Add(play.turns.taken.Load())
 		})
-		AddReportEntry("played", fmt.Sprintf("%d interleavings, %d calls in drawn order, %d faults", interleavings, calls.Load(), faults.Load()))
-		Expect(faults.Load()).To(BeNumerically(">", interleavings))
+		AddReportEntry("played", fmt.Sprintf("%d interleavings, %d calls in drawn order, %d faults", len(seeds), calls.Load(), faults.Load()))
+		Expect(faults.Load()).To(BeNumerically(">", len(seeds)))
 	}, NodeTimeout(25*time.Minute))
 })
 

@@ -1,0 +1,31 @@
+# The seeded tests and the fault sweeps in full. CI runs a sample of each.
+name: All trials
+on:
+  workflow_dispatch:
+  workflow_call: # by a release
+  schedule:
+    - cron: "11 2 * * 4"
+permissions:
+  contents: read
+defaults:
+  run:
+    shell: bash
+jobs:
+  trials:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [envtest, race]
+    env:
+      STAGE: ${{ matrix.stage }}
+      ALL_TRIALS: "1"
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version-file: go.mod
+      - run: bash scripts/test.sh "$STAGE"
