@@ -114,6 +114,10 @@ tasks:
     desc: Retrieve the chart archives of CHART_VERSIONS into charts/. CHART_REPOSITORY names another repository.
     cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts {{.CLI_ARGS}}
 
+  pin-charts:
+    desc: Check the samples against the charts of CHART_VERSIONS that have no pin, or against the one after --, and pin them. A release bundles only pinned charts.
+    cmd: bash scripts/pin_charts.sh {{.CLI_ARGS}}
+
   install_v2alpha1_crds:
     desc: Install the CRDs of the GitLab kinds and of policies, and the role they need.
     cmds:

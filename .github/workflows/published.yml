@@ -36,7 +36,7 @@ jobs:
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
       - name: Run the entries of the manual that need a published chart
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/cli -run TestCodeEntries
-      - name: Check the examples against the charts that a release would bundle
+      - name: Check the examples against all charts of CHART_VERSIONS, pinned or not
         run: |
           go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts
           bash scripts/check_bundle.sh

@@ -42,7 +42,7 @@ jobs:
           echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
       - name: Check the examples against the charts that the image bundles
         run: |
-          task retrieve-charts -- -require-pins
+          task retrieve-charts -- -pinned
           task release:check
       - name: Make the release
         run: task release:snapshot
@@ -57,6 +57,6 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          flags=(--verify-tag --generate-notes)
+          flags=(--verify-tag --generate-notes --notes "The GitLab image bundles these charts: $(cd charts && echo ./*.tgz | sed 's|\./||g')")
           if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi
           find dist -maxdepth 1 -type f -print0 | xargs -0 gh release create "$GITHUB_REF_NAME" "${flags[@]}"

@@ -66,7 +66,7 @@ func TestOnlyTheStepsThatPublishHaveTheToken(t *testing.T) {
 }
 
 func TestAReleaseChecksPinnedChartsBeforeItBundlesThem(t *testing.T) {
-	order := regexp.MustCompile(`(?s)task retrieve-charts -- -require-pins\n.*task release:check\n.*task release:snapshot\n`)
+	order := regexp.MustCompile(`(?s)task retrieve-charts -- -pinned\n.*task release:check\n.*task release:snapshot\n`)
 	if !order.MatchString(testfile.Text(t, "../../.github/workflows/release.yml")) {
 		t.Errorf("the workflow does not match %s", order)
 	}

@@ -26,14 +26,15 @@ const defaultRepository = "https://charts.gitlab.io"
 // errNotPinned is an archive the repository stands by and the list of versions does not.
 var errNotPinned = errors.New("the archive is not the one the list of versions pins")
 
-// errNoPin is a chart whose line has no digest, where every line must have one.
+// errNoPin is an archive without a pin in a folder that may hold only pinned ones.
 var errNoPin = errors.New("a release bundles only pinned charts")
 
 type retrieval struct {
 	// repository has the charts whose line names none.
 	repository, versionsFile, folder string
-	allowHTTP, requirePins           bool
-	log                              io.Writer
+	allowHTTP, onlyPinned            bool
+	// out gets the line that would pin each chart without a pin, and log the progress.
+	out, log io.Writer
 	// indexes are those that were read, by address and chart.
 	indexes map[[2]string]source
 }
@@ -49,12 +50,12 @@ func main() {
 	if v := os.Getenv("CHART_REPOSITORY"); v != "" {
 		repository = v
 	}
-	r := retrieval{log: os.Stderr}
+	r := retrieval{out: os.Stdout, log: os.Stderr}
 	flag.StringVar(&r.repository, "repository", repository, "repository of the GitLab chart; the variable CHART_REPOSITORY sets it too")
 	flag.StringVar(&r.versionsFile, "versions", "CHART_VERSIONS", "file with one chart version a line, each with the digest of its archive where one is pinned")
 	flag.StringVar(&r.folder, "to", "charts", "folder the archives are written to")
 	flag.BoolVar(&r.allowHTTP, "allow-http", false, "allow repositories without TLS")
-	flag.BoolVar(&r.requirePins, "require-pins", false, "fail if the list does not pin every chart")
+	flag.BoolVar(&r.onlyPinned, "pinned", false, "retrieve only the charts that the list pins, as a release does")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := r.run(ctx)
@@ -71,6 +72,11 @@ func (r retrieval) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if r.onlyPinned {
+		if versions, err = r.keepPinned(versions); err != nil {
+			return err
+		}
+	}
 	if err := os.MkdirAll(r.folder, 0o755); err != nil {
 		return fmt.Errorf("make the folder: %w", err)
 	}
@@ -84,13 +90,17 @@ func (r retrieval) run(ctx context.Context) error {
 	return errors.Join(failed...)
 }
 
+func (r retrieval) target(asked wanted) string {
+	return filepath.Join(r.folder, asked.name+"-"+asked.version+".tgz")
+}
+
 func (r retrieval) retrieve(ctx context.Context, asked wanted) error {
-	target := filepath.Join(r.folder, asked.name+"-"+asked.version+".tgz")
+	target := r.target(asked)
 	present := ""
-	if archive, err := os.ReadFile(target); err == nil {
+	if archive, err := os.ReadFile(target); err == nil && asked.checkPins(archive) == nil {
 		present = digest(archive)
 	}
-	if present != "" && present == asked.digest {
+	if present != "" && asked.isPinned() {
 		r.say(target + " is there already")
 		return nil
 	}
@@ -102,18 +112,24 @@ func (r retrieval) retrieve(ctx context.Context, asked wanted) error {
 	} else {
 		archive, err = r.fromIndex(ctx, asked, target, present)
 	}
-	if err == nil && archive != nil {
-		present, err = digest(archive), write(target, archive)
-	}
-	if err != nil || asked.digest != "" {
+	if err != nil {
 		return err
 	}
-	advice := "to pin it, add to " + r.versionsFile + ": " + asked.pinned(present)
-	if r.requirePins {
-		return fmt.Errorf("%w; %s", errNoPin, advice)
+	if archive != nil {
+		if err := asked.checkFiles(archive); err != nil {
+			return err
+		}
+		if err := write(target, archive); err != nil {
+			return err
+		}
+		present = digest(archive)
 	}
-	r.say("not pinned; " + advice)
-	return nil
+	if asked.isPinned() {
+		return nil
+	}
+	r.say(target + " is not pinned")
+	_, err = fmt.Fprintln(r.out, asked.pinned(present))
+	return err
 }
 
 // source reads an index, once.

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"archive/tar"
 	"bytes"
+	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,7 +81,7 @@ func TestRetrieve(t *testing.T) {
 			if err := os.WriteFile(list, []byte(tc.versions), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			r := retrieval{repository: repository(t, archive), versionsFile: list, folder: filepath.Join(dir, "charts"), log: io.Discard, allowHTTP: true}
+			r := retrieval{repository: repository(t, archive), versionsFile: list, folder: filepath.Join(dir, "charts"), out: io.Discard, log: io.Discard, allowHTTP: true}
 			err := r.run(context.Background())
 			if (err != nil) != tc.wantErr || tc.wantIs != nil && !errors.Is(err, tc.wantIs) {
 				t.Errorf("unexpected error: %v", err)
@@ -120,7 +123,7 @@ func TestOtherChartsComeFromTheirOwnRepositories(t *testing.T) {
 		t.Fatal(err)
 	}
 	var said strings.Builder
-	r := retrieval{repository: "https://charts.invalid", versionsFile: list, folder: dir, log: &said, allowHTTP: true}
+	r := retrieval{repository: "https://charts.invalid", versionsFile: list, folder: dir, out: &said, log: &said, allowHTTP: true}
 	for range 2 {
 		if err := r.run(t.Context()); err != nil {
 			t.Fatal(err)
@@ -148,23 +151,85 @@ func TestOtherChartsComeFromTheirOwnRepositories(t *testing.T) {
 	}
 }
 
-func TestAReleaseStopsAtAChartWithoutAPin(t *testing.T) {
+func TestAReleaseTakesOnlyPinnedCharts(t *testing.T) {
 	archive, dir := []byte("an archive"), t.TempDir()
-	r := retrieval{repository: repository(t, archive), versionsFile: filepath.Join(dir, "VERSIONS"), folder: dir, log: io.Discard, allowHTTP: true, requirePins: true}
-	run := func(list string) error {
+	var pins strings.Builder
+	r := retrieval{repository: repository(t, archive), versionsFile: filepath.Join(dir, "VERSIONS"), folder: dir, out: &pins, log: io.Discard, allowHTTP: true}
+	run := func(list string, onlyPinned bool) ([]string, error) {
 		if err := os.WriteFile(r.versionsFile, []byte(list), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return r.run(t.Context())
+		r.onlyPinned = onlyPinned
+		err := r.run(t.Context())
+		written, _ := filepath.Glob(filepath.Join(dir, "*.tgz"))
+		return written, err
 	}
-	pin := "10.4.1 sha256:" + digest(archive)
-	for range 2 { // The second run finds the archive in the folder.
-		if err := run("10.4.1\n"); !errors.Is(err, errNoPin) || !strings.HasSuffix(err.Error(), pin) {
-			t.Errorf("without a pin: %v", err)
+	if written, err := run("10.4.1\n", true); err != nil || len(written) != 0 {
+		t.Errorf("without a pin: wrote %v: %v", written, err)
+	}
+	if _, err := run("10.4.1\n", false); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := run("10.4.1\n", true); !errors.Is(err, errNoPin) {
+		t.Errorf("with an archive in the folder that is not pinned: %v", err)
+	}
+	if written, err := run("10.4.1\n10.2.1\n"+pins.String(), true); err != nil || len(written) != 1 {
+		t.Errorf("with the printed line %q: wrote %v: %v", pins.String(), written, err)
+	}
+}
+
+func TestAPinOfTheFilesHoldsHoweverTheyArePacked(t *testing.T) {
+	const metadata = "apiVersion: v2\nname: gitlab\nversion: 10.4.1\n"
+	pack := func(level int, values string) []byte {
+		var archive bytes.Buffer
+		zipped, _ := gzip.NewWriterLevel(&archive, level)
+		files := tar.NewWriter(zipped)
+		for _, file := range [][2]string{{"gitlab/values.yaml", values}, {"gitlab/Chart.yaml", metadata}} {
+			if err := files.WriteHeader(&tar.Header{Name: file[0], Size: int64(len(file[1]))}); err != nil {
+				t.Fatal(err)
+			}
+			_, _ = io.WriteString(files, file[1])
+		}
+		if err := errors.Join(files.Close(), zipped.Close()); err != nil {
+			t.Fatal(err)
+		}
+		return archive.Bytes()
+	}
+	pin := digest([]byte(digest([]byte(metadata)) + "  Chart.yaml\n" + digest([]byte("a: 1\n")) + "  values.yaml\n"))
+	for name, c := range map[string]struct {
+		served, present []byte
+		want            error
+	}{
+		"compressed":                    {served: pack(gzip.BestCompression, "a: 1\n")},
+		"stored":                        {served: pack(gzip.NoCompression, "a: 1\n")},
+		"other files in the folder":     {served: pack(gzip.BestSpeed, "a: 1\n"), present: pack(gzip.BestSpeed, "a: 2\n")},
+		"other files in the repository": {served: pack(gzip.BestSpeed, "a: 2\n"), want: errNotPinned},
+		"the same other files in both":  {served: pack(gzip.BestSpeed, "a: 2\n"), present: pack(gzip.BestSpeed, "a: 2\n"), want: errNotPinned},
+	} {
+		dir := t.TempDir()
+		r := retrieval{repository: repository(t, c.served), versionsFile: filepath.Join(dir, "VERSIONS"), folder: dir, log: io.Discard, allowHTTP: true, onlyPinned: true}
+		target := filepath.Join(dir, "gitlab-10.4.1.tgz")
+		if err := errors.Join(os.WriteFile(r.versionsFile, []byte("10.4.1\n10.4.1 files:"+pin), 0o600), os.WriteFile(target, c.present, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		err := r.run(t.Context())
+		got, _ := os.ReadFile(target)
+		if !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
+		}
+		if err == nil && !bytes.Equal(got, c.served) {
+			t.Errorf("%s: the folder does not have the pinned chart", name)
 		}
 	}
-	if err := run("10.4.1\n" + pin + "\n"); err != nil {
-		t.Errorf("with the line from the message: %v", err)
+}
+
+func TestTheDefaultChartIsPinned(t *testing.T) {
+	list, err := readVersions("../../CHART_VERSIONS")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if slices.IndexFunc(list, wanted.isPinned) != 0 {
+		t.Errorf("a release would lack chart %s, which the samples use", list[0].version)
 	}
 }
 

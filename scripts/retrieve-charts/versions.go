@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -22,7 +23,11 @@ type wanted struct {
 	repository string
 	// digest is the SHA-256 of the archive in hexadecimal digits, where the list pins one.
 	digest string
+	// files is the digest of the files in the archive, where the list pins that.
+	files string
 }
+
+func (w wanted) isPinned() bool { return w.digest != "" || w.files != "" }
 
 // pinned returns the line that pins the chart to a digest, without the credentials of its repository.
 func (w wanted) pinned(digest string) string {
@@ -34,7 +39,7 @@ func (w wanted) pinned(digest string) string {
 }
 
 // readVersions reads a file with one version a line, in its order and each once. A line may end in the digest of the
-// archive, as sha256:HEX. The first line may not: its whole text is taken for a version elsewhere (head -n1), so the
+// archive, as sha256:HEX, or of its files, as files:HEX. The first line may not: its whole text is taken for a version elsewhere (head -n1), so the
 // version there is pinned on a line of its own further down. Another chart than GitLab's has its name before the version
 // and its repository after it.
 func readVersions(file string) ([]wanted, error) {
@@ -46,7 +51,7 @@ func readVersions(file string) ([]wanted, error) {
 	var mistakes []error
 	for i, line := range strings.Split(string(text), "\n") {
 		next, ok, err := readLine(line)
-		if err == nil && i == 0 && next.digest != "" {
+		if err == nil && i == 0 && next.isPinned() {
 			err = errors.New("the first line is the version alone; write the version with its digest on another line as well")
 		}
 		if err == nil && ok {
@@ -85,10 +90,14 @@ func readLine(line string) (wanted, bool, error) {
 		return wanted{}, false, fmt.Errorf("%q is not a version", out.version)
 	case len(words) > 2 && !strings.Contains(out.repository, "://"):
 		return wanted{}, false, fmt.Errorf("%q is not the URL of a repository", out.repository)
-	case pin != "" && !regexp.MustCompile(`^sha256:[0-9a-f]{64}$`).MatchString(pin):
-		return wanted{}, false, fmt.Errorf("the line must end in sha256: and 64 hexadecimal digits in lower case, not in %q", pin)
+	case pin != "" && !regexp.MustCompile(`^(sha256|files):[0-9a-f]{64}$`).MatchString(pin):
+		return wanted{}, false, fmt.Errorf("the line must end in sha256: or files: and 64 hexadecimal digits in lower case, not in %q", pin)
 	}
-	out.digest = strings.TrimPrefix(pin, "sha256:")
+	if kind, hex, _ := strings.Cut(pin, ":"); kind == "files" {
+		out.files = hex
+	} else {
+		out.digest = hex
+	}
 	return out, true, nil
 }
 
@@ -100,11 +109,12 @@ func add(list []wanted, next wanted) ([]wanted, error) {
 		return append(list, next), nil
 	case next.repository != list[at].repository:
 		return list, fmt.Errorf("chart %s %s is listed with two repositories", next.name, next.version)
-	case next.digest == "" || next.digest == list[at].digest:
-		return list, nil
-	case list[at].digest != "":
+	case differ(next.digest, list[at].digest) || differ(next.files, list[at].files):
 		return list, fmt.Errorf("version %s is pinned to two digests", next.version)
 	}
-	list[at].digest = next.digest
+	list[at].digest, list[at].files = cmp.Or(next.digest, list[at].digest), cmp.Or(next.files, list[at].files)
 	return list, nil
 }
+
+// differ reports whether two pins are both given, and not the same.
+func differ(a, b string) bool { return a != "" && b != "" && a != b }
