@@ -56,7 +56,6 @@ nav:
       - alerts.md
   - GitLab:
       - gitlab/run.md
-      - gitlab/settings.md
       - gitlab/data.md
       - gitlab/status.md
       - gitlab/upgrade.md
