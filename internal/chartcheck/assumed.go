@@ -34,8 +34,7 @@ func (r Release) Fitted(ctx context.Context, tools Tools, assumed Assumed, err e
 	g := guess{release: r, renderer: tools.Renderer}
 	g.failure, _ = errors.AsType[*render.Error](err)
 	for i := range maxGuesses {
-		helped := g.failure != nil && (assumed.APIs && g.moreAPIs(ctx) || assumed.KubeVersion && g.otherVersion(ctx))
-		if !helped {
+		if !g.advance(ctx, assumed) {
 			return g.release, i > 0
 		}
 	}
@@ -55,8 +54,22 @@ func (g guess) rendered(ctx context.Context) guess {
 	return g
 }
 
+// advance reports whether other assumptions get the render past its failure.
+func (g *guess) advance(ctx context.Context, assumed Assumed) bool {
+	if g.failure == nil {
+		return false
+	}
+	if assumed.APIs && g.moreAPIs(ctx) {
+		return true
+	}
+	return assumed.KubeVersion && g.otherVersion(ctx)
+}
+
 func (g guess) getsPast(earlier *render.Error) bool {
-	return g.failure == nil || chartSpoke(g.failure) && g.failure.Error() != earlier.Error()
+	if g.failure == nil {
+		return true
+	}
+	return chartSpoke(g.failure) && g.failure.Error() != earlier.Error()
 }
 
 // moreAPIs adds the APIs that the failing template looked for, the last first.
@@ -67,7 +80,8 @@ func (g *guess) moreAPIs(ctx context.Context) bool {
 	for range maxAPIGuesses {
 		served := trial.release.Capabilities.APIVersions
 		missing := slices.DeleteFunc(slices.Clone(trial.failure.APIs), func(api string) bool {
-			return slices.Contains(served, api) || slices.Contains(builtIn, api) || isRetired(api) && !strings.Contains(g.failure.Text, api)
+			isFallback := isRetired(api) && !strings.Contains(g.failure.Text, api)
+			return slices.Contains(served, api) || slices.Contains(builtIn, api) || isFallback
 		})
 		if len(missing) == 0 {
 			break
@@ -84,17 +98,19 @@ func (g *guess) moreAPIs(ctx context.Context) bool {
 // isRetired recognizes the old APIs of Kubernetes that charts fall back to. Assuming one would hide a failure on every current cluster.
 func isRetired(api string) bool {
 	group, _, _ := strings.Cut(api, "/")
-	return strings.Contains(api, "beta") && (!strings.Contains(group, ".") || group == "networking.k8s.io")
+	isBuiltIn := !strings.Contains(group, ".") || group == "networking.k8s.io"
+	return isBuiltIn && strings.Contains(api, "beta")
 }
 
 func (g *guess) otherVersion(ctx context.Context) bool {
 	// A template that does not speak of Kubernetes must render completely: the version may only have led it to another failure.
-	aboutVersion := strings.Contains(strings.ToLower(g.failure.Text), "kubernetes")
+	aboutVersion := func(e *render.Error) bool { return e != nil && strings.Contains(strings.ToLower(e.Text), "kubernetes") }
 	for _, version := range g.versions() {
 		trial := *g
 		trial.release.Capabilities.KubeVersion = version
-		if trial = trial.rendered(ctx); trial.failure == nil || g.failure.KubeVersions != "" || aboutVersion && trial.getsPast(g.failure) &&
-			!strings.Contains(strings.ToLower(trial.failure.Text), "kubernetes") {
+		trial = trial.rendered(ctx)
+		versionAccepted := aboutVersion(g.failure) && trial.getsPast(g.failure) && !aboutVersion(trial.failure)
+		if trial.failure == nil || g.failure.KubeVersions != "" || versionAccepted {
 			*g = trial
 			return true
 		}

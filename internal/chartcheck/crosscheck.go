@@ -52,9 +52,9 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 			continue
 		}
 		if p.Unproven {
-			// To switch a Secret off is how one says that it is created elsewhere.
 			written, _ := r.Effective.Lookup(cause)
-			if cause == nil || (p.Missing.Kind == "Secret" && written == false) {
+			createdElsewhere := p.Missing.Kind == "Secret" && written == false // To switch a Secret off is how one says so.
+			if cause == nil || createdElsewhere {
 				continue
 			}
 			p.Remedy = "the chart renders it without this value"
@@ -107,7 +107,8 @@ func (r Release) misfits(ctx context.Context, rendered render.Result, cluster *c
 			break
 		}
 		for _, p := range cluster.Check(u) {
-			if !r.mayBePatched(p.Path) && (!p.Unproven || r.mayBeSwitchedOff(p.Missing)) {
+			provable := !p.Unproven || r.mayBeSwitchedOff(p.Missing)
+			if provable && !r.mayBePatched(p.Path) {
 				out = append(out, p)
 			}
 		}
@@ -130,7 +131,8 @@ func (r Release) withoutNullKeys(ctx context.Context, tools Tools, problems []cr
 		return p.Key != "" && p.Other != nil && slices.ContainsFunc(sent.WithHooks(), func(u *unstructured.Unstructured) bool {
 			_, inData := values.Lookup(u.Object, values.Path{"data", p.Key})
 			_, inText := values.Lookup(u.Object, values.Path{"stringData", p.Key})
-			return (inData || inText) && object.RefOf(u) == object.RefOf(p.Other)
+			hasKey := inData || inText
+			return hasKey && object.RefOf(u) == object.RefOf(p.Other)
 		})
 	})
 }
@@ -160,7 +162,9 @@ func (r Release) misfitSymptoms(rendered render.Result, cluster *crosscheck.Clus
 			return slices.ContainsFunc(counterparts(p.Object, other), func(u *unstructured.Unstructured) bool {
 				return slices.ContainsFunc(with(other).Check(u), func(again crosscheck.Problem) bool {
 					// Values that change the names of all objects leave the problem at its field.
-					return again.Code == p.Code && (again.Subject == p.Subject || (u.GetName() != p.Object.GetName() && slices.Equal(again.Path, p.Path)))
+					renamed := u.GetName() != p.Object.GetName() && slices.Equal(again.Path, p.Path)
+					samePlace := again.Subject == p.Subject || renamed
+					return again.Code == p.Code && samePlace
 				})
 			})
 		}}

@@ -64,6 +64,8 @@ const (
 	unrenderable
 )
 
+func (o outcome) endsSymptom() bool { return o == cured || o == unrenderable }
+
 type locator struct {
 	release  Release
 	tools    Tools
@@ -87,15 +89,20 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 		suspects[0].copied, suspects[0].distinctive = false, false
 		suspects = append(suspects[1:], suspects[0])
 	}
-	if suspects[0].distinctive && (len(suspects) == 1 || !suspects[1].copied) {
+	hasRival := len(suspects) > 1 && suspects[1].copied
+	if suspects[0].distinctive && !hasRival {
 		return suspects[0].path
 	}
 	for i, s := range suspects[:min(maxSingles, len(suspects))] {
-		if !s.copied && (i > 0 || l.symptoms[symptom].Quick) {
+		isFirstGuess := i == 0 && !l.symptoms[symptom].Quick
+		if !s.copied && !isFirstGuess {
 			break
 		}
 		got := l.without(ctx, symptom, suspects[i:i+1])
-		if unproven := got != persists && s.copied; got == cured || unproven && !l.coincides(ctx, symptom, s) {
+		if got == cured {
+			return s.path
+		}
+		if got != persists && s.copied && !l.coincides(ctx, symptom, s) {
 			return s.path
 		}
 	}
@@ -113,8 +120,8 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 func (l *locator) coincides(ctx context.Context, symptom int, s suspect) bool {
 	tree := l.release.Effective.Values()
 	text, isText := values.At(tree, s.path...).(string)
-	sameKey := sharedSuffix(s.path, l.symptoms[symptom].Field) > 0
-	if !isText || !s.copied || sameKey && l.release.Applier == Operator {
+	trusted := l.release.Applier == Operator && sharedSuffix(s.path, l.symptoms[symptom].Field) > 0
+	if !isText || !s.copied || trusted {
 		return false
 	}
 	key := s.path.String()
@@ -147,7 +154,7 @@ func (l *locator) bisect(ctx context.Context, symptom int, suspects []suspect) v
 	for low < len(suspects) {
 		high := len(suspects)
 		last := l.without(ctx, symptom, suspects)
-		for high-low > 1 && (last == cured || last == unrenderable) {
+		for high-low > 1 && last.endsSymptom() {
 			middle := min((low+high)/2, 2*low+4) // The cause is usually near the front.
 			if got := l.without(ctx, symptom, suspects[:middle]); got == persists {
 				low = middle

@@ -58,7 +58,9 @@ func (r Release) deprecatedValue(text string) (origin values.Origin, named bool)
 		name, _, _ := strings.Cut(strings.TrimPrefix(match[1], "Values."), "[")
 		path := strings.Split(name, ".")
 		value := values.At(r.Effective.Written(), path...)
-		if value != nil && value != false && value != "" && (values.IsScalar(value) || entries(value) > 0) {
+		isOff := value == nil || value == false || value == ""
+		hasContent := values.IsScalar(value) || entries(value) > 0
+		if hasContent && !isOff {
 			return r.Effective.Origin(path), true
 		}
 	}

@@ -45,7 +45,12 @@ func (r Release) ObjectTarget() objectcheck.Target {
 func (r Release) Applied(rendered render.Result) []*unstructured.Unstructured {
 	out := slices.Clone(rendered.Objects)
 	for _, hook := range rendered.Hooks {
-		if events := r.Events(hook); r.Applier != Operator && len(events) > 0 || slices.Contains(events, "pre-install") {
+		events := r.Events(hook)
+		runs := len(events) > 0
+		if r.Applier == Operator {
+			runs = slices.Contains(events, "pre-install")
+		}
+		if runs {
 			out = append(out, hook.Object)
 		}
 	}
@@ -162,13 +167,14 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 		origin = r.Effective.Origin(cause)
 	}
 	copied := cause != nil && alike(written, value)
-	// A template can change a secret so that no mask finds it.
-	if values.Printable(cause, "x", origin) != `"x"` || (!copied && fromSecrets) {
+	mayHideSecret := !copied && fromSecrets // A template can change a secret so that no mask finds it.
+	if values.Printable(cause, "x", origin) != `"x"` || mayHideSecret {
 		p.Found = ""
 	}
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
 	f := r.FaultOf(p.object, p.Problem, rendered).At(origin)
-	f.Lacking = !p.Local || cause == nil || value == "" || (!copied && p.Code != finding.FieldUnknown && values.IsScalar(written))
+	indirect := !copied && p.Code != finding.FieldUnknown && values.IsScalar(written)
+	f.Lacking = !p.Local || cause == nil || value == "" || indirect
 	return f
 }
 
@@ -176,17 +182,20 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered render.Result) objectcheck.Problem {
 	value, _ := values.Nearest(p.object.Object, p.Path)
 	empty := p.Missing || value == ""
+	mayLackValues := !traced || empty
+	emptyAfterLookup := !traced && empty && len(rendered.Lookups) > 0
+	mayNeedLookup := slices.Contains(rendered.LookedUp, p.template) || emptyAfterLookup
 	switch {
 	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(r.Events(h), deploys) }):
 		return p.Warn("the hook runs only on deletion or rollback")
 	case r.mayBePatched(p.Path):
 		return p.Warn("a patch of an overlay may correct it")
 	case copied && !p.Missing:
-	case r.Applier == Helm && (!traced || empty):
+	case r.Applier == Helm && mayLackValues:
 		return p.Warn("the chart may be installed with further values")
 	case r.Applier == Kustomize:
 		return p.Warn("a patch of the kustomization may correct it")
-	case r.Applier != ArgoCD && (slices.Contains(rendered.LookedUp, p.template) || (!traced && empty && len(rendered.Lookups) > 0)):
+	case r.Applier != ArgoCD && mayNeedLookup:
 		return p.Warn("this may change with what lookup finds in the cluster")
 	case r.Applier != Operator && p.Missing && p.object.GetKind() == "Secret":
 		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
@@ -198,7 +207,8 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 func (r Release) mayBePatched(field values.Path) bool {
 	outer := []string{"metadata", "spec", "template", "containers", "0"}
 	return slices.ContainsFunc(r.PatchedLater, func(key string) bool {
-		return key == "$patch" || slices.Contains(field, key) && !slices.Contains(outer, key)
+		namesField := slices.Contains(field, key) && !slices.Contains(outer, key)
+		return key == "$patch" || namesField
 	})
 }
 

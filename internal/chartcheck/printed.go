@@ -38,7 +38,8 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 		if _, isMap := w.value.(map[string]any); isMap {
 			among, shown = withMaps, "map[…]"
 		}
-		if entries(w.value) == 0 || len(among) == 0 || (reported != nil && w.path.Within(reported)) {
+		isReported := reported != nil && w.path.Within(reported)
+		if entries(w.value) == 0 || len(among) == 0 || isReported {
 			continue
 		}
 		if searched++; searched > maxCollections || ctx.Err() != nil {
@@ -66,7 +67,8 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 func printedForms(value any) []string {
 	switch v := value.(type) {
 	case []any:
-		if len(v) > 1 || (len(v) == 1 && !values.IsScalar(v[0])) {
+		isOneScalar := len(v) == 1 && values.IsScalar(v[0])
+		if len(v) > 0 && !isOneScalar {
 			return []string{fmt.Sprint(v)}
 		}
 	case map[string]any:

@@ -34,7 +34,8 @@ func writtenValues(effective values.Effective) []writtenValue {
 				return
 			}
 		}
-		if len(w.path) > 0 && (!w.group || effective.Origin(w.path).Field != "") {
+		isWritten := !w.group || effective.Origin(w.path).Field != ""
+		if len(w.path) > 0 && isWritten {
 			out = append(out, w)
 		}
 		if w.group && len(table) > 1 {
@@ -101,10 +102,14 @@ func (e evidence) weigh(w writtenValue) suspect {
 	text, rendered := scalarText(w.value), scalarText(e.value)
 	_, isString := w.value.(string)
 	_, isSwitch := w.value.(bool)
+	isCommonSwitch := isSwitch && key == "enabled" && shared <= 1
+	isText := text != "" && !isSwitch
 	switch {
-	case alike(w.value, e.value) && (!isSwitch || shared > 1 || key != "enabled"):
+	case alike(w.value, e.value) && !isCommonSwitch:
 		s.score, s.copied = 40, true
-		s.distinctive = (isString && len(text) > 3 && !strings.ContainsAny(text[:1], "0123456789")) || (shared > 0 && !w.group && entries(w.value) > 0)
+		isWord := isString && len(text) > 3 && !strings.ContainsAny(text[:1], "0123456789")
+		isNamedCollection := shared > 0 && !w.group && entries(w.value) > 0
+		s.distinctive = isWord || isNamedCollection
 		if entries(w.parent) <= maxSiblings && alike(w.parent, e.parent) {
 			s.score += 10
 		}
@@ -112,7 +117,7 @@ func (e evidence) weigh(w writtenValue) suspect {
 		s.score, s.copied = 20+15*len(text)/len(rendered), true
 	case len(key) > 2 && key == rendered: // A key becomes a name.
 		s.score, s.copied = 30, true
-	case text != "" && !isSwitch && (holds(e.value, text) || holds(e.parent, text)):
+	case isText && holds(e.value, text), isText && holds(e.parent, text):
 		s.score = 3
 	case w.value == nil || w.value == "":
 		s.score = 4
@@ -147,7 +152,10 @@ func alike(a, b any) bool {
 		other, ok := b.([]any)
 		return ok && slices.EqualFunc(v, other, alike)
 	}
-	return a == b || (scalarText(a) != "" && scalarText(a) == scalarText(b))
+	if a == b {
+		return true
+	}
+	return scalarText(a) != "" && scalarText(a) == scalarText(b)
 }
 
 func scalarText(value any) string {

@@ -150,7 +150,9 @@ func (r Release) quotedFalse(tools Tools) []schema.Suspect {
 		key := leaf.Path[len(leaf.Path)-1]
 		fallback := values.At(tools.Schemas.Known(r.Chart), leaf.Path...)
 		tested := tools.Schemas.Tests(r.Chart, leaf.Path)
-		if _, isBoolean := fallback.(bool); !isBoolean && (fallback != nil || key != "enabled" || !tested) {
+		_, isBoolean := fallback.(bool)
+		isUndeclaredSwitch := fallback == nil && key == "enabled" && tested
+		if !isBoolean && !isUndeclaredSwitch {
 			continue
 		}
 		f := Fault(finding.Warning, finding.ValueMisread, "", "is a string where the chart expects a boolean, and any string counts as true").At(leaf.Origin)
