@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	nodes "go.yaml.in/yaml/v3"
 
@@ -15,6 +16,9 @@ import (
 type Cache struct {
 	// Memo keeps results for later runs. It may be nil.
 	Memo *memo.Cache
+
+	// runs counts the builds that Kustomize has made.
+	runs atomic.Int64
 
 	documents      memo.Results[memo.Digest, []*nodes.Node]
 	kustomizations memo.Results[memo.Digest, []byte]
@@ -143,5 +147,8 @@ func (c *Cache) build(root *folder, folders []*folder, in form) ([]resource, err
 	if err := strayPaths(folders); err != nil {
 		return nil, err
 	}
-	return c.resources(memo.Sum("kustomize", copyDigest(root, folders, in)), func() ([]resource, error) { return copiedBuild(root, folders, in.text) })
+	return c.resources(memo.Sum("kustomize", copyDigest(root, folders, in)), func() ([]resource, error) {
+		c.runs.Add(1)
+		return copiedBuild(root, folders, in.text)
+	})
 }

@@ -8,7 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	nodes "go.yaml.in/yaml/v3"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
@@ -16,15 +15,11 @@ import (
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
-	"sigs.k8s.io/kustomize/kyaml/openapi"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 )
 
 // errBuild is behind every error of Kustomize.
 var errBuild = errors.New("kustomize build failed")
-
-// kustomizeState guards the schemas that Kustomize keeps in package variables.
-var kustomizeState sync.Mutex //nolint:gochecknoglobals // what it guards is global
 
 // built is one resource of a build, before variables are replaced.
 type built struct {
@@ -82,11 +77,11 @@ func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) (
 	if err != nil {
 		return nil, err
 	}
-	kustomizeState.Lock()
-	defer kustomizeState.Unlock()
+	begin := kustomizeState.builtIn
 	if custom {
-		defer openapi.ResetOpenAPI()
+		begin = kustomizeState.custom
 	}
+	defer begin()()
 	found, err := krusty.MakeKustomizer(&krusty.Options{
 		Reorder: krusty.ReorderOptionNone, LoadRestrictions: types.LoadRestrictionsNone, PluginConfig: types.DisabledPluginConfig(),
 	}).Run(files, copyPath(repositoryRoot, root.dir))
@@ -238,6 +233,9 @@ func targetOf(document *nodes.Node) *types.Selector {
 
 // sentence takes the reason out of a message of Kustomize, which repeats itself for every folder on the way.
 func sentence(message string) string {
+	if strings.Contains(message, "has invalid utf8 bytes") { // Kustomize prints the line, which may be a Secret's.
+		return "an env file of a generator is not UTF-8; save it as UTF-8"
+	}
 	message = strings.NewReplacer(`\"`, `"`, repositoryRoot+"/", "", patchRoot+"/", "", inputRoot+"/", "").Replace(message)
 	if found := regexp.MustCompile(`accumulating resources from '([^']*)': (.*)': new root '`).FindStringSubmatch(message); found != nil {
 		message = found[1] + ": " + found[2]

@@ -29,7 +29,18 @@ type marks struct {
 	order int
 	// origins has one for each mark, by its number.
 	origins func() []*origin
+	// source is nil for a text that is no YAML file or inline patch.
+	source *markedSource
 }
+
+// markedSource is a text as it was written.
+type markedSource struct {
+	as    role
+	roots func() []*nodes.Node
+	place func() (place, bool)
+}
+
+func (c copied) hasSource() bool { return c.marks != nil && c.marks.source != nil }
 
 func (p *planner) newMarks(target string) *marks {
 	sum := sha256.Sum256([]byte(target))
@@ -52,6 +63,7 @@ func (m *marker) add(o *origin) string {
 // position lies in it, because the place of an inline patch takes another marked build.
 func (p *planner) markable(target string, text []byte, as role, roots func() []*nodes.Node, at func() (place, bool)) copied {
 	own := p.newMarks(target)
+	own.source = &markedSource{as, roots, at}
 	own.origins = sync.OnceValue(func() []*origin {
 		m := &marker{id: own.id}
 		if written, known := at(); known {

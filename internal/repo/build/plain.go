@@ -125,8 +125,7 @@ func (p *planner) listed(root *folder) ([]resource, error) {
 
 // identity is the same for all resources that Kustomize may take for one. It ignores the namespace of a built-in cluster-wide kind.
 func identity(object map[string]any) string {
-	kustomizeState.Lock()
-	defer kustomizeState.Unlock()
+	defer kustomizeState.builtIn()()
 	group, version := resid.ParseGroupVersion(values.StringAt(object, "apiVersion"))
 	id := resid.NewResIdWithNamespace(resid.NewGvk(group, version, values.StringAt(object, "kind")), values.StringAt(object, "metadata", "name"), values.StringAt(object, "metadata", "namespace"))
 	return id.Gvk.String() + " " + id.EffectiveNamespace() + " " + id.Name
@@ -155,8 +154,7 @@ func (f *file) resources() ([]map[string]any, bool) {
 }
 
 func (f *file) readByKustomize(roots []*nodes.Node) (out []map[string]any, ok bool) {
-	kustomizeState.Lock()
-	defer kustomizeState.Unlock()
+	defer kustomizeState.builtIn()()
 	defer func() { ok = recover() == nil && ok }()
 	read, err := provider.NewDefaultDepProvider().GetResourceFactory().SliceFromBytes(f.text)
 	if err != nil || len(read) != len(roots) {

@@ -3,6 +3,7 @@ package build
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	nodes "go.yaml.in/yaml/v3"
 
@@ -20,50 +21,48 @@ type resourceOrigins struct {
 	// derived replaces all else for a resource that is made from the fields of others.
 	derived func(values.Path) *origin
 
-	loaded bool
+	searched, loaded sync.Once
+	// own and patches are the result of findSources.
+	own     *origin
+	patches patchDocuments
 	// marked is the resource as the marked build gave it, nil if that build failed.
 	marked map[string]any
 	// documents are those of the same kind and name in the files of the build, patches last. They stand in for marks.
 	documents []*origin
 }
 
-// markedBuild repeats a build with marks. It runs when the first position is asked for, since most builds have no fault.
+// markedBuild repeats a build with marks. It runs when the position of a field is asked for that a patch may have set.
 type markedBuild struct {
 	planner   *planner
 	root      *folder
 	folders   []*folder
-	done      bool
+	done      sync.Once
 	resources []resource
 	// marks are those of its texts, by their id.
 	marks map[string]*marks
+
+	examined    sync.Once
+	movesValues bool
 }
 
-// load runs the marked build. Kustomize has state of its own, so a lock keeps the builds of a repository apart.
-func (r *resourceOrigins) load() {
-	if r.build == nil {
-		return
+func (b *markedBuild) run() {
+	if found, err := b.planner.repository.cache.build(b.root, b.folders, withMarks); err == nil {
+		b.resources = found
 	}
-	b := r.build
-	b.planner.lock.Lock()
-	defer b.planner.lock.Unlock()
-	if !b.done {
-		b.done = true
-		if found, err := b.planner.repository.cache.build(b.root, b.folders, withMarks); err == nil {
-			b.resources = found
-		}
-		b.marks = map[string]*marks{}
-		for _, f := range b.folders {
-			for _, c := range f.copied {
-				if c.marks != nil {
-					b.marks[c.marks.id] = c.marks
-				}
+	b.marks = map[string]*marks{}
+	for _, f := range b.folders {
+		for _, c := range f.copied {
+			if c.marks != nil {
+				b.marks[c.marks.id] = c.marks
 			}
 		}
 	}
-	if r.loaded {
-		return
-	}
-	r.loaded = true
+}
+
+// load takes the resource from the marked build.
+func (r *resourceOrigins) load() {
+	b := r.build
+	b.done.Do(b.run)
 	if len(b.resources) == r.count && b.resources[r.number].kind == r.kind {
 		r.marked = b.resources[r.number].object
 		return
@@ -73,6 +72,8 @@ func (r *resourceOrigins) load() {
 
 // documents returns the documents of a build that have a kind and a name, those of its bases first.
 func (b *markedBuild) documents(kind, name string) []*origin {
+	b.planner.lock.Lock()
+	defer b.planner.lock.Unlock()
 	var out []*origin
 	for _, f := range slices.Backward(b.folders) {
 		for _, file := range f.reads {
@@ -105,7 +106,19 @@ func (r *resourceOrigins) origin(path values.Path) *origin {
 	if r.derived != nil {
 		return r.derived(path)
 	}
-	r.load()
+	if r.build != nil {
+		if o := r.unpatched(path); o != nil {
+			return o
+		}
+	}
+	return r.byMarks(path)
+}
+
+// byMarks is origin without its shortcut.
+func (r *resourceOrigins) byMarks(path values.Path) *origin {
+	if r.build != nil {
+		r.loaded.Do(r.load)
+	}
 	for length := len(path); length >= 0 && r.marked != nil; length-- {
 		if o, ok := r.find(path[:length]); ok {
 			return o.descend(path[length:])

@@ -34,6 +34,7 @@ type run struct {
 	// rendered are the Options.Rendered by their Application, and argoClusters the result of placeArgoRoots.
 	rendered     map[memo.Digest][]Rendered
 	argoClusters map[string]string
+	ahead        lookahead
 
 	progress
 }
@@ -90,6 +91,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		return nil, err
 	}
 	roots := r.roots()
+	r.ahead = lookahead{overlays: slices.Clone(roots), runs: r.repository.cache.runs.Load()}
 	r.placeFluxRoots(roots)
 	for range maxPasses {
 		clear(r.objects.missing)
@@ -109,6 +111,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		slices.Reverse(later)
 		roots = append(slices.DeleteFunc(roots, isPremature), later...)
 	}
+	r.ahead.overlays = nil // Reapply builds none of them.
 	for name := range r.ignored {
 		if !r.result.Consumed[name] && r.result.Files[name].AppliedBy == nil {
 			r.result.Ignored[name], r.result.Consumed[name] = true, true
@@ -160,6 +163,7 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
 		skipped: map[Skipped]bool{}, problems: map[Problem]bool{}, gaps: map[Gap]bool{},
 	}
+	r.ahead.resources = 0
 	r.chartUses, r.rendered = map[string][]chartUse{}, map[memo.Digest][]Rendered{}
 	for _, rendered := range r.options.Rendered {
 		if rendered.By == nil {
@@ -210,6 +214,7 @@ func (r *run) drain(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("build the manifests: %w", err)
 		}
+		r.buildAhead(ctx)
 		r.queue[0]()
 	}
 	return nil
