@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the ratios of docs/project/measurements.md. Each compares two things in one run on this machine; the absolute times mean little.
-# Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), CHART (a published GitLab archive),
+# Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), PUBLISHED_CHARTS (a folder with gitlab-10.3.0.tgz),
 # LARGE (Git checkouts as DIR:FILE, with a file to edit) and EARLIER (an earlier build of the command).
 # With an argument, such as "Fleet|Large", it runs only those benchmarks of the command.
 set -euo pipefail

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the operator's ratios of docs/project/measurements.md: admission, and installing and idling against Flux's helm-controller. It needs Linux.
-# INSTANCES (20) and IDLE (60s) size the comparison. CHART is the absolute path of a published GitLab archive to measure admission on.
+# INSTANCES (20) and IDLE (60s) size the comparison. Admission is measured on gitlab-10.3.0.tgz if PUBLISHED_CHARTS names its folder.
 set -euo pipefail
 # shellcheck disable=SC2034 # read by lib.sh
 cluster_name=bench
@@ -14,10 +14,8 @@ bench() { go test -tags bridge,e2e -exec 'env -u GOGC' -run '^$' -timeout 3h "$@
 admission() {
   echo "== admission without a render against an empty handler in the same server, 50 at once"
   bench ./webhooks -bench 'Admission$' -benchtime 10x
-  echo "== admission with its render against Helm's render"
-  bench ./webhooks -bench WithRender -benchtime 4x -args ${CHART:+-real-chart "$CHART"}
-  echo "== CPU time and renders of one admission, accepted and refused"
-  bench ./webhooks -bench AdmissionCost -benchtime 2x -args ${CHART:+-real-chart "$CHART"}
+  echo "== CPU time and renders of a creation, an update, warnings and refusals, against Helm's render"
+  bench ./webhooks -bench 'Apply$' -benchtime 3x
 }
 
 peer() {

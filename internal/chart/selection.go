@@ -15,6 +15,12 @@ import (
 // switchKeys are the keys that Helm looks at to decide which subcharts are enabled: their names, conditions and tags.
 type switchKeys map[string]bool
 
+func switchKeysOf(c *helmchart.Chart) switchKeys {
+	keys := switchKeys{"global": true, "tags": true}
+	keys.add(c)
+	return keys
+}
+
 func (k switchKeys) add(c *helmchart.Chart) {
 	names := []string{c.Name()}
 	for _, d := range c.Metadata.Dependencies {
@@ -66,8 +72,8 @@ func appendSwitches(out []byte, value any) []byte {
 	return append(out, "other"...)
 }
 
-// Selections keeps what is derived from each set of enabled subcharts. Helm's dependency processing takes a third of a GitLab
-// render, and few edits change its result. It is safe for concurrent use.
+// Selections keeps what is derived from each set of enabled subcharts. Few edits change the result of Helm's
+// dependency processing. It is safe for concurrent use.
 type Selections[T any] struct {
 	keys  switchKeys
 	known *lru.Cache
@@ -77,9 +83,7 @@ type Selections[T any] struct {
 
 // NewSelections keeps at most limit results for a chart.
 func NewSelections[T any](c *helmchart.Chart, limit int) Selections[T] {
-	keys := switchKeys{"global": true, "tags": true}
-	keys.add(c)
-	return Selections[T]{keys, lru.New(limit), new([256]sync.Mutex)}
+	return Selections[T]{switchKeysOf(c), lru.New(limit), new([256]sync.Mutex)}
 }
 
 // Get returns the shared result for some values, or else that of process, which gets a copy of those that can switch a subchart.

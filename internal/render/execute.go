@@ -10,6 +10,8 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/render/templates"
 )
 
@@ -69,17 +71,24 @@ func (p *Prepared) helm3Data(req Request) (*helmchart.Chart, chartutil.Values, e
 	}
 	c, err := p.processed3.Get(req.Values, func(map[string]any) (*helmchart.Chart, error) {
 		c := p.copy()
-		return c, chartutil.ProcessDependenciesWithMerge(c, req.Values)
+		return c, chart.ProcessDependencies(c, req.Values)
 	})
 	if err != nil {
 		return nil, nil, explainValues(c, err)
 	}
 	options := chartutil.ReleaseOptions{Name: req.Release.Name, Namespace: req.Release.Namespace, Revision: 1, IsInstall: true}
-	values, err := chartutil.ToRenderValuesWithSchemaValidation(c, req.Values, options, caps, true)
+	// Helm copies the defaults by reflection, a quarter of a GitLab render. It gets the whole chart only to say why it fails.
+	complete, ok := schema.Coalesce(c, req.Values)
+	forHelm := &helmchart.Chart{Metadata: c.Metadata}
+	if !ok {
+		forHelm = c
+	}
+	data, err := chartutil.ToRenderValuesWithSchemaValidation(forHelm, req.Values, options, caps, true)
 	if err != nil {
 		return nil, nil, explainValues(c, err)
 	}
-	return c, values, nil
+	data["Values"] = chartutil.Values(complete)
+	return c, data, nil
 }
 
 func (p *Prepared) runTemplates(ctx context.Context, req Request, release *templates.Release, c *helmchart.Chart) (output, error) {

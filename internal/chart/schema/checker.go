@@ -26,6 +26,8 @@ type Checker struct {
 	// Helm4 leaves out defaults that are null, as Helm 4 does before it asks the schemas. Helm 3 keeps them. It is set before the first
 	// check.
 	Helm4 bool
+	// KeepsCharts spends memory so that a chart is parsed once, for a program that renders a few of them and ends.
+	KeepsCharts bool
 
 	mu      sync.Mutex
 	helm3   *Checker
@@ -174,6 +176,9 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	p := &plan{ref: c.Ref, variants: chart.NewSelections[*variant](loaded, maxVariants), schemas: map[string]*compiled{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
 	p.root = outlineOf(loaded, k.Helm4, func(key string, text []byte) { p.schemas[key] = k.schema(key, text) })
 	p.projection = project(p.root)
+	if k.KeepsCharts {
+		p.loaded = loaded
+	}
 	if len(p.root.deps) == 0 {
 		p.single = p.process(nil)
 	}

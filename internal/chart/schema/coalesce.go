@@ -2,7 +2,9 @@ package schema
 
 import (
 	"maps"
+	"slices"
 
+	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -12,6 +14,15 @@ import (
 // values it cannot merge.
 type coalescer struct {
 	badPlace [][]string // places of subcharts that hold no map
+}
+
+// Coalesce returns the values that Helm 3 gives the templates of a chart whose dependencies are processed. They share nothing with
+// the chart or the written ones. It is false where Helm fails.
+func Coalesce(processed *helmchart.Chart, written map[string]any) (map[string]any, bool) {
+	var c coalescer
+	out := deepCopy(written)
+	c.chart(new(plan).nodeOf(processed), out, nil)
+	return out, len(c.badPlace) == 0
 }
 
 // chart completes the values of one chart and, below it, those of its subcharts.
@@ -55,10 +66,8 @@ func addDefault(values map[string]any, key string, fallback any, keepNulls bool)
 	table, isTable := value.(map[string]any)
 	defaults, hasTable := fallback.(map[string]any)
 	switch {
-	case !written && hasTable:
-		values[key] = deepCopy(defaults)
 	case !written:
-		values[key] = fallback
+		values[key] = copyOf(fallback)
 	case value == nil && fallback != nil && !keepNulls:
 		delete(values, key)
 	case isTable && hasTable:
@@ -100,16 +109,27 @@ func globals(values map[string]any) (map[string]any, bool) {
 	return table, ok
 }
 
-// deepCopy copies maps; lists and scalars are never written to and stay shared.
+// deepCopy copies maps and lists: a template can change both.
 func deepCopy(m map[string]any) map[string]any {
 	out := make(map[string]any, len(m))
 	for key, value := range m {
-		if table, ok := value.(map[string]any); ok {
-			value = deepCopy(table)
-		}
-		out[key] = value
+		out[key] = copyOf(value)
 	}
 	return out
+}
+
+func copyOf(value any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		return deepCopy(v)
+	case []any:
+		out := slices.Clone(v)
+		for i, item := range out {
+			out[i] = copyOf(item)
+		}
+		return out
+	}
+	return value
 }
 
 // withoutNulls returns a copy of a value without the nulls of its maps.

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chartutil"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/schema/reads"
@@ -26,6 +25,9 @@ type plan struct {
 	reads       func() *reads.Tree   // likewise, where the defaults do not have the key
 
 	defaults func() map[string]any // built when they are first asked for
+
+	// loaded keeps the chart from being collected, where Checker.KeepsCharts is set.
+	loaded *helmchart.Chart
 
 	single   *variant // of a chart without subcharts, which has only one
 	variants chart.Selections[*variant]
@@ -119,7 +121,7 @@ func processDependencies(c *helmchart.Chart, values map[string]any) (err error) 
 			err = fmt.Errorf("processing dependencies: %v", r)
 		}
 	}()
-	if err := chartutil.ProcessDependenciesWithMerge(c, values); err != nil {
+	if err := chart.ProcessDependencies(c, values); err != nil {
 		return fmt.Errorf("processing dependencies: %w", err)
 	}
 	return nil

@@ -41,9 +41,11 @@ type Checker struct {
 
 // New returns a checker for a manager that runs as the given service account.
 func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checker {
+	values := schemas.NewChecker()
+	values.KeepsCharts = true
 	return &Checker{
 		charts: sync.OnceValues(charts), settings: derive.Settings{ManagerServiceAccount: serviceAccount},
-		tools: chartcheck.Tools{Schemas: schemas.NewChecker(), Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
+		tools: chartcheck.Tools{Schemas: values, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 		definitions: sync.OnceValues(func() (*definition.Set, error) {
 			return definition.Load(crd.Files)
 		}),

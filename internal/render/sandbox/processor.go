@@ -51,3 +51,17 @@ func (p *process) processorTime() (time.Duration, bool) {
 	}
 	return time.Duration(at.Nano()), true
 }
+
+// ProcessorTime returns how much the living processes of an idle pool have used.
+func (p *Pool) ProcessorTime() (total time.Duration) {
+	p.tasks.Wait()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, w := range p.idle {
+		if w.process != nil {
+			used, _ := w.process.processorTime()
+			total += used
+		}
+	}
+	return total
+}

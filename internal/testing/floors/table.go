@@ -97,8 +97,6 @@ func table() []room {
 		{path: "internal/kube/definition", floor: 7, nature: pure},
 		{path: "internal/kube/hazard", floor: 7, nature: pure},
 		{path: "internal/lint/replay", floor: 7, nature: pure},
-		// The scheme knows the built-in kinds, and makes no client.
-		{path: "internal/render", floor: 7, nature: pure, also: []string{"k8s.io/client-go/kubernetes/scheme"}},
 		{path: "internal/repo/argoinstall", floor: 7, nature: pure},
 		{path: "internal/repo/argosource", floor: 7, nature: pure},
 		{path: "internal/repo/clone", floor: 7, nature: mixed},
@@ -115,9 +113,8 @@ func table() []room {
 		{path: "internal/kube/gitopscrds", floor: 8, nature: pure},
 		{path: "internal/kube/objectcheck", floor: 8, nature: pure},
 		{path: "internal/policy", floor: 8, nature: pure},
-		{path: "internal/render/capabilities", floor: 8, nature: effect},
-		{path: "internal/render/hookexec", floor: 8, nature: effect},
-		{path: "internal/render/sandbox", floor: 8, nature: effect},
+		// The scheme knows the built-in kinds, and makes no client.
+		{path: "internal/render", floor: 8, nature: pure, also: []string{"k8s.io/client-go/kubernetes/scheme"}},
 		{path: "internal/repo/build", floor: 8, nature: pure},
 		{path: "internal/runtime/openapi", floor: 8, nature: effect},
 
@@ -125,6 +122,9 @@ func table() []room {
 		{path: "internal/harbor/importer", floor: 9, nature: mixed},
 		{path: "internal/harbor/lifecycle", floor: 9, nature: mixed},
 		{path: "internal/policy/validating", floor: 9, nature: pure},
+		{path: "internal/render/capabilities", floor: 9, nature: effect},
+		{path: "internal/render/hookexec", floor: 9, nature: effect},
+		{path: "internal/render/sandbox", floor: 9, nature: effect},
 		{path: "internal/repo", floor: 9, nature: pure},
 
 		{path: "internal/harbor/kind", floor: 10, nature: mixed},
