@@ -11,7 +11,6 @@ import (
 
 	"github.com/Masterminds/sprig/v3"
 	"helm.sh/helm/v4/pkg/chart/common"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/budget"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -106,16 +105,6 @@ func required(message string, value any) (any, error) {
 		return nil, refusalError(message)
 	}
 	return value, nil
-}
-
-// yaml is toYaml. It gives an empty string for what has no YAML form, as in Helm.
-func (e *Engine) yaml(value any) string {
-	data, err := json.Marshal(value)
-	if err != nil {
-		return ""
-	}
-	text, _ := e.toYAML.convert(data, yaml.JSONToYAML)
-	return strings.TrimSuffix(string(text), "\n")
 }
 
 // decoder returns fromYaml or fromJson. Helm puts its error message into the result, so bad input is left to it.
