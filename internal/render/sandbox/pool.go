@@ -29,8 +29,7 @@ var errSpent = errors.New("the CPU time is used up")
 // half of it.
 const shortRender = 2 * time.Second
 
-// allowance is how long the renders of a namespace may hold a process before all its work counts as long: a dozen renders of
-// GitLab in a row.
+// allowance is how long the renders of a namespace may take before all its work counts as long: some dozens of GitLab's in a row.
 const allowance = 10 * time.Second
 
 // secondPatience is how long a reconcile whose render turned out to be long waits for another process. It holds a worker of
@@ -164,12 +163,12 @@ func (p *Pool) attempt(ctx context.Context, q question, req render.Request, by r
 	if !slot.Long {
 		limits.ProcessorTime = min(limits.ProcessorTime, shortRender)
 	}
-	begun := p.config.Now()
+	took := w.process.stopwatch(p.config.Now)
 	rendered, err = w.render(ctx, limits, q, func() question {
 		q.Files = req.Chart.Files()
 		return q
 	})
-	p.Accounts.Charge(req.Release.Namespace, p.config.Now().Sub(begun))
+	p.Accounts.Charge(req.Release.Namespace, took())
 	if errors.Is(err, errSpent) {
 		p.Accounts.Exhaust(req.Release.Namespace)
 	}

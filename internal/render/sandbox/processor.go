@@ -40,6 +40,20 @@ func (p *process) withProcessorTime(ctx context.Context, limit time.Duration) (c
 	return ctx, stop
 }
 
+// stopwatch returns what tells how long the process has worked since. Time in which it waited for a processor does not count: on a
+// busy machine a few ordinary renders would else send a namespace to the process that yields, where its reviews run out of time.
+func (p *process) stopwatch(now func() time.Time) func() time.Duration {
+	begun := now()
+	before, known := p.processorTime()
+	return func() time.Duration {
+		passed := now().Sub(begun)
+		if used, alive := p.processorTime(); known && alive {
+			return min(passed, used-before)
+		}
+		return passed
+	}
+}
+
 // processorTime returns how much processor time the process has used. It is not known when the process is gone, and on
 // systems other than Linux.
 func (p *process) processorTime() (time.Duration, bool) {
