@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -39,16 +40,16 @@ func (r Release) CrossCheckAlone(ctx context.Context, tools Tools, rendered rend
 func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Result, cluster *crosscheck.Cluster) []finding.Fault {
 	problems := r.withoutNullKeys(ctx, tools, r.misfits(ctx, rendered, cluster))
 	symptoms := r.misfitSymptoms(rendered, cluster, problems)
-	inherent := r.inherent(ctx, tools, symptoms)
+	inherent := sync.OnceValue(func() []bool { return r.inherent(ctx, tools, symptoms) })
 	for i := range symptoms {
-		symptoms[i].Quick = symptoms[i].Quick || inherent[i]
+		symptoms[i].inherent = func() bool { return inherent()[i] }
 	}
 	var out []finding.Fault
 	var others []int
 	seen := map[string]int{}
 	for i, cause := range r.Locate(ctx, tools, symptoms) {
 		p := problems[i]
-		if inherent[i] && cause == nil && !p.Unreachable {
+		if cause == nil && !p.Unreachable && inherent()[i] {
 			continue
 		}
 		if p.Unproven {

@@ -25,6 +25,15 @@ type Symptom struct {
 	Persists func(render.Result) bool
 	// Quick limits the search to values that resemble the field.
 	Quick bool
+	// inherent, if set, makes it Quick where it returns true. It costs a render, so it is asked only if those values are not the cause.
+	inherent func() bool
+}
+
+func (s Symptom) isQuick() bool {
+	if s.Quick || s.inherent == nil {
+		return s.Quick
+	}
+	return s.inherent()
 }
 
 // Locate returns, for each symptom, the path of the written value that causes it, or nil if none was found.
@@ -94,8 +103,7 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 		return suspects[0].path
 	}
 	for i, s := range suspects[:min(maxSingles, len(suspects))] {
-		isFirstGuess := i == 0 && !l.symptoms[symptom].Quick
-		if !s.copied && !isFirstGuess {
+		if isFirstGuess := i == 0 && !s.copied && !l.symptoms[symptom].isQuick(); !s.copied && !isFirstGuess {
 			break
 		}
 		got := l.without(ctx, symptom, suspects[i:i+1])
@@ -109,7 +117,7 @@ func (l *locator) locate(ctx context.Context, symptom int) values.Path {
 	if suspects[0].distinctive { // Written twice, or in two layers.
 		return suspects[0].path
 	}
-	if l.symptoms[symptom].Quick {
+	if l.symptoms[symptom].isQuick() {
 		return nil
 	}
 	return l.bisect(ctx, symptom, suspects)
