@@ -35,7 +35,7 @@ const (
 	VersionInvalid Code = "VersionInvalid"
 	// VersionDowngrade is a version below the one that ran.
 	VersionDowngrade Code = "VersionDowngrade"
-	// VersionUnavailable is a version for which no chart is at hand.
+	// VersionUnavailable is a version for which no chart is available.
 	VersionUnavailable Code = "VersionUnavailable"
 	// VersionUnresolved is a version reference that cannot be read yet.
 	VersionUnresolved Code = "VersionUnresolved"
@@ -51,7 +51,7 @@ const (
 	OptionRefused Code = "OptionRefused"
 	// ValuesReferenceInvalid is a referenced ConfigMap or Secret whose content is no values table.
 	ValuesReferenceInvalid Code = "ValuesReferenceInvalid"
-	// ReferenceMissing is a referenced object or key that is not there, or lacks the label it needs.
+	// ReferenceMissing is a referenced object or key that is not there, or does not have the label it needs.
 	ReferenceMissing Code = "ReferenceMissing"
 	// RenderFailed is a chart that does not render with the effective values.
 	RenderFailed Code = "RenderFailed"

@@ -52,7 +52,7 @@ type Fault struct {
 	// Value is a digest of the value at Field, so that Ratchet can tell an old fault from a new one, or Absent. It is
 	// never printed.
 	Value string
-	// Lacking marks a fault of a map that further keys may mend, such as one of several of which one is needed.
+	// Lacking marks a fault of a map that further keys may resolve, such as one of several of which one is needed.
 	Lacking bool
 	// Reason is that of the API server's answer where the object is refused for this alone; empty for Invalid.
 	Reason metav1.StatusReason

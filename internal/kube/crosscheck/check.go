@@ -39,8 +39,8 @@ type Problem struct {
 	Unreachable bool
 }
 
-// Lacks names what would resolve the problem.
-func (p Problem) Lacks() string {
+// Needed names what would resolve the problem.
+func (p Problem) Needed() string {
 	if p.Missing.Name != "" {
 		return p.Missing.String()
 	}

@@ -30,21 +30,29 @@ func (a absence) shownBy(m references.Match) bool {
 			return false
 		}
 		// Two applications have their own data, and two workloads their own claims.
-		shareable := m.Kind != "PersistentVolumeClaim" && (together || !references.IsData(m.Kind))
-		return a.unused(m) || (shareable && !covered)
+		ofAnother := m.Kind == "PersistentVolumeClaim"
+		if !together {
+			ofAnother = ofAnother || references.IsData(m.Kind)
+		}
+		couldBeShared := !ofAnother && !covered
+		return couldBeShared || a.unused(m)
 	case references.TwoLetters:
 		return !covered && !a.mayBeMade() && a.available(m)
 	case references.OtherKind:
 		isToken := by.at("type") == "kubernetes.io/service-account-token"
 		reachable := m.Namespace == "" || m.Namespace == a.from.id.Namespace
 		// An autoscaler's target is not used up by others that name it.
-		return a.unexplained() && reachable && !isToken && (m.Group != "" || a.unused(m))
+		free := m.Group != "" || a.unused(m)
+		return reachable && !isToken && free && a.unexplained()
 	case references.OtherNamespace:
 		if a.need.Effect == references.NoCertificate && a.from.at("spec", "ingressClassName") == "istio" {
 			return false // Istio reads it in the namespace of its gateway.
 		}
-		namesNamespace := a.need.NamespacePath != nil && (together || m.Kind == "Service")
-		return a.unexplained() && (together || by.Scope == a.from.Scope) && (namesNamespace || a.available(m))
+		sameCluster := together || by.Scope == a.from.Scope
+		usedAcrossNamespaces := together || m.Kind == "Service"
+		namesNamespace := a.need.NamespacePath != nil && usedAcrossNamespaces
+		usable := namesNamespace || a.available(m)
+		return sameCluster && usable && a.unexplained()
 	case references.Similar:
 		return a.unexplained() && !a.outside()[m.GroupKind] && a.unused(m) && a.couldServe(m)
 	}
@@ -56,12 +64,20 @@ func (a absence) unexplained() bool {
 	return !a.index.Has(a.need.ID) && !references.ComesWithCluster(a.need.Kind) && !a.mayBeMade() && !a.namedAfterOperated()
 }
 
+// mayExist reports whether something other than a gap may provide the object after all.
+func (a absence) mayExist() bool {
+	return !a.input.Complete || a.index.Has(a.need.ID) || a.mayBeMade() || a.namedAfterOperated()
+}
+
 // mayBeBeside reports whether an object of that name exists, and its namespace or the needed one is only assumed.
 func (a absence) mayBeBeside() bool {
 	assumed := a.from.NamespaceAssumed && a.need.Namespace == a.from.id.Namespace
 	return slices.ContainsFunc(a.index.Named(a.need.Name), func(p references.Provided) bool {
 		by := a.nodes[p.By]
-		return by != nil && p.GroupKind == a.need.GroupKind && (assumed || by.NamespaceAssumed)
+		if by == nil || p.GroupKind != a.need.GroupKind {
+			return false
+		}
+		return assumed || by.NamespaceAssumed
 	})
 }
 
@@ -74,9 +90,13 @@ func (a absence) mayBeMade() bool {
 func (a absence) namedAfterOperated() bool {
 	wanted := references.NewName(a.need.Name)
 	return slices.ContainsFunc(a.in(a.need.Namespace).operated, func(n *node) bool {
+		if n == a.from || a.input.Table.HasProviders(n.id.GroupKind) {
+			return false
+		}
 		name := references.NewName(n.id.Name)
-		derived := len(name.Words) > 0 && (wanted.Holds(name) || name.Holds(wanted))
-		return n != a.from && !a.input.Table.HasProviders(n.id.GroupKind) && (derived || unknown(name.Text))
+		overlap := wanted.Holds(name) || name.Holds(wanted)
+		derived := len(name.Words) > 0 && overlap
+		return derived || unknown(name.Text)
 	})
 }
 

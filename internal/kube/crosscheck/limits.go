@@ -120,10 +120,12 @@ func podOf(containers []sized) sized {
 		for _, container := range containers {
 			for _, pair := range [][2]amounts{{pod.requests, container.requests}, {pod.limits, container.limits}} {
 				for name, quantity := range pair[1] {
-					if _, set := pair[0][name]; container.temporary && temporary && (!set || pair[1].exceeds(pair[0], name)) {
-						pair[0][name] = quantity
-					} else if !container.temporary && !temporary {
+					switch _, set := pair[0][name]; {
+					case container.temporary != temporary:
+					case !temporary:
 						pair[0].add(name, quantity, 1)
+					case !set, pair[1].exceeds(pair[0], name):
+						pair[0][name] = quantity
 					}
 				}
 			}

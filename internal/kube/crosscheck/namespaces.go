@@ -42,7 +42,8 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 	}
 	createsMost := len(missing)*createdPerMissing <= len(names)
 	createsOthers := len(missing) == 1 && len(names) > 0
-	createsAll := c.input.Whole && (createsMost || createsOthers)
+	createsEnough := createsMost || createsOthers
+	createsAll := c.input.Whole && createsEnough
 	out := map[*node]Problem{}
 	for _, n := range firsts {
 		wanted := references.Namespace(n.id.Namespace)

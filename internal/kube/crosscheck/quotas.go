@@ -40,7 +40,8 @@ func (c *Cluster) quotas(n *node) []Problem {
 			field, res := quotaField(name)
 			unset := slices.IndexFunc(containers, func(container sized) bool {
 				_, set := map[string]amounts{"requests": container.requests, "limits": container.limits}[field][res]
-				return !set && (res == "cpu" || res == "memory")
+				required := res == "cpu" || res == "memory"
+				return required && !set
 			})
 			switch {
 			case unset >= 0 && c.input.Complete:

@@ -52,7 +52,7 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	}
 	meant, found := c.index.Meant(need.ID, a.shownBy)
 	p.Gap, p.Unproven = c.input.Gaps.Hiding(need.ID, meant.Evidence), !found || !references.Exact(meant)
-	if p.Unproven && (!c.input.Complete || c.index.Has(need.ID) || a.mayBeMade() || a.namedAfterOperated()) {
+	if p.Unproven && a.mayExist() {
 		return nil
 	}
 	if found {

@@ -125,7 +125,8 @@ func allowsHosts(served string, hostnames any) bool {
 	hosts, _ := hostnames.([]any)
 	covers := func(wide, narrow string) bool {
 		suffix, wildcard := strings.CutPrefix(wide, "*")
-		return wide == narrow || (wildcard && strings.HasSuffix(narrow, suffix)) || unknown(suffix)
+		belowWildcard := wildcard && strings.HasSuffix(narrow, suffix)
+		return wide == narrow || belowWildcard || unknown(suffix)
 	}
 	return served == "" || len(hosts) == 0 || slices.ContainsFunc(hosts, func(host any) bool {
 		return covers(served, references.Text(host)) || covers(references.Text(host), served)
@@ -154,7 +155,8 @@ func (c *Cluster) grants(n *node) []Problem {
 		out = append(out, Problem{
 			Code: finding.RouteNotAccepted, Path: need.NamespacePath, Subject: need.String(), Other: found[0].By,
 			Gap: c.input.Gaps.First(func(g *references.Gap) bool {
-				return g.Reaches(need.Namespace) && (!g.IsRelease() || g.Mentions[n.id.Namespace])
+				mayGrant := !g.IsRelease() || g.Mentions[n.id.Namespace]
+				return mayGrant && g.Reaches(need.Namespace)
 			}),
 			Rule:   fmt.Sprintf("is %q, where no ReferenceGrant permits the use of %s %q, so %s", need.Namespace, need.Kind, need.Name, need.Effect),
 			Remedy: fmt.Sprintf("add a ReferenceGrant there, from the %ss of namespace %q", n.id.Kind, n.id.Namespace),

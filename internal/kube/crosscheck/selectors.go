@@ -74,7 +74,9 @@ func readSelector(root any, structured bool, path ...string) (selector, bool) {
 func (s selector) differences(have map[string]string) []string {
 	var out []string
 	for key, want := range s.labels {
-		if got, found := have[key]; (!found && !addedToPods(key)) || (found && got != want && !unknown(got)) {
+		got, found := have[key]
+		missing, different := !found && !addedToPods(key), found && got != want && !unknown(got)
+		if missing || different {
 			out = append(out, key)
 		}
 	}
@@ -83,7 +85,10 @@ func (s selector) differences(have map[string]string) []string {
 }
 
 func (s selector) matches(have map[string]string) bool {
-	return len(s.differences(have)) == 0 && (s.expressions == nil || s.expressions.Matches(labels.Set(have)))
+	if len(s.differences(have)) > 0 {
+		return false
+	}
+	return s.expressions == nil || s.expressions.Matches(labels.Set(have))
 }
 
 func (s selector) String() string { return labels.Set(s.labels).String() }
@@ -134,7 +139,8 @@ func (c *Cluster) unmatched(n *node, s selector, among []*node, what, effect str
 		if len(keys) == 0 || !c.meantFor(n, s, other, keys) {
 			continue
 		}
-		if meant == nil || len(keys) < len(differing) || (len(keys) == len(differing) && closeness(n, s, other, keys) > closeness(n, s, meant, differing)) {
+		closer := len(keys) == len(differing) && closeness(n, s, other, keys) > closeness(n, s, meant, differing)
+		if meant == nil || len(keys) < len(differing) || closer {
 			meant, differing = other, keys
 		}
 	}
@@ -173,7 +179,13 @@ func (c *Cluster) meantFor(n *node, s selector, other *node, differing []string)
 		return together && namesake
 	}
 	resembles := references.NewName(n.id.Name).Resembles(references.NewName(other.id.Name))
-	return namesake || (together && (nearly || resembles || len(differing) == 1)) || (nearly && resembles && other.Scope == n.Scope)
+	switch {
+	case namesake:
+		return true
+	case together:
+		return resembles || len(differing) == 1
+	}
+	return nearly && resembles && other.Scope == n.Scope
 }
 
 // sharesLabel reports whether an object has a key or a value of a selector.
@@ -241,9 +253,8 @@ func (c *Cluster) gapAgainst(n *node, s selector, meant *node, differing []strin
 // releaseNamedBy returns a release of a namespace that was not rendered and that a selector names, or nil.
 func (c *Cluster) releaseNamedBy(s selector, namespace string) *references.Gap {
 	text := s.String()
-	return c.input.Gaps.First(func(g *references.Gap) bool {
-		return g.Reaches(namespace) && slices.ContainsFunc(g.Names, func(name string) bool { return unknown(name) || strings.Contains(text, name) })
-	})
+	selected := func(name string) bool { return unknown(name) || strings.Contains(text, name) }
+	return c.input.Gaps.First(func(g *references.Gap) bool { return g.Reaches(namespace) && slices.ContainsFunc(g.Names, selected) })
 }
 
 // behind marks problems as those that a gap may resolve, unless it is nil.

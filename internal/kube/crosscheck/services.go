@@ -133,7 +133,8 @@ func hasPort(number string) func(values.Path, any) bool {
 }
 
 func hasNumber(text, number string) bool {
-	return strings.Contains(text, number) && slices.Contains(strings.FieldsFunc(text, func(r rune) bool { return r < '0' || r > '9' }), number)
+	isNoDigit := func(r rune) bool { return r < '0' || r > '9' }
+	return strings.Contains(text, number) && slices.Contains(strings.FieldsFunc(text, isNoDigit), number)
 }
 
 // findTargeted returns each workload with each port that a Service sends traffic to.

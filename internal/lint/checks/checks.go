@@ -58,7 +58,7 @@ func All() []lint.Check {
 }
 
 // remembered returns the faults of a check that depends on one release and some further inputs, the first of which is its name.
-// If a render fails, which may be for lack of time, the result counts for this run only.
+// If a render fails, which may be a timeout, the result counts for this run only.
 func remembered(ctx context.Context, c *lint.Cluster, r *lint.Release, inputs []any, check func() ([]finding.Fault, error)) []finding.Fault {
 	cache := c.Cache
 	if r.Inputs == (memo.Digest{}) {

@@ -93,7 +93,7 @@ func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
 	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true}
 	input.Hidden = func(p crosscheck.Problem) {
 		if !p.Unproven {
-			c.Assume(p.Gap, p.Lacks())
+			c.Assume(p.Gap, p.Needed())
 		}
 	}
 	// A cluster without a resource of Flux or Argo CD is only what one Application applies.
@@ -115,7 +115,7 @@ func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
 }
 
 // namespaceAssumed is true for a manifest without a namespace or an applier, and for what a root chart puts into the namespace that
-// is named after its folder for lack of a declared one.
+// is named after its folder because none is declared.
 func namespaceAssumed(o lint.Object) bool {
 	e := o.Entry
 	if !o.Rendered {
