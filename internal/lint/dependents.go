@@ -28,7 +28,7 @@ func (f *Focus) standsAlone() bool {
 		if !selected {
 			continue
 		}
-		if !environment && d.Data == nil && !repo.IsOperatorGroup(d.GroupVersionKind().Group) {
+		if !environment && d.Data == nil && !repo.IsOperatorResource(&d.Unstructured) {
 			return false // The CRDs, namespaces and releases of other files decide about it too.
 		}
 		if d.Built != nil || d.Cluster != "" || !f.named(f.name(d.File)) || argoinstall.IsClusterSecret(d.Object) {

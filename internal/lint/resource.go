@@ -58,7 +58,7 @@ func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bo
 		return false
 	}
 	sameKind := func(k schema.GroupVersionKind) bool { return k.Group == repo.GroupApps && k.Kind == d.GetKind() }
-	return repo.IsOperatorGroup(repo.GroupOf(version)) || slices.Contains(supported, d.GroupVersionKind()) ||
+	return repo.IsOperatorResource(&d.Unstructured) || slices.Contains(supported, d.GroupVersionKind()) ||
 		version == "" && slices.ContainsFunc(supported, sameKind)
 }
 

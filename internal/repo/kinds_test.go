@@ -2,7 +2,26 @@ package repo
 
 import (
 	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
+
+func TestTheKindDecidesInTheGroupThatGitLabsOperatorsShare(t *testing.T) {
+	for want, types := range map[bool][][2]string{
+		false: {{"/v1beta1", "GitLab"}, {"/v1beta2", "Runner"}, {"/v1beta1", "GitLabBackup"}, {"/v2alpha1", "GitLabBackup"}},
+		true: {
+			{"/v2alpha1", "GitLabCore"}, {"/v1beta1", "GitLabCore"}, {"/v2alpha1", "GitlabCore"}, {"/v2alpha1", "GitLabSecret"},
+			{"/v2alpha1", "Syphon"}, {"/v2alpha1", "Orbti"}, {"/v2alpha1", "GitLab"}, {"/v2alpha1", ""}, {"", "Runner"},
+		},
+	} {
+		for _, c := range types {
+			u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": GroupApps + c[0], "kind": c[1]}}
+			if IsOperatorResource(u) != want {
+				t.Errorf("%v: want %v", c, want)
+			}
+		}
+	}
+}
 
 func TestMistakenTypes(t *testing.T) {
 	for _, c := range []struct{ apiVersion, kind, field string }{

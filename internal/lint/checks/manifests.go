@@ -21,7 +21,7 @@ import (
 // manifests checks the documents themselves: plain manifests, and the resources that install charts.
 func manifests(ctx context.Context, c *lint.Cluster) error {
 	entries := slices.DeleteFunc(slices.Clone(c.Entries), func(e *lint.Entry) bool {
-		return !c.Layout.Applies(e) || repo.IsOperatorGroup(e.Document.GroupVersionKind().Group)
+		return !c.Layout.Applies(e) || repo.IsOperatorResource(&e.Document.Unstructured)
 	})
 	check := &objectCheck{cache: c.Cache}
 	var checked memo.Map[*repo.Document, []objectcheck.Problem] // A document has an entry for each of its releases.

@@ -21,7 +21,7 @@ func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 	err := c.EachRendered(ctx, func(e *lint.Entry) {
 		r, at := e.Release, c.APIServerOfRelease(e)
 		faults := r.Check.CheckObjects(ctx, r.Tools, *r.Rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
-			if repo.IsOperatorGroup(u.GroupVersionKind().Group) && repo.IsOperatorGroup(e.Document.GroupVersionKind().Group) {
+			if repo.IsOperatorResource(u) && repo.IsOperatorResource(&e.Document.Unstructured) {
 				return nil // The check of the resource has covered it.
 			}
 			if objectcheck.BuiltIn(u.GroupVersionKind()) { // This takes less time than a digest.

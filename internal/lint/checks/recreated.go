@@ -22,7 +22,7 @@ import (
 // error comes from the comparison of a later change. For our own kinds it is an error now, since no webhook can refuse it then.
 func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 	for o := range c.Objects() {
-		own, data := repo.IsOperatorGroup(o.GroupVersionKind().Group), hazard.Data(o.Unstructured)
+		own, data := repo.IsOperatorResource(o.Unstructured), hazard.Data(o.Unstructured)
 		if !own && data == "" || o.GetName() == "" {
 			continue
 		}
