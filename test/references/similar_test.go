@@ -38,3 +38,14 @@ func TestMissingValuesAreReportedOnlyWhereAClusterGetsTheRelease(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningsAreLeftOutInSampleFoldersThatNothingApplies(t *testing.T) {
+	old := "<<|" + changes.Object("source.toolkit.fluxcd.io/v1beta1", "HelmRepository", "old, namespace: flux-system",
+		"spec: {interval: 1h, url: 'https://example.com'}") + ">>"
+	for folder, want := range map[string]bool{"apps/archive": true, "other": true, "archive/apps": false, "other/examples": false} {
+		out, _ := changes.Run(t, changes.Flux("", "").With(changes.Files{folder + "/source.yaml": old}).Write(t), "validate")
+		if strings.Contains(out, "v1beta1") != want || strings.Contains(out, "warnings are left out") == want {
+			t.Errorf("in %s: want a finding in place of the note: %v, got:\n%s", folder, want, out)
+		}
+	}
+}

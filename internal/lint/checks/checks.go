@@ -54,6 +54,7 @@ func All() []lint.Check {
 		projectLimits,
 		admissionpolicy.NewChecker().Check,
 		policyCoverage,
+		sampleWarnings,
 	}
 }
 

@@ -2,6 +2,7 @@ package checks
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -17,6 +18,28 @@ func leftoverValues(_ context.Context, c *lint.Cluster) error {
 			e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
 				return f.Code == finding.ReferenceMissing && f.Severity == finding.Warning && strings.HasPrefix(f.Field, "spec.valuesFrom[")
 			})
+		}
+	}
+	return nil
+}
+
+// sampleWarnings drops the warnings about samples and archived files that nothing applies, and names their folders. Errors stay, and so
+// does what was not checked.
+func sampleWarnings(_ context.Context, c *lint.Cluster) error {
+	for _, e := range c.Entries {
+		count := len(e.Findings)
+		if count == 0 {
+			continue
+		}
+		folder := c.SampleFolder(e)
+		if folder == "" {
+			continue
+		}
+		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+			return f.Severity == finding.Warning && f.Unchecked == "" && f.Code != finding.RenderFailed
+		})
+		if len(e.Findings) < count {
+			c.Notes = append(c.Notes, fmt.Sprintf("warnings are left out for the files in %q that nothing applies", folder))
 		}
 	}
 	return nil

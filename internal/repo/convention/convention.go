@@ -25,7 +25,10 @@ const (
 func (m Meaning) Names() []string {
 	return [...][]string{
 		// Such folders hold fixtures, documentation and what is no longer deployed, which no cluster gets.
-		Samples: {"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack", "archive", "archived", "deprecated"},
+		Samples: {
+			"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack",
+			"archive", "_archive", "archived", "deprecated", "disabled", "retired",
+		},
 		// Flux's guides, its Terraform provider and its operator point each cluster at a folder in this one.
 		Clusters: {"clusters"},
 		// A Kustomize patch looks like a manifest, and is incomplete by itself.
