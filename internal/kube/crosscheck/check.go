@@ -62,7 +62,7 @@ func (c *Cluster) Check(u *unstructured.Unstructured) []Problem {
 	var out []Problem
 	for _, check := range []func(*node) []Problem{
 		c.missingNamespace, c.references, c.subPaths, c.runsAsRoot, c.singleWriter, c.limitRanges, c.quotas, c.quotaTotals,
-		c.service, c.parents, c.grants, c.monitor, c.budget,
+		c.service, c.parents, c.grants, c.monitor, c.budget, scaleTargetKind,
 	} {
 		for _, p := range check(n) {
 			repeated := slices.ContainsFunc(out, func(old Problem) bool { return old.Code == p.Code && old.Subject == p.Subject })

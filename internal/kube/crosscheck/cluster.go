@@ -131,7 +131,7 @@ func (c *Cluster) add(n *node) {
 	for _, need := range n.needs {
 		c.needed[need.ID] = c.needed[need.ID] || !need.Optional
 		c.addSpace(need.Namespace)
-		if n.is("HorizontalPodAutoscaler.autoscaling") || n.is("ScaledObject.keda.sh") {
+		if n.isAutoscaler() {
 			s.scalers[need.ID] = n
 		}
 	}

@@ -121,6 +121,8 @@ func TestProblems(t *testing.T) {
 			"", needing("db"), secret("db, namespace: other"),
 			object("v1/Pod", "user, namespace: other", "spec: {imagePullSecrets: [{name: db}]}"),
 		},
+		"Secret of another": {"", needing("mssql-auth"), secret("mysql-auth"), object("v1/Pod", "user", "spec: {imagePullSecrets: [{name: mysql-auth}]}")},
+		"named twice":       {`did you mean "db-login"?`, web("", "", "envFrom: [{secretRef: {name: db-login}}, {secretRef: {name: db-lgoin}}]"), secret("db-login")},
 		"claim of another": {
 			"", web("", "volumes: [{persistentVolumeClaim: {claimName: date}}]", ""), claim(""), object("v1/Pod", "user", "spec: {"+mounted+"}"),
 		},
@@ -129,10 +131,18 @@ func TestProblems(t *testing.T) {
 			object("networking.k8s.io/v1/IngressClass", "traefik", "spec: {}"),
 		},
 
-		"root by the pod":     {"RunsAsRoot", web("", "securityContext: {runAsNonRoot: true}", "securityContext: {runAsUser: 0}")},
-		"root allowed":        {"", web("", "securityContext: {runAsNonRoot: true}", "securityContext: {runAsUser: 0, runAsNonRoot: false}")},
-		"single writer":       {"RolloutBlocked", web("", mounted, ""), claim(once)},
-		"old pod goes first":  {"", web("strategy: {rollingUpdate: {maxUnavailable: 1}}", mounted, ""), claim(once)},
+		"root by the pod": {"RunsAsRoot", web("", "securityContext: {runAsNonRoot: true}", "securityContext: {runAsUser: 0}")},
+		"root allowed":    {"", web("", "securityContext: {runAsNonRoot: true}", "securityContext: {runAsUser: 0, runAsNonRoot: false}")},
+		"single writer":   {"RolloutBlocked", web("", mounted, ""), claim(once + ", storageClassName: longhorn")},
+		"unknown storage": {"", web("", mounted, ""), claim(once)},
+		"file share":      {"", web("", mounted, ""), claim(once + ", storageClassName: managed-nfs")},
+		"default class": {
+			"RolloutBlocked", web("", mounted, ""), claim(once),
+			object("storage.k8s.io/v1/StorageClass", "a, annotations: {storageclass.kubernetes.io/is-default-class: 'true'}", "provisioner: ebs.csi.aws.com"),
+		},
+		"two pods, one claim": {"only one of the 2 pods", web("replicas: 2, strategy: {type: Recreate}", mounted, ""), claim("accessModes: [ReadWriteOncePod]")},
+		"one pod, one claim":  {"", web("strategy: {type: Recreate}", mounted, ""), claim("accessModes: [ReadWriteOncePod]")},
+		"old pod goes first":  {"", web("strategy: {rollingUpdate: {maxUnavailable: 1}}", mounted, ""), claim(once + ", storageClassName: longhorn")},
 		"local volume":        {"", web("", mounted, ""), claim(once + ", storageClassName: local-path")},
 		"single pod on local": {"RolloutBlocked", web("", mounted, ""), claim("accessModes: [ReadWriteOncePod], storageClassName: local-path")},
 
@@ -181,6 +191,8 @@ func TestProblems(t *testing.T) {
 		"percentage rounds up": {"any of the 2 pods", web("replicas: 2", "", ""), budget("minAvailable: 60%")},
 		"none unavailable":     {"DrainBlocked spec.maxUnavailable", web("replicas: 3", "", ""), budget("maxUnavailable: 0")},
 		"scaled above":         {"", web("", "", ""), scaler("minReplicas: 2"), budget("minAvailable: 1")},
+		"misspelled kind":      {`did you mean "Deployment"?`, web("", "", ""), strings.Replace(scaler("minReplicas: 2"), "Deployment", "DeployMent", 1)},
+		"kind in lower case":   {"", web("", "", ""), strings.Replace(scaler("minReplicas: 2"), "Deployment", "deployment", 1)},
 		"scaled to zero":       {"", web("replicas: 0", "", ""), budget("minAvailable: 1")},
 	} {
 		got := problems(input(t, c[1:]))

@@ -29,10 +29,12 @@ func (a absence) shownBy(m references.Match) bool {
 		if a.mayBeMade() {
 			return false
 		}
-		// Two applications have their own data, and two workloads their own claims.
+		// Two workloads have their own credentials, settings and claims.
 		ofAnother := m.Kind == "PersistentVolumeClaim"
-		if !together {
-			ofAnother = ofAnother || references.IsData(m.Kind)
+		if references.IsData(m.Kind) {
+			_, used := a.needed[m.ID]
+			usedElsewhere := used && !slices.ContainsFunc(a.from.needs, func(need references.Need) bool { return need.ID == m.ID })
+			ofAnother = usedElsewhere || !together
 		}
 		couldBeShared := !ofAnother && !covered
 		return couldBeShared || a.unused(m)

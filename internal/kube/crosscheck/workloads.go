@@ -54,78 +54,27 @@ func scaled(value any, total int, roundUp bool) (int, bool) {
 	return count, err == nil
 }
 
-// singleWriter reports a Deployment whose new pods wait for a volume that its old pods keep until the new ones are ready.
-func (c *Cluster) singleWriter(n *node) []Problem {
-	if !n.is("Deployment.apps") || cmp.Or[any](n.at("spec", "strategy", "type"), "RollingUpdate") != "RollingUpdate" {
+// scaleTargetKind reports an autoscaler whose target has a misspelled kind. The API's mapper knows each kind in lower case too.
+func scaleTargetKind(n *node) []Problem {
+	path := values.Path{"spec", "scaleTargetRef", "kind"}
+	written, version := references.Text(n.at(path...)), references.Text(n.at("spec", "scaleTargetRef", "apiVersion"))
+	if !n.isAutoscaler() || !strings.HasPrefix(version, "apps/") {
 		return nil
 	}
-	replicas, known := c.replicas(n)
-	setting := func(field string) any {
-		return cmp.Or(references.Text(n.at("spec", "strategy", "rollingUpdate", field)), "25%")
-	}
-	unavailable, unavailableKnown := scaled(setting("maxUnavailable"), replicas, false)
-	surge, surgeKnown := scaled(setting("maxSurge"), replicas, true)
-	if !known || !unavailableKnown || !surgeKnown || replicas == 0 || surge == 0 || unavailable >= replicas {
-		return nil
-	}
-	for _, need := range n.needs {
-		if need.Kind != "PersistentVolumeClaim" {
-			continue
+	for _, kind := range []string{"Deployment", "StatefulSet", "ReplicaSet"} {
+		served := written == kind || written == strings.ToLower(kind)
+		if !served && references.Edits(strings.ToLower(written), strings.ToLower(kind)) <= references.MaxEdits {
+			return []Problem{{
+				Code: finding.ReferenceMissing, Path: path, Subject: written, Remedy: finding.DidYouMean(kind),
+				Rule: fmt.Sprintf("is %q, which is no kind of %s, so nothing is scaled", written, version),
+			}}
 		}
-		claims := c.written(need.ID)
-		if len(claims) == 0 {
-			continue
-		}
-		modes, _ := claims[0].at("spec", "accessModes").([]any)
-		where := "a new pod"
-		switch {
-		case len(modes) == 1 && modes[0] == "ReadWriteOncePod":
-		case len(modes) == 1 && modes[0] == "ReadWriteOnce" && !onOneNode(n.pod) && !c.attachesAnywhere(claims[0]):
-			where = "a new pod on another node"
-		default:
-			continue
-		}
-		return []Problem{{
-			Code: finding.RolloutBlocked, Path: need.Path, Subject: need.Name, Other: claims[0].Unstructured,
-			Rule:   fmt.Sprintf("names the %s claim %q, so in a rolling update %s and the old pod wait for each other", modes[0], need.Name, where),
-			Remedy: "use the strategy Recreate",
-		}}
 	}
 	return nil
 }
 
-func onOneNode(pod references.Pod) bool {
-	const hostname = "kubernetes.io/hostname"
-	affinity := []any{values.At(pod.Spec, "affinity", "nodeAffinity"), values.At(pod.Spec, "affinity", "podAffinity"), pod.Spec["nodeSelector"]}
-	return pod.Spec["nodeName"] != nil || values.AnyString(affinity, func(text string) bool {
-		return text == hostname || strings.HasPrefix(text, "feature.node.kubernetes.io/") // A device is often in one node only.
-	})
-}
-
-// attachesAnywhere reports whether the volume of a claim needs no attachment: a file share, or a disk that keeps all its pods on one node.
-func (c *Cluster) attachesAnywhere(claim *node) bool {
-	class, cluster := references.Text(claim.at("spec", "storageClassName")), c.in("")
-	names := []string{class}
-	for _, n := range cluster.byKind["StorageClass.storage.k8s.io"] {
-		if n.id.Name == class || (class == "" && n.at("metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true") {
-			names = append(names, references.Text(n.at("provisioner")))
-		}
-	}
-	for _, volume := range cluster.byKind["PersistentVolume"] {
-		if wanted := claim.at("spec", "volumeName"); wanted != volume.id.Name && (wanted != nil || class == "" || volume.at("spec", "storageClassName") != class) {
-			continue
-		}
-		for _, source := range []string{"hostPath", "local", "nfs", "nodeAffinity"} {
-			if volume.at("spec", source) != nil {
-				return true
-			}
-		}
-		names = append(names, references.Text(volume.at("spec", "csi", "driver")))
-	}
-	texts := strings.Join(names, " ")
-	return unknown(texts) || slices.ContainsFunc([]string{
-		"local", "hostpath", "host-path", "no-provisioner", "manual", "lvm", "zfs", "nfs", "smb", "cephfs", "filesystem", "efs", "azurefile", "filestore",
-	}, func(word string) bool { return strings.Contains(strings.ToLower(texts), word) })
+func (n *node) isAutoscaler() bool {
+	return n.is("HorizontalPodAutoscaler.autoscaling") || n.is("ScaledObject.keda.sh")
 }
 
 // budget reports a PodDisruptionBudget that selects nothing, or under which no pod can ever be evicted.
