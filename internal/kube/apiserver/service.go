@@ -49,6 +49,10 @@ func keepAllocations(old, updated *core.Service) {
 	allocate(updated)
 }
 
+// maxNodePortSlips is how many node ports of a Service outside the default range are taken for a mistake, as 80 and 443 are. More of them
+// show that the cluster has another range.
+const maxNodePortSlips = 2
+
 // nodePortViolations stands in for the port allocator.
 func nodePortViolations(obj runtime.Object) []Violation {
 	service, ok := obj.(*core.Service)
@@ -65,6 +69,9 @@ func nodePortViolations(obj runtime.Object) []Violation {
 			}
 			out = append(out, v)
 		}
+	}
+	if len(out) > maxNodePortSlips {
+		return slices.DeleteFunc(out, func(v Violation) bool { return v.Reach == ByConfiguration })
 	}
 	return out
 }
