@@ -23,13 +23,13 @@ func isHazard(h compare.Hazard) bool {
 	return h.Code != string(finding.CheckFailed) && (!h.Incomplete || h.Severity == finding.Error.String())
 }
 
-// byCause makes one of the warnings that say the same in many places.
+// byCause makes one of the findings that say the same in many places.
 func byCause(all []compare.Hazard) []compare.Hazard {
 	groups := report.Repeats(all, func(h compare.Hazard) string {
-		if h.Severity == finding.Error.String() || h.Code == string(finding.DataLoss) {
+		if h.Code == string(finding.DataLoss) {
 			return ""
 		}
-		return h.Code + h.Message
+		return h.Severity + h.Code + h.Message
 	})
 	out := make([]compare.Hazard, len(groups))
 	for i, group := range groups {

@@ -15,5 +15,8 @@ func writeGitHub(r *report, w io.Writer) error {
 		printf(w, "::%s file=%s,line=%d,col=%d,title=%s::%s\n", f.level("notice"), property.Replace(Plain(path.Clean(f.File))), f.Line, f.Column,
 			property.Replace(string(f.Code)), message.Replace(f.text()))
 	}
+	for _, note := range r.summary.Notes {
+		printf(w, "::notice title=portcullis::%s\n", message.Replace(Plain(note)))
+	}
 	return nil
 }

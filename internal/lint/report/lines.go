@@ -27,6 +27,9 @@ type Line struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 	// Affects lists where the finding occurs, if Resource does not say it all.
 	Affects []Affected `json:"affects,omitempty"`
+	// Count is the number of results that have one cause. The first of them has it, and the others have its fingerprint as RepeatOf.
+	Count    int    `json:"count,omitempty"`
+	RepeatOf string `json:"repeatOf,omitempty"`
 
 	// said is the Message without the names of other resources.
 	said string

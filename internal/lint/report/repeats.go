@@ -7,7 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
-// maxRepeats is how often the same warning is printed at positions of its own.
+// maxRepeats is how often the same finding is printed at positions of its own.
 const maxRepeats = 3
 
 // Repeats groups the items that have one cause, in the order of their first. An item without a cause, or with one that few share,
@@ -35,7 +35,7 @@ func AlsoAt(positions []string) string {
 	return fmt.Sprintf(" (%d times; also at %s)", len(positions), few(positions[1:]))
 }
 
-// byCause makes one line of a warning that says the same in many places, for the formats that people read.
+// byCause makes one line of a finding that says the same in many places, for the formats that people read.
 func byCause(results []Line) []Line {
 	groups := Repeats(results, Line.cause)
 	out := make([]Line, len(groups))
@@ -52,14 +52,28 @@ func byCause(results []Line) []Line {
 	return out
 }
 
-// cause is empty for an error, which fails its own resource, and for a chart that is not available, which is listed by itself.
+// withRepeats marks the results that byCause folds, for the format that keeps each position.
+func withRepeats(results []Line) []Line {
+	all := make([]*Line, len(results))
+	for i := range results {
+		all[i] = &results[i]
+	}
+	for _, group := range Repeats(all, (*Line).cause) {
+		for _, repeat := range group[1:] {
+			group[0].Count, repeat.RepeatOf = len(group), group[0].Fingerprint
+		}
+	}
+	return results
+}
+
+// cause is empty for a chart that is not available, which is listed by itself, and for a loss of data, each of which needs a decision.
 func (f Line) cause() string {
-	if f.Severity != finding.Warning.String() || f.Code == finding.ChartPending {
+	if f.Code == finding.ChartPending || f.Code == finding.DataLoss {
 		return ""
 	}
 	// These name what is missing, whichever field needs it.
 	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
 		f.Field = ""
 	}
-	return fmt.Sprint(f.Code, "\x00", f.Field, "\x00", f.said)
+	return fmt.Sprint(f.Severity, f.Code, "\x00", f.Field, "\x00", f.said)
 }

@@ -6,20 +6,24 @@ import (
 	"testing"
 )
 
-func TestOneCauseIsOneWarning(t *testing.T) {
+func TestOneCauseIsOneFinding(t *testing.T) {
 	lines := func(count int, severity, message string) []Line {
 		out := make([]Line, count)
 		for i := range out {
-			out[i] = Line{File: fmt.Sprint(message, i), Line: 1, Severity: severity, Message: message, said: message}
+			out[i] = Line{File: fmt.Sprint(message, i), Line: 1, Severity: severity, Message: message, said: message, Fingerprint: fmt.Sprint(severity, i)}
 		}
 		return out
 	}
-	all := append(append(lines(5, "warning", "a"), lines(maxRepeats, "warning", "b")...), lines(5, "error", "c")...)
+	all := append(append(lines(5, "warning", "a"), lines(maxRepeats, "warning", "b")...), lines(4, "error", "a")...)
 	got := byCause(all)
-	if len(got) != 1+maxRepeats+5 {
+	if len(got) != 1+maxRepeats+1 {
 		t.Fatalf("got %+v", got)
 	}
 	if first := got[0]; !strings.HasSuffix(first.Message, "(5 times; also at a1:1, a2:1, a3:1 and 1 more)") {
 		t.Errorf("got %+v", first)
+	}
+	marked := withRepeats(all)
+	if last := marked[len(marked)-1]; marked[0].Count != 5 || marked[0].RepeatOf != "" || marked[5].Count != 0 || last.RepeatOf != "error0" {
+		t.Errorf("got %+v", marked)
 	}
 }

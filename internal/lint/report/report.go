@@ -108,7 +108,7 @@ func writeResults(r *report, w io.Writer) error {
 	return WriteJSON(w, struct {
 		Results []Line  `json:"results"`
 		Summary Summary `json:"summary"`
-	}{fold(r.entries, true), r.summary})
+	}{withRepeats(fold(r.entries, true)), r.summary})
 }
 
 // printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has

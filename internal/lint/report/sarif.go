@@ -47,7 +47,12 @@ type (
 		Markdown string `json:"markdown,omitempty"`
 	}
 	sarifInvocation struct {
-		Successful bool `json:"executionSuccessful"`
+		Successful    bool                `json:"executionSuccessful"`
+		Notifications []sarifNotification `json:"toolExecutionNotifications,omitempty"`
+	}
+	sarifNotification struct {
+		Level   string    `json:"level"`
+		Message sarifText `json:"message"`
 	}
 	sarifResult struct {
 		RuleID       string            `json:"ruleId"`
@@ -84,6 +89,9 @@ func writeSARIF(r *report, w io.Writer) error {
 		},
 		Invocations: []sarifInvocation{{Successful: !r.summary.Incomplete}},
 		Results:     make([]sarifResult, len(results)),
+	}
+	for _, note := range r.summary.Notes {
+		run.Invocations[0].Notifications = append(run.Invocations[0].Notifications, sarifNotification{"note", sarifText{Text: sarifMessage(Plain(note))}})
 	}
 	marks := fingerprints(results)
 	for i, f := range results {

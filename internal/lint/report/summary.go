@@ -57,13 +57,18 @@ func Summarize(found *lint.Result, options Options) Summary {
 			s.Passed++
 		}
 	}
-	for _, line := range Lines(found.Entries...) {
-		if line.Severity == finding.Warning.String() {
-			s.Warnings++
-		}
-	}
+	s.Warnings = countWarnings(Lines(found.Entries...))
 	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
 	return s
+}
+
+func countWarnings(results []Line) (count int) {
+	for _, line := range results {
+		if line.Severity == finding.Warning.String() {
+			count++
+		}
+	}
+	return count
 }
 
 // addGaps reports whether a part of an entry was not checked, and counts it.

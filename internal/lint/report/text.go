@@ -16,7 +16,7 @@ func writeText(r *report, w io.Writer) error {
 		WriteLines(w, r.results, r.Colour)
 	}
 	s := r.summary
-	s.Warnings -= len(r.results) - len(byCause(r.results))
+	s.Warnings -= countWarnings(r.results) - countWarnings(byCause(r.results))
 	for _, gap := range s.NotChecked {
 		printf(w, "not checked: %s\n", oneLine(strings.TrimSuffix(fmt.Sprintf("%s (%d): %s; %s", gap.Cause, len(gap.Names), few(gap.Names), gap.Remedy), "; ")))
 	}
