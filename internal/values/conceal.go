@@ -119,7 +119,13 @@ func (p place) standIn(text, masked string) string {
 	switch address, err := netip.ParseAddr(strings.Split(text, "/")[0]); {
 	case p.encoded, p.binary, p.key == "caBundle":
 		return base64.StdEncoding.EncodeToString([]byte(masked))
-	case p.secretData, p.key == "value", !p.setting, strings.ContainsAny(text, " \n@"):
+	case p.secretData:
+		return masked
+	case p.key == "schedule" && p.parent == "spec":
+		return "0 0 1 1 *"
+	case p.key == "timeZone":
+		return "Etc/UTC"
+	case p.key == "value", !p.setting, strings.ContainsAny(text, " \n@"):
 		return masked
 	case err == nil && address.Is4(): // The addresses that are reserved for documentation.
 		return strings.Replace(text, address.String(), "192.0.2.0", 1)

@@ -14,6 +14,8 @@ const (
 	harmless evidence = iota
 	// ifRandom is a credential if it looks generated, as under "key" or "auth".
 	ifRandom
+	// nameOrSecret is a doubtful value that reads like the name of a Secret, and is one if it starts with the name of an object.
+	nameOrSecret
 	// doubtful is a credential unless it looks like a setting or names something, as under "secret".
 	doubtful
 	certain
@@ -26,7 +28,10 @@ var (
 	credentialQualifier = regexp.MustCompile(`(?:api|access|account|app|application|admin|auth|client|consumer|cookie|csrf|deploy|encryption|gpg|hmac|jwt|` +
 		`licen[cs]e|master|private|priv|session|shared|signing|ssh|webhook)$`)
 	keyOfSomethingElse = regexp.MustCompile(`^(?:password|pass|token|user|username|name|host|port|url|uri|database|id|email|config|values|data|file|ca|cert|crt|` +
-		`topology|label|annotation|taint|public|pub|partition|sort|primary|foreign|cache|hash|group|index|map|merge|path|message|time|level|log|object|tag|key)$`)
+		`topology|label|annotation|taint|public|pub|partition|sort|primary|foreign|cache|hash|group|index|map|merge|path|message|time|level|log|object|tag|key|` +
+		`translation|election|selector|contact|idempotency)$`)
+	// tokenCount comes before the tokens that a language model counts.
+	tokenCount   = regexp.MustCompile(`^(?:max|min|num|total|input|output|completion|prompt|context|per)$`)
 	nginxModule  = regexp.MustCompile(`^(?:proxy|fastcgi|uwsgi|scgi|grpc)$`)
 	secretObject = regexp.MustCompile(`^(?:pull|tls|ssl|ca|certs?|certificate|password|credentials?|token|keys?|env|config|from|external|sealed|generate|create)$`)
 )
@@ -37,6 +42,7 @@ var settingWord = regexp.MustCompile(`^(?:(?:(?:host|user|file)?name|namespace|k
 	`image|tag|digest|chart|host|port|domain|server|endpoint|url|uri|addr|ip|cidr|region|zone|bucket|project|cluster|database|user|email|id|` +
 	`path|file|dir|folder|mount|volume|location|source|target|template|command|description|title|label|annotation|resource|` +
 	`length|size|count|limit|ttl|age|timeout|interval|period|duration|lifetime|expiration|second|minute|day|date|time|schedule|env|environment|stdin|keyout|service|realm|` +
+	`tz|timezone|locale|strength|separator|` +
 	`yaml|yml|json|toml|ini|conf|cfg|xml|sh|py|rb|js|lua|erb|tpl|crt|cert|certificate|ca|pub)s?|` +
 	`(?:polic|strateg|repositor|registr|director|propert|expir)(?:y|ies)|address(?:es)?|affinity|enabled|create)$`)
 
@@ -69,8 +75,10 @@ func nameOf(key string) name {
 	n.setting = n.reference || settingWord.MatchString(n.last)
 	if !n.reference && holdsSecrets.MatchString(strings.Join(words, " ")) {
 		n.evidence, n.setting = doubtful, false
-	} else if !n.setting && mentionsCredential(key) {
-		n.evidence = evidenceOf(words)
+	} else if !n.setting {
+		n.evidence = evidenceOf(key, words)
+	} else if !n.reference && slices.Contains([]string{"json", "database"}, n.last) { // As in credentialsJson and PASSWORD_OF_DATABASE.
+		n.evidence = min(evidenceOf(key, words), ifRandom)
 	}
 	if namesOne := n.evidence == doubtful || n.last == "secret"; qualified && namesOne { // An annotation names a Secret far more often than it holds one.
 		n.evidence = ifRandom
@@ -87,7 +95,15 @@ func mentionsCredential(text string) bool {
 }
 
 // evidenceOf judges a name by its last word. A credential's word further ahead, as in PASSWORD_ADMIN, leaves a doubt.
-func evidenceOf(words []string) evidence {
+func evidenceOf(key string, words []string) evidence {
+	switch last := words[len(words)-1]; {
+	case last == "cookie" && slices.Contains(words, "erlang"):
+		return certain
+	case last == "pat": // A personal access token.
+		return ifRandom
+	case !mentionsCredential(key):
+		return harmless
+	}
 	if found, decided := evidenceOfLast(words); decided {
 		return found
 	}
@@ -109,6 +125,8 @@ func evidenceOfLast(words []string) (found evidence, decided bool) {
 	}
 	switch {
 	case last == "onepassword", last == "bypass", last == "compass", last == "pass" && nginxModule.MatchString(before):
+		return harmless, true
+	case last == "tokens" && tokenCount.MatchString(before), last == "token" && before == "per":
 		return harmless, true
 	case last == "tokens": // Also a count.
 		return doubtful, true
@@ -134,8 +152,10 @@ func evidenceOfSecret(last, before string) evidence {
 	switch {
 	case plural && before == "env":
 		return doubtful
-	case secretObject.MatchString(before), plural && before == "shared":
+	case plural && before == "shared":
 		return harmless
+	case secretObject.MatchString(before):
+		return ifRandom
 	case !plural && credentialQualifier.MatchString(before) && !slices.Contains([]string{"auth", "admin", "ssh", "account", "license"}, before):
 		return certain
 	}
@@ -149,9 +169,9 @@ func evidenceOfKey(last, before string) evidence {
 		return certain
 	case strings.HasSuffix(glued, "secret"):
 		return doubtful
-	case glued != "", keyOfSomethingElse.MatchString(before): // The letters end another word, such as valkey.
+	case glued != "": // The letters end another word, such as valkey.
 		return harmless
-	case before == "", last == "keys":
+	case before == "", last == "keys", keyOfSomethingElse.MatchString(before):
 		return ifRandom
 	}
 	return doubtful
@@ -179,17 +199,22 @@ func wordsOf(key string) []string {
 var (
 	// placeholder stands for a credential that is kept elsewhere.
 	placeholder = regexp.MustCompile(`(?s)^(?:\$\{[\w.]+(?::?[=-])?\}|\$\(.*\)|\$[A-Z_][A-Z0-9_]*|\$[a-z-]+[.:][\w.:-]+|\$__\w+\{.*|\{\{.*|<%.*|<.*>|\.{3}|\*+|%\(?\w+[%)]s?|%\{.*\}%?|` +
-		`ENC\[.*|\[masked\]|\[random\]|\.\.PLACEHOLDER.*|(?:vault:|op://|ref\+|os\.environ/|env:|file:|!secret |!env ).*|(?i:true|false|null|none|yes|no|on|off|enabled|disabled|base64))$`)
+		`ENC\[.*|\[masked\]|\[random\]|\.\.PLACEHOLDER.*|(?:vault:|op://|ref\+|os\.environ/|env:|file:|!secret |!env(?:_var)? |urn:[a-z]+:|arn:aws).*|` +
+		`(?i:true|false|null|none|yes|no|on|off|enabled|disabled|base64))$`)
 	filePath = regexp.MustCompile(`^(?:\.{0,2}|~)/[a-z.][a-z0-9._-]*(?:/[\w.${}()-]+)*/?$`)
 	quantity = regexp.MustCompile(`^-?\d{1,5}(?:\.\d+)*(?:(?:[smhdwy%]|ms|[kKMGT]i?B?)\d{0,2}){0,3}$`)
 	// nameOfSecret is how people name a Secret, one of its keys, or a file.
 	nameOfSecret = regexp.MustCompile(`^(?:(?:[a-z][a-z0-9]*[-_./])*(?:secrets?|tls|certs?|credentials?|creds|auth|token|password|keys?|env|config|json|ya?ml|pem|crt)|` +
 		`(?:[A-Z]+_)+(?:SECRET|TOKEN|PASSWORD|KEY))$`)
-	emailAddress = regexp.MustCompile(`^[a-z][a-z0-9.+-]*@[a-z0-9.-]+\.[a-z]{2,}$`)
-	uuid         = regexp.MustCompile(`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-`)
-	identifier   = regexp.MustCompile(`^[A-Za-z][a-z]+(?:[A-Z_][a-z]+)*$`)
+	// hyphenatedWords are how people name any object, and storePath how they name an entry of a secret store or a bucket.
+	hyphenatedWords = regexp.MustCompile(`^[a-z]+\d?(?:-[a-z]+\d?)+$`)
+	storePath       = regexp.MustCompile(`^[a-z][a-z_-]*\d?(?:/[a-z][a-z_-]*\d?)+(?:[/#][a-z][a-z_-]*\d?(?:\.[a-z]{2,4})?|\.[a-z]{2,4})$`)
+	userAndPassword = regexp.MustCompile(`^(?:neo4j/|[\w.@-]+:)[^\s/\d${]\S{3,}$`)
+	emailAddress    = regexp.MustCompile(`^[a-z][a-z0-9.+-]*@[a-z0-9.-]+\.[a-z]{2,}$`)
+	uuid            = regexp.MustCompile(`[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-`)
+	identifier      = regexp.MustCompile(`^[A-Za-z][a-z]+(?:[A-Z_][a-z]+)*$`)
 	// sentenceOrURL is judged by the form of its parts.
-	sentenceOrURL = regexp.MustCompile(`^(?:[A-Z][a-z]* .*|.*(?:://|\{\{|\$\{| == ).*|[\w.-]+:\d+)$`)
+	sentenceOrURL = regexp.MustCompile(`^(?:[A-Z][a-z]* .*|.*(?:://|\{\{.*\}\}|\$\{.*\}| == ).*|[\w.-]+:\d+)$`)
 	plainWord     = regexp.MustCompile(`^(?:[a-z]{1,15}|[A-Z]{1,5}|(?:[A-Z][a-z]+){1,4}[A-Z]{0,3})$`)
 )
 
@@ -215,11 +240,11 @@ func (e evidence) about(text string) evidence {
 		return harmless
 	case e >= certain:
 		return e
-	case e == ifRandom && uuid.MatchString(text), emailAddress.MatchString(text):
+	case e == ifRandom && uuid.MatchString(text), e == ifRandom && identifier.MatchString(text), emailAddress.MatchString(text):
 		return harmless
 	case looksRandom(text):
 		return doubtful
-	case e == ifRandom, quantity.MatchString(text), nameOfSecret.MatchString(text), sentenceOrURL.MatchString(text):
+	case e == ifRandom, quantity.MatchString(text), nameOfSecret.MatchString(text), storePath.MatchString(text), sentenceOrURL.MatchString(text):
 		return harmless
 	}
 	return doubtful

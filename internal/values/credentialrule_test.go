@@ -51,6 +51,14 @@ func TestWhatIsACredential(t *testing.T) {
 		`{a: "gitlab_rails['smtp_password'] = '«x»'", b: "CREATE USER a WITH PASSWORD '«x»';", c: '{"auths": {"h": {"auth": "«dXNlcjpwYXNzd29yZDEyMw==»"}}}'}`,
 		`{url: "https://hooks.slack.com/services/«T000/B000/XXXXXXXXXXXX»", users: "me:«$apr1$abcdefgh$ijklmnopqrstuv»"}`,
 		`{secretEnv: {A: «two words»}, secret_id: «3fa85f64», a: {kind: Secret, stringData: {b: «correct horse»}}, c: «correct horse»}`,
+		`{a: "A_PASS=«!b7xq2k»\nexport B_TOKEN=«-b7xq2k»\nC_PASSWORD=«#b7xq2k»\nD_PASSWORD=«b7.xq(1»\n", b: 'password = """«x1»"""'}`,
+		`{tokenSecret: «aB3dE5fG7hI9jK1lM3nO», hashKey: «bB3dE5fG7hI9jK1lM3nO», credentialsJson: «cB3dE5fG7hI9jK1lM3nO», GITHUB_PAT: «dB3dE5fG7hI9jK1lM3nO»}`,
+		`{secrets: {database: «sunshine»}, SECRET_KEY: "«k3x9${#a(b»", erlangCookie: «x», NEO4J_AUTH: «neo4j/sunset», BASIC_AUTH: "«me:sunrise»"}`,
+		`{run: "mysql -uroot -p«pw-1» db; redis-cli -h a -a «pw-2» ping; sshpass -p «pw-3» ssh a", netrc: "machine a login b password «pw-4»"}`,
+		`{a: '<property name="password" value="«x»"/>', b: "define('DB_PASSWORD', '«x»');", c: "jdbc:oracle:thin:me/«pw-1»@db"}`,
+		`{a: "https://api.telegram.org/bot«1102:AAHdqTcvCH1vGWJxfSeo»/send", b: «sk_live_0000000000000000»}`,
+		`{metadata: {name: shop}, jwt: {secret: «shop-horse-battery»}, secret: «other-horse-battery», passwords: [«shop-horse-staple»]}`,
+		`{metadata: {namespace: llama-cpp}, API_KEY: «llama-cpp», url: "http://llama-cpp.svc"}`,
 		`{password: «postgres», image: "postgres:17", user: postgres}`,
 	} {
 		maskedAsMarked(t, marked)
@@ -74,6 +82,10 @@ func TestWhatIsNoCredential(t *testing.T) {
 		`{run: "[ \"$password\" = \"UNSET\" ]\npg_dumpall \\\n  --no-role-passwords \\\n\nkey=1 signing_key=\"$(cat 1)\"\nWITH PASSWORD :'pw';"}`,
 		`{a: "password='<%= File.read('/etc/pw') %>'", b: '{"password":"{{ get .Secrets "pw" }}"}', c: "a: b\nsecret: HTTP_SECRET\n"}`,
 		`{max_tokens: 32000, id_token: [preferred_username], local-keys: [storage.data], c: "uwsgi_pass 127.0.0.1:8080;", passwordSender: a@example.com}`,
+		`{metadata: {name: shop}, storage: {secret: shop-minio-connection}, secrets: [shop-webhook-url], secret: kv/data/shop#login, S3_KEY: a/b/db.tar}`,
+		`{subject_token: "urn:ietf:params:oauth:token-type:jwt", MAX_TOKENS: "128000", cost_per_token: 0, LEADER_ELECTION_KEY: shop-leader, auth: "id:8080"}`,
+		`{a: "b: 1\napi_key: !env_var SONARR_API_KEY\n", b: 'f(translation_key="brightness", max_tokens=max_tokens)', c: 'sed s/"token":"\([^"]*\)"/\1/'}`,
+		`{run: "mysql -h db --protocol tcp -p\"$PW\"; redis-cli -a \"$PW\"\nPASSWORD=read(file)\nf('password', 'other')", passwordKey: myAdminUserLoginValue}`,
 		`{openAPIV3Schema: {properties: {password: {description: "password=like-this", default: x}}}}`,
 	} {
 		maskedAsMarked(t, text)
@@ -82,19 +94,19 @@ func TestWhatIsNoCredential(t *testing.T) {
 
 func TestAMaskFollowsTheSyntaxOfItsField(t *testing.T) {
 	var c Credentials
-	for _, variable := range []string{"home.example", "10.1.2.3", "8443", "100123", "IfNotPresent"} {
+	for _, variable := range []string{"home.example", "10.1.2.3", "8443", "100123", "IfNotPresent", "5 4 * * *", "Asia/Tokyo"} {
 		c.AddFromSecret(variable)
 	}
 	object := map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "data": map[string]any{".dockerconfigjson": "eyJhIjoxfQ==", "a": "eA=="},
 		"spec": map[string]any{
 			"host": "app.home.example", "loadBalancerIP": "10.1.2.3", "port": int64(8443), "runAsUser": int64(100123), "pullPolicy": "IfNotPresent",
-			"note": "at home.example",
+			"note": "at home.example", "schedule": "5 4 * * *", "timeZone": "Asia/Tokyo",
 		},
 	}
 	c.Add(object)
 	const want = `{"apiVersion":"v1","data":{".dockerconfigjson":"e30=","a":"W21hc2tlZF0="},"kind":"Secret","spec":{"host":"app.masked",` +
-		`"loadBalancerIP":"192.0.2.0","note":"at [masked]","port":8443,"pullPolicy":"IfNotPresent","runAsUser":1}}`
+		`"loadBalancerIP":"192.0.2.0","note":"at [masked]","port":8443,"pullPolicy":"IfNotPresent","runAsUser":1,"schedule":"0 0 1 1 *","timeZone":"Etc/UTC"}}`
 	if got := encode(NewRedactor(&c).Object(object)); got != want {
 		t.Errorf("got %s", got)
 	}

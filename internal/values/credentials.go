@@ -109,7 +109,8 @@ func (p place) below(key string) place {
 		}
 		next.evidence = min(next.evidence, doubtful)
 	case next.evidence >= doubtful:
-	case p.last == "passwords", p.last == "tokens", p.evidence >= doubtful && !next.setting, key == "key" && credentialQualifier.MatchString(p.last):
+	case p.last == "passwords", p.last == "tokens", p.last == "secrets" && key == "database" && p.evidence >= doubtful,
+		p.evidence >= doubtful && !next.setting, key == "key" && credentialQualifier.MatchString(p.last):
 		next.evidence, next.inherited = doubtful, p.inherited+1
 	}
 	return next
@@ -133,10 +134,7 @@ func (p place) item(list []any, i int) place {
 // about returns the evidence that a scalar as a whole is a credential.
 func (p place) about(text string) evidence {
 	if !p.secretData {
-		if p.inherited > 1 && identifier.MatchString(text) { // Far below "secrets", a word says how they are made or used.
-			return harmless
-		}
-		return p.evidence.about(text)
+		return p.aboutSetting(text)
 	}
 	// A Secret also holds hosts, users and settings, which stand in other objects as well. The path of a URL may be a token.
 	_, address, _ := strings.Cut(text, "://")
@@ -149,6 +147,21 @@ func (p place) about(text string) evidence {
 		return harmless
 	}
 	return max(p.evidence, doubtful).about(text)
+}
+
+// aboutSetting is about for a value outside the data of a Secret.
+func (p place) aboutSetting(text string) evidence {
+	found := p.evidence.about(text)
+	mayNameOne := p.key == "secret" || p.key == "secrets"
+	switch {
+	case p.inherited > 1 && identifier.MatchString(text): // Far below "secrets", a word says how they are made or used.
+		return harmless
+	case p.last == "auth" && p.evidence == ifRandom && userAndPassword.MatchString(text):
+		return doubtful
+	case found == doubtful && mayNameOne && !credentialQualifier.MatchString(p.parent) && hyphenatedWords.MatchString(text):
+		return nameOrSecret
+	}
+	return found
 }
 
 // visit calls a function for each scalar of a value, and for each key.

@@ -37,6 +37,13 @@ var forms = sync.OnceValue(func() []form {
 		{"Basic ", `(?:^|["'])Basic +(` + token + `{6,})(?:$|["'\\])`},
 		{"uthorization", `(?i)authorization\\?["']?[:=] *\\?["']?(?:bearer|basic|token) +(` + token + `+)`},
 		{"curl ", `curl .*(?:-u|--user) +["']?[^\s:]+:([^\s"'$][^\s"']*)`},
+		{"mysql", `\bmysql\w* (?:[^\n;|&]*? )?-p([^\s"'$;-][^\s"';]{3,})`},
+		{"sshpass ", `sshpass +-p *["']?([^\s"'$][^\s"']*)`},
+		{"redis-cli ", `redis-cli (?:[^\n;|&]* )?-a +["']?([^\s"'$\\{][^\s"']*)`},
+		{"machine ", `machine \S+\s+login \S+\s+password ([^\s$]\S*)`},
+		{"jdbc:oracle", `jdbc:oracle:\w+:\w+/([^\s@$][^\s@]*)@`},
+		{"telegram", `api\.telegram\.org/bot(\d+:[\w-]{16,})`},
+		{"k_live_", `\b([sr]k_live_\w{16,})`},
 		{"IDENTIFIED ", `IDENTIFIED (?:WITH \w+ )?BY '([^'$]+)'`},
 		{"hook", `https://(?:hooks\.slack\.com/\w+|[\w.]+/api/webhooks?|[\w.]*webhook\.office\.com)/([\w@/-]{16,})`},
 		{"$", `(\$(?:2[abxy]|apr1|argon2id?|6|pbkdf2[\w-]*)\$[\w./$=,+-]{16,})`},
@@ -95,14 +102,17 @@ func matches(text string, pattern *regexp.Regexp) []span {
 func isNameByte(c byte) bool { return c == '.' || c != '+' && c != '/' && isBase64(c) }
 
 var (
-	// separator stands between a name and its value: in a variable of YAML, an assignment, an XML element, or a command.
-	separator   = regexp.MustCompile(`^\\?["']?\]?(?:(?:,|\s*\n)\s*"?(value)"?: *|[ \t]*(=>|:=|=|:)[ \t]*|(>)|( )[ \t]*)`)
-	quotedValue = regexp.MustCompile(`^(?:"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)'|\\"([^"\n]*)\\")`)
+	// separator stands between a name and its value: in a variable of YAML, an assignment, XML, a command, or PHP's define.
+	separator   = regexp.MustCompile(`^\\?["']?\]?(?:(?:,|\s*\n)\s*"?(value)"?: *|(?: value|[ \t]*)(=>|:=|=|:)[ \t]*|(>)|( )[ \t]*|(,) *)`)
+	quotedValue = regexp.MustCompile(`^(?:"""([^"\n]+)"""|"((?:[^"\\\n]|\\.)*)"|'([^'\n]*)'|\\"([^"\n]*)\\")`)
 	// expression computes a value or opens a block.
-	expression    = regexp.MustCompile("^(?:[$<{\\[(=`*&#%!|\\\\-]|[\\w.:]+[(\\[]|[a-z_]+(?:\\.[a-zA-Z_]+)+$)")
-	shellVariable = regexp.MustCompile(`^\$(?:[({]|\D*$)`)
-	sentence      = regexp.MustCompile(`^[A-Za-z][a-z]* [a-z"]`)
-	blockStart    = regexp.MustCompile(`^[|>][-+\d]*\r?\n`)
+	expression = regexp.MustCompile("^(?:[$<{\\[(=`*&#%!|\\\\-]|[\\w.:]+[(\\[]|[a-z_]+(?:\\.[a-zA-Z_]+)+$)")
+	// generated looks like an expression, but is a password as generators make them when it follows NAME= in an env file.
+	generated = regexp.MustCompile(`^(?:[!#%&*=|-][^\s$]{5,}|[\w.:]+[(\[][^\s$"')\]]+)$`)
+	// computed is the text in quotes that reads a variable or captures a part of a line.
+	computed   = regexp.MustCompile(`^(?:\$(?:[({]|\D*$)|\\?\(\[\^)`)
+	sentence   = regexp.MustCompile(`^[A-Za-z][a-z]* [a-z"]`)
+	blockStart = regexp.MustCompile(`^[|>][-+\d]*\r?\n`)
 )
 
 // maxLine bounds how far a value and the start of its line are looked for, so that the cost is linear.
@@ -155,13 +165,17 @@ func (a assignment) value(named evidence) (offset int, value string) {
 		return 0, ""
 	case a.sign == " " && !isOption && !isSetting, a.sign == ":" && strings.TrimLeft(a.written, " ") == ":":
 		return 0, ""
+	case a.sign == "," && !strings.HasSuffix(strings.TrimRight(a.before, ` "'`), "define("):
+		return 0, ""
+	case named == certain && a.setsVariable() && generated.MatchString(line):
+		return 0, line
 	case strings.HasSuffix(a.before, `"$`), strings.HasSuffix(a.before, "${") && a.sign != ":=": // A script reads a variable.
 		return 0, ""
 	case blockStart.MatchString(a.after):
 		return a.block()
 	}
 	if match := quotedValue.FindStringSubmatch(line); match != nil {
-		if value = strings.Join(match[1:], ""); shellVariable.MatchString(value) {
+		if value = strings.Join(match[1:], ""); computed.MatchString(value) {
 			return 0, ""
 		}
 		return (len(match[0]) - len(value)) / 2, value
@@ -173,6 +187,13 @@ func (a assignment) value(named evidence) (offset int, value string) {
 		return 0, ""
 	}
 	return 0, value
+}
+
+// setsVariable reports whether the assignment is a line of an env file.
+func (a assignment) setsVariable() bool {
+	before := strings.TrimSpace(a.before)
+	startsLine := before == "" || before == "export"
+	return startsLine && a.written == "=" && a.key == strings.ToUpper(a.key)
 }
 
 func (a assignment) unquoted(line string, wholeLine bool) string {

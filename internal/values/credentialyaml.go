@@ -118,7 +118,7 @@ func treeOf(n *nodes.Node, budget *int) any {
 		}
 		return out
 	}
-	if n.Tag == "!!null" || n.Tag == "!secret" || n.Tag == "!env" {
+	if n.Tag == "!!null" || n.Tag == "!secret" || n.Tag == "!env" || n.Tag == "!env_var" {
 		return nil
 	}
 	if n.Value == "" && n.Style&nodes.TaggedStyle != 0 { // A password that starts with "!" is read as a tag.

@@ -110,7 +110,7 @@ func yamlSyntax(source []byte, err error) error {
 		"did not find expected ',' or ']'", "did not find expected ',' or '}'",
 		"found character that cannot start any token", "could not find expected ':'",
 		"block sequence entries are not allowed in this context", unfinished,
-		"found a tab character that violates indentation",
+		"found a tab character that violates indentation", "exceeded max depth of 10000",
 	} {
 		if strings.Contains(text, known) {
 			out.Problem = known

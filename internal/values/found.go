@@ -105,7 +105,8 @@ func (c *Credentials) addScalar(p place, scalar any) {
 	case p.secretData, whole != harmless, !p.setting:
 	case p.namesObject(), enumOrQuantity.MatchString(text):
 		c.names[text] = true
-	case plainWord.MatchString(text), p.key == "secretKey", p.last == "image", p.key == "repoURL", p.key == "url" && p.parent == "spec":
+	case plainWord.MatchString(text), p.key == "secretKey", p.last == "image", p.key == "repoURL", p.key == "url" && p.parent == "spec",
+		strings.HasSuffix(p.key, "ClassName"):
 		c.words[text] = true
 	}
 }
@@ -171,6 +172,16 @@ func (r Redactor) isName(text string) bool {
 	return has(text) || name != "" && has(namespace) && has(name)
 }
 
+// startsWithName reports whether a text is the name of an object with further words, as the names of an application's Secrets are.
+func (r Redactor) startsWithName(text string) bool {
+	for i, c := range text {
+		if c == '-' && r.isName(text[:i]) {
+			return true
+		}
+	}
+	return false
+}
+
 func (r Redactor) isOpen(text string) bool {
 	return slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.all, text) })
 }
@@ -185,6 +196,10 @@ func (r Redactor) searches(text string, e evidence) bool {
 		return false
 	case e == fromSecret:
 		return !r.isName(text) && !placeholder.MatchString(text) && (!word || len(text) >= 2*minSecret || !r.isOpen(text))
+	case e == nameOrSecret && r.startsWithName(text):
+		return false
+	case e == certain && hyphenatedWords.MatchString(text) && r.isName(text): // A made-up key for a server that checks none.
+		return false
 	case e == certain && !word && !nameOfSecret.MatchString(text):
 		return len(text) >= minSecret || !quantity.MatchString(text)
 	case e == certain:
@@ -195,5 +210,11 @@ func (r Redactor) searches(text string, e evidence) bool {
 
 // hides reports whether a credential is masked at its own place.
 func (r Redactor) hides(text string, e evidence) bool {
-	return e >= certain || e == doubtful && !r.isName(text) && (len(text) < minSecret || !r.isOpen(text))
+	switch {
+	case e >= certain:
+		return true
+	case e < nameOrSecret, r.isName(text), e == nameOrSecret && r.startsWithName(text):
+		return false
+	}
+	return len(text) < minSecret || !r.isOpen(text)
 }

@@ -50,7 +50,7 @@ func (e Effective) Secrets(names ...string) Redactor {
 	c.AddValues(e)
 	c.AddSecretLayers(e)
 	// Only the rendered objects tell whether a doubtful value is a name, so the caller who has them masks it.
-	maps.DeleteFunc(c.found, func(text string, found evidence) bool { return found == doubtful || len(text) < minSecret })
+	maps.DeleteFunc(c.found, func(text string, found evidence) bool { return found <= doubtful || len(text) < minSecret })
 	r := NewRedactor(&c)
 	if !e.forOwner {
 		r.sets = append(r.sets, e.nearCredentials(names))

@@ -25,7 +25,8 @@ type ExpansionError struct{}
 
 // Error returns a sentence without a subject, to be put behind a field.
 func (*ExpansionError) Error() string {
-	return "is too large once its YAML aliases are expanded; use fewer aliases"
+	return fmt.Sprintf("is too large once its YAML aliases are expanded; use fewer aliases, which may add at most %d MiB and %d values",
+		maxGrowth>>20, maxGrowth/100)
 }
 
 // YAMLToJSON converts the first document of a text as kubectl and Helm do. It refuses what costs far more than its length
