@@ -174,9 +174,6 @@ func TestAGapHidesNothingSilently(t *testing.T) {
 			}
 			for _, b := range breakages() {
 				broken, revision := parts[random.IntN(len(parts))], revisions[random.IntN(len(revisions))]
-				if revision == "old" && made[broken].code == "DataLoss" {
-					revision = "new"
-				}
 				restore := rewrite(t, filepath.Join(dir, revision, b.file(broken)), b.edit)
 				for _, violation := range violations(whole, run(t, dir, args), parts, broken, b.unrelated) {
 					t.Errorf("with %s in %s/%s: %s", b.name, revision, b.file(broken), violation)
