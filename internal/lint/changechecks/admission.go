@@ -27,7 +27,7 @@ func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
 		if err != nil {
 			out = append(out, Finding{Entry: r.Entry, Failure: err})
 		}
-		reported := slices.Concat(r.Entry.Findings, c.Existing[r.Entry])
+		reported := slices.Clone(r.Entry.Findings)
 		for _, f := range faults {
 			if !slices.ContainsFunc(reported, func(known lint.Finding) bool { return known.Code == f.Code && known.Field == f.Field }) {
 				out, reported = append(out, Finding{Fault: f, Entry: r.Entry}), append(reported, lint.Finding{Fault: f})

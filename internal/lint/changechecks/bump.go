@@ -18,7 +18,7 @@ import (
 func chartBumps(ctx context.Context, c *compare.Comparison) []Finding {
 	var lock sync.Mutex
 	found := map[*compare.ReleaseNode][]Finding{}
-	c.EachUpgrade(func(u *compare.Upgrade) {
+	c.EachUpgrade(ctx, func(u *compare.Upgrade) {
 		own := chartBump(ctx, c, u)
 		lock.Lock()
 		defer lock.Unlock()

@@ -114,7 +114,7 @@ func updatedBefore(first, second *compare.Node) bool {
 // provides reports whether the revision has an object at the place of another one: by itself, or from what that one's owner applied.
 func provides(s *compare.Side, table *references.Table, beside *compare.Node, id object.ID) bool {
 	written := s.Named[id]
-	if slices.ContainsFunc(written, func(n *compare.Node) bool { return placeOf(n) == placeOf(beside) }) {
+	if slices.ContainsFunc(written, beside.Beside) {
 		return true
 	}
 	return slices.ContainsFunc(beside.Owner.Counterpart.Children(), func(n *compare.Node) bool {

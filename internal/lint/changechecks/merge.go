@@ -49,6 +49,20 @@ func overlaps() []overlap {
 	}
 }
 
+// softening turns an error of a release into a warning, because of what the base tells.
+type softening struct {
+	applies func(*compare.ReleaseNode, lint.Finding) bool
+	because string
+}
+
+func softenings() []softening {
+	return []softening{
+		{dependsOnInstallMethod, ""}, // Its message says so.
+		{onlyAtInstall, "; the upgrade of the running release is not affected, but an install on a new cluster fails"},
+		{curedByReinstall, "; Flux then uninstalls the release and installs it again"},
+	}
+}
+
 func foreseen(f Finding, at field, other lint.Finding) bool {
 	return other.Severity == finding.Warning && !other.Transition && sameObject(f, at, other)
 }
@@ -82,8 +96,9 @@ func outcomeOf(f Finding, at field, other lint.Finding, wanted ...outcome) (outc
 	return 0, false
 }
 
-// merge puts the findings of the checks into the result.
+// merge is the last pass: it hides old findings, and puts those of the checks into the result.
 func merge(c *compare.Comparison, found []Finding) {
+	c.HideExisting()
 	inherited := make([]string, len(found))
 	for i, f := range found {
 		inherited[i] = removeReplaced(f)
@@ -100,9 +115,12 @@ func merge(c *compare.Comparison, found []Finding) {
 	}
 	for _, r := range c.Head.Releases {
 		for i, f := range r.Entry.Findings {
-			if why := cmp.Or(onlyAtInstall(r, f), curedByReinstall(r, f)); why != "" {
-				r.Entry.Findings[i].Severity, r.Entry.Findings[i].Message = finding.Warning, f.Message+"; "+why
+			for _, row := range softenings() {
+				if f.Severity == finding.Error && row.applies(r, f) {
+					f.Severity, f.Message = finding.Warning, f.Message+row.because
+				}
 			}
+			r.Entry.Findings[i] = f
 		}
 	}
 }

@@ -16,18 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// place is equal for objects on one API server. Unlike a cluster, it joins the sources of all Applications that deploy there.
-type place struct{ scope, destination string }
-
-func placeOf(n *compare.Node) place {
-	at := place{n.Scope(), n.Destination()}
-	for owner := range n.Owner.Chain() {
-		at.destination = cmp.Or(at.destination, owner.Text("spec", "kubeConfig", "secretRef", "name"), owner.Text("spec", "kubeConfig", "configMapRef", "name"))
-	}
-	return at
-}
-
-// placeChange is what a change does at one place.
+// placeChange is what a change does at one API server.
 type placeChange struct {
 	table *references.Table
 	// changes are by both states of their object, and lost finds what the old states provided.
@@ -47,7 +36,7 @@ type placeChange struct {
 // changedPlaces returns the places where an object is removed, is changed in a way that others may notice, or gets a reference.
 func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 	var out []*placeChange
-	places := map[place]*placeChange{}
+	places := map[compare.APIServer]*placeChange{}
 	tables := map[string]*references.Table{}
 	tableOf := func(n *compare.Node) *references.Table {
 		if tables[n.Cluster()] == nil {
@@ -56,7 +45,7 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 		return tables[n.Cluster()]
 	}
 	placeFor := func(n *compare.Node) *placeChange {
-		at, table := placeOf(n), tableOf(n)
+		at, table := n.APIServer(), tableOf(n)
 		if places[at] == nil {
 			places[at] = &placeChange{table: table, changes: map[*unstructured.Unstructured]*compare.Change{}, lost: table.NewIndex(), namespaces: map[string]bool{}}
 			out = append(out, places[at])
@@ -86,10 +75,10 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 }
 
 // addRevisions gives each place its objects in both revisions.
-func addRevisions(ctx context.Context, c *compare.Comparison, places map[place]*placeChange) {
-	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[place]references.Gaps{}
+func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare.APIServer]*placeChange) {
+	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[compare.APIServer]references.Gaps{}
 	for _, r := range c.Head.Releases {
-		at := placeOf(&compare.Node{Entry: r.Entry, Side: c.Head, Owner: r.Resource})
+		at := (&compare.Node{Entry: r.Entry, Side: c.Head, Owner: r.Resource}).APIServer()
 		switch p := places[at]; {
 		case p == nil || r.Rendered != nil:
 		case !r.Same:
@@ -131,10 +120,10 @@ func isApplied(n *compare.Node) bool {
 	return lint.Layout{}.Applies(n.Entry) && !leftover
 }
 
-func nodesAt(s *compare.Side, places map[place]*placeChange) map[place][]*compare.Node {
-	out := map[place][]*compare.Node{}
+func nodesAt(s *compare.Side, places map[compare.APIServer]*placeChange) map[compare.APIServer][]*compare.Node {
+	out := map[compare.APIServer][]*compare.Node{}
 	for _, n := range s.Nodes {
-		if at := placeOf(n); places[at] != nil && isApplied(n) {
+		if at := n.APIServer(); places[at] != nil && isApplied(n) {
 			out[at] = append(out[at], n)
 		}
 	}
@@ -156,7 +145,8 @@ func (p *placeChange) loser(id object.ID) *compare.Change {
 	}
 	for _, provided := range p.lost.Find(id) {
 		// Only a Service certainly comes from the operator whose pattern it matches.
-		if certain := !provided.Pattern() || id.Kind == "Service"; certain && provided.By != nil {
+		certain := !provided.Pattern() || id.Kind == "Service"
+		if certain && provided.By != nil {
 			return p.changes[provided.By]
 		}
 	}

@@ -48,7 +48,7 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 		for _, n := range p.nodes {
 			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostPods(n)) {
 				key := topic{b.cause, b.Code, b.Subject}
-				if b.reportedAtItsValue() {
+				if b.reportedAtItsValue(c) {
 					continue
 				}
 				if b.keptOnPurpose() {
@@ -156,9 +156,9 @@ func (b breakage) keptOnPurpose() bool {
 }
 
 // reportedAtItsValue reports whether one release holds both objects, and has a finding of the problem.
-func (b breakage) reportedAtItsValue() bool {
+func (b breakage) reportedAtItsValue(c *compare.Comparison) bool {
 	own := b.cause.Before.Release != nil && b.user.Release != nil && b.cause.Before.Release.Counterpart == b.user.Release
-	return own && slices.ContainsFunc(b.user.Entry.Findings, func(f lint.Finding) bool {
+	return own && slices.ContainsFunc(c.NewFindings(b.user.Entry), func(f lint.Finding) bool {
 		return f.Code == b.Code && field{b.user, b.Path}.concerns(f)
 	})
 }

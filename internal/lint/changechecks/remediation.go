@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -22,7 +21,7 @@ func remediations(ctx context.Context, c *compare.Comparison) []Finding {
 		if c.Upgrades[r] == nil || !uninstallsAfterFailure(r) {
 			continue
 		}
-		failure, fails := upgradeFailure(r, predicted())
+		failure, fails := upgradeFailure(r, c.NewFindings(r.Entry), predicted())
 		if !fails {
 			continue
 		}
@@ -36,12 +35,11 @@ func remediations(ctx context.Context, c *compare.Comparison) []Finding {
 }
 
 func uninstallsAfterFailure(r *compare.ReleaseNode) bool {
-	return r.Upgrade != nil && r.Upgrade.Err == nil && (flux.HelmRelease{Resource: r.Resource.Unstructured}).UninstallsAfterFailure()
+	return r.Upgrade != nil && r.Upgrade.Err == nil && r.Resource.HelmRelease().UninstallsAfterFailure()
 }
 
 // upgradeFailure returns the most certain finding that fails an upgrade while it is applied.
-func upgradeFailure(r *compare.ReleaseNode, predicted []Finding) (lint.Finding, bool) {
-	all := slices.Clone(r.Entry.Findings)
+func upgradeFailure(r *compare.ReleaseNode, all []lint.Finding, predicted []Finding) (lint.Finding, bool) {
 	for _, f := range predicted {
 		if f.Entry != r.Entry || f.At == nil {
 			continue
@@ -60,18 +58,14 @@ func upgradeFailure(r *compare.ReleaseNode, predicted []Finding) (lint.Finding, 
 
 // failsUpgrade is false for the crds folder, which is applied before the upgrade starts.
 func failsUpgrade(r *compare.ReleaseNode, f lint.Finding) bool {
-	invalid := f.Code == finding.ObjectInvalid && f.Severity == finding.Error && onlyAtInstall(r, f) == ""
+	invalid := f.Code == finding.ObjectInvalid && f.Severity == finding.Error && !onlyAtInstall(r, f) && !dependsOnInstallMethod(r, f)
 	refused := invalid || f.Code == finding.UpdateRefused
 	return refused && !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool { return n.Role == deploy.CRDFolder && isSubjectOf(n, f) })
 }
 
-// curedByReinstall says why a refused update is no error, if Flux gets around it.
-func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) string {
-	refused := f.Code == finding.UpdateRefused && f.Severity == finding.Error
-	if refused && uninstallsAfterFailure(r) && failsUpgrade(r, f) && (flux.HelmRelease{Resource: r.Resource.Unstructured}).ReinstallsAfterFailure() {
-		return "Flux then uninstalls the release and installs it again"
-	}
-	return ""
+// curedByReinstall reports whether Flux gets around a refused update.
+func curedByReinstall(r *compare.ReleaseNode, f lint.Finding) bool {
+	return f.Code == finding.UpdateRefused && uninstallsAfterFailure(r) && failsUpgrade(r, f) && r.Resource.HelmRelease().ReinstallsAfterFailure()
 }
 
 // uninstall goes by the annotations of the new revision, because Helm uninstalls the manifest of the failed release.

@@ -28,20 +28,20 @@ func resourceChanges(ctx context.Context, c *compare.Comparison) []Finding {
 		if !ok {
 			continue
 		}
-		kinds, servers := checker.Kinds(), map[[2]string][]*compare.Node{}
-		var order [][2]string
+		kinds, resources := checker.Kinds(), map[compare.APIServer][]*compare.Node{}
+		var order []compare.APIServer
 		for _, n := range slices.Concat(c.Base.Nodes, c.Head.Nodes) {
 			if n.Role != deploy.Regular || !n.Known() || !slices.Contains(kinds, n.GroupVersionKind()) {
 				continue
 			}
-			server := [2]string{n.Scope(), n.Destination()}
-			if servers[server] == nil {
-				order = append(order, server)
+			at := n.APIServer()
+			if resources[at] == nil {
+				order = append(order, at)
 			}
-			servers[server] = append(servers[server], n)
+			resources[at] = append(resources[at], n)
 		}
-		for _, server := range order {
-			out = append(out, resourceChange(ctx, c, checker, servers[server])...)
+		for _, at := range order {
+			out = append(out, resourceChange(ctx, c, checker, resources[at])...)
 		}
 	}
 	return out

@@ -2,6 +2,7 @@ package changechecks
 
 import (
 	"context"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -46,7 +47,7 @@ func uncomparedReleases(_ context.Context, c *compare.Comparison) []Finding {
 				f.Message = "what the removal of this release deletes is not known: " + why.Message
 				out = append(out, atEdit(r.Entry, r.Resource.Whole(), f))
 			}
-		case r.Counterpart.Obstacle().Code == "":
+		case r.Counterpart.Rendered != nil || !slices.ContainsFunc(c.NewFindings(r.Counterpart.Entry), compare.StopsRender):
 			f.Message = "the change is not compared, because the base revision does not render: " + why.Message
 			out = append(out, Finding{Fault: f, Entry: r.Counterpart.Entry})
 		}

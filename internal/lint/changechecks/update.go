@@ -34,7 +34,7 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 			out = append(out, refusedUpdate(ctx, c, ch, r)...)
 		}
 		if len(refusals) == 0 && apply.RecreatesRefused {
-			out = append(out, forcedInvalid(ch)...)
+			out = append(out, forcedInvalid(c, ch)...)
 		}
 		if i := slices.IndexFunc(ch.Fields, func(f diff.Field) bool { return f.Name == "spec.replicas" }); i >= 0 &&
 			hazard.ScalesVolumesAway(ch.Before.Unstructured, n.Unstructured) {
@@ -205,9 +205,9 @@ func forced(ch *compare.Change, refused finding.Fault, unless string, at func() 
 }
 
 // forcedInvalid warns that a force setting also deletes an object whose new manifest is invalid, and cannot create it again.
-func forcedInvalid(ch *compare.Change) []Finding {
+func forcedInvalid(c *compare.Comparison, ch *compare.Change) []Finding {
 	n := ch.After
-	for _, f := range n.Entry.Findings {
+	for _, f := range c.NewFindings(n.Entry) {
 		invalid := f.Code == finding.FieldInvalid || f.Code == finding.RuleViolated || f.Code == finding.ObjectInvalid
 		if invalid && f.Severity == finding.Error && isSubjectOf(n, f) {
 			return forced(ch, finding.Fault{Message: n.String() + " is invalid", Remedy: "correct it"},

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -85,17 +86,20 @@ func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
 	return out
 }
 
-// onlyAtInstall says why an error of a release is none for this change, if the upgrade does not render or apply what it is about.
-func onlyAtInstall(r *compare.ReleaseNode, f lint.Finding) string {
-	if r.Upgrade == nil || r.Upgrade.Err != nil || f.Severity != finding.Error || f.Transition {
-		return ""
+// dependsOnInstallMethod holds for what only server-side apply refuses in a release that exists. Flux upgrades a release the way it
+// was installed, which the repository does not show.
+func dependsOnInstallMethod(r *compare.ReleaseNode, f lint.Finding) bool {
+	return r.Counterpart != nil && strings.Contains(f.Message, objectcheck.UnlessInstalledEarlier)
+}
+
+// onlyAtInstall reports whether the upgrade of a release does not render or apply what a finding is about.
+func onlyAtInstall(r *compare.ReleaseNode, f lint.Finding) bool {
+	if r.Upgrade == nil || r.Upgrade.Err != nil || f.Transition {
+		return false
 	}
 	notRendered := f.Code == finding.RenderFailed && r.Upgrade.Installed == nil
 	notApplied := f.Code == finding.ObjectInvalid && !strings.HasSuffix(f.Message, "more like it") && appliedOnlyOnInstall(r, f.Object)
-	if notRendered || notApplied {
-		return "the upgrade of the running release is not affected, but an install on a new cluster fails"
-	}
-	return ""
+	return notRendered || notApplied
 }
 
 func appliedOnlyOnInstall(r *compare.ReleaseNode, o finding.Object) bool {

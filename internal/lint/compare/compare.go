@@ -5,15 +5,14 @@ package compare
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -40,8 +39,6 @@ type Comparison struct {
 	// Result has the entries of the new revision with their new findings, and one for each removed resource with a hazard.
 	Result *lint.Result
 
-	// Existing are the findings that HideExisting has taken from each entry.
-	Existing map[*lint.Entry][]lint.Finding
 	// Pending is the comparison with the charts in Git that Flux does not package again, or nil if there are none.
 	Pending *Comparison
 
@@ -53,6 +50,8 @@ type Comparison struct {
 	Masker   func() *diff.Masker
 
 	unbumped unbumped
+	// old says for each finding of an entry whether HideExisting removes it.
+	old func() map[*lint.Entry][]bool
 }
 
 // Change is one object in both revisions. Before or after is nil if it is added or removed.
@@ -112,6 +111,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	after := head.fleet.Result()
 	c := &Comparison{Result: after, Base: newSide(base, base.fleet.Result().Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
 	c.Base.IsBase, c.Base.Other, c.Head.Other = true, c.Head, c.Base
+	c.old = sync.OnceValue(c.findOld)
 	alignClusters(c.Base, c.Head)
 	markSame(c.Base, c.Head)
 	renderChanged(ctx, c.Base, c.Head)
@@ -121,6 +121,11 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	c.Base.pairEmptyApplications()
 	c.Head.pairEmptyApplications()
 	for _, r := range c.Head.Releases {
+		if r.Same {
+			r.Entry.State = lint.Unchanged
+		} else if r.Entry.State == lint.Unchanged {
+			r.Entry.State = lint.Checked
+		}
 		if !r.Same && r.Rendered != nil && r.Counterpart != nil && r.Counterpart.Rendered != nil {
 			c.Upgrades[r] = &Upgrade{Before: r.Counterpart, After: r}
 		}
@@ -142,8 +147,8 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 }
 
 // EachUpgrade calls a function for each of the Upgrades, on all cores.
-func (c *Comparison) EachUpgrade(do func(*Upgrade)) {
-	parallel(c.Head.Releases, func(r *ReleaseNode) {
+func (c *Comparison) EachUpgrade(ctx context.Context, do func(*Upgrade)) {
+	each(ctx, c.Head.Releases, func(r *ReleaseNode) {
 		if u := c.Upgrades[r]; u != nil {
 			do(u)
 		}
@@ -158,22 +163,18 @@ func (c *Comparison) UpgradeOf(n *Node) *Upgrade {
 	return c.Upgrades[n.Release]
 }
 
-// parallel passes a panic on to its caller, where it can become a finding.
-func parallel[T any](items []T, do func(T)) {
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for _, item := range items {
-		group.Go(func() (err error) {
-			defer func() {
-				if cause := recover(); cause != nil {
-					err = fmt.Errorf("%v", cause)
-				}
-			}()
-			do(item)
-			return nil
-		})
-	}
-	if err := group.Wait(); err != nil {
+// each calls a function for each item, on all cores. It passes a panic on to its caller, where it can become a finding.
+func each[T any](ctx context.Context, items []T, do func(T)) {
+	err := parallel.Each(ctx, len(items), func(_ context.Context, i int) (err error) {
+		defer func() {
+			if cause := recover(); cause != nil {
+				err = fmt.Errorf("%v", cause)
+			}
+		}()
+		do(items[i])
+		return nil
+	})
+	if err != nil && ctx.Err() == nil {
 		panic(err)
 	}
 }

@@ -144,7 +144,7 @@ func (n *Node) Heir() *Node {
 	for _, other := range n.Side.Other.Named[n.ID] {
 		newSource := n.OwnedBy(argocd.KindApplication) && other.Counterpart == nil
 		sameCluster := newSource || other.Cluster() == n.Cluster()
-		if other.Owner != nil && sameCluster && other.Destination() == n.Destination() {
+		if other.Owner != nil && sameCluster && other.APIServer().name == n.APIServer().name {
 			return other
 		}
 	}

@@ -31,7 +31,7 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 			visible[c.UpgradeOf(cmp.Or(ch.After, ch.Before))] = true
 		}
 	}
-	c.EachUpgrade(func(u *Upgrade) {
+	c.EachUpgrade(ctx, func(u *Upgrade) {
 		if visible[u] {
 			u.probed(ctx)
 		}
@@ -248,7 +248,8 @@ func (c *Comparison) hazards() []Hazard {
 				h.Resource = e.Resource.String()
 			}
 			notRendered := e.Release != nil && e.Release.Rendered == nil
-			if objectsMissing := notRendered || e.Resource == nil; objectsMissing && f.Severity == finding.Error {
+			objectsMissing := notRendered || e.Resource == nil
+			if objectsMissing && f.Severity == finding.Error {
 				h.Incomplete = true
 			}
 			k := key{h.Resource, h.File, h.Message, h.Line}

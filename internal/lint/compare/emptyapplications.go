@@ -19,7 +19,8 @@ func (s *Side) attach(n *Node) {
 func (n *Node) hasUnknownSource() bool {
 	for _, e := range n.Checks {
 		for _, f := range e.Findings {
-			if refused := f.Severity == finding.Error && e.Release == nil; refused || f.Code == finding.NotBuilt {
+			refused := f.Severity == finding.Error && e.Release == nil
+			if refused || f.Code == finding.NotBuilt {
 				return true
 			}
 		}

@@ -3,10 +3,10 @@ package compare
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -44,67 +44,74 @@ func (s *Side) findings() map[subject][]finding.Fault {
 	return out
 }
 
-// HideExisting removes and counts the findings that the base has too. A changed release that could not be checked stays reported.
-func (c *Comparison) HideExisting() {
-	c.allowForInstallMethod() // The severity is part of what makes two findings equal.
-	existed := c.existed()
-	changed, unchecked := c.changedEntries(), 0
-	same := map[*lint.Entry]bool{}
-	for _, r := range c.Head.Releases {
-		same[r.Entry] = r.Same
+// NewFindings returns the findings of an entry that the change is to answer for.
+func (c *Comparison) NewFindings(e *lint.Entry) []lint.Finding {
+	var out []lint.Finding
+	old := c.old()[e]
+	for i, f := range e.Findings {
+		if i >= len(old) || !old[i] {
+			out = append(out, f)
+		}
 	}
-	c.Existing = map[*lint.Entry][]lint.Finding{}
+	return out
+}
+
+// HideExisting removes and counts all other findings.
+func (c *Comparison) HideExisting() {
+	unchecked := 0
 	for _, e := range c.Head.Entries {
-		of, found := c.Head.subject(e), e.Findings
-		e.Findings = nil
-		for i, f := range found {
-			editedFile := f.Unchecked == repo.OtherTool && e.Resource == nil && len(c.Head.EditedLines(f.File)) > 0
-			hidesChange := f.Unchecked != "" && changed[e]
-			if editedFile || hidesChange || !existed[of][i] || e.Failure != nil {
-				e.Findings = append(e.Findings, f)
-				continue
-			}
-			c.Existing[e] = append(c.Existing[e], f)
-			if c.Result.Existing++; f.Unchecked != "" {
+		for i, old := range c.old()[e] {
+			if old && e.Findings[i].Unchecked != "" {
 				unchecked++
 			}
 		}
-		existed[of] = existed[of][len(found):]
-		switch {
-		case same[e]:
-			e.State = lint.Unchanged
-		case e.Resource == nil && len(e.Findings) == 0:
+		kept := c.NewFindings(e)
+		c.Result.Existing += len(e.Findings) - len(kept)
+		if e.Findings = kept; e.Resource == nil && len(kept) == 0 {
 			e.State = lint.Skipped
-		case e.State == lint.Unchanged:
-			e.State = lint.Checked
 		}
 	}
+	clear(c.old())
 	if unchecked > 0 {
 		c.Result.Notes = append(c.Result.Notes, fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked))
 	}
 }
 
-// existed says for each finding of each subject whether the base has it too.
-func (c *Comparison) existed() map[subject][]bool {
-	old, existed := c.Base.findings(), map[subject][]bool{}
-	// A wrong order belongs to its cluster: it stands at any one of the objects that wait.
-	lateBefore := map[[2]string]bool{}
-	for of, found := range old {
+// findOld marks the findings that the base has too. A gap in something that the change edits stays reported.
+func (c *Comparison) findOld() map[*lint.Entry][]bool {
+	before, existed := c.Base.findings(), map[subject][]bool{}
+	for of, found := range c.Head.findings() {
+		existed[of] = finding.Existing(before[of], found)
+	}
+	changed, late := c.changedEntries(), wrongOrders(before)
+	out := map[*lint.Entry][]bool{}
+	for _, e := range c.Head.Entries {
+		of := c.Head.subject(e)
+		for i, f := range e.Findings {
+			wasLate := f.Code == finding.AppliedTooLate && late[wrongOrder{of.cluster, f.Value}]
+			inBase := existed[of][i] || wasLate
+			editedFile := f.Unchecked == repo.OtherTool && e.Resource == nil && len(c.Head.EditedLines(f.File)) > 0
+			hidesChange := f.Unchecked != "" && changed[e]
+			out[e] = append(out[e], inBase && !editedFile && !hidesChange && e.Failure == nil)
+		}
+		existed[of] = existed[of][len(e.Findings):]
+	}
+	return out
+}
+
+// wrongOrder belongs to its cluster: its finding stands at any one of the objects that wait.
+type wrongOrder struct{ cluster, identity string }
+
+func wrongOrders(findings map[subject][]finding.Fault) map[wrongOrder]bool {
+	out := map[wrongOrder]bool{}
+	for of, found := range findings {
 		for _, f := range found {
 			if f.Code == finding.AppliedTooLate && f.Value != "" {
-				lateBefore[[2]string{of.cluster, f.Value}] = true
+				out[wrongOrder{of.cluster, f.Value}] = true
 			}
 		}
 	}
-	for of, found := range c.Head.findings() {
-		existed[of] = finding.Existing(old[of], found)
-		for i, f := range found {
-			if f.Code == finding.AppliedTooLate && lateBefore[[2]string{of.cluster, f.Value}] {
-				existed[of][i] = true
-			}
-		}
-	}
-	return existed
+	return out
 }
 
 // changedEntries returns the entries whose release or, without one, whose resource is edited.
@@ -123,28 +130,13 @@ func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 
 // Obstacle returns the finding that kept a release from being rendered.
 func (r *ReleaseNode) Obstacle() finding.Fault {
-	for _, f := range r.Entry.Findings {
-		stops := f.Unchecked != "" || f.Severity == finding.Error || f.Code == finding.RenderFailed
-		if stops && r.Rendered == nil {
-			return f.Fault
-		}
+	if i := slices.IndexFunc(r.Entry.Findings, StopsRender); i >= 0 && r.Rendered == nil {
+		return r.Entry.Findings[i].Fault
 	}
 	return finding.Fault{Message: "its values are incomplete"}
 }
 
-// allowForInstallMethod turns into warnings what only server-side apply refuses in a release that exists. Flux upgrades a release the
-// way it was installed, which the repository does not show.
-func (c *Comparison) allowForInstallMethod() {
-	for _, r := range c.Head.Releases {
-		if r.Counterpart == nil {
-			continue
-		}
-		for _, e := range []*lint.Entry{r.Entry, r.Counterpart.Entry} {
-			for i, f := range e.Findings {
-				if strings.Contains(f.Message, objectcheck.UnlessInstalledEarlier) {
-					e.Findings[i].Severity = finding.Warning
-				}
-			}
-		}
-	}
+// StopsRender reports whether a finding can be the reason why its release is not rendered.
+func StopsRender(f lint.Finding) bool {
+	return f.Unchecked != "" || f.Severity == finding.Error || f.Code == finding.RenderFailed
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -119,10 +120,20 @@ func (n *Node) Scope() string {
 	return n.Cluster()
 }
 
-// Beside reports whether two objects, of either revision, go to one API server.
-func (n *Node) Beside(other *Node) bool {
-	return n.Scope() == other.Scope() && n.Destination() == other.Destination()
+// APIServer is equal for objects, of either revision, that go to one API server. Its name is empty for that of the cluster itself.
+type APIServer struct{ cluster, name string }
+
+// APIServer returns where the object is applied.
+func (n *Node) APIServer() APIServer {
+	at := APIServer{cluster: n.Scope()}
+	for owner := range n.Owner.Chain() {
+		at.name = cmp.Or(at.name, tools.Of(owner.Unstructured).Destination().APIServer)
+	}
+	return at
 }
+
+// Beside reports whether two objects, of either revision, go to one API server.
+func (n *Node) Beside(other *Node) bool { return n.APIServer() == other.APIServer() }
 
 // Destination is the cluster that Argo CD applies the object to, or empty for its own.
 func (n *Node) Destination() string {

@@ -78,7 +78,8 @@ func (s *Step) missesOwnFile() bool {
 		return false
 	}
 	file, applied := s.Applier.Counterpart.Entry.Document.Position("kind").File, s.Change.Head.Nodes[0].Children()
-	return len(applied) > 0 && !slices.ContainsFunc(applied, func(n *Node) bool { return n.Entry.Document.Built == nil || n.builtFrom(file) })
+	mayReadFile := func(n *Node) bool { return n.Entry.Document.Built == nil || n.builtFrom(file) }
+	return len(applied) > 0 && !slices.ContainsFunc(applied, mayReadFile)
 }
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.

@@ -24,15 +24,18 @@ func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool,
 	}
 	files, reached := &fileChanges{base: base.Snapshot.Files, head: head.Snapshot.Files}, map[string]bool{}
 	for name := range before {
-		reached[name] = after[name] == nil
+		reached[name] = true
 	}
 	for name, c := range after {
-		old := before[name]
-		reached[name] = old == nil || base.target(name) != head.target(name) || !reflect.DeepEqual(old.Surroundings, c.Surroundings) ||
-			!slices.EqualFunc(old.Entries, c.Entries, func(a, b *lint.Entry) bool { return sameDocument(a, b) && sameRelease(base, head, a, b) }) ||
-			files.reach(c)
+		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c)
 	}
 	return reached, nil
+}
+
+func sameInputs(base, head Revision, before, after *lint.Cluster) bool {
+	sameEntry := func(a, b *lint.Entry) bool { return sameDocument(a, b) && sameRelease(base, head, a, b) }
+	return base.target(before.Name) == head.target(after.Name) && reflect.DeepEqual(before.Surroundings, after.Surroundings) &&
+		slices.EqualFunc(before.Entries, after.Entries, sameEntry)
 }
 
 func sameDocument(a, b *lint.Entry) bool {

@@ -48,7 +48,7 @@ func renderChanged(ctx context.Context, base, head *Side) {
 		func(r *ReleaseNode) string { return r.Resource.keyWithFile() },
 		func(r *ReleaseNode) string { return r.Resource.keyWithOwner() },
 		func(r *ReleaseNode) string { return r.Resource.key() })
-	parallel(upgrades, func(u *Upgrade) {
+	each(ctx, upgrades, func(u *Upgrade) {
 		moment := chartcheck.Moment{Revision: 2, Live: u.Before.LiveObjects()}
 		if u.After.Resource.Enabled("spec", "upgrade", "preserveValues") {
 			moment.Reused = asValues(u.Before.defaults(), u.Before.Effective.Values()).Values()
@@ -57,7 +57,7 @@ func renderChanged(ctx context.Context, base, head *Side) {
 			u.Before.renderAsUpgrade(ctx, moment)
 		}
 	})
-	parallel(slices.Concat(base.Releases, head.Releases), func(r *ReleaseNode) {
+	each(ctx, slices.Concat(base.Releases, head.Releases), func(r *ReleaseNode) {
 		if r.Check.Moment.Revision == 0 {
 			r.findRandom(ctx)
 		}
@@ -134,7 +134,8 @@ func (r *ReleaseNode) mergeInstalled(installed []*Node) {
 	}
 	for _, n := range installed {
 		deleted := r.Resource.Side.IsBase && n.Role == deploy.Regular && !object.Kept(n)
-		if needed := deleted || len(n.Installs) > 0; needed && !matched[n] {
+		needed := deleted || len(n.Installs) > 0
+		if needed && !matched[n] {
 			n.Stage, r.Objects = InstallOnly, append(r.Objects, n)
 		}
 	}
@@ -173,7 +174,8 @@ func (r *ReleaseNode) LiveObjects() map[render.LookupKey]map[string]any {
 			continue // They are large, and each render copies what it may find.
 		}
 		h := helm.HookOf(n.Unstructured, r.Check.SkippedHooks)
-		if leftByInstall := h.OnInstall && h.Stays(); leftByInstall || n.Role != deploy.Hook {
+		leftByInstall := h.OnInstall && h.Stays()
+		if leftByInstall || n.Role != deploy.Hook {
 			live[key] = n.stored()
 		}
 	}

@@ -1,0 +1,33 @@
+package changechecks
+
+import (
+	"context"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// Run compares two revisions. The result of the comparison has only what the change introduces.
+func Run(ctx context.Context, base, head compare.Revision) (*compare.Comparison, error) {
+	c, err := compare.Run(ctx, base, head)
+	if err != nil {
+		return nil, err
+	}
+	runAll(ctx, c)
+	if c.Pending != nil {
+		runAll(ctx, c.Pending)
+		addPending(c)
+	}
+	return c, compare.Interrupted(ctx)
+}
+
+func runAll(ctx context.Context, c *compare.Comparison) {
+	guard := func(work func()) { lint.Guard(c.Result.Entries, work) }
+	guard(func() { reviewAsUpdates(ctx, c) })
+	var found []Finding
+	for _, check := range all() {
+		guard(func() { found = append(found, check(ctx, c)...) })
+	}
+	guard(func() { merge(c, found) })
+	c.Result.Notes = append(c.Result.Notes, comparedAsInstalls(c)...)
+}
