@@ -16,8 +16,7 @@ func all() []check {
 	return []check{
 		refusedAdmissions,
 		gitLabUpgrades,
-		uncomparedBuilds,
-		uncomparedReleases,
+		uncompared,
 		chartBumps,
 		upgradeFaults,
 		updates,

@@ -1,6 +1,7 @@
 package changechecks_test
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes"
@@ -29,6 +30,28 @@ func TestOldGapsAndWarningsStayOld(t *testing.T) {
 		"error from a new CRD":   {ChartInCluster(`{{ if .Capabilities.APIVersions.Has "example.com/v1" }}{{ fail "no" }}{{ end }}`, "").With(newCRD), 1, "RenderFailed", ""},
 		"rendered problem moves": {moved(server, "{policy: always}"), 0, "1 existing", anyFinding},
 		"unknown value moves":    {moved(server, "{polcy: Never}"), 0, "1 existing", anyFinding},
+	} {
+		t.Run(name, v.check)
+	}
+}
+
+func TestOnlyANewWrongOrderIsReported(t *testing.T) {
+	const afterA, late = "dependsOn: [{name: a}]", `\[AppliedTooLate\]`
+	crd, shop := CRD("example.com", ""), Object("v1", "Namespace", "shop", "")
+	disk := func(name string) string { return Object("example.com/v1", "Disk", name+", namespace: web", "spec: {}") }
+	inShop := Object("v1", "ConfigMap", "c, namespace: shop", "")
+	hook := func(name, image string) string {
+		return strings.Replace(PodOf("Job", name+HelmHook("pre-install", "0"), "serviceAccountName: runner"), "a:1", image, 1) + InWeb("ServiceAccount", "runner", "")
+	}
+	for name, v := range map[string]verdict{
+		"unrelated edit":         {Layers("", afterA, disk("one")+filler("<<c|d>>"), crd), 0, "1 existing", late},
+		"another object waits":   {Layers("", afterA, added(disk("first"))+disk("one"), crd), 0, "1 existing", late},
+		"the object is renamed":  {Layers("", afterA, disk("<<one|two>>"), crd), 0, "1 existing", late},
+		"the object moves":       {Layers("", afterA, "", crd).With(Files{"a/<<x|y>>.yaml": disk("one")}), 0, "1 existing", late},
+		"the hook is edited":     {ChartInCluster(hook("<<job|task>>", "a:<<1|2>>"), ""), 0, "1 existing", late},
+		"the order is added":     {Layers("", added(afterA), disk("one"), crd), 0, late, "existing"},
+		"the need is added":      {Layers("", afterA, added(disk("one")), crd), 0, late, "existing"},
+		"a second need is added": {Layers("", afterA, disk("one")+added(inShop), crd+shop), 0, "Namespace shop.*" + late, "Disk"},
 	} {
 		t.Run(name, v.check)
 	}

@@ -2,23 +2,32 @@ package changechecks
 
 import (
 	"context"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
 // Run compares two revisions. The result of the comparison has only what the change introduces.
-func Run(ctx context.Context, base, head compare.Revision) (*compare.Comparison, error) {
+func Run(ctx context.Context, base, head compare.Revision, history History) (*compare.Comparison, error) {
 	c, err := compare.Run(ctx, base, head)
 	if err != nil {
 		return nil, err
 	}
+	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !isRepaired(g) })
+	runWithPending(ctx, c)
+	if err := compareWithHistory(ctx, c, head, repaired, history); err != nil {
+		return nil, err
+	}
+	return c, compare.Interrupted(ctx)
+}
+
+func runWithPending(ctx context.Context, c *compare.Comparison) {
 	runAll(ctx, c)
 	if c.Pending != nil {
 		runAll(ctx, c.Pending)
 		addPending(c)
 	}
-	return c, compare.Interrupted(ctx)
 }
 
 func runAll(ctx context.Context, c *compare.Comparison) {

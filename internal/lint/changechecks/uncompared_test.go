@@ -1,22 +1,63 @@
 package changechecks_test
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes"
 )
 
 func TestFailingRenders(t *testing.T) {
-	claim := Claim("data, namespace: web", "1Gi", "")
-	expectExactly(t, map[string]outcome{
-		"render breaks":   {Flux(claim+`<<|{{ fail "no" }}>>`, ""), "error RenderFailed", ""},
-		"render is fixed": {Flux(claim+`<<{{ fail "no" }}|>>`, ""), "warning NotCompared", ""},
-		"build breaks":    {Flux(claim, "").With(Files{"apps/kustomization.yaml": "resources: [web.yaml<<|, gone.yaml>>]\n"}), "error ManifestInvalid", ""},
-	})
+	const fails = `{{ fail "no" }}`
+	claim := dataClaim("")
+	for name, v := range map[string]verdict{
+		"render breaks":     {ChartInCluster(claim+added(fails), ""), 1, "RenderFailed", "NotCompared"},
+		"render is fixed":   {ChartInCluster(removed(claim+fails), ""), 2, `base revision does not render.*\[NotCompared\]`, ""},
+		"edited, not fixed": {ChartInCluster(removed(claim)+fails, ""), 2, "neither revision renders", ""},
+		"edit elsewhere":    {ChartInCluster(fails, "").With(Files{"apps/more.yaml": added(filler("more"))}), 0, "1 existing", anyFinding},
+		"removed":           {ChartInCluster(fails, "").With(Files{"apps/web.yaml": filler("a") + "---\n" + removed(HelmRelease("web", ""))}), 2, "what the removal", ""},
+		"build breaks":      {ChartInCluster(claim, "").With(Files{"apps/kustomization.yaml": "resources: [web.yaml<<|, gone.yaml>>]\n"}), 1, "ManifestInvalid", "DataLoss"},
+	} {
+		t.Run(name, v.check)
+	}
+}
+
+func TestAnEditOfWhatIsNotBuilt(t *testing.T) {
+	failing := func(more Files) Files {
+		return fluxApps("prune: true", "").With(Files{
+			"apps/kustomization.yaml": "resources: [../db]" + badPatch, "db/kustomization.yaml": "resources: [claim.yaml]", "db/claim.yaml": dataClaim(""),
+		}).With(more)
+	}
+	unreadable := func(text string) Files {
+		return fluxApps("prune: true", "").With(Files{"apps/kustomization.yaml": "resources: [all.yaml, s.yaml]", "apps/s.yaml": "a: [" + text})
+	}
+	plugin := func(file string) Files {
+		return Files{"app.yaml": Application("web", "web, plugin: {name: a}", prune), "web/all.yaml": filler("web"), file: "<<a|b>>"}
+	}
+	vendor := func(tag, spec string) Files {
+		return fluxApps("prune: true", filler("<<a|b>>")).With(Files{
+			"clusters/prod/vendor.yaml": Object("source.toolkit.fluxcd.io/v1", "OCIRepository", "vendor, namespace: flux-system",
+				"spec: {interval: 1h, url: 'oci://registry.example.com/vendor', ref: {tag: "+tag+"}}") +
+				strings.Replace(Kustomization("vendor", "./x", spec), "GitRepository, name: flux-system", "OCIRepository, name: vendor", 1),
+		})
+	}
+	for name, v := range map[string]verdict{
+		"base of a failing overlay": {failing(Files{"db/claim.yaml": removed(dataClaim("")) + filler("db")}), 2, "neither revision builds", ""},
+		"namesake in another cluster": {failing(Files{
+			"clusters/test/sync.yaml": Cluster("test") + Kustomization("apps", "./test", "prune: true"), "test/all.yaml": Object("v1", "Namespace", "web", "") + filler("<<a|b>>"),
+		}), 0, "fails in the base too: Kustomization flux-system/apps", anyFinding},
+		"unreadable file":     {unreadable("<<a|b>>"), 2, "neither revision builds", ""},
+		"folder of a plugin":  {plugin("web/settings.txt"), 2, "NotBuilt", ""},
+		"beside a plugin":     {plugin("other/settings.txt"), 0, "not checked in the base either", anyFinding},
+		"tag of an artifact":  {vendor("<<v1|v2>>", "prune: true"), 2, "NotBuilt", ""},
+		"spec of an artifact": {vendor("v1", "prune: true<<|, targetNamespace: web>>"), 2, "NotBuilt", ""},
+		"beside an artifact":  {vendor("v1", "prune: true"), 0, "not checked in the base either", anyFinding},
+	} {
+		t.Run(name, v.check)
+	}
 }
 
 func TestABaseThatDoesNotBuild(t *testing.T) {
-	const badPatch = "\npatches: [{patch: '{apiVersion: v1, kind: Secret, metadata: {name: gone}}'}]"
 	overlay := func(kustomization string) Files {
 		return fluxApps("prune: true", "").With(Files{"apps/kustomization.yaml": kustomization, "apps/claim.yaml": dataClaim("")})
 	}

@@ -42,6 +42,9 @@ type Comparison struct {
 	// Pending is the comparison with the charts in Git that Flux does not package again, or nil if there are none.
 	Pending *Comparison
 
+	// Earlier are the comparisons that stand in for the gaps of this one.
+	Earlier []Earlier
+
 	Base, Head *Side
 	// Changes are the objects that are added, changed or removed.
 	Changes []*Change
@@ -52,6 +55,12 @@ type Comparison struct {
 	unbumped unbumped
 	// old says for each finding of an entry whether HideExisting removes it.
 	old func() map[*lint.Entry][]bool
+}
+
+// Earlier is the comparison with a revision before the base, in which the build or release of a gap still worked.
+type Earlier struct {
+	*Comparison
+	Gap Gap
 }
 
 // Change is one object in both revisions. Before or after is nil if it is added or removed.
@@ -111,6 +120,8 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	after := head.fleet.Result()
 	c := &Comparison{Result: after, Base: newSide(base, base.fleet.Result().Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
 	c.Base.IsBase, c.Base.Other, c.Head.Other = true, c.Head, c.Base
+	c.Base.files = &fileChanges{base: base.Snapshot.Files, head: head.Snapshot.Files}
+	c.Head.files = c.Base.files
 	c.old = sync.OnceValue(c.findOld)
 	alignClusters(c.Base, c.Head)
 	markSame(c.Base, c.Head)

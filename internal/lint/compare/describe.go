@@ -45,9 +45,19 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 			c.describe(ctx, &Change{Before: n}, &all)
 		}
 	}
+	for _, earlier := range c.Earlier {
+		for _, ch := range earlier.Changes {
+			if n := cmp.Or(ch.After, ch.Before); earlier.Gap.Covers(n) && !c.Base.hasLike(n) {
+				out.Folded += earlier.describe(ctx, ch, &all)
+			}
+		}
+	}
 	out.Releases = all.releases()
 	return out, Interrupted(ctx)
 }
+
+// hasLike reports whether the side has an object of another comparison.
+func (s *Side) hasLike(n *Node) bool { return slices.ContainsFunc(s.Named[n.ID], n.Beside) }
 
 // describe adds the visible parts of a change, and returns the number of the others.
 func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (folded int) {

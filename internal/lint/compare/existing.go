@@ -59,10 +59,13 @@ func (c *Comparison) NewFindings(e *lint.Entry) []lint.Finding {
 // HideExisting removes and counts all other findings.
 func (c *Comparison) HideExisting() {
 	unchecked := 0
+	var broken []string
 	for _, e := range c.Head.Entries {
 		for i, old := range c.old()[e] {
 			if old && e.Findings[i].Unchecked != "" {
 				unchecked++
+			} else if old {
+				broken = appendNew(broken, e.Document.FailedBuild)
 			}
 		}
 		kept := c.NewFindings(e)
@@ -72,6 +75,9 @@ func (c *Comparison) HideExisting() {
 		}
 	}
 	clear(c.old())
+	if len(broken) > 0 {
+		c.Result.Notes = append(c.Result.Notes, "the build fails in the base too: "+finding.List(broken, 5))
+	}
 	if unchecked > 0 {
 		c.Result.Notes = append(c.Result.Notes, fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked))
 	}
@@ -90,13 +96,23 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 		for i, f := range e.Findings {
 			wasLate := f.Code == finding.AppliedTooLate && late[wrongOrder{of.cluster, f.Value}]
 			inBase := existed[of][i] || wasLate
-			editedFile := f.Unchecked == repo.OtherTool && e.Resource == nil && len(c.Head.EditedLines(f.File)) > 0
-			hidesChange := f.Unchecked != "" && changed[e]
-			out[e] = append(out[e], inBase && !editedFile && !hidesChange && e.Failure == nil)
+			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
+			out[e] = append(out[e], inBase && !hidesChange && e.Failure == nil)
 		}
 		existed[of] = existed[of][len(e.Findings):]
 	}
 	return out
+}
+
+// editsUnchecked reports whether the change edits the files behind a finding that says what is not checked.
+func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
+	switch {
+	case e.Document.FailedBuild != "":
+		return s.editsBuild(e.Document)
+	case e.Resource == nil:
+		return f.Unchecked == repo.OtherTool && len(s.EditedLines(f.File)) > 0
+	}
+	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e)
 }
 
 // wrongOrder belongs to its cluster: its finding stands at any one of the objects that wait.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"path"
 	"reflect"
 	"slices"
 
@@ -66,7 +67,8 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 				return true
 			}
 		}
-		if e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed) {
+		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
+		if valuesChange || f.reachUnbuilt(e) {
 			return true
 		}
 	}
@@ -78,6 +80,14 @@ func (f *fileChanges) changed(name string) bool {
 		before, _ := fs.ReadFile(f.base, name) // One of another repository is missing from both.
 		after, _ := fs.ReadFile(f.head, name)
 		return !bytes.Equal(before, after)
+	})
+}
+
+// changedIn is false for the root of the repository, which every change edits.
+func (f *fileChanges) changedIn(folder string) bool {
+	folder = path.Join(".", folder)
+	return folder != "." && f.differs.Get(folder+"/", func() bool {
+		return !reflect.DeepEqual(folderContents(f.base, folder), folderContents(f.head, folder))
 	})
 }
 

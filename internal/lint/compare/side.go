@@ -33,6 +33,8 @@ type Side struct {
 	Named map[object.ID][]*Node
 	// renamed maps clusters of the base to their new names.
 	renamed map[string]string
+	// files is shared with the other side.
+	files *fileChanges
 	// edited maps a file to its editedLines.
 	edited sync.Map
 	// AppliedByFlux says that a Flux Kustomization applies some document.

@@ -23,6 +23,8 @@ import (
 type Revision interface {
 	fs.FS
 	io.Closer
+	// ID is the full name of the commit.
+	ID() string
 	// Branch is the one that it was named by, empty for a tag or a commit.
 	Branch() string
 	// Gaps returns what cannot be compared with the work tree, as far as it was read.
@@ -85,7 +87,9 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
-	comparison, err := changechecks.Run(ctx, base, head)
+	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
+	defer func() { err = errors.Join(err, earlier.close()) }()
+	comparison, err := changechecks.Run(ctx, base, head, earlier.revisions(ctx))
 	if err != nil {
 		return err
 	}
@@ -113,14 +117,19 @@ func (w *Workspace) openBase(ctx context.Context, paths []string) (fs.FS, error)
 	if len(paths) != 1 || !w.isDir(paths[0]) {
 		return nil, fmt.Errorf("%q is a directory, so name exactly one other: the root of the changed repository", w.Base)
 	}
-	if location.Root = filepath.Clean(paths[0]); !filepath.IsAbs(location.Root) {
-		location.Root = filepath.Join(w.WorkingDir, location.Root)
-	}
+	location.Root = w.absolute(paths[0])
 	if name, inside := location.Inside(w.Base); inside && !strings.HasPrefix(name, ".") {
 		return nil, fmt.Errorf("the directory %q would be checked as part of %q; move it out", w.Base, paths[0])
 	}
 	w.rootDir = location.Root
 	return w.openRoot(w.Base), nil
+}
+
+func (w *Workspace) absolute(name string) string {
+	if filepath.IsAbs(name) {
+		return filepath.Clean(name)
+	}
+	return filepath.Join(w.WorkingDir, name)
 }
 
 func (w *Workspace) isDir(name string) bool {
@@ -148,7 +157,11 @@ func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Loc
 		_, ok := inBase(p)
 		return !ok
 	})
-	if out.Snapshot, err = repo.Load(ctx, files, paths, base.repoOptions(ctx, paths)); err == nil {
+	options := base.repoOptions(ctx, paths)
+	if _, inGit := files.(Revision); !inGit {
+		options.Ignored = w.ignoredByGit(repo.Location{Root: w.absolute(w.Base)})
+	}
+	if out.Snapshot, err = repo.Load(ctx, files, paths, options); err == nil {
 		out.Snapshot, err = base.followRendered(ctx, out.Snapshot)
 	}
 	if err == nil {
