@@ -36,7 +36,7 @@ func (n *Node) Deletion() *Deletion {
 		return n.selfPruning()
 	}
 	if n.Owner == nil {
-		return n.pruning(nil)
+		return cmp.Or(n.chartPruning(), n.pruning(nil))
 	}
 	if d := n.cascade(); d != nil {
 		return d
@@ -74,7 +74,7 @@ func (n *Node) cascade() *Deletion {
 	if updated := n.Owner.OldSpec().Applied(n); updated != nil && !updated.Delete().Cascades {
 		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" applies the new setting that keeps it first")
 	}
-	if h, moves := HandoverOf(n); moves && h.receivedAtOnce() {
+	if h, moves := HandoverOf(n); moves && h.receivedAtOnce() && h.Receiver.ID != n.Owner.ID { // A copy of the owner goes with it.
 		d.Unless = cmp.Or(d.Unless, h.Condition())
 	}
 	return d
@@ -143,7 +143,7 @@ func (n *Node) heldBack() string {
 func (n *Node) Heir() *Node {
 	for _, other := range n.Side.Other.Named[n.ID] {
 		newSource := n.OwnedBy(argocd.KindApplication) && other.Counterpart == nil
-		sameCluster := newSource || other.Cluster() == n.Cluster()
+		sameCluster := newSource || other == n.Counterpart || other.Cluster() == n.Cluster()
 		if other.Owner != nil && sameCluster && other.APIServer().name == n.APIServer().name {
 			return other
 		}

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -33,6 +34,35 @@ func (n *Node) selfPruning() *Deletion {
 		d.Unless = cmp.Or(d.Unless, other.String()+" takes it over first")
 	}
 	return d
+}
+
+// renderedSelf returns the Application that a root chart renders to install itself, or nil. That one applies the chart once it runs.
+func (n *Node) renderedSelf() *Node {
+	if n.Owner != nil {
+		return nil
+	}
+	for _, r := range n.Installs {
+		for _, child := range r.Objects {
+			installsChart := child.ID == n.ID || child.sourcePath() == n.Entry.Document.ChartFolder
+			if child.Kind == argocd.KindApplication && installsChart {
+				return child
+			}
+		}
+	}
+	return nil
+}
+
+// chartPruning returns the deletion of a root whose chart no longer renders it, or nil.
+func (n *Node) chartPruning() *Deletion {
+	self := n.renderedSelf()
+	if self == nil || self.Counterpart != nil || n.Counterpart == nil || !self.Known() {
+		return nil
+	}
+	rule := self.Delete()
+	if !rule.Prunes {
+		return nil
+	}
+	return &Deletion{Trigger: self, Unless: rule.PruneUnless, Manual: rule.Manual, Keep: self.KeepSetting()}
 }
 
 // sourcePath returns the folder that a Kustomization or an Application with one source builds.
@@ -84,7 +114,7 @@ func (s *Step) missesOwnFile() bool {
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.
 func (n *Node) otherApplier() *Node {
-	if heir := n.Heir(); heir != nil {
+	if heir := n.Heir(); heir != nil && heir.Owner.ID != n.ID { // A copy of the root takes nothing over.
 		return heir.Owner
 	}
 	for _, other := range n.Side.Other.Nodes {

@@ -19,6 +19,8 @@ func (n *Node) toolOf(owner *Node) deploy.Tool {
 	switch {
 	case n.ofOperator():
 		return tools.Operator{}
+	case owner != nil && owner.renderedSelf() != nil:
+		return tools.Of(owner.renderedSelf().Unstructured)
 	case owner == nil || !tools.IsOwner(owner.Kind):
 		return tools.Of(nil)
 	case owner.Kind == flux.KindHelmRelease:
