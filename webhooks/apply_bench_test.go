@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 // BenchmarkApply measures the CPU time of whole requests, with that of the warm render process, against what Helm takes from the
 // archive to the manifests.
 func BenchmarkApply(b *testing.B) {
-	archive, published := gitlabArchive(b)
+	archive, which := gitlabArchive(b)
 	pool := sandbox.New(sandbox.Config{Command: []string{os.Args[0], renderWorker}, Workers: 1, Now: time.Now})
 	defer pool.Close()
 	renderer := pool.ForReviews().Render
@@ -41,10 +41,7 @@ func BenchmarkApply(b *testing.B) {
 	running := install(b, archive, renderer)
 	helm := helmProcessorTime(b, archive, running.values)
 	b.Logf("Helm takes %s", helm)
-	for _, a := range applies() {
-		if a.published && !published {
-			continue
-		}
+	for _, a := range applies(which) {
 		b.Run(a.name, func(b *testing.B) {
 			running.send(b, a) // The first request with other subcharts has them processed.
 			renders, start := running.renders.Load(), processorTime(b)+pool.ProcessorTime()

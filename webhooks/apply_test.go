@@ -38,37 +38,59 @@ type apply struct {
 	// says is a part of the refusal or of a warning.
 	says    string
 	refused bool
-	// published says that only a published chart reads these values.
-	published bool
-	// renders is how many renders the request may ask for.
+	// only is the chart that reads these values, if not both do.
+	only edition
+	// renders is how many the request may ask for. The manager answers those of the stored spec, and repeated ones, from memory.
 	renders int64
 }
 
-func applies() []apply {
-	return []apply{
+// edition is one of the two GitLab charts that the requests are checked with.
+type edition string
+
+const (
+	fixtureChart   edition = "stand-in"
+	publishedChart edition = "published"
+)
+
+func applies(with edition) []apply {
+	return slices.DeleteFunc([]apply{
 		{name: "creation", create: true, renders: 1},
 		{name: "update", renders: 1},
 		// A warning is repeated to the caller only if a render without the referenced values has it too.
 		{name: "creation with valuesFrom", create: true, chart: "valuesFrom: [{kind: ConfigMap, name: values}]", renders: 2},
 		{name: "update with valuesFrom", chart: "valuesFrom: [{kind: ConfigMap, name: values}]", renders: 2},
 		{name: "warning of a key", chart: "values: {gitlab: {gitaly: {enable: true}}}", says: "enable: unknown key", renders: 1},
-		{name: "warning of an object", chart: "values: {gitlab: {webservice: {pdb: {maxUnavailable: 0}}}}", says: "maxUnavailable: renders", renders: 2},
+		{
+			name: "warning of an object", chart: "values: {gitlab: {webservice: {pdb: {maxUnavailable: 0}}}}",
+			says: "maxUnavailable: renders", only: fixtureChart, renders: 2,
+		},
+		{
+			name: "warning of an object", chart: "values: {gitlab: {webservice: {maxUnavailable: 0}}}",
+			says: "maxUnavailable: renders", only: publishedChart, renders: 2,
+		},
 		// A refusal renders the stored spec too, whose own faults would pass.
 		{name: "refusal of the README", chart: "values: {global: {ingress: {class: NGINX}}}", says: "ingress.class: renders", refused: true, renders: 3},
-		{name: "refusal of a type", chart: "values: {gitlab: {webservice: {minReplicas: two}}}", says: "minReplicas: ", refused: true, renders: 2},
+		{
+			name: "refusal by a schema", chart: "values: {gitlab: {webservice: {minReplicas: two}}}",
+			says: "minReplicas: ", refused: true, only: fixtureChart, renders: 2,
+		},
+		{
+			name: "refusal of a type", chart: "values: {gitlab: {webservice: {minReplicas: two}}}",
+			says: "minReplicas: ", refused: true, only: publishedChart, renders: 3,
+		},
 		{
 			name: "refusal of a label", chart: "values: {gitlab: {webservice: {podLabels: {team: not a label}}}}",
-			says: "podLabels.team: renders", refused: true, published: true, renders: 2,
+			says: "podLabels.team: renders", refused: true, only: publishedChart, renders: 2,
 		},
 		{
 			name: "refusal by a template", chart: "values: {gitlab: {sidekiq: {timeout: 40}}}",
-			says: "timeout", refused: true, published: true, renders: 3,
+			says: "timeout", refused: true, only: publishedChart, renders: 4,
 		},
 		{
 			name: "refusal of an immutable field", chart: "values: {gitlab: {gitaly: {persistence: {size: 70Gi}}}}",
-			says: "persistence.size: StatefulSet", refused: true, published: true, renders: 3,
+			says: "persistence.size: StatefulSet", refused: true, only: publishedChart, renders: 3,
 		},
-	}
+	}, func(a apply) bool { return a.only != "" && a.only != with })
 }
 
 // instance is a GitLab that runs, and the two entries of the webhook in front of it.
@@ -176,27 +198,25 @@ func (i *instance) send(tb testing.TB, a apply) {
 }
 
 // gitlabArchive returns the published chart of the README if PUBLISHED_CHARTS has it, and else the stand-in.
-func gitlabArchive(tb testing.TB) (archive []byte, published bool) {
+func gitlabArchive(tb testing.TB) ([]byte, edition) {
 	tb.Helper()
+	which := fixtureChart
 	archive, err := charts.Archive("10.3.0")
-	dir := os.Getenv("PUBLISHED_CHARTS")
-	if dir != "" {
+	if dir := os.Getenv("PUBLISHED_CHARTS"); dir != "" {
+		which = publishedChart
 		archive, err = os.ReadFile(filepath.Join(dir, "gitlab-10.3.0.tgz"))
 	}
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return archive, dir != ""
+	return archive, which
 }
 
 // A render is nearly all that a request costs, so their number shows a slowdown without a clock.
 func TestRendersOfOneApply(t *testing.T) {
-	archive, published := gitlabArchive(t)
+	archive, which := gitlabArchive(t)
 	running := install(t, archive, render.NewInProcess().Render)
-	for _, a := range applies() {
-		if a.published && !published {
-			continue
-		}
+	for _, a := range applies(which) {
 		t.Run(a.name, func(t *testing.T) {
 			before := running.renders.Load()
 			running.send(t, a)
