@@ -8,11 +8,11 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/client-go/kubernetes/scheme"
 )
@@ -65,21 +65,42 @@ func (c Capabilities) helm() (*chartutil.Capabilities, error) {
 // BuiltIn returns the capabilities of a plain cluster of the given version: the APIs that Kubernetes itself serves by default
 // and nothing else. A version after that of the linked libraries gets theirs.
 func BuiltIn(kubeVersion string) Capabilities {
-	apis := sets.New(
-		"apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1/CustomResourceDefinition",
-		"apiregistration.k8s.io/v1", "apiregistration.k8s.io/v1/APIService",
-	)
 	minor := math.MaxInt32
 	if v, err := utilversion.ParseGeneric(kubeVersion); err == nil {
 		minor = int(min(v.Minor(), math.MaxInt32))
 	}
-	for gvk, goType := range scheme.Scheme.AllKnownTypes() {
-		if isResource(gvk) && servedIn(minor, gvk, reflect.New(goType).Interface()) {
-			apis.Insert(gvk.GroupVersion().String(), gvk.GroupVersion().String()+"/"+gvk.Kind)
+	all := builtInAPIs()
+	apis := make([]string, 0, len(all))
+	for _, api := range all {
+		if api.gvk.Empty() || servedIn(minor, api.gvk, api.typed) {
+			apis = append(apis, api.name)
 		}
 	}
-	return Capabilities{KubeVersion: kubeVersion, APIVersions: sets.List(apis), ClusterScoped: builtInClusterScoped()}
+	return Capabilities{KubeVersion: kubeVersion, APIVersions: slices.Clip(slices.Compact(apis)), ClusterScoped: builtInClusterScoped()}
 }
+
+// builtInAPI is an entry of APIVersions with a kind that brings it. One without a kind is always served.
+type builtInAPI struct {
+	name  string
+	gvk   schema.GroupVersionKind
+	typed any
+}
+
+// builtInAPIs are sorted by name. To list them takes a millisecond, and a comparison asks for each release.
+var builtInAPIs = sync.OnceValue(func() []builtInAPI { //nolint:gochecknoglobals // it is a constant of the client library
+	apis := []builtInAPI{
+		{name: "apiextensions.k8s.io/v1"}, {name: "apiextensions.k8s.io/v1/CustomResourceDefinition"},
+		{name: "apiregistration.k8s.io/v1"}, {name: "apiregistration.k8s.io/v1/APIService"},
+	}
+	for gvk, goType := range scheme.Scheme.AllKnownTypes() {
+		if isResource(gvk) {
+			version, typed := gvk.GroupVersion().String(), reflect.New(goType).Interface()
+			apis = append(apis, builtInAPI{version, gvk, typed}, builtInAPI{version + "/" + gvk.Kind, gvk, typed})
+		}
+	}
+	slices.SortFunc(apis, func(a, b builtInAPI) int { return strings.Compare(a.name, b.name) })
+	return apis
+})
 
 // builtInClusterScoped lists the stable kinds of Kubernetes that live in no namespace. The client library does not tell;
 // a test compares the list with a real API server.
