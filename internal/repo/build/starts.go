@@ -96,7 +96,14 @@ func (r *run) findObjects(name string) {
 	}
 	cluster := r.relative(path.Dir(name))
 	wanted := func(apiVersion, kind string) bool { return referable(kind) || appliesOthers(apiVersion, kind) }
-	if source.holds("nothing that applies or is referred to", func(roots []*nodes.Node) bool { return len(itemsOf(roots, wanted)) == 0 }) {
+	hasNone := func(roots []*nodes.Node) bool {
+		if len(itemsOf(roots, wanted)) == 0 {
+			return true
+		}
+		_, _ = source.cache.documents.Get(source.digest, func() ([]*nodes.Node, error) { return roots, nil }) // They are needed next.
+		return false
+	}
+	if source.holds("nothing that applies or is referred to", hasNone) {
 		return
 	}
 	for _, found := range source.objects(wanted) {
