@@ -5,13 +5,14 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // secretFormats checks the Secrets among the files that a Flux or Argo CD release of GitLab names. The check of a GitLabCore does so itself.
 func secretFormats(ctx context.Context, c *lint.Cluster) error {
 	return c.EachRendered(ctx, func(e *lint.Entry) {
 		r := e.Release
-		if r.GitOps == nil {
+		if r.GitOps == nil || isOtherChart(c.Cache, r) {
 			return
 		}
 		gitlab, ok := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
@@ -25,6 +26,17 @@ func secretFormats(ctx context.Context, c *lint.Cluster) error {
 				}
 			}
 		}
+	})
+}
+
+// isOtherChart reports whether a release installs no GitLab. That is remembered, since to find out unpacks and loads the chart.
+func isOtherChart(cache *memo.Cache, r *lint.Release) bool {
+	if r.Inputs == (memo.Digest{}) {
+		cache = nil
+	}
+	return cache.Holds(memo.Sum("installs no GitLab", r.Inputs), func() bool {
+		_, found := gitops.GitLabOf(r.Tools, r.Chart, r.Effective)
+		return !found
 	})
 }
 
