@@ -10,7 +10,7 @@ echo "== whole runs of the command against its peers"
 go build -tags bridge -o bin/ ./cmd/portcullis
 [[ -n ${HELM:-} ]] || go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
 go test ./test/speed -run '^$' -bench "${1:-.}" -benchtime 1x -timeout 30m -args -portcullis "$PWD/bin/portcullis" -helm "${HELM:-$PWD/bin/helm}" \
-  -flate "${FLATE:-}" -releases "${RELEASES:-}" -large "${LARGE:-}" -earlier "${EARLIER:-}"
+  -flate "${FLATE:-}" -releases "${RELEASES:-}" -large "${LARGE:-}" -earlier "${EARLIER:-}" -published "${PUBLISHED_CHARTS:-}"
 [[ $# -eq 0 ]] || exit 0
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s

@@ -117,10 +117,16 @@ func writeFleet(tb testing.TB, url string, releases []release, clusters ...strin
 			write(tb, filepath.Join(folder, r.name+".yaml"), fmt.Sprintf(kustomization, r.name, "apps/"+r.name))
 		}
 	}
+	commit(tb, dir)
+	return dir
+}
+
+// commit makes a repository of a folder.
+func commit(tb testing.TB, dir string) {
+	tb.Helper()
 	for _, args := range []string{"init -q", "add .", "-c user.name=test -c user.email=test@example.com -c gc.auto=0 commit -qm start"} {
 		run(tb, dir, dir, "git", strings.Fields(args)...)
 	}
-	return dir
 }
 
 func glob(tb testing.TB, parts ...string) []string {

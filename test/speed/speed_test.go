@@ -24,14 +24,15 @@ var (
 	flate       = flag.String("flate", "", "path of flate; without it, only Helm is compared")
 	earlier     = flag.String("earlier", "", "path of an earlier build of the command, to compare with on large repositories")
 	large       = flag.String("large", "", "large Git checkouts as DIR:FILE, with a file to edit, separated by spaces")
+	published   = flag.String("published", "", "directory with gitlab-10.3.0.tgz")
 	releasesDir = flag.String("releases", "", "directory with a folder per chart, holding its archive and one values file per release")
 )
 
-// cost is the CPU time and the peak memory of a program.
+// cost is the time and the peak memory of a program.
 type cost struct {
-	cpu    time.Duration
-	mib    float64
-	output string
+	cpu, wall time.Duration
+	mib       float64
+	output    string
 }
 
 // run fails unless the program succeeds. With the command, that also means that every release was checked.
@@ -45,12 +46,13 @@ func runAccepting(tb testing.TB, highest int, dir, cache, program string, args .
 	tb.Helper()
 	cmd := exec.CommandContext(tb.Context(), program, args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "XDG_CACHE_HOME="+cache)
+	start := time.Now()
 	out, err := cmd.CombinedOutput()
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code > highest {
 		tb.Fatalf("%s: %v\n%s", cmd, err, out[max(0, len(out)-4000):])
 	}
 	usage, _ := cmd.ProcessState.SysUsage().(*syscall.Rusage)
-	return cost{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), float64(usage.Maxrss) / 1024, string(out)}
+	return cost{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), time.Since(start), float64(usage.Maxrss) / 1024, string(out)}
 }
 
 func median(count int, measure func() cost) cost {
@@ -81,6 +83,7 @@ func row(b *testing.B, name string, ours cost, others map[string]cost) {
 	b.Run(name, func(b *testing.B) {
 		b.ReportMetric(0, "ns/op")
 		b.ReportMetric(ours.cpu.Seconds(), "cpu-s")
+		b.ReportMetric(ours.wall.Seconds()/ours.cpu.Seconds(), "wall/cpu")
 		b.ReportMetric(ours.mib, "MiB")
 		for other, theirs := range others {
 			if theirs.cpu > 0 {
@@ -168,6 +171,24 @@ func BenchmarkLarge(b *testing.B) {
 		row(b, name+", base", median(3, func() cost { return edited(cache, "--base", "HEAD", ".") }), others)
 		row(b, name+", base, cold", edited(b.TempDir(), "--base", "HEAD", "."), others)
 	}
+}
+
+// BenchmarkGitLabCore checks the resource of the README, and has Helm render the same values.
+func BenchmarkGitLabCore(b *testing.B) {
+	if *published == "" {
+		b.Skip("needs -published")
+	}
+	dir := b.TempDir()
+	write(b, filepath.Join(dir, "charts", "gitlab-10.3.0.tgz"), read(b, filepath.Join(*published, "gitlab-10.3.0.tgz")))
+	write(b, filepath.Join(dir, "gitlab.yaml"), read(b, "../../examples/gitlab.yaml"))
+	run(b, dir, dir, "sh", "-c", `"$0" values --charts charts gitlab.yaml > values.yaml`, *portcullis)
+	theirs := median(5, func() cost {
+		return run(b, dir, dir, *helm, "template", "gitlab", "charts/gitlab-10.3.0.tgz", "-f", "values.yaml", "--kube-version", "1.37.2")
+	})
+	ours := median(5, func() cost {
+		return run(b, dir, dir, *portcullis, "validate", "--no-cache", "--charts", "charts", "gitlab.yaml")
+	})
+	row(b, "the README's", ours, map[string]cost{"helm": theirs})
 }
 
 func BenchmarkStartUp(b *testing.B) {
