@@ -73,6 +73,7 @@ nav:
   - Command:
       - command/check.md
       - command/review.md
+      - command/remedies.md
       - command/build.md
       - command/configure.md
       - command/charts.md

@@ -38,7 +38,7 @@ func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstruct
 	r := Refusal{Field: field, Changed: Changed(before, after, field), Forbidden: true}
 	name, named := values.At(after.Object, "spec", "storageClassName").(string)
 	if named && name == "" {
-		r.Detail, r.Remedy = "a claim without a StorageClass cannot be resized", "keep the size, or create a claim with another name and move the data"
+		r.Detail, r.Remedy = "a claim without a StorageClass cannot be resized", "keep the size"
 		return r, true
 	}
 	for _, class := range classes {
@@ -50,7 +50,7 @@ func ResizeRefusal(before, after *unstructured.Unstructured, classes []*unstruct
 			return Refusal{}, false
 		}
 		r.Detail = "StorageClass " + class.GetName() + " does not allow volume expansion"
-		r.Remedy = "set allowVolumeExpansion: true on the class if its provisioner supports that, or keep the size"
+		r.Remedy = "keep the size, or first deploy allowVolumeExpansion: true on StorageClass " + class.GetName() + "; its provisioner must support that"
 		if !named {
 			r.Unless = "the claim got another class than this default"
 		}

@@ -26,6 +26,8 @@ type Refusal struct {
 	Unless string
 	// Remedy is set where there is a better one than replacing the object.
 	Remedy string
+	// Command changes the live object so that the update succeeds, if there is one.
+	Command string
 	// ServerSideOnly says that Unless does not hold if both revisions are applied server-side.
 	ServerSideOnly bool
 	// Forbidden says that admission refuses it, after which no force setting deletes the object.
@@ -135,16 +137,17 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 	case is(after, kindClaim) && added("spec", "volumeName"):
 		return []Refusal{{Field: "spec.volumeName", Detail: "field is immutable", Unless: "the claim is already bound to this volume"}}
 	case is(after, "Deployment.apps") && serverSide && recreates(after) && !recreates(before) && values.At(before.Object, "spec", "strategy", "rollingUpdate") == nil:
+		patch := "kubectl patch " + Target(after) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`
 		return []Refusal{{
 			Field: "spec.strategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
 			Unless: "it is applied client-side", ServerSideOnly: true,
-			Remedy: "first run: kubectl patch " + Target(after) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`,
+			Remedy: "first run: " + patch, Command: patch,
 		}}
 	}
 	return nil
 }
 
-// Procedure says how to replace an object whose update is refused, without losing data.
+// Procedure says how to replace an object whose update is refused, while its applier is suspended.
 func Procedure(u *unstructured.Unstructured, r Refusal) string {
 	switch {
 	case Data(u) != "" && !is(u, kindStatefulSet) || is(u, "PersistentVolume"):

@@ -51,7 +51,7 @@ func recreatedByInstall(_, n *compare.Node) (recreation, bool) {
 	deleted := h.DeletedBefore || h.DeletedAfter
 	return recreation{
 		why:    "it is a hook that Helm deletes when it installs the release, which this change makes it do",
-		remedy: "give it the annotation helm.sh/hook-delete-policy: hook-failed, or another name",
+		remedy: "remove its annotation " + helm.AnnotationHook,
 	}, h.OnInstall && deleted && !n.NamedPerRender()
 }
 
@@ -64,11 +64,11 @@ func upgradedByEveryCommit(r *compare.ReleaseNode) bool {
 func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 	h := n.Hook()
 	if h.Annotation == "" && n.NamedPerRender() {
-		return recreation{why: "its name differs in every upgrade", remedy: "give it a fixed name, and first deploy " + old.KeepSetting()}, old.DeleteBy(n.Owner).Prunes
+		return recreation{why: "its name differs in every upgrade", remedy: fixedName}, old.DeleteBy(n.Owner).Prunes
 	}
 	how := recreation{
 		why: "it is a hook that Helm deletes in every upgrade, and this change starts one", annotation: h.Annotation,
-		remedy: "remove pre-upgrade and post-upgrade from its annotation " + helm.AnnotationHook,
+		remedy: "first remove its annotation " + helm.AnnotationHook + " in a commit of its own",
 	}
 	if before := old.Hook(); before.Annotation != "" && !before.OnInstall {
 		how.unless = firstUpgrade

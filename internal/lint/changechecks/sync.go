@@ -87,7 +87,7 @@ func recreatedBySync(old, n *compare.Node) (recreation, bool) {
 	switch {
 	case n.NamedPerRender():
 		rule := old.DeleteBy(n.Owner)
-		how.why, how.remedy, how.unless = "its name differs in every render", "give it a fixed name, and first deploy "+old.KeepSetting(), rule.PruneUnless
+		how.why, how.remedy, how.unless = "its name differs in every render", fixedName, rule.PruneUnless
 		return how, h.Annotation == "" && rule.Prunes
 	case h.DeletedOnUpdate():
 		how.why, how.annotation = "it is a hook that Argo CD deletes"+everySync, h.Annotation
@@ -95,7 +95,7 @@ func recreatedBySync(old, n *compare.Node) (recreation, bool) {
 		return how, true
 	}
 	how.why, how.annotation = "Force=true with Replace=true deletes it"+everySync, argocd.AnnotationSyncOptions
-	how.remedy = "remove Force=true from the manifest and, before that syncs, from the annotation of the live object, where Argo CD reads it too"
+	how.remedy = forceReplaceRemedy(old, n)
 	return how, apply.Recreates && sent(n, apply)
 }
 

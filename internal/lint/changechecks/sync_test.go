@@ -29,7 +29,7 @@ func TestSyncs(t *testing.T) {
 		"manual sync":                 {Argo(claim(forced)+other, "web", ""), "warning DataLoss", ""},
 		"Replace of the Application":  {Argo(claim(SyncOptions("Force=true"))+other, "web", options("Replace=true")), loss, ""},
 		"only changed objects":        {Argo(claim(forced)+other, "web", options("ApplyOutOfSyncOnly=true")), "", ""},
-		"live annotation counts":      {Argo(claim("<<"+forced+"|>>"), "web", prune), loss, "live object"},
+		"live annotation counts":      {Argo(claim("<<"+forced+"|>>"), "web", prune), loss, "kubectl annotate"},
 		"new claim":                   {Argo("<<|"+claim(forced)+">>"+other, "web", prune), "warning RecreatedOnSync", ""},
 		"Namespaces are updated":      {Argo(namespace+other, "web", prune), "", ""},
 		"child with a finalizer":      {Argo(claim(""), "web"+finalizer+forced, prune).With(Files{"apps/other.yaml": other}), loss, "takes it along"},

@@ -40,7 +40,7 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 			hazard.ScalesVolumesAway(ch.Before.Unstructured, n.Unstructured) {
 			out = append(out, harm(n, c.Causes(ctx, ch, &ch.Fields[i])[0], finding.Fault{
 				Code: finding.DataLoss, Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
-				Remedy: "to keep them, set persistentVolumeClaimRetentionPolicy.whenScaled: Retain",
+				Remedy: "to keep them, set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain",
 			}, "the remaining replicas hold the same data"))
 		}
 	}
@@ -165,9 +165,10 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 		r.Unless = ""
 	}
 	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
-	r.Remedy = cmp.Or(r.Remedy, "revert the change, or "+hazard.Procedure(n.Unstructured, r))
+	r.Remedy = refusalRemedy(ch, r)
 	f, at := refusal(n, r), func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
 	if apply.RecreatesRefused && !r.Forbidden {
+		f.Remedy = revert // The force setting acts before any command could.
 		return forced(ch, f, unless, at)
 	}
 	if apply.ForceAnnotation != "" && n.Kind == "Job.batch" {

@@ -1,0 +1,18 @@
+package flux
+
+import "github.com/portcullis-operator/portcullis/internal/deploy"
+
+// RetryCommand returns the command that makes a failed resource apply its objects again at once, or nothing for another kind.
+// A HelmRelease stalls after a failed upgrade, so only a forced one creates an object that was deleted.
+func RetryCommand(kind deploy.Kind, namespace, name string) string {
+	if namespace != "" {
+		name += " -n " + namespace
+	}
+	switch kind {
+	case KindKustomization:
+		return "flux reconcile kustomization " + name
+	case KindHelmRelease:
+		return "flux reconcile helmrelease " + name + " --force"
+	}
+	return ""
+}

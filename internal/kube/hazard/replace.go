@@ -1,0 +1,52 @@
+package hazard
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+)
+
+// Replacement is how to delete an object whose update is refused, so that its applier can create it again.
+type Replacement struct {
+	// Commands are empty if it cannot be replaced without harm to data.
+	Commands []string
+	// Effect says what the commands do to pods and claims, or why there are none. It may be empty.
+	Effect string
+}
+
+// ReplacementOf returns the commands that make way for the new state of an object, and leave its data in use.
+func ReplacementOf(before, after *unstructured.Unstructured) Replacement {
+	remove := "kubectl delete " + Target(after)
+	switch {
+	case is(after, kindStatefulSet):
+		return statefulSetReplacement(before, after)
+	case Data(before) != "":
+		return Replacement{Effect: "replacing it deletes " + Data(before)}
+	case is(after, "PersistentVolume") || !apiserver.Knows(after.GroupVersionKind()):
+		return Replacement{} // What its controller deletes with it is not known.
+	case is(after, "Deployment.apps") || is(after, "DaemonSet.apps"):
+		return Replacement{Commands: []string{remove}, Effect: "its pods stop in between"}
+	}
+	return Replacement{Commands: []string{remove}}
+}
+
+func statefulSetReplacement(before, after *unstructured.Unstructured) Replacement {
+	if slices.ContainsFunc(claimTemplates(before), func(name string) bool { return !slices.Contains(claimTemplates(after), name) }) {
+		return Replacement{Effect: "a new StatefulSet would not mount the existing claims"}
+	}
+	remove := "kubectl delete " + Target(after)
+	r := Replacement{Commands: []string{remove + " --cascade=orphan"}, Effect: "its pods keep running"}
+	// A set with another selector does not adopt the old pods, and cannot create its own under their names.
+	if len(Changed(before, after, "spec.selector")) > 0 {
+		if Data(before) != "" {
+			return Replacement{Effect: "replacing it deletes " + Data(before)}
+		}
+		r = Replacement{Commands: []string{remove}, Effect: "its pods stop in between"}
+	}
+	if HasVolumes(before) {
+		r.Effect += ", and its existing claims stay as they are"
+	}
+	return r
+}

@@ -1,0 +1,76 @@
+package changechecks
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+const (
+	revert = "revert the change"
+	// fixedName is for a name that differs in every render. Any other fixed name would be a new, empty object.
+	fixedName = "first give it the name that it has in the cluster, in a commit of its own"
+)
+
+// refusalRemedy says how to get past a refused update. Its commands come after the merge, because a tool undoes what is done
+// before it. test/judge runs this text against the controllers.
+func refusalRemedy(ch *compare.Change, r hazard.Refusal) string {
+	n, replacement := ch.After, hazard.ReplacementOf(ch.Before.Unstructured, ch.After.Unstructured)
+	switch {
+	case r.Command != "":
+		replacement = hazard.Replacement{Commands: []string{r.Command}}
+	case r.Remedy != "":
+		return r.Remedy
+	}
+	remedy := revert
+	if len(replacement.Commands) > 0 {
+		remedy += ", or " + byHand(n, replacement.Commands)
+	}
+	if replacement.Effect != "" {
+		remedy += "; " + replacement.Effect
+	}
+	return remedy
+}
+
+// byHand says when to run commands on an object, and how to make its tool apply it again.
+func byHand(n *compare.Node, commands []string) string {
+	if n.Release != nil && n.Release.Applier == chartcheck.Operator {
+		return "set spec.suspend: true, " + run(commands) + ", then apply the change and resume"
+	}
+	retry := ""
+	if n.Owner != nil {
+		retry = tools.RetryCommand(n.Owner.Unstructured, n.Owner.ID.Namespace)
+	}
+	if retry == "" {
+		return run(commands) + " just before the change is applied"
+	}
+	steps := "merge it and, once the update has failed, " + run(slices.Concat(commands, []string{retry}))
+	if n.Release != nil && n.Release.Applier == chartcheck.Flux && uninstallsAfterFailure(n.Release) {
+		return "set spec.upgrade.remediation.strategy: rollback, " + steps
+	}
+	return steps
+}
+
+func run(commands []string) string { return `run "` + strings.Join(commands, `" and "`) + `"` }
+
+// forceReplaceRemedy says how to stop Argo CD from deleting an object in every sync. It reads the options of the live object
+// too. An edit of that object starts an automated sync, without selfHeal too if there was any commit since the last one.
+func forceReplaceRemedy(old, n *compare.Node) string {
+	remedy := "remove Force=true and Replace=true from its annotation " + argocd.AnnotationSyncOptions
+	if argocd.SyncOptions(n.Owner.Unstructured).Has("Replace=true") {
+		remedy += ", set Replace=true only on the objects that need it"
+	}
+	if !argocd.ObjectOptions(old.Unstructured).Has("Force=true") {
+		return remedy
+	}
+	if app := old.Owner; app != nil && argocd.SyncsAutomatically(app.Unstructured) {
+		remedy = "first deploy a commit that turns off the automated sync of " + app.String() + ", " + remedy
+	}
+	command := "kubectl annotate " + hazard.Target(n.Unstructured) + " " + argocd.AnnotationSyncOptions + "-"
+	return remedy + ", and " + run([]string{command}) + " before the merge; sync only after it"
+}

@@ -1,0 +1,49 @@
+package changechecks_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
+)
+
+func TestAdviceDependsOnTheTool(t *testing.T) {
+	const refused, remove = "error UpdateRefused", `once the update has failed, run "kubectl delete job j -n web" and `
+	job := Job("j, namespace: web", "")
+	recreate := Workload("Deployment", "web, namespace: web", "a", "a", "<<|strategy: {type: Recreate}>>")
+	expectOutcomes(t, map[string]outcome{
+		"Kustomization": {plain(job, "prune: true"), refused, remove + `"flux reconcile kustomization apps -n flux-system"`},
+		"HelmRelease":   {Flux(job, ""), refused, remove + `"flux reconcile helmrelease web -n web --force"`},
+		"Application":   {Argo(job, "web", prune), refused, remove + `"argocd app sync argocd/web --prune"`},
+		"manual sync":   {Argo(job, "web", "syncPolicy: {}"), refused, remove + `"argocd app sync argocd/web"`},
+		"patch":         {plain(recreate, "prune: true"), refused, `once the update has failed, run "kubectl patch deployment web -n web -p`},
+	})
+}
+
+func TestAdviceDeletesNoData(t *testing.T) {
+	const refused, deletes = "error UpdateRefused", "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}"
+	set := func(size, spec string) string { return Database("a, namespace: web", "pg", size, spec) }
+	expectOutcomes(t, map[string]outcome{
+		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "revert the change; replacing it deletes"},
+		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan"`},
+		"forced":         {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},
+		"renamed claim template": {
+			plain(strings.Replace(set("1Gi", ""), "{metadata: {name: data}", "{metadata: {name: <<data|files>>}", 1), "prune: true"), refused, "would not mount the existing claims",
+		},
+		"custom resource": {Flux(CRD("example.com", ""), "").With(Files{
+			"apps/disk.yaml": Object("example.com/v1", "Disk", "d, namespace: web", "spec: {zone: <<a|b>>}"),
+		}), refused, "; revert the change [UpdateRefused]"},
+	})
+}
+
+func TestAdviceOnForceWithReplaceStartsNoSync(t *testing.T) {
+	const loss, remove = "error DataLoss", "remove Force=true and Replace=true from its annotation argocd.argoproj.io/sync-options"
+	forced := SyncOptions("Force=true,Replace=true")
+	claim := func(metadata string) string {
+		return Claim("data, namespace: web"+metadata, "1Gi", "") + ConfigMap("a: <<b|c>>")
+	}
+	expectOutcomes(t, map[string]outcome{
+		"on the live object": {Argo(claim(forced), "web", prune), loss, "turns off the automated sync of Application argocd/web, " + remove + `, and run "kubectl annotate`},
+		"added":              {Argo(claim("<<|"+forced+">>"), "web", prune), loss, "starts one; " + remove + "; to accept"},
+	})
+}
