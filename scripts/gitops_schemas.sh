@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Regenerates internal/kube/gitopscrds/schemas.zip. Run it after raising Flux in tools/flux-apis or Argo CD in test/applicationsets.
+# Regenerates internal/kube/gitopscrds/schemas.zip. Run it after raising Flux in tools/flux-apis, Argo CD in test/applicationsets,
+# or an add-on below.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 work=$(mktemp -d)
@@ -13,5 +14,14 @@ cp tools/flux-apis/* "$work"
   grep -rl kubebuilder:skipversion vendor/github.com/fluxcd | xargs sed -i.bak /kubebuilder:skipversion/d
   "$generator" crd:maxDescLen=0 "paths={$(go list -tags tools -f '{{join .Imports ","}}' .)}" output:dir=crds
 )
-argocd=$(go mod download -C test/applicationsets -json github.com/argoproj/argo-cd/v3 | sed -n 's|.*"Dir": "\(.*\)".*|\1|p')
-go run -C internal/kube/gitopscrds generate.go "$work"/crds/*.yaml "$argocd"/manifests/crds/*-crd.yaml
+module() { go mod download -C test/applicationsets -json "$1" | sed -n 's|.*"Dir": "\(.*\)".*|\1|p'; }
+argocd=$(module github.com/argoproj/argo-cd/v3)
+gateway=$(module sigs.k8s.io/gateway-api@v1.6.3)
+certificates=$(module github.com/cert-manager/cert-manager@v1.21.3)
+secrets=$(module github.com/external-secrets/external-secrets@v1.3.2)
+prometheus=$(module github.com/prometheus-operator/prometheus-operator@v0.94.1)
+# The experimental channel of Gateway API has all fields of the standard one.
+go run -C internal/kube/gitopscrds generate.go "$work"/crds/*.yaml "$argocd"/manifests/crds/*-crd.yaml \
+  "$gateway"/config/crd/experimental/gateway.networking.k8s.io_*{routes,gateways,classes,grants,sets,policies}.yaml \
+  "$certificates"/deploy/crds/cert-manager.io_*.yaml "$secrets"/config/crds/bases/*external-secrets.io_*.yaml \
+  "$prometheus"/example/prometheus-operator-crd-full/*.yaml

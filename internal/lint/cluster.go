@@ -139,8 +139,8 @@ func (c *Cluster) APIServerOfRelease(e *Entry) *APIServer { return c.APIServers[
 // Namespaced reports the scope of an object, and whether it is known.
 func (c *Cluster) Namespaced(u *unstructured.Unstructured, at *APIServer) (namespaced, known bool) {
 	kind := u.GroupVersionKind().GroupKind()
-	if crds := at.crds[kind]; len(crds) > 0 {
-		return crds[0].Namespaced, true
+	if schema, _ := at.Schema(u); len(schema.CRDs) > 0 { // The check of the object reports the error.
+		return schema.CRDs[0].Namespaced, true
 	}
 	return c.Capabilities.Namespaced(kind), objectcheck.BuiltIn(u.GroupVersionKind()) && kind.Kind != "PodSecurityPolicy"
 }

@@ -1,5 +1,5 @@
-// Package gitopscrds carries the schemas of the kinds of Flux and Argo CD, generated from their published APIs
-// (Apache-2.0, by the Flux and Argo authors).
+// Package gitopscrds carries the schemas of the kinds of Flux, Argo CD, Gateway API, cert-manager, External Secrets and the
+// Prometheus operator, generated from their published APIs (Apache-2.0, by the authors of each project).
 package gitopscrds
 
 import (
@@ -28,7 +28,7 @@ type Bundle struct {
 func Open() (*Bundle, error) {
 	archive, err := zip.NewReader(strings.NewReader(packed), int64(len(packed)))
 	if err != nil {
-		return nil, fmt.Errorf("open the schemas of Flux and Argo CD: %w", err)
+		return nil, fmt.Errorf("open the bundled schemas: %w", err)
 	}
 	b := &Bundle{crds: map[string]func() (*definition.CRD, error){}}
 	for _, file := range archive.File {

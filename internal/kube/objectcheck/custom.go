@@ -85,7 +85,7 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 		}
 		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
 		if !s.ignores(u, p, t) {
-			out = append(out, s.severity(p, t))
+			out = append(out, s.severity(u, p, t))
 		}
 	}
 	if ctx.Err() != nil { // Interrupted rules report errors.
@@ -134,7 +134,10 @@ func isMisplacedMetadata(path values.Path) bool {
 	return len(path) == 2 && path[0] == "spec" && slices.Contains([]string{"metadata", "name", "namespace", "labels", "annotations"}, path[1])
 }
 
-func (s Schema) severity(p Problem, t Target) Problem {
+func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Problem {
+	if s.isAddOn(u) {
+		s.Bundled, p = false, addOnSeverity(u, p)
+	}
 	switch {
 	case p.Code == finding.FieldUnknown && s.Bundled && p.Remedy != "":
 		return p // Refused or dropped, the controller does not do what was written.
