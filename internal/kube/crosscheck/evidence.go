@@ -23,7 +23,7 @@ func (a absence) shownBy(m references.Match) bool {
 	}
 	together := by.Group == a.from.Group
 	switch m.Evidence {
-	case references.Hash:
+	case references.OnRequest, references.Hash:
 		return !covered
 	case references.OneLetter:
 		if a.mayBeMade() {

@@ -91,7 +91,7 @@ func (gaps Gaps) First(accept func(*Gap) bool) *Gap {
 // Hiding returns a gap that could have an object, or nil. The evidence may be 0. Against a missing hash, a slip of a letter, or a
 // resource of Flux with that very name, only a gap counts that spells out the name.
 func (gaps Gaps) Hiding(id object.ID, against Evidence) *Gap {
-	nearName := against == Hash || against == OneLetter || against == TwoLetters
+	nearName := against == OnRequest || against == Hash || against == OneLetter || against == TwoLetters
 	namesake := against == OtherKind || against == OtherNamespace
 	if nearName || (namesake && flux.IsGroup(id.Group)) {
 		return gaps.First(func(g *Gap) bool { return g.SpellsOut(id) })

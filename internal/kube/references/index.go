@@ -19,6 +19,8 @@ type Index struct {
 	// beside and named have the objects that certainly exist, by kind and namespace, and by name.
 	beside map[object.ID][]*candidate
 	named  map[string][]*candidate
+	// withheld are the objects that an operator would make on request.
+	withheld map[object.ID]Match
 }
 
 // candidate is a provided object that a reference may have meant.
@@ -31,7 +33,7 @@ type candidate struct {
 func (t *Table) NewIndex() *Index {
 	x := &Index{
 		table: t, exact: map[object.ID][]Provided{}, patterns: map[object.ID][]Provided{},
-		beside: map[object.ID][]*candidate{}, named: map[string][]*candidate{},
+		beside: map[object.ID][]*candidate{}, named: map[string][]*candidate{}, withheld: map[object.ID]Match{},
 	}
 	for _, p := range t.always {
 		x.Insert(p.provided(nil, "*")...)
@@ -47,6 +49,11 @@ func (x *Index) Add(u *unstructured.Unstructured, namespace string) {
 // Insert adds provided objects. A placeholder in a name or a namespace matches any text.
 func (x *Index) Insert(provided ...Provided) {
 	for _, p := range provided {
+		if p.Itself {
+			for _, m := range x.table.withheld(p) {
+				x.withheld[m.ID] = m
+			}
+		}
 		p.Name, p.Namespace = asPattern(p.Name), asPattern(p.Namespace)
 		switch {
 		case strings.Contains(p.Namespace, "*"):

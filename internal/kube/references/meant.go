@@ -13,8 +13,10 @@ type Evidence int
 
 // The kinds of evidence, the strongest first. All but Similar are exact.
 const (
+	// OnRequest is the very object, which its operator makes only if a setting asks for it.
+	OnRequest Evidence = iota + 1
 	// Hash is the suffix that Kustomize gives to a generated object.
-	Hash Evidence = iota + 1
+	Hash
 	OneLetter
 	TwoLetters
 	OtherKind
@@ -27,11 +29,14 @@ const (
 type Match struct {
 	Provided
 	Evidence Evidence
+	setting  string
 }
 
 // Hint names the object, as the end of a message.
 func (m Match) Hint() string {
 	switch m.Evidence {
+	case OnRequest:
+		return fmt.Sprintf("%s %q makes it only with %s", m.By.GetKind(), m.By.GetName(), m.setting)
 	case Hash:
 		return fmt.Sprintf("Kustomize generates %q and did not rewrite this reference: give the generator and this object the same "+
 			"namespace in one kustomization, or set disableNameSuffixHash", m.Name)
@@ -49,9 +54,12 @@ func Exact(m Match) bool { return m.Evidence != Similar }
 
 // Meant returns the object with the strongest evidence among those that a function accepts. It never returns an assumed one.
 func (x *Index) Meant(missing object.ID, accept func(Match) bool) (best Match, found bool) {
+	if m, isWithheld := x.withheld[missing]; isWithheld && accept(m) {
+		return m, true
+	}
 	wanted, mostShared := NewName(missing.Name), 0
 	for _, c := range slices.Concat(x.beside[object.ID{GroupKind: missing.GroupKind, Namespace: missing.Namespace}], x.named[missing.Name]) {
-		m := Match{c.Provided, evidence(missing, wanted, c)}
+		m := Match{Provided: c.Provided, Evidence: evidence(missing, wanted, c)}
 		if m.Evidence == 0 {
 			continue
 		}

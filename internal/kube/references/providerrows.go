@@ -91,7 +91,8 @@ func secretRows() []Provider {
 func operatorRows() []Provider {
 	login := []string{"username", "user", "password", "pgpass", "dbname", "host", "port", "uri", "jdbc-uri", "fqdn-uri", "fqdn-jdbc-uri"}
 	return []Provider{
-		{From: postgres, Kind: secret, Name: ownName + "-app " + ownName + "-superuser", Keys: login},
+		{From: postgres, Kind: secret, Name: ownName + "-app", Keys: login},
+		{From: postgres, Kind: secret, Name: ownName + "-superuser", Keys: login, When: "spec.enableSuperuserAccess=true", OnRequest: true},
 		{From: postgres, Kind: secret, Name: ownName + "-ca " + ownName + "-server " + ownName + "-replication"},
 		{From: postgres, Kind: service, Name: ownName + "-rw " + ownName + "-ro " + ownName + "-r " + ownName + "-any"},
 		{From: postgres, Kind: service, Name: "{spec.managed.services.additional[].serviceTemplate.metadata.name}"},
@@ -106,7 +107,7 @@ func operatorRows() []Provider {
 		{From: "Connection.k8s.mariadb.com", Kind: secret, Name: "{spec.secretName|metadata.name}"},
 		{From: "MongoDBCommunity.mongodbcommunity.mongodb.com", Kind: anyPart, Name: family + " {spec.users[].connectionStringSecretName}"},
 		{From: "RabbitmqCluster.rabbitmq.com Dragonfly.dragonflydb.io Kafka.kafka.strimzi.io", Kind: anyPart, Name: family},
-		{From: "KafkaUser.kafka.strimzi.io", Kind: secret, Name: ownName},
+		{From: "KafkaUser.kafka.strimzi.io", Kind: secret, Name: ownName, When: "spec.authentication", OnRequest: true},
 		{From: "Elasticsearch.elasticsearch.k8s.elastic.co Kibana.kibana.k8s.elastic.co Grafana.grafana.integreatly.org", Kind: anyPart, Name: family},
 		{From: "Prometheus.monitoring.coreos.com", Kind: anyPart, Name: "prometheus-operated prometheus-" + ownName + "*"},
 		{From: "Alertmanager.monitoring.coreos.com", Kind: anyPart, Name: "alertmanager-operated alertmanager-" + ownName + "*"},

@@ -28,6 +28,8 @@ type Provider struct {
 	Keys []string
 	// When and Unless are conditions on the causing object: field or field=value, with | between alternatives.
 	When, Unless string
+	// OnRequest says that without When, no other controller makes an object of that name either.
+	OnRequest bool
 	// MoreKeys is a condition under which there are further keys.
 	MoreKeys string
 }
@@ -67,6 +69,20 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 				p.Namespace, p.Itself = "*", false
 				out = append(out, p)
 			}
+		}
+	}
+	return out
+}
+
+// withheld returns what the operator of an object would make if the object asked for it, each with the setting that asks.
+func (t *Table) withheld(by Provided) []Match {
+	var out []Match
+	for _, p := range t.providers[by.GroupKind] {
+		if !p.OnRequest || holds(by.By.Object, p.When) {
+			continue
+		}
+		for _, made := range p.provided(by.By, by.Namespace) {
+			out = append(out, Match{Provided: made, Evidence: OnRequest, setting: strings.Replace(p.When, "=", ": ", 1)})
 		}
 	}
 	return out

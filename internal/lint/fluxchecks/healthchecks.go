@@ -52,7 +52,7 @@ func missingTarget(index *lint.Index, k *lint.Owner, id object.ID, checks []refe
 			return slices.Contains(own, m.ID) || id.Namespace == ""
 		case references.OtherKind:
 			return mustBeWritten
-		case references.Hash, references.OneLetter, references.TwoLetters, references.Similar:
+		case references.OnRequest, references.Hash, references.OneLetter, references.TwoLetters, references.Similar:
 		}
 		return references.Exact(m) && slices.Contains(own, m.ID) && isUnchecked(m.ID)
 	})
