@@ -36,6 +36,9 @@ func all() []check {
 		unlistedManifests,
 		brokenReferences,
 		earlyNeeds,
+		idlePatches,
+		idlePostRenderers,
+		movedSealedSecrets,
 		undeployedCharts,
 	}
 }

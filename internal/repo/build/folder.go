@@ -58,6 +58,8 @@ type folder struct {
 	chartFiles []string
 	// writtenPatches are its patches in order.
 	writtenPatches []writtenPatch
+	// targets are those of its patches that select by name.
+	targets []namedTarget
 	// reordered says that it has patches in the deprecated fields, which Kustomize applies at other steps than the copy does.
 	reordered bool
 	// inflators are its HelmChartInflationGenerators.

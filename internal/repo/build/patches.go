@@ -33,6 +33,7 @@ func (w *rewriter) patches() {
 
 func (w *rewriter) patch(patch types.Patch, field ...string) {
 	k := &w.folder.kustomization
+	w.noteTarget(patch.Target, field)
 	if patch.Path == "" {
 		w.inline(patch, func() *origin { return w.written(field...) })
 		return
