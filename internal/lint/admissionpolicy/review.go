@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -36,12 +37,13 @@ type review struct {
 // problems returns what the policies say about the object, and about the pods that a controller makes of it.
 func (r review) problems(ctx context.Context) []objectcheck.Problem {
 	var out []objectcheck.Problem
-	request := r.request(r.applied, r.applied.Sent, r.old)
+	request := r.question(r.applied.Sent, r.old)
 	pod, template := podOf(r.applied.Sent)
+	ofPod := sync.OnceValue(func() question { return r.question(pod, nil) })
 	for _, b := range r.bindings {
 		found := r.ask(ctx, b, request, r.subject())
 		if len(found) == 0 && pod != nil {
-			found = r.ask(ctx, b, r.request(r.applied, pod, nil), "makes its pods fail")
+			found = r.ask(ctx, b, ofPod(), "makes its pods fail")
 			for i, p := range found {
 				p.Path = slices.Concat(template, p.Path)
 				found[i] = p.Warn("the workload is applied, but its pods are refused")
@@ -70,21 +72,36 @@ func dryRuns(by *unstructured.Unstructured) bool {
 	return kind == flux.KindKustomization || kind == flux.KindResourceSet
 }
 
+// question is a request that is put to every binding. Its defaults are computed once, and only if a binding matches.
+type question struct {
+	written validating.Request
+	// defaulted also reports whether the defaults are known.
+	defaulted func() (validating.Request, bool)
+}
+
+func (r review) question(sent, old *unstructured.Unstructured) question {
+	written := r.request(r.applied, sent, old)
+	return question{written, sync.OnceValues(func() (request validating.Request, known bool) {
+		request = written
+		request.OldObject, _ = r.withDefaults(old)
+		request.Object, known = r.withDefaults(sent)
+		request.Confidential = r.confidential()
+		return request, known
+	})}
+}
+
 // ask returns the problems that one binding has with a request.
-func (r review) ask(ctx context.Context, b binding, request validating.Request, verb string) []objectcheck.Problem {
-	match := b.Match(request)
+func (r review) ask(ctx context.Context, b binding, q question, verb string) []objectcheck.Problem {
+	written := q.written
+	match := b.Match(written)
 	if match == validating.Never {
 		return nil
 	}
-	if request.Placeholder(r.applied.Sent.GetNamespace()) {
+	if written.Placeholder(r.applied.Sent.GetNamespace()) {
 		r.gap(b, "its namespace is not known")
 		return nil
 	}
-	written := request
-	var defaulted bool
-	request.OldObject, _ = r.withDefaults(request.OldObject)
-	request.Object, defaulted = r.withDefaults(request.Object)
-	request.Confidential = r.confidential()
+	request, defaulted := q.defaulted()
 	subject := cmp.Or(request.Object, request.OldObject)
 	params := r.params(b, subject.GetNamespace())
 	if len(params) == 0 {
