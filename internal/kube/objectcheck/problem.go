@@ -55,14 +55,14 @@ func (p Problem) Warn(note string) Problem {
 	return p
 }
 
-// Identity is the same for one problem in two renders. List positions and the object's name, often a hash, are no part of it.
+// Identity is the same for one problem in two renders. List positions, the remedy and the object's name, often a hash, are no part of it.
 func (p Problem) Identity(u *unstructured.Unstructured) string {
 	value, depth := values.Nearest(u.Object, p.Path)
 	if depth < len(p.Path) || !values.IsScalar(value) || value == u.GetName() {
 		value = nil
 	}
 	keys := slices.DeleteFunc(slices.Clone(p.Path), func(key string) bool { return strings.Trim(key, "0123456789") == "" })
-	return values.Digest(map[string]any{"kind": u.GetKind(), "field": keys.String(), "rule": p.Rule, "value": value})
+	return values.Digest(map[string]any{"kind": u.GetKind(), "field": keys.String(), "rule": strings.TrimSuffix(p.Rule, "; "+p.Remedy), "value": value})
 }
 
 // Fault returns the finding at the field of the object itself.

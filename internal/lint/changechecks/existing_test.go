@@ -56,3 +56,8 @@ func TestOnlyANewWrongOrderIsReported(t *testing.T) {
 		t.Run(name, v.check)
 	}
 }
+
+func TestAnOldMissingKeyStaysOld(t *testing.T) {
+	user := strings.Replace(PodOf("Deployment", "web, namespace: web", ""), "image:", "env: [{name: A, valueFrom: {configMapKeyRef: {name: settings, key: gone}}}], image:", 1)
+	verdict{Manifests(Files{"apps/all.yaml": user + InWeb("ConfigMap", "settings", "data: {a: b<<|, c: d>>}")}), 0, "1 existing", anyFinding}.check(t)
+}
