@@ -131,7 +131,7 @@ func (n *Node) suspension() string {
 
 // heldBack returns a condition for a resource whose new spec waits in a suspended owner. The node may be nil.
 func (n *Node) heldBack() string {
-	for at := n; at != nil && at.Owner != nil && at.SpecChanged(); at = at.Owner {
+	for at := n; at != nil && at.SpecChanged(); at = at.Owner {
 		if unless := at.Owner.suspension(); unless != "" && at.Owner.Counterpart.suspension() != "" {
 			return unless
 		}
@@ -142,8 +142,7 @@ func (n *Node) heldBack() string {
 // Heir returns the object as another resource of the new revision applies it.
 func (n *Node) Heir() *Node {
 	for _, other := range n.Side.Other.Named[n.ID] {
-		newSource := n.OwnedBy(argocd.KindApplication) && other.Counterpart == nil
-		sameCluster := newSource || other == n.Counterpart || other.Cluster() == n.Cluster()
+		sameCluster := other == n.Counterpart || other.Cluster() == n.Cluster()
 		if other.Owner != nil && sameCluster && other.APIServer().name == n.APIServer().name {
 			return other
 		}
@@ -153,14 +152,15 @@ func (n *Node) Heir() *Node {
 
 // Successor returns the new resource that applies what a removed one did, or that has its place in the file.
 func (n *Node) Successor() *Node {
-	for _, old := range n.Side.Nodes {
-		if old.Owner == n && old.Counterpart != nil && old.Counterpart.Owner != nil && old.Counterpart.Owner.Counterpart == nil {
-			return old.Counterpart.Owner
+	for _, child := range n.Children() {
+		if heir := child.Heir(); heir != nil && heir.Owner.Counterpart == nil {
+			return heir.Owner
 		}
 	}
+	place := n.Entry.Document.Position("kind")
 	for _, other := range n.Side.Other.Nodes {
-		if other.Counterpart == nil && other.Release == nil && other.Kind == n.Kind && other.Cluster() == n.Cluster() && other.Known() &&
-			!other.Implied && other.Entry.Document.Position("kind") == n.Entry.Document.Position("kind") {
+		isNew := other.Counterpart == nil && other.Compared()
+		if isNew && other.Kind == n.Kind && other.Cluster() == n.Cluster() && other.Entry.Document.Position("kind") == place {
 			return other
 		}
 	}

@@ -105,7 +105,9 @@ func (w *Workspace) openBase(ctx context.Context, paths []string) (fs.FS, error)
 	location := repo.Find(paths, w.WorkingDir, w.DirFS)
 	_, inside := location.Inside(w.Base)
 	err := fmt.Errorf("%q is not a directory, and %q is not in a Git repository", w.Base, paths[0])
-	if _, noGit := fs.Stat(w.DirFS(location.Root), ".git"); noGit == nil && w.MergeBase != nil && (inside || !w.isDir(w.Base)) {
+	_, noGit := fs.Stat(w.DirFS(location.Root), ".git")
+	mayBeRevision := inside || !w.isDir(w.Base)
+	if noGit == nil && w.MergeBase != nil && mayBeRevision {
 		var revision Revision
 		if revision, err = w.MergeBase(ctx, location.Root, w.Base, w.openRoot(location.Root)); err == nil {
 			return revision, nil
