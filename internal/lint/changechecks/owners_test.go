@@ -159,3 +159,36 @@ func TestWhenARootCannotPruneItself(t *testing.T) {
 		}, "", ""},
 	})
 }
+
+func TestWhoseSettingsDecideALoss(t *testing.T) {
+	const uninstalls = "upgrade: {remediation: {strategy: uninstall, remediateLastFailure: true}}\n  values: {claim: true, a: <<1|2>>}"
+	const keepsIt = ", annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}"
+	ofWeb := func(spec string, more Files) Files {
+		return Flux(onlyIf(".Values.claim", dataClaim("")), spec).With(more)
+	}
+	leftBehind := func(more Files) Files {
+		return fluxApps("", "").With(Files{
+			"clusters/prod/apps.yaml": removed(Kustomization("apps"+keepsIt, "./apps", "prune: true")), "apps/all.yaml": "", "<<apps|new>>/all.yaml": filler("a"),
+			"apps/kustomization.yaml": "resources: [all.yaml]",
+		}).With(more)
+	}
+	runStepCases(t, map[string]outcome{
+		"Force on the live claim": {Synced(Claim("data"+removed(SyncOptions("Force=true")), "1Gi", "storageClassName: <<a|b>>"), ""), lost, "force"},
+		"a claim becomes a hook that stays": {
+			Synced(filler("a")+dataClaim(added(annotations("argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookFailed"))), ""), "", "",
+		},
+		"a hook with a new name each time": {
+			Flux(Claim("'data-{{ .Release.Revision }}'"+annotations("helm.sh/hook: 'pre-install,pre-upgrade'"), "1Gi", ""), "values: {a: <<1|2>>}"), "", "",
+		},
+		"an old resource takes a release": {
+			ofWeb("suspend: true\n  values: {claim: true}", Files{"apps/next.yaml": HelmRelease("next", added("releaseName: web"))}), lost, "replaces that release",
+		},
+		"a removed release is taken": {
+			ofWeb("", Files{"apps/web.yaml": removed(HelmRelease("web", "values: {claim: true}")), "apps/next.yaml": added(HelmRelease("next", "releaseName: web"))}), lost, "",
+		},
+		"another release fails": {ofWeb(uninstalls, Files{
+			"charts/web/templates/job.yaml": onlyIf(".Values.job", Job("j", "")), "apps/next.yaml": HelmRelease("next", "values: {job: true}"),
+		}), "error UpdateRefused", ""},
+		"a Kustomization is left without its files": {leftBehind(nil), "warning SpecNotApplied", "flux-system/apps is removed from the repository"},
+	})
+}
