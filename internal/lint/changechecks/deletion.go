@@ -6,6 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
@@ -24,7 +25,7 @@ func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 // deletion returns the most certain way in which an object of the base is lost, if there is one.
 func deletion(ctx context.Context, c *compare.Comparison, n *compare.Node) []Finding {
 	d := n.Deletion()
-	if d == nil || d.Unless != "" {
+	if d == nil || certainty(d.Unless, d.Race) < certain {
 		early := lossInSteps(ctx, n, d)
 		if early != nil && early.outweighs(d) {
 			return []Finding{early.finding(ctx, c, n)}
@@ -44,7 +45,32 @@ func deletion(ctx context.Context, c *compare.Comparison, n *compare.Node) []Fin
 			f.Message += "; " + obstacle
 		}
 	}
-	return []Finding{harm(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)))}
+	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)), d.Race)}
+}
+
+// How sure a loss is. One that some order of the controllers causes is an error, like a certain one.
+const (
+	dependsOnCluster = iota
+	dependsOnOrder
+	certain
+)
+
+func certainty(unless, race string) int {
+	switch {
+	case unless != "":
+		return dependsOnCluster
+	case race != "":
+		return dependsOnOrder
+	}
+	return certain
+}
+
+// racingLoss is harm for a loss that an order of the controllers, if one is named, would prevent.
+func racingLoss(n *compare.Node, at compare.Edit, f finding.Fault, unless, race string) Finding {
+	if certainty(unless, race) == dependsOnOrder {
+		f.Message += "; nothing ensures that " + race
+	}
+	return harm(n, at, f, unless)
 }
 
 // explain returns the edit behind a deletion, and the reason in words.

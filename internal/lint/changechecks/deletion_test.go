@@ -49,7 +49,7 @@ func TestDeletions(t *testing.T) {
 		"renamed, no prune":      {renamed("prune: false"), "", ""},
 		"renamed, orphaning":     {renamed("prune: true, deletionPolicy: Orphan"), "", ""},
 		"renamed, prune late":    {renamed("prune: <<true|false>>"), loss, ""},
-		"moved to another":       {plain(removed(namespace), "prune: true").With(Files{"clusters/prod/ns.yaml": "<<|" + namespace + ">>"}), mayLose, "takes it over"},
+		"moved to another":       {plain(removed(namespace), "prune: true").With(Files{"clusters/prod/ns.yaml": "<<|" + namespace + ">>"}), loss, "nothing ensures that Kustomization flux-system/flux-system takes it over"},
 		"no known owner":         {Files{"a.yaml": namespace + removed(claim)}, mayLose, ""},
 		"claims go with it":      {Flux(removed(Database("a", "pg", "1Gi", "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}")), ""), loss, ""},
 		"Argo prunes":            {Argo(ConfigMap("")+removed(claim), "web", prune), loss, "Prune=false"},
@@ -145,13 +145,13 @@ func TestFluxMoves(t *testing.T) {
 	storage := func(spec string) string { return Kustomization("storage", "./storage", "prune: true"+spec) }
 	const afterStorage = ", dependsOn: [{name: storage}]"
 	runStepCases(t, map[string]outcome{
-		"to a sibling":            {move("", storage("")), atRisk, "takes it over first"},
+		"to a sibling":            {move("", storage("")), lost, "nothing ensures that .* takes it over first"},
 		"to a dependency":         {move(afterStorage, storage("")), "", ""},
-		"to a late dependency":    {move(added(afterStorage), storage("")), atRisk, ""},
+		"to a late dependency":    {move(added(afterStorage), storage("")), lost, "nothing ensures"},
 		"to a dependent":          {move("", storage(", dependsOn: [{name: apps}]")), lost, "depends on the old one"},
 		"to a suspended one":      {move("", storage(", suspend: true")), lost, "by itself"},
 		"to a new one":            {move("", added(storage(""))), lost, "does not exist yet"},
-		"to a new one, but later": {move(afterParent, added(storage(""))), atRisk, ""},
+		"to a new one, but later": {move(afterParent, added(storage(""))), lost, "nothing ensures"},
 		"to a new path": {move("", Kustomization("storage", "./<<empty|storage>>", "prune: true")).With(Files{"empty/all.yaml": filler("storage")}),
 			lost, "new spec"},
 	})
@@ -231,7 +231,7 @@ func TestDeletionsThroughAnApplicationSet(t *testing.T) {
 		"set removed":                  {below(prune, removed(set("{id: web}", "web", ""))), lost, "Delete=false on PersistentVolumeClaim web/data"},
 		"set orphans its Applications": {below(orphaning, removed(set("{id: web}", "web", ""))), "", ""},
 		"a finalizer orphans nothing":  {below(orphaning, removed(Application("web"+finalizer, "web", prune))), lost, ""},
-		"create-only set removed":      {below(prune, removed(set("{id: web}", "web", createOnly))), atRisk, "releases Application argocd/web first"},
+		"create-only set removed":      {below(prune, removed(set("{id: web}", "web", createOnly))), lost, "releases Application argocd/web first"},
 		"create-only keeps the path":   {below(prune, set("{id: web}", "<<web|other>>", createOnly)), "", ""},
 	})
 }

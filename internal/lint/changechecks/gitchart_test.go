@@ -27,9 +27,9 @@ func TestGitCharts(t *testing.T) {
 		"new values, old chart":  {release(renamedKey, "{<<old|new>>: true}", same), lost + ", " + notDeployed, ""},
 		"key renamed":            {release(renamedKey, "{<<old|new>>: true}", raised), lost, "before the new chart arrives(?s:.*)first deploy the annotation"},
 		"chart takes both keys":  {release(optional("<<.Values.old|or .Values.old .Values.new>>"), "{<<old|new>>: true}", raised), lost, "commit the chart first"},
-		"values have both keys":  {release(renamedKey, "{old: true<<|, new: true>>}", raised), atRisk, "commit the new values first"},
+		"values have both keys":  {release(renamedKey, "{old: true<<|, new: true>>}", raised), lost, "commit the new values first"},
 		"unrelated value":        {release(optional(".Values.old")+"<<|\n# b>>", "{old: true, a: <<1|2>>}", raised), "", ""},
-		"every revision, racing": {Flux(renamedKey, "values: {<<old|new>>: true}"), atRisk, ""},
+		"every revision, racing": {Flux(renamedKey, "values: {<<old|new>>: true}"), lost, "nothing ensures"},
 	})
 
 	out, _ := Run(t, release(ConfigMap("a: <<before|after>>, b: '{{ .Values.b }}'"), "{b: <<one|two>>}", same).Write(t), "diff")

@@ -17,7 +17,7 @@ import (
 // lossInSteps returns the most certain way in which a step destroys an object of the base, or nil. End is its deletion by the
 // difference between the two revisions, if there is one.
 func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *stepLoss {
-	var first *stepLoss
+	var surest *stepLoss
 	for owner := range n.Owner.Chain() {
 		for _, s := range owner.Steps {
 			found := destroys(ctx, s, n)
@@ -29,14 +29,19 @@ func lossInSteps(ctx context.Context, n *compare.Node, end *compare.Deletion) *s
 			if found == nil {
 				continue
 			}
-			if found.unless = cmp.Or(found.unless, s.Unless); found.unless == "" {
+			found.unless, found.race = cmp.Or(found.unless, s.Unless), cmp.Or(found.race, s.Race)
+			if found.certainty() == certain {
 				return found
 			}
-			first = cmp.Or(first, found)
+			if surest == nil || found.certainty() > surest.certainty() {
+				surest = found
+			}
 		}
 	}
-	return first
+	return surest
 }
+
+func (l *stepLoss) certainty() int { return certainty(l.unless, l.race) }
 
 // stands judges a loss by what lies outside its step: the resources further down have steps of their own, and another owner may come first.
 func (l *stepLoss) stands(end *compare.Deletion) bool {
@@ -45,7 +50,7 @@ func (l *stepLoss) stands(end *compare.Deletion) bool {
 	}
 	h, moves := compare.HandoverOf(l.trigger)
 	if moves {
-		l.unless = cmp.Or(l.unless, h.Condition())
+		l.race = cmp.Or(l.race, h.Condition())
 	}
 	return !moves || !h.Safe()
 }
@@ -63,17 +68,20 @@ func unprotects(s *compare.Step, n *compare.Node) *stepLoss {
 	if d == nil || d.Manual {
 		return nil
 	}
-	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", unless: d.Unless}
+	return &stepLoss{step: s, trigger: n, effect: "removes the setting that keeps it", unless: d.Unless, race: d.Race}
 }
 
 // outweighs reports whether the loss is to be reported in place of an uncertain deletion, which may be nil.
-func (l *stepLoss) outweighs(end *compare.Deletion) bool { return end == nil || l.unless == "" }
+func (l *stepLoss) outweighs(end *compare.Deletion) bool {
+	return end == nil || l.certainty() > certainty(end.Unless, end.Race)
+}
 
 func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, n *compare.Node) Finding {
 	s := l.step
 	at, what := changeOfSpec(ctx, c, s)
 	remedy := cmp.Or(safeOrder(ctx, s, n, what), "to keep it, first deploy "+cmp.Or(l.keep, "a commit that turns the force setting off"))
-	return harm(n, at, loss(n, describe(s, what)+", and "+l.effect, remedy), cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil)))
+	unless := cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil))
+	return racingLoss(n, at, loss(n, describe(s, what)+", and "+l.effect, remedy), unless, l.race)
 }
 
 func describe(s *compare.Step, what string) string {
@@ -177,8 +185,8 @@ type stepLoss struct {
 	// trigger is the object of the base that the step prunes or replaces: the lost one, or one of its owners.
 	trigger *compare.Node
 	// effect is what the applier does, such as "prunes it".
-	effect       string
-	keep, unless string
+	effect             string
+	keep, unless, race string
 }
 
 // destroys returns nil if an object of the base survives the step.
@@ -210,7 +218,7 @@ func uncheckedLoss(ctx context.Context, s *compare.Step, n *compare.Node) *stepL
 		if d.Manual {
 			return nil // A manual prune does not happen in the moment between two syncs.
 		}
-		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.Keep, unless: d.Unless}
+		loss := &stepLoss{step: s, trigger: n, effect: "deletes it", keep: d.Keep, unless: d.Unless, race: d.Race}
 		for at := found; at != d.Trigger; at = at.Owner {
 			loss.trigger = loss.trigger.Owner
 		}

@@ -22,11 +22,11 @@ func TestFluxOldSpec(t *testing.T) {
 		"prune off, suspended":    {fluxApps("prune: <<true, suspend: true|false>>", removed(claim)), "", ""},
 		"suspended too late":      {fluxApps("prune: true<<|, suspend: true>>", removed(claim)), lost, "spec.suspend"},
 		"prune off earlier":       {fluxApps("prune: false", removed(claim)), "", ""},
-		"prune on":                {fluxApps("prune: <<false|true>>", removed(claim)), atRisk, "old spec, which does not prune"},
+		"prune on":                {fluxApps("prune: <<false|true>>", removed(claim)), lost, "old spec, which does not prune"},
 		"prune on, after parent":  {fluxApps("prune: <<false|true>>"+afterParent, removed(claim)), lost, ""},
 		"waits for a sibling": {fluxApps("prune: <<true|false>>, dependsOn: [{name: base}]", removed(claim)).With(Files{
 			"clusters/prod/base.yaml": Kustomization("base", "./base", "prune: true"), "base/all.yaml": filler("base"),
-		}), atRisk, "waits for its dependencies"},
+		}), lost, "waits for its dependencies"},
 		"root applies itself": {Files{
 			"clusters/prod/sync.yaml": strings.Replace(Cluster("prod"), "prune: true", "prune: <<true|false>>", 1), "clusters/prod/data.yaml": removed(claim),
 		}, lost, "flux-system/flux-system"},
@@ -55,7 +55,7 @@ func TestFluxOldSpec(t *testing.T) {
 		}), lost, "removes the setting"},
 		"removed with a new annotation": {fluxApps("", dataClaim(added(keeps))).With(Files{
 			"clusters/prod/apps.yaml": removed(Kustomization("apps", "./apps", "prune: true")),
-		}), atRisk, ""},
+		}), lost, "nothing ensures that .* applies the new setting"},
 	})
 }
 
@@ -108,7 +108,7 @@ func TestArgoSteps(t *testing.T) {
 			"root.yaml": Application("root", "charts/root", prune), "charts/root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n",
 			"charts/root/templates/web.yaml": Application("web", "charts/web, helm: {valuesObject: {<<old|new>>: true} }", prune),
 		}), lost, "templates/web.yaml"},
-		"move to a sibling": {move(Application("db", "db", prune)), atRisk, "takes it over first"},
+		"move to a sibling": {move(Application("db", "db", prune)), lost, "takes it over first"},
 		"move to a new one": {move(added(Application("db", "db", prune))), lost, "does not exist yet"},
 	})
 }

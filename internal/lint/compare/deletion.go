@@ -16,8 +16,8 @@ type Deletion struct {
 	Trigger *Node
 	// Reinstall is the field of the trigger that makes Flux uninstall its release.
 	Reinstall string
-	// Unless names what would prevent it. It is empty if the deletion is certain.
-	Unless string
+	// Unless names a fact outside the files that would prevent it, and Race an order of the controllers that would.
+	Unless, Race string
 	// Manual says that only a manual sync deletes it.
 	Manual bool
 	// Keep is the setting that prevents it.
@@ -69,13 +69,13 @@ func (n *Node) cascade() *Deletion {
 		d.Keep = n.KeepSetting()
 	}
 	if rule.CascadeRaces {
-		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" releases "+n.String()+" first")
+		d.Race = cmp.Or(d.Race, n.Owner.String()+" releases "+n.String()+" first")
 	}
 	if updated := n.Owner.OldSpec().Applied(n); updated != nil && !updated.Delete().Cascades {
-		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" applies the new setting that keeps it first")
+		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
 	if h, moves := HandoverOf(n); moves && h.receivedAtOnce() && h.Receiver.ID != n.Owner.ID { // A copy of the owner goes with it.
-		d.Unless = cmp.Or(d.Unless, h.Condition())
+		d.Race = cmp.Or(d.Race, h.Condition())
 	}
 	return d
 }
@@ -94,7 +94,7 @@ func (n *Node) pruning(next *Node) *Deletion {
 		if h.Safe() {
 			return nil
 		}
-		d.Unless = cmp.Or(d.Unless, h.Condition())
+		d.Race = h.Condition()
 	} else if heir := n.Heir(); heir != nil && !n.OwnedBy(flux.KindHelmRelease) {
 		if heir.Owner == next {
 			return nil
@@ -105,10 +105,10 @@ func (n *Node) pruning(next *Node) *Deletion {
 	if !early.drops(n) {
 		d.Unless = cmp.Or(d.Unless, next.heldBack())
 	} else if n.OwnedBy(flux.KindKustomization) && !n.Delete().Prunes {
-		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" first applies this commit with its old spec, which does not prune")
+		d.Race = cmp.Or(d.Race, n.Owner.String()+" first applies this commit with its old spec, which does not prune")
 	}
 	if updated := early.Applied(n); updated != nil && !updated.DeleteBy(next).Prunes {
-		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" applies the new setting that keeps it first")
+		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
 	return d
 }

@@ -84,7 +84,7 @@ func (h Handover) waitsForGiver() bool {
 	return h.object.Owner.Counterpart.doneBefore(h.Receiver)
 }
 
-// Condition is what saves the object, and is empty if nothing can.
+// Condition is the order of the two owners that saves the object. It is empty if there is none.
 func (h Handover) Condition() string {
 	if h.Obstacle() != "" {
 		return ""

@@ -20,8 +20,8 @@ type Step struct {
 	Applier, Spec *Node
 	// Held are the ConfigMaps and Secrets that have the revision of the spec.
 	Held []*Node
-	// Unless names what may keep the cluster from passing through the step.
-	Unless string
+	// Unless names a fact outside the files that keeps the cluster from passing through the step, and Race an order of the controllers.
+	Unless, Race string
 
 	// Change leads from the applier in the base to the step. It has nodes of its own, which before finds by their path.
 	Change *Comparison

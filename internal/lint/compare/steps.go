@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -80,7 +81,10 @@ func oldSpecStep(n *Node) *Step {
 		if !n.ChartArrivesAlone() {
 			return nil
 		}
-		s.Held, s.Unless = n.referenced("spec", "valuesFrom"), "the new values arrive first"
+		s.Held, s.Race = n.referenced("spec", "valuesFrom"), "the new values arrive first"
+		if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
+			s.Unless = s.Race // One apply brings both, and the chart still has to be fetched.
+		}
 		return s
 	case flux.KindKustomization:
 		s.Held = slices.DeleteFunc(n.referenced("spec", "postBuild", "substituteFrom"), func(source *Node) bool {
@@ -96,23 +100,23 @@ func oldSpecStep(n *Node) *Step {
 	if !n.SpecChanged() && len(s.Held) == 0 && !n.stopsApplyingItself() {
 		return nil
 	}
-	s.Unless = n.updatedFirst()
+	s.Unless, s.Race = n.updatedFirst()
 	return s
 }
 
 // updatedFirst returns a condition for a resource that may well get its new spec before it reads the commit.
-func (n *Node) updatedFirst() string {
+func (n *Node) updatedFirst() (unless, race string) {
 	byHand := n.Implied || n.Entry.Document.AppliedBy() == nil
 	switch {
 	case n.NeverUpdated():
 	case n.Owner == nil && byHand:
-		return n.String() + " is updated before the merge"
+		unless = n.String() + " is updated before the merge"
 	case n.delayed() && !n.doneBefore(n.Owner):
-		return n.String() + " is updated while it waits for its dependencies"
+		race = n.String() + " is updated while it waits for its dependencies"
 	case n.OwnedBy(argocd.KindApplicationSet) && n.Owner.Text("spec", "strategy", "type") == "RollingSync":
-		return "progressive syncs are enabled"
+		unless = "progressive syncs are enabled"
 	}
-	return ""
+	return unless, race
 }
 
 // newValuesStep returns the step in which a HelmRelease has its new spec, and still the chart or the referenced values of the base.
@@ -131,10 +135,10 @@ func newValuesStep(n *Node) *Step {
 	switch {
 	case n.ChartArrivesAlone():
 		if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" || n.Counterpart.Owner.delayed() {
-			s.Unless = "the new chart arrives first"
+			s.Race = "the new chart arrives first"
 		}
 	case late != nil && n.SpecChanged():
-		s.Unless = late.String() + " is updated first"
+		s.Race = late.String() + " is updated first"
 	default:
 		return nil
 	}
@@ -155,6 +159,17 @@ func (n *Node) ChartArrivesAlone() bool {
 	}
 	otherValues := !same("postRenderers") || !reflect.DeepEqual(r.Effective.Values(), r.Counterpart.Effective.Values())
 	return same("chart") && same("chartRef") && otherValues
+}
+
+// ChartSource returns the resource that spec.chartRef of a HelmRelease names, or nil.
+func (n *Node) ChartSource() *Node {
+	ref := n.Value("spec", "chartRef")
+	kind := deploy.Kind(values.StringAt(ref, "kind") + "." + flux.GroupSource)
+	sources := n.Side.Find(kind, cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace), values.StringAt(ref, "name"))
+	if i := slices.IndexFunc(sources, n.Beside); i >= 0 {
+		return sources[i]
+	}
+	return nil
 }
 
 // OnlyRelease returns the release of a resource that has exactly one, or nil.

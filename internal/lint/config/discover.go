@@ -12,6 +12,7 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
@@ -43,7 +44,10 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 		}
 	}
 	byName := func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) }
-	return &Config{Version: Version, Exclude: exclude, Clusters: slices.SortedFunc(maps.Values(clusters), byName)}, nil
+	return &Config{
+		Version: Version, Exclude: exclude, Clusters: slices.SortedFunc(maps.Values(clusters), byName),
+		Severity: map[finding.Code]Level{finding.DataLoss: Error},
+	}, nil
 }
 
 // isEntryPoint reports whether a document shows that its cluster starts from the folder of that name.
@@ -71,6 +75,8 @@ func environmentFiles(files map[string]string, name string) []string {
 	return append(out, files[name])
 }
 
+const severityHint = "\n\n# DataLoss also fails where something outside the files may save the data. Any code takes error, warning or \"off\"."
+
 const hints = `
 # Without a Kubernetes version, what depends on it is only a warning. A cluster can set its own.
 # kubeVersion: "1.34"
@@ -80,9 +86,6 @@ const hints = `
 # repositories:
 #   - url: https://git.example.com/team/charts
 #     path: ../charts
-
-# severity:
-#   UnknownValue: error
 
 # ignores:
 #   - code: UnknownValue
@@ -98,5 +101,6 @@ func (c *Config) Text() ([]byte, error) {
 	if err := errors.Join(encoder.Encode(c), encoder.Close()); err != nil {
 		return nil, fmt.Errorf("write the configuration: %w", err)
 	}
-	return append(out.Bytes(), hints...), nil
+	const key = "\nseverity:\n"
+	return append(bytes.Replace(out.Bytes(), []byte(key), []byte(severityHint+key), 1), hints...), nil
 }
