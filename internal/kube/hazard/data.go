@@ -39,10 +39,10 @@ func ScalesVolumesAway(before, after *unstructured.Unstructured) bool {
 }
 
 // EmptyVolumes describes the loss if a StatefulSet that is added continues one that is removed, under another name or in another
-// namespace. It is empty if the two look unrelated or have no volumes.
+// namespace. It is empty if one of them has no volumes.
 func EmptyVolumes(removed, added *unstructured.Unstructured) string {
 	old, next := claimTemplates(removed), claimTemplates(added)
-	if len(old) == 0 || len(next) == 0 || !sameApplication(removed, added) {
+	if len(old) == 0 || len(next) == 0 {
 		return ""
 	}
 	claims := func(u *unstructured.Unstructured, template string) string {
@@ -56,8 +56,8 @@ func EmptyVolumes(removed, added *unstructured.Unstructured) string {
 		added.GetName(), removed.GetName(), to, from)
 }
 
-// sameApplication compares the first containers, since unrelated workloads share sidecars.
-func sameApplication(a, b *unstructured.Unstructured) bool {
+// SameApplication compares the first containers, since unrelated workloads share sidecars.
+func SameApplication(a, b *unstructured.Unstructured) bool {
 	first := func(u *unstructured.Unstructured) (name, image string) {
 		if containers := names(values.At(u.Object, "spec", "template", "spec", "containers"), "name"); len(containers) > 0 {
 			name = containers[0]

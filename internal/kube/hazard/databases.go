@@ -48,6 +48,8 @@ var (
 	leadingVersion = regexp.MustCompile(`^v?(\d{1,2})(?:\.(\d+))?(?:$|[.-])`)
 	// Images of extensions have their own version first.
 	postgresVersion = regexp.MustCompile(`(?:^|-)pg(\d+)()`)
+	// A client has such a volume.
+	notDatabaseFiles = regexp.MustCompile(`(?i)backup|dump|export|import|restore|archive|script|initdb|log|te?mp`)
 )
 
 // databaseOf returns the server of an image with its series. The minor version is -1 if the tag leaves it open.
@@ -130,7 +132,10 @@ func (db database) keptClaim(before, after container) string {
 	}
 	for _, old := range before.mounts {
 		named := slices.ContainsFunc(db.dirs, func(word string) bool { return strings.Contains(old.dir, word) })
-		if old.claim == "" || old.readOnly || !named && !strings.HasPrefix(dataDir+"/", old.dir+"/") {
+		configured := strings.HasPrefix(dataDir+"/", old.dir+"/")
+		// The server may get its directory from a file or from envFrom.
+		likely := dataDir == "" && before.fields["command"] == nil && len(before.claims()) == 1 && !notDatabaseFiles.MatchString(old.dir)
+		if holdsFiles := named || configured || likely; old.claim == "" || old.readOnly || !holdsFiles {
 			continue
 		}
 		if slices.ContainsFunc(after.mounts, func(m mount) bool { return m.claim == old.claim && m.subPath == old.subPath }) {

@@ -36,8 +36,30 @@ func podPath(rest ...string) values.Path {
 	return append(values.Path{"spec", "template", "spec"}, rest...)
 }
 
-func containersOf(u *unstructured.Unstructured) []container {
-	if !slices.Contains([]string{"Deployment.apps", kindStatefulSet, "DaemonSet.apps", "Rollout.argoproj.io"}, u.GroupVersionKind().GroupKind().String()) {
+// IsWorkload reports whether an object keeps pods running.
+func IsWorkload(u *unstructured.Unstructured) bool {
+	return slices.Contains([]string{"Deployment.apps", kindStatefulSet, "DaemonSet.apps", "Rollout.argoproj.io"}, u.GroupVersionKind().GroupKind().String())
+}
+
+// SameDirectories reports whether two workloads have claims at the same directories.
+func SameDirectories(a, b *unstructured.Unstructured) bool {
+	directories := func(u *unstructured.Unstructured) (out []string) {
+		for _, c := range containersOf(u) {
+			for _, m := range c.mounts {
+				if m.claim != "" && !m.readOnly {
+					out = append(out, m.dir)
+				}
+			}
+		}
+		return out
+	}
+	return HasVolumes(a) == HasVolumes(b) && slices.Equal(directories(a), directories(b))
+}
+
+func containersOf(u *unstructured.Unstructured) []container { return containersIn(u, "containers") }
+
+func containersIn(u *unstructured.Unstructured, list string) []container {
+	if !IsWorkload(u) {
 		return nil
 	}
 	volumes := map[string]mount{}
@@ -50,10 +72,10 @@ func containersOf(u *unstructured.Unstructured) []container {
 	for _, name := range claimTemplates(u) {
 		volumes[name] = mount{claim: name + "-" + u.GetName() + "-*"}
 	}
-	written := values.MapsAt(u.Object, podPath("containers")...)
+	written := values.MapsAt(u.Object, podPath(list)...)
 	out := make([]container, len(written))
 	for i, fields := range written {
-		out[i] = container{fields: fields, name: values.StringAt(fields, "name"), path: podPath("containers", strconv.Itoa(i))}
+		out[i] = container{fields: fields, name: values.StringAt(fields, "name"), path: podPath(list, strconv.Itoa(i))}
 		for j, written := range values.MapsAt(fields, "volumeMounts") {
 			m := volumes[values.StringAt(written, "name")]
 			m.dir, m.subPath = path.Join("/", values.StringAt(written, "mountPath")), cmp.Or(values.StringAt(written, "subPath"), values.StringAt(written, "subPathExpr"))
@@ -64,16 +86,51 @@ func containersOf(u *unstructured.Unstructured) []container {
 	return out
 }
 
-// containerPairs returns the containers that both states have. A single one may change its name.
+// claims returns those that the container writes to.
+func (c container) claims() []string {
+	var out []string
+	for _, m := range c.mounts {
+		if m.claim != "" && !m.readOnly && !slices.Contains(out, m.claim) {
+			out = append(out, m.claim)
+		}
+	}
+	return out
+}
+
+// WritesTo reports whether a long-running workload has a writable mount of a claim, which may be a pattern as in HiddenData.
+func WritesTo(u *unstructured.Unstructured, claim string) bool {
+	return slices.ContainsFunc(containersOf(u), func(c container) bool {
+		return slices.ContainsFunc(c.claims(), func(own string) bool { return sameClaim(own, claim) })
+	})
+}
+
+// sameClaim takes the pattern of a StatefulSet for the claim of its first pod.
+func sameClaim(a, b string) bool {
+	return strings.Replace(a, "*", "0", 1) == strings.Replace(b, "*", "0", 1)
+}
+
+// copiesFrom reports whether an init container of a workload mounts a claim, as one does that moves the data.
+func copiesFrom(u *unstructured.Unstructured, claim string) bool {
+	return slices.ContainsFunc(containersIn(u, "initContainers"), func(c container) bool { return c.mountsClaim(claim) })
+}
+
+func (c container) mountsClaim(claim string) bool {
+	return slices.ContainsFunc(c.mounts, func(m mount) bool { return sameClaim(m.claim, claim) })
+}
+
+// containerPairs returns the containers that both states have. If all names change, the first ones belong together.
 func containerPairs(before, after *unstructured.Unstructured) [][2]container {
 	var out [][2]container
 	old, next := containersOf(before), containersOf(after)
 	for _, a := range old {
 		for _, b := range next {
-			if a.name == b.name || len(old) == 1 && len(next) == 1 {
+			if a.name == b.name {
 				out = append(out, [2]container{a, b})
 			}
 		}
+	}
+	if len(out) == 0 && len(old) > 0 && len(next) > 0 {
+		return [][2]container{{old[0], next[0]}}
 	}
 	return out
 }
@@ -94,38 +151,51 @@ type HiddenData struct {
 	Message, Remedy string
 	// Claim is the name of the claim, or a pattern for those of a StatefulSet.
 	Claim string
+	// Unmounted says that the container no longer has the claim at all, and Replacement is the one that it has there instead, if any.
+	Unmounted   bool
+	Replacement string
 	// Paths lead to the fields of the new state that may cause it, the likeliest first.
 	Paths []values.Path
 }
 
 var disposable = regexp.MustCompile(`(?i)(^|[/._-])(te?mp|caches?|logs?|run|sockets?|transcodes?|shm)([/._-]|$)`)
 
-// Hidden returns the directories of a workload that an update moves to another folder of their claim, or to a volume that starts empty.
-// It has at most one for each claim.
-func Hidden(before, after *unstructured.Unstructured) []HiddenData {
+// Hidden returns the directories of a workload that an update moves to another folder of their claim, or away from that claim.
+// It has at most one for each claim. SameClaims is false if the new state is in another namespace or cluster.
+func Hidden(before, after *unstructured.Unstructured, sameClaims bool) []HiddenData {
 	var out []HiddenData
 	for _, pair := range containerPairs(before, after) {
 		for _, m := range slices.Concat(pair[0].mounts, pair[1].mounts) {
-			old, from := pair[0].resolve(m.dir)
-			next, to := pair[1].resolve(m.dir)
-			reported := slices.ContainsFunc(out, func(h HiddenData) bool { return h.Claim == old.claim })
-			if old.claim == "" || old.readOnly || reported || disposable.MatchString(m.dir) || values.Unknown(old.claim+next.claim+from+to) {
-				continue
+			h := hiddenAt(m.dir, pair[0], pair[1], sameClaims)
+			reported := slices.ContainsFunc(out, func(other HiddenData) bool { return other.Claim == h.Claim })
+			copied := sameClaims && h.Replacement != "" && copiesFrom(after, h.Claim)
+			if h.Message != "" && !reported && !copied {
+				out = append(out, h)
 			}
-			h := HiddenData{Claim: old.claim, Paths: []values.Path{next.path, next.volumePath}}
-			switch {
-			case next.scratch:
-				h.Message = fmt.Sprintf("mounts an emptyDir or ephemeral volume at %s, which hides the data of claim %s and is lost with each pod", m.dir, old.claim)
-				h.Remedy = "mount the claim there as before"
-			case next.claim == old.claim && from != to:
-				h.Message = fmt.Sprintf("starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s", m.dir, to, old.claim, from)
-				h.Remedy = "keep the old subPath, or first move the files on the volume"
-				h.Paths = slices.Insert(h.Paths, 0, slices.Concat(next.path, values.Path{"subPath"}))
-			default:
-				continue
-			}
-			out = append(out, h)
 		}
 	}
 	return out
+}
+
+// hiddenAt has no Message if a directory keeps its files, or had none worth keeping.
+func hiddenAt(dir string, before, after container, sameClaims bool) HiddenData {
+	old, from := before.resolve(dir)
+	next, to := after.resolve(dir)
+	if old.claim == "" || old.readOnly || disposable.MatchString(dir) || values.Unknown(old.claim+next.claim+from+to) {
+		return HiddenData{}
+	}
+	h := HiddenData{Claim: old.claim, Paths: []values.Path{next.path, next.volumePath}, Remedy: "mount the claim there as before"}
+	switch {
+	case next.scratch:
+		h.Message = fmt.Sprintf("mounts an emptyDir or ephemeral volume at %s, which hides the data of claim %s and is lost with each pod", dir, old.claim)
+	case !sameClaims || !after.mountsClaim(old.claim):
+		h.Unmounted, h.Replacement = true, next.claim
+		h.Message = fmt.Sprintf("starts without its data at %s: it no longer mounts claim %s", dir, old.claim)
+		h.Paths = append(h.Paths, slices.Concat(after.path, values.Path{"volumeMounts"}))
+	case sameClaim(next.claim, old.claim) && from != to:
+		h.Message = fmt.Sprintf("starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s", dir, to, old.claim, from)
+		h.Remedy = "keep the old subPath, or first move the files on the volume"
+		h.Paths = slices.Insert(h.Paths, 0, slices.Concat(next.path, values.Path{"subPath"}))
+	}
+	return h
 }

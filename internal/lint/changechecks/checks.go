@@ -33,6 +33,7 @@ func all() []check {
 		emptyVolumes,
 		detachedData,
 		volumeUse,
+		droppedData,
 		unlistedManifests,
 		brokenReferences,
 		earlyNeeds,

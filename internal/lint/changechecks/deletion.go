@@ -3,6 +3,9 @@ package changechecks
 import (
 	"cmp"
 	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
@@ -39,7 +42,9 @@ func deletion(ctx context.Context, c *compare.Comparison, n *compare.Node) []Fin
 	if d.Trigger.AppliesItself() {
 		f.Remedy = "keep that resource among the manifests that it applies, or first deploy " + d.Trigger.KeepSetting()
 	}
-	if h, moves := compare.HandoverOf(d.Trigger); moves {
+	if user := startsWithout(c, n); user != nil {
+		f.Remedy = "keep it mounted: " + d.Keep + " saves the data, but " + user.String() + " starts without it"
+	} else if h, moves := compare.HandoverOf(d.Trigger); moves {
 		f.Remedy = "to move it, first deploy " + cmp.Or(d.Trigger.KeepSetting(), d.Keep) + " in a commit of its own"
 		if obstacle := h.Obstacle(); obstacle != "" {
 			f.Message += "; " + obstacle
@@ -112,13 +117,36 @@ func retained(n *compare.Node) string {
 	if n.Text("spec", "volumeName") != "" {
 		return "its PersistentVolume is retained"
 	}
-	name := cmp.Or(n.Text("spec", "storageClassName"), n.Text("spec", "storage", "storageClass"))
-	for _, class := range n.Side.Find(kindStorageClass, "", name) {
-		if class.Cluster() == n.Cluster() && class.Text("reclaimPolicy") == "Retain" {
-			return "its PersistentVolume is retained, as its class says"
-		}
+	deletes := func(name string) bool {
+		return !slices.ContainsFunc(n.Side.Find(kindStorageClass, "", name), func(class *compare.Node) bool {
+			return class.Cluster() == n.Cluster() && class.Text("reclaimPolicy") == "Retain"
+		})
+	}
+	if classes := hazard.StorageClasses(n.Unstructured); len(classes) > 0 && !slices.ContainsFunc(classes, deletes) {
+		return "its PersistentVolume is retained, as its class says"
 	}
 	return ""
+}
+
+// droppedData returns what an operator deletes because a field of its resource now says so.
+func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, ch := range c.Changes {
+		n := ch.After
+		if n == nil {
+			continue
+		}
+		var before *unstructured.Unstructured
+		if ch.Before != nil {
+			before = ch.Before.Unstructured
+		}
+		if d, drops := hazard.Drops(before, n.Unstructured); drops && isApplied(n) {
+			out = append(out, harm(n, causeAt(ctx, c, ch, d.Path), finding.Fault{
+				Code: finding.DataLoss, Message: n.String() + " tells its operator to delete " + d.What, Remedy: "revert " + d.Path.String() + " to keep it",
+			}, cmp.Or(d.Unless, doubt(c, n, ch.Fields))))
+		}
+	}
+	return out
 }
 
 const kindStorageClass = "StorageClass.storage.k8s.io"

@@ -79,11 +79,17 @@ func TestOperatorData(t *testing.T) {
 	gone := func(apiVersion, kind, rest string) Files {
 		return Manifests(Files{"apps/all.yaml": Object("v1", "ConfigMap", "a, namespace: web", "") + removed(Object(apiVersion, kind, "db, namespace: web", rest))})
 	}
+	database := func(ensure, owner string) Files {
+		return Manifests(Files{"apps/all.yaml": Object("postgresql.cnpg.io/v1", "Database", "db, namespace: web", "spec: {ensure: "+ensure+", owner: "+owner+"}")})
+	}
 	const kafka = "kafka.strimzi.io/v1"
 	expectOfChanges(t, map[string]expectation{
 		"CloudNativePG":        {gone("postgresql.cnpg.io/v1", "Cluster", "spec: {instances: 1}"), "error DataLoss", `Cluster web/db is deleted with the volumes`},
 		"another Cluster kind": {gone("example.com/v1", "Cluster", "spec: {}"), "", ""},
-		"Kafka deletes claims": {gone(kafka, "KafkaNodePool", "spec: {storage: {type: persistent-claim, deleteClaim: true}}"), "warning DataLoss", ""},
+		"Kafka deletes claims": {gone(kafka, "KafkaNodePool", "spec: {storage: {type: persistent-claim, deleteClaim: true}}"), "error DataLoss", ""},
+		"unknown kind":         {gone("example.com/v1", "Ledger", "spec: {storage: {size: 1Gi}}"), "warning DataLoss", "the storage that it asks for"},
+		"told to drop":         {database("<<present|absent>>", "a"), "error DataLoss", `all.yaml:5:.*tells its operator to delete its database`},
+		"dropped earlier":      {database("absent", "<<a|b>>"), "", ""},
 		"Kafka keeps claims":   {gone(kafka, "KafkaNodePool", "spec: {storage: {type: persistent-claim}}"), "", ""},
 		"managed bucket":       {gone("s3.aws.upbound.io/v1beta1", "Bucket", "spec: {forProvider: {region: a}}"), "warning DataLoss", ""},
 		"orphaned bucket":      {gone("s3.aws.upbound.io/v1beta1", "Bucket", "spec: {deletionPolicy: Orphan, forProvider: {region: a}}"), "", ""},

@@ -1,6 +1,7 @@
 package changechecks
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -12,37 +13,169 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// volumeUse finds the workloads that keep their claims and can no longer use the data on them.
+const kindClaim = "PersistentVolumeClaim"
+
+// volumeUse finds the workloads whose claims stay, and that can no longer use the data on them.
 func volumeUse(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
-	for _, ch := range c.Changes {
-		if len(ch.Fields) == 0 || ch.After.Role != deploy.Regular {
+	for _, ch := range continuedWorkloads(c) {
+		sameClaims := ch.After.ID.Namespace == ch.Before.ID.Namespace && ch.After.Beside(ch.Before)
+		for _, h := range hazard.Hidden(ch.Before.Unstructured, ch.After.Unstructured, sameClaims) {
+			if !hasOwnFinding(ch, h.Claim) {
+				out = append(out, hiddenData(ctx, c, ch, h)...)
+			}
+		}
+		if !sameClaims {
 			continue
 		}
-		n := ch.After
-		for _, h := range hazard.Hidden(ch.Before.Unstructured, n.Unstructured) {
-			if losesClaim(c, ch, h.Claim) {
-				continue // That has a finding of its own.
-			}
-			out = append(out, harm(n, c.Causes(ctx, ch, fieldAt(ch, h.Paths...))[0], finding.Fault{
-				Code: finding.DataLoss, Message: n.String() + " " + h.Message, Remedy: h.Remedy, Object: finding.Object{Field: h.Paths[0].String()},
-			}, "the data has been moved or is not needed"))
-		}
-		for _, u := range hazard.Unreadable(ch.Before.Unstructured, n.Unstructured) {
-			out = append(out, harm(n, c.Causes(ctx, ch, fieldAt(ch, u.Path))[0], finding.Fault{
-				Code: finding.DataFormatChanged, Message: n.String() + " " + u.Message, Remedy: u.Remedy, Object: finding.Object{Field: u.Path.String()},
+		for _, u := range hazard.Unreadable(ch.Before.Unstructured, ch.After.Unstructured) {
+			out = append(out, harm(ch.After, causeAt(ctx, c, ch, u.Path), finding.Fault{
+				Code: finding.DataFormatChanged, Message: ch.After.String() + " " + u.Message, Remedy: u.Remedy, Object: finding.Object{Field: u.Path.String()},
 			}, "the files are converted first"))
 		}
 	}
 	return out
 }
 
-// losesClaim reports whether the change deletes a claim of a workload, or edits its claim templates, which the API server refuses.
-func losesClaim(c *compare.Comparison, ch *compare.Change, name string) bool {
-	deleted := slices.ContainsFunc(c.Base.Find("PersistentVolumeClaim", ch.Before.ID.Namespace, name), func(claim *compare.Node) bool {
-		return claim.Cluster() == ch.Before.Cluster() && claim.Deletion() != nil
+// continuedWorkloads returns the changed objects, and each removed workload with the added one that takes its place. Such a pair
+// has no Fields.
+func continuedWorkloads(c *compare.Comparison) []*compare.Change {
+	var out []*compare.Change
+	var added, removed []*compare.Node
+	for _, ch := range c.Changes {
+		switch n := cmp.Or(ch.After, ch.Before); {
+		case n.Role != deploy.Regular:
+		case len(ch.Fields) > 0:
+			out = append(out, ch)
+		case n.Counterpart != nil || !hazard.IsWorkload(n.Unstructured):
+		case ch.Before == nil:
+			added = append(added, n)
+		default:
+			removed = append(removed, n)
+		}
+	}
+	for _, old := range removed {
+		candidates := slices.DeleteFunc(slices.Clone(added), func(n *compare.Node) bool {
+			return !continues(old, n) || !hazard.SameApplication(old.Unstructured, n.Unstructured)
+		})
+		// The parts of an application often share an image.
+		candidates = compare.Prefer(candidates, func(n *compare.Node) bool { return hazard.SameDirectories(old.Unstructured, n.Unstructured) })
+		candidates = compare.Prefer(candidates, func(n *compare.Node) bool { return n.ID.Name == old.ID.Name })
+		if len(candidates) > 0 {
+			out = append(out, &compare.Change{Before: old, After: candidates[0]})
+			added = slices.DeleteFunc(added, func(n *compare.Node) bool { return n == candidates[0] })
+		}
+	}
+	return out
+}
+
+// continues reports whether an added object belongs to the same application as a removed one, going by their owners.
+func continues(old, n *compare.Node) bool {
+	switch {
+	case !old.Beside(n):
+		return old.Owner != nil && n.Owner != nil && old.Owner.Counterpart == n.Owner && old.ID == n.ID // Its owner has another destination.
+	case old.Release != nil && old.Release.Counterpart != nil:
+		return old.Release.Counterpart == n.Release
+	case old.Release != nil && n.Release != nil && old.Owner.Successor() == n.Owner:
+		return true
+	}
+	return old.ID.Namespace == n.ID.Namespace || old.ID.Name == n.ID.Name
+}
+
+// hasOwnFinding reports whether the change deletes a claim of a workload, or edits its claim templates, which the API server refuses.
+func hasOwnFinding(ch *compare.Change, name string) bool {
+	if claim := claimOf(ch.Before, name); claim != nil {
+		return claim.Deletion() != nil
+	}
+	if ch.After.Counterpart == nil {
+		setDeletesClaims := ch.Before.HoldsData() && ch.Before.Deletion() != nil
+		return setDeletesClaims || hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured) != ""
+	}
+	return diff.Touches(ch.Fields, "spec.volumeClaimTemplates") && !ch.After.Apply().RecreatesRefused
+}
+
+// claimOf returns the claim that a workload means by a name, or nil if its revision does not have it.
+func claimOf(workload *compare.Node, name string) *compare.Node {
+	claims := workload.Side.Find(kindClaim, workload.ID.Namespace, name)
+	if i := slices.IndexFunc(claims, workload.Beside); i >= 0 {
+		return claims[i]
+	}
+	return nil
+}
+
+// hiddenData returns nothing if another workload goes on with the claim, or if its replacement is made from a copy.
+func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, h hazard.HiddenData) []Finding {
+	n, unless := ch.After, "the data has been moved or is not needed"
+	f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " " + h.Message, Remedy: h.Remedy, Object: finding.Object{Field: h.Paths[0].String()}}
+	if h.Unmounted {
+		next := claimOf(n, h.Replacement)
+		restored := next != nil && (next.Value("spec", "dataSource") != nil || next.Value("spec", "dataSourceRef") != nil)
+		if restored || stillWritten(c, ch.Before, h.Claim) || sameVolume(claimOf(ch.Before, h.Claim), next) {
+			return nil
+		}
+		if startsEmpty(next) {
+			f.Message, unless = f.Message+", and "+next.String()+" is new and empty", cmp.Or(runsBeside(ch), doubt(c, next, nil))
+		}
+	}
+	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, unless)}
+}
+
+// stillWritten reports whether any workload of the new revision writes to a claim of one of the base.
+func stillWritten(c *compare.Comparison, old *compare.Node, claim string) bool {
+	return slices.ContainsFunc(c.Head.Nodes, func(n *compare.Node) bool {
+		return n.ID.Namespace == old.ID.Namespace && n.Role == deploy.Regular && hazard.WritesTo(n.Unstructured, claim) && n.Beside(old)
 	})
-	return deleted || diff.Touches(ch.Fields, "spec.volumeClaimTemplates")
+}
+
+// sameVolume reports whether two claims, which may be nil, name one PersistentVolume.
+func sameVolume(a, b *compare.Node) bool {
+	return a != nil && b != nil && a.Text("spec", "volumeName") != "" && a.Text("spec", "volumeName") == b.Text("spec", "volumeName")
+}
+
+// startsEmpty reports whether a claim, which may be nil, is new and gets a new volume.
+func startsEmpty(claim *compare.Node) bool {
+	if claim == nil || predecessor(claim) != nil || !claim.Known() {
+		return false
+	}
+	static := claim.Text("spec", "volumeName") != "" || claim.Value("spec", "selector") != nil || claim.Value("spec", "storageClassName") == ""
+	return !static && !slices.ContainsFunc(claim.Side.Nodes, func(volume *compare.Node) bool {
+		if volume.Kind != "PersistentVolume" {
+			return false
+		}
+		return volume.Text("spec", "claimRef", "name") == claim.ID.Name || volume.Text("spec", "storageClassName") == claim.Text("spec", "storageClassName")
+	})
+}
+
+// runsBeside returns the condition under which a new workload does not replace the one that it seems to continue.
+func runsBeside(ch *compare.Change) string {
+	switch d := ch.Before.Deletion(); {
+	case !ch.After.ToolKnown():
+		return "it is not deployed"
+	case ch.After.Counterpart == nil && (d == nil || d.Manual):
+		return "it is meant to run beside " + ch.Before.String() + ", which is not pruned"
+	}
+	return ""
+}
+
+// startsWithout returns a workload of the new revision that goes on without a claim of the base, or nil.
+func startsWithout(c *compare.Comparison, claim *compare.Node) *compare.Node {
+	if claim.Kind != kindClaim || stillWritten(c, claim, claim.ID.Name) {
+		return nil
+	}
+	for _, ch := range continuedWorkloads(c) {
+		if claimOf(ch.Before, claim.ID.Name) == claim && hazard.WritesTo(ch.Before.Unstructured, claim.ID.Name) {
+			return ch.After
+		}
+	}
+	return nil
+}
+
+// causeAt returns the edit behind the first of some paths that differs, or behind the coming of an object.
+func causeAt(ctx context.Context, c *compare.Comparison, ch *compare.Change, paths ...values.Path) compare.Edit {
+	if len(ch.Fields) == 0 {
+		return c.Causes(ctx, &compare.Change{After: ch.After}, nil)[0]
+	}
+	return c.Causes(ctx, ch, fieldAt(ch, paths...))[0]
 }
 
 // fieldAt returns the difference at the first of some paths of the new state that has one, or else the first difference.

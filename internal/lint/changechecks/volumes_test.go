@@ -2,6 +2,7 @@ package changechecks_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes"
@@ -42,6 +43,7 @@ func TestDataOnVolumes(t *testing.T) {
 		"PostgreSQL major":      {database("postgres:<<16.4|17.2>>-alpine", "/var/lib/postgresql/data"), format, `db.yaml:13:.*pg_upgrade`},
 		"PostgreSQL extension":  {database("pgvector/pgvector:0.8.0-pg<<16|17>>", "/var/lib/postgresql/data"), format, ""},
 		"extension bumped":      {database("timescale/timescaledb:<<2.17|3.0>>.0-pg16", "/var/lib/postgresql/data"), "", ""},
+		"PostgreSQL elsewhere":  {database("postgres:<<16|17>>", "/data"), format, ""},
 		"PostgreSQL client":     {database("postgres:<<16|17>>", "/backups"), "", ""},
 		"files converted":       {server("postgres:<<16|17>>", "{name: data, mountPath: /var/lib/postgresql}", "initContainers: [{name: a, image: pgautoupgrade}]"), "", ""},
 		"MySQL next series":     {database("mysql:<<8.0|8.4>>", "/var/lib/mysql"), "", ""},
@@ -50,5 +52,48 @@ func TestDataOnVolumes(t *testing.T) {
 		"MariaDB downgrade":     {database("mariadb:<<11.4|10.6>>", "/var/lib/mysql"), format, `cannot be downgraded`},
 		"MongoDB next major":    {database("mongo:<<7|8>>", "/data/db"), "", ""},
 		"MongoDB skips a major": {database("mongo:<<6|8>>", "/data/db"), format, `upgrade to 7.0 first`},
+	})
+}
+
+// The law: if a workload goes on and no workload writes to a claim that it wrote to, a finding names that claim.
+func TestClaimsThatAreLeftBehind(t *testing.T) {
+	server := func(metadata, claim, mount string) string {
+		return strings.Replace(PodOf("Deployment", metadata, "volumes: [{name: v, persistentVolumeClaim: {claimName: "+claim+"} }]"),
+			"image: 'a:1'", "image: 'a:1', volumeMounts: ["+mount+"]", 1)
+	}
+	const mount, inWeb, kept = "{name: v, mountPath: /data}", ", namespace: web", ", annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}"
+	old, next := dataClaim(""), func(spec string) string { return Claim("next"+inWeb, "1Gi", spec) }
+	apps := func(manifests string) Files { return fluxApps("prune: true", manifests) }
+	unmounted, switched := server("a"+inWeb, "data", removed(mount)), server("a"+inWeb, "<<data|next>>", mount)
+	perRelease := Claim("'{{ .Release.Name }}'"+keep, "1Gi", "") + server("'{{ .Release.Name }}'", "'{{ .Release.Name }}'", mount)
+	set := func(mounts string) string {
+		return strings.Replace(Database("db"+inWeb, "pg", "1Gi", ""), "image: 'pg'", "image: 'pg', volumeMounts: ["+mounts+"]", 1)
+	}
+	const template = "{name: data, mountPath: /data}"
+	runStepCases(t, map[string]outcome{
+		"unmounted":             {apps(old + unmounted), atRisk, "no longer mounts claim data"},
+		"another one writes":    {apps(old + unmounted + server("b"+inWeb, "data", mount)), "", ""},
+		"another one reads":     {apps(old + unmounted + server("b"+inWeb, "data", "{name: v, mountPath: /data, readOnly: true}")), atRisk, ""},
+		"namesake is mounted":   {apps(old + unmounted + server("b, namespace: default", "data", mount)), atRisk, ""},
+		"at another path":       {apps(old + server("a"+inWeb, "data", "{name: v, mountPath: /<<data|srv>>}")), "", ""},
+		"workload removed":      {apps(old + removed(server("a"+inWeb, "data", mount))), "", ""},
+		"new claim":             {apps(old + added(next("")) + switched), lost, "claim data.*PersistentVolumeClaim web/next is new and empty"},
+		"prepared claim":        {apps(old + next("") + switched), atRisk, ""},
+		"cloned claim":          {apps(old + added(next("dataSource: {kind: PersistentVolumeClaim, name: data}")) + switched), "", ""},
+		"claim with its volume": {apps(old + added(next("volumeName: nfs")) + switched), atRisk, ""},
+		"copied at start": {apps(old + added(next("")) + strings.Replace(switched, "volumes: [",
+			added("initContainers: [{name: cp, image: cp, volumeMounts: [{name: old, mountPath: /old}]}], ")+"volumes: ["+
+				added("{name: old, persistentVolumeClaim: {claimName: data} }, "), 1)), "", ""},
+		"renamed, same claim":  {apps(old + server("<<a|b>>"+inWeb, "data", mount)), "", ""},
+		"other namespace":      {apps(Claim("data, namespace: <<web|default>>"+kept, "1Gi", "") + server("a, namespace: <<web|default>>", "data", mount)), lost, "default/data is new"},
+		"release name":         {Flux(perRelease, "<<|releaseName: shop>>"), lost, "Deployment web/shop starts without its data"},
+		"Argo CD release name": {Argo(strings.Replace(perRelease, keep, SyncOptions("Prune=false"), 1), "web", prune).With(Files{"apps/web.yaml": Application("web", "charts/web"+added(", helm: {releaseName: shop}"), prune)}), lost, "no longer mounts claim web"},
+		"deleted and replaced": {apps(removed(old) + added(next("")) + switched), lost, "keep it mounted: the annotation .* Deployment web/a starts without it"},
+		"other cluster": {Files{
+			"root.yaml": strings.Replace(Application("web", "apps", prune), "in-cluster", "<<in-cluster|edge>>", 1), "apps/all.yaml": old + server("a"+inWeb, "data", mount),
+		}, atRisk, "web/data is new and empty"},
+		"claim template":       {apps(set(removed(template))), atRisk, "claim data-db-"},
+		"becomes a Deployment": {apps("<<" + set(template) + "|" + strings.ReplaceAll(server("db"+inWeb, "data-db-0", mount), "a:1", "pg") + ">>"), "", ""},
+		"loses its template":   {apps("<<" + set(template) + "|" + next("") + strings.ReplaceAll(server("db"+inWeb, "next", mount), "a:1", "pg") + ">>"), lost, "claim data-db-"},
 	})
 }
