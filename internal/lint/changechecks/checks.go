@@ -20,6 +20,10 @@ func all() []check {
 		chartBumps,
 		upgradeFaults,
 		updates,
+		commitsInVersions,
+		refusedTakeovers,
+		takenNodePorts,
+		runningCRDs,
 		forcedUpgrades,
 		syncs,
 		upgradeRecreations,
@@ -40,6 +44,7 @@ func all() []check {
 		idlePatches,
 		idlePostRenderers,
 		movedSealedSecrets,
+		installHooks,
 		undeployedCharts,
 	}
 }

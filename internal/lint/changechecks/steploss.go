@@ -87,18 +87,25 @@ func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, n *compar
 func describe(s *compare.Step, what string) string {
 	name := s.Applier.String()
 	switch {
+	case s.Early != nil:
+		return name + " is reconciled with the change to " + inputName(s, s.Early) + " and without that to " + inputName(s, s.Late)
 	case s.Applier.Kind == flux.KindHelmRelease && s.Spec == s.Applier:
 		return name + " is upgraded to the new chart with its old values"
-	case s.Applier.Kind == flux.KindHelmRelease && s.Applier.ChartArrivesAlone():
-		return name + " is upgraded with its new values before the new chart arrives"
 	case s.Applier.Kind == flux.KindHelmRelease:
-		return name + " is upgraded with its new spec and the old content of spec.valuesFrom"
+		return name + " is upgraded with its new values before the new chart arrives"
 	case s.Applier.Counterpart == nil:
 		return name + " applies this commit before it is removed"
 	case s.Applier.NeverUpdated():
 		return name + " is never updated, so it applies this commit with its old spec"
 	}
 	return name + " applies this commit before it gets the change to " + what
+}
+
+func inputName(s *compare.Step, input *compare.Node) string {
+	if input == s.Applier.Counterpart {
+		return "its spec"
+	}
+	return input.String()
 }
 
 // safeOrder says which part of the change to commit first. It is empty if the other order destroys the object too.
@@ -118,18 +125,24 @@ func safeOrder(ctx context.Context, s *compare.Step, n *compare.Node, what strin
 // otherOrder says how to split the change so that the cluster does not pass through the step.
 func otherOrder(s *compare.Step, what string) string {
 	switch {
+	case s.Early != nil:
+		return "commit the change to " + s.Late.String() + " first, and the rest once that is applied"
 	case s.Applier.Kind != flux.KindHelmRelease:
 		return "commit the change to " + what + " first, and the rest once that is applied"
 	case s.Spec == s.Applier:
 		return "commit the new values first, and the chart once they are applied"
-	case s.Applier.ChartArrivesAlone():
-		return "commit the chart first, and the new values once it is deployed"
 	}
-	return "commit the content of spec.valuesFrom first, and the spec once that is applied"
+	return "commit the chart first, and the new values once it is deployed"
 }
 
 // changeOfSpec returns the edit that the applier of a step gets too early or too late, and names what it changes.
 func changeOfSpec(ctx context.Context, c *compare.Comparison, s *compare.Step) (at compare.Edit, what string) {
+	if s.Early != nil {
+		if s.Early.Counterpart == nil {
+			return s.Early.Whole(), s.Early.String()
+		}
+		return firstEdit(ctx, c, s.Early)
+	}
 	changed := s.Applier
 	if changed.Counterpart == nil {
 		return c.Causes(ctx, &compare.Change{Before: changed}, nil)[0], ""

@@ -112,3 +112,39 @@ func TestArgoSteps(t *testing.T) {
 		"move to a new one": {move(added(Application("db", "db", prune))), lost, "does not exist yet"},
 	})
 }
+
+// The law: whichever owners have applied the commit, the values that a resource reads at that moment keep its data.
+func TestValuesThatMoveBetweenOwners(t *testing.T) {
+	const watched, afterA, afterB = ", labels: {reconcile.fluxcd.io/watch: Enabled}", "dependsOn: [{name: a}]", "dependsOn: [{name: b}]"
+	source := func(name, value string) string { return InWeb("ConfigMap", name, "data: {values.yaml: '{"+value+"}'}") }
+	gives, takes := source("one"+watched, removed("data: true")), source("two"+watched, added("data: true"))
+	release := func(specA, specB, a, b, spec string) Files {
+		return Layers(specA, specB, a, b).With(Chart(filler("web") + onlyIf(".Values.data", dataClaim("")))).With(Files{"clusters/prod/web.yaml": HelmRelease("web", spec)})
+	}
+	const both = "valuesFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, name: two}]"
+	const optional = "valuesFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, name: two, optional: true}]"
+	variable := func(name, entry string) string {
+		return Object("v1", "ConfigMap", name+", namespace: flux-system", "data: {A: b, "+entry+"}")
+	}
+	variables := func(spec string) Files {
+		return Layers("", "", variable("one", removed("ENV: prod")), variable("two", added("ENV: prod"))).With(Files{
+			"apps/all.yaml": Claim("'${ENV:=dev}', namespace: web", "1Gi", ""),
+			"clusters/prod/web.yaml": Kustomization("apps", "./apps",
+				"prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: one}, {kind: ConfigMap, name: two}]}, "+spec),
+		})
+	}
+	runStepCases(t, map[string]outcome{
+		"siblings":             {release("", "", gives, takes, both), lost, `a/all.yaml:\d+:.*commit the change to ConfigMap web/two first`},
+		"receiver comes first": {release(afterB, "", gives, takes, both), "", ""},
+		"giver comes first":    {release("", afterA, gives, takes, both), lost, ""},
+		"one owner":            {release("", "", gives+takes, "", both), "", ""},
+		"copied":               {release("", "", source("one"+watched, "data: true<<|, a: 1>>"), takes, both), "", ""},
+		"not watched":          {release("", "", source("one", removed("data: true")), takes, both), atRisk, "next reconciled"},
+		"new optional source":  {release("", "", gives, added(source("two", "data: true")), optional), atRisk, "values of ConfigMap two"},
+		"into the spec":        {release("", "", gives, "", "valuesFrom: [{kind: ConfigMap, name: one}]\n  "+added("values: {data: true}")), lost, "without that to its spec"},
+		"out of the spec":      {release("", "", "", takes, "valuesFrom: [{kind: ConfigMap, name: two}]\n  "+removed("values: {data: true}")), lost, "ConfigMap web/two first"},
+		"into a new source":    {release("", "", "", added(source("two", "data: true")), "<<values: {data: true}|valuesFrom: [{kind: ConfigMap, name: two}]>>"), "", ""},
+		"variable":             {variables(""), lost, ""},
+		"variable, waiting":    {variables(afterB), "", ""},
+	})
+}

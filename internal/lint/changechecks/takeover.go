@@ -3,12 +3,15 @@ package changechecks
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // storedRelease identifies a release in Helm's storage.
@@ -66,6 +69,31 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 				"give it another spec.releaseName, or first deploy "+n.KeepSetting())
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))))
 		}
+	}
+	return out
+}
+
+// refusedTakeovers finds the objects that get another owner and another immutable field. That works if the old owner deletes the object
+// first, and never if its deletion waits for the new owner.
+func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, ch := range c.Changes {
+		if len(ch.Fields) == 0 || ch.After.Role != deploy.Regular {
+			continue
+		}
+		n, d, apply := ch.After, ch.Before.Deletion(), ch.After.Apply()
+		if d == nil || apply.CreateOnly || apply.RecreatesRefused || !(compare.Refused{Node: n}).BlocksDeletion(d) {
+			continue
+		}
+		refusals := hazard.Refusals(ctx, ch.Before.Unstructured, n.Unstructured, apply.ServerSide)
+		if len(refusals) == 0 {
+			continue
+		}
+		r := refusals[0]
+		r.Remedy = "keep " + r.Field + " as " + ch.Before.Owner.String() + " has it"
+		f := refusal(n, r)
+		f.Message += fmt.Sprintf("; %s therefore fails, and the running object is never deleted", n.Owner)
+		out = append(out, harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, r.Field)), f, cmp.Or(r.Unless, doubt(c, n, r.Changed))))
 	}
 	return out
 }

@@ -23,6 +23,10 @@ type Step struct {
 	// Unless names a fact outside the files that keeps the cluster from passing through the step, and Race an order of the controllers.
 	Unless, Race string
 
+	// Early and Late are inputs of the applier, of which only the first has its change. They are nil unless several owners bring those.
+	Early, Late *Node
+	opposite    *Step
+
 	// Change leads from the applier in the base to the step. It has nodes of its own, which before finds by their path.
 	Change *Comparison
 	before map[string]*Node
@@ -147,7 +151,10 @@ func (s *Step) Reversed(ctx context.Context) *Step {
 			other.Held = append(other.Held, source.Counterpart)
 		}
 	}
-	if other.build(ctx, false) != nil {
+	if s.Early != nil {
+		other = s.opposite
+	}
+	if other == nil || other.build(ctx, false) != nil {
 		return nil
 	}
 	return other

@@ -40,7 +40,7 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 		if !matters || !n.Known() || n.Entry.Guessed() {
 			continue
 		}
-		for _, s := range []*Step{oldSpecStep(n), newValuesStep(n)} {
+		for _, s := range append([]*Step{oldSpecStep(n), newValuesStep(n)}, mixedSteps(n)...) {
 			if s != nil && s.build(ctx, false) == nil { // Run reports an interruption.
 				n.Steps = append(n.Steps, s)
 			}
@@ -64,7 +64,7 @@ func (n *Node) hasChangedFiles(files *fileChanges) bool {
 
 // OldSpec returns the step in which a resource of the base reads the new files, or nil.
 func (n *Node) OldSpec() *Step {
-	if n != nil && len(n.Steps) > 0 && n.Steps[0].Spec == n {
+	if n != nil && len(n.Steps) > 0 && n.Steps[0].Spec == n && n.Steps[0].Early == nil {
 		return n.Steps[0]
 	}
 	return nil
@@ -81,13 +81,13 @@ func oldSpecStep(n *Node) *Step {
 		if !n.ChartArrivesAlone() {
 			return nil
 		}
-		s.Held, s.Race = n.referenced("spec", "valuesFrom"), "the new values arrive first"
+		s.Held, s.Race = n.referenced(n.sourceList()...), "the new values arrive first"
 		if source := n.ChartSource(); source != nil && source.Owner == n.Owner {
 			s.Unless = s.Race // One apply brings both, and the chart still has to be fetched.
 		}
 		return s
 	case flux.KindKustomization:
-		s.Held = slices.DeleteFunc(n.referenced("spec", "postBuild", "substituteFrom"), func(source *Node) bool {
+		s.Held = slices.DeleteFunc(n.referenced(n.sourceList()...), func(source *Node) bool {
 			return source.Unchanged() || source.Owner.doneBefore(n)
 		})
 		if n.SpecChanged() && n.Owner.doneBefore(n) {
@@ -119,28 +119,14 @@ func (n *Node) updatedFirst() (unless, race string) {
 	return unless, race
 }
 
-// newValuesStep returns the step in which a HelmRelease has its new spec, and still the chart or the referenced values of the base.
+// newValuesStep returns the step in which a HelmRelease has its new values, and still the chart of the base.
 func newValuesStep(n *Node) *Step {
-	if n.Kind != flux.KindHelmRelease || n.Counterpart == nil || !n.Counterpart.Reconciles() || n.OnlyRelease().ReinstalledFor() != "" {
+	if n.Kind != flux.KindHelmRelease || !n.ChartArrivesAlone() || !n.Counterpart.Reconciles() || n.OnlyRelease().ReinstalledFor() != "" {
 		return nil
 	}
-	s, late := &Step{Applier: n, Spec: n.Counterpart}, (*Node)(nil)
-	for _, source := range n.Counterpart.referenced("spec", "valuesFrom") {
-		if source.Counterpart == nil || source.Unchanged() || source.Owner == n.Counterpart.Owner || source.Owner.doneBefore(n.Counterpart.Owner) {
-			s.Held = append(s.Held, source)
-		} else {
-			late = source
-		}
-	}
-	switch {
-	case n.ChartArrivesAlone():
-		if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" || n.Counterpart.Owner.delayed() {
-			s.Race = "the new chart arrives first"
-		}
-	case late != nil && n.SpecChanged():
-		s.Race = late.String() + " is updated first"
-	default:
-		return nil
+	s := &Step{Applier: n, Spec: n.Counterpart, Held: n.Counterpart.referenced(n.sourceList()...)}
+	if n.Value("spec", "chartRef") != nil || n.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision" || n.Counterpart.Owner.delayed() {
+		s.Race = "the new chart arrives first"
 	}
 	return s
 }

@@ -1,0 +1,114 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// nodePort is a port that a Service asks for on every node.
+type nodePort struct {
+	number int64
+	path   values.Path
+}
+
+// nodePortsOf returns those of an object, which may be nil.
+func nodePortsOf(n *compare.Node) []nodePort {
+	if n == nil || n.Kind != "Service" || !slices.Contains([]string{"NodePort", "LoadBalancer"}, n.Text("spec", "type")) {
+		return nil
+	}
+	if n.Role != deploy.Regular || n.Owner == nil || !isApplied(n) {
+		return nil
+	}
+	paths := []values.Path{{"spec", "healthCheckNodePort"}}
+	for i := range values.MapsAt(n.Object, "spec", "ports") {
+		paths = append(paths, values.Path{"spec", "ports", strconv.Itoa(i), "nodePort"})
+	}
+	var out []nodePort
+	for _, path := range paths {
+		if number, _ := n.Value(path...).(int64); number > 0 {
+			out = append(out, nodePort{number, path})
+		}
+	}
+	return out
+}
+
+func (p nodePort) heldBy(n *compare.Node) bool {
+	return slices.ContainsFunc(nodePortsOf(n), func(other nodePort) bool { return other.number == p.number })
+}
+
+// takenNodePorts finds the Services that ask for a port which another one has, and does not give up in time.
+func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	var newcomers []*compare.Node
+	for _, ch := range c.Changes {
+		n := ch.After
+		for _, port := range nodePortsOf(n) {
+			if port.heldBy(ch.Before) {
+				continue
+			}
+			if f, unless := portConflict(n, port, slices.Concat(c.Base.Nodes, newcomers)); f.Message != "" {
+				f.Code, f.Object = finding.UpdateRefused, finding.Object{Field: port.path.String()}
+				f.Message = fmt.Sprintf("%s cannot be applied: %s", n, f.Message)
+				out = append(out, harm(n, causeAt(ctx, c, ch, port.path), f, cmp.Or(unless, doubt(c, n, ch.Fields))))
+				break
+			}
+		}
+		if len(nodePortsOf(n)) > 0 {
+			newcomers = append(newcomers, n)
+		}
+	}
+	return out
+}
+
+// portConflict has no Message if none of some objects, of either revision, stands in the way of a port.
+func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f finding.Fault, unless string) {
+	for _, holder := range others {
+		if !port.heldBy(holder) || holder.ID == n.ID || !holder.Beside(n) || !holder.Known() {
+			continue
+		}
+		f, unless = keepsPort(holder, n, port)
+		if f.Message == "" {
+			continue
+		}
+		f.Message = fmt.Sprintf("nodePort %d is taken by %s%s", port.number, holder, f.Message)
+		if outermost(holder).ID != outermost(n).ID {
+			unless = cmp.Or(unless, "the two go to different clusters")
+		}
+		return f, unless
+	}
+	return finding.Fault{}, ""
+}
+
+// keepsPort says, as the end of a sentence, why a Service does not give a port to another one. It has no Message if it does.
+func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless string) {
+	next := holder.Counterpart
+	if !holder.Side.IsBase || port.heldBy(next) {
+		return finding.Fault{Message: ", which keeps it", Remedy: "correct it to a free port"}, ""
+	}
+	refused, d := compare.Refused{Node: n}, holder.Deletion()
+	f.Remedy = "keep this Service for a later commit, after " + holder.String() + " has given up the port"
+	switch {
+	case d != nil && refused.BlocksDeletion(d):
+		f.Message = ", which is deleted only after this one is applied"
+	case d == nil && next != nil && refused.Blocks(next) != nil:
+		f.Message = ", which is not updated while this one is refused"
+	case d != nil && d.Manual, d == nil && next == nil:
+		f.Message, unless = ", which is not pruned", "that is deleted by hand first"
+	}
+	return f, unless
+}
+
+func outermost(n *compare.Node) *compare.Node {
+	for n.Owner != nil {
+		n = n.Owner
+	}
+	return n
+}

@@ -1,0 +1,248 @@
+package changechecks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// definitions are the CRDs that a revision applies, by the kind that they define.
+type definitions map[schema.GroupKind][]appliedCRD
+
+type appliedCRD struct {
+	*definition.CRD
+	node *compare.Node
+}
+
+func definitionsOf(s *compare.Side) definitions {
+	out := definitions{}
+	for _, n := range s.Nodes {
+		if n.Kind != deploy.KindCRD || !isApplied(n) {
+			continue
+		}
+		if crd := definition.ReadCRD(n.Unstructured); crd != nil {
+			out[crd.Kind] = append(out[crd.Kind], appliedCRD{crd, n})
+		}
+	}
+	return out
+}
+
+// of returns the CRDs of a resource on its API server. There are several if more than one chart ships it.
+func (d definitions) of(n *compare.Node) []appliedCRD {
+	return slices.DeleteFunc(slices.Clone(d[n.ID.GroupKind]), func(crd appliedCRD) bool { return !crd.node.Beside(n) })
+}
+
+// schemaFor returns nil if the CRD does not serve a version, or if that cannot be compiled.
+func (crd appliedCRD) schemaFor(name string) *definition.Set {
+	served, found := crd.Version(name)
+	if !found {
+		return nil
+	}
+	set, _ := served.Compiled() // The check of the CRD itself reports the error.
+	return set
+}
+
+// runningCRDs judges custom resources by what the running cluster has: the CRDs of the base, and the stored resources.
+func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	before, after := definitionsOf(c.Base), definitionsOf(c.Head)
+	// An owner has one finding for all its resources of a kind.
+	type user struct {
+		owner *compare.Node
+		kind  deploy.Kind
+	}
+	reported := map[user]int{}
+	for _, n := range c.Head.Nodes {
+		crds := after.of(n)
+		if len(crds) == 0 || !n.Known() || !isApplied(n) {
+			continue
+		}
+		out = append(out, unconvertible(ctx, c, n, crds)...)
+		if slices.ContainsFunc(crds, func(crd appliedCRD) bool { return !crd.node.SpecChanged() }) {
+			continue
+		}
+		out = append(out, ratcheted(ctx, c, n, crds)...)
+		f, found := lateCRD(ctx, c, n, before.of(n), crds)
+		if i, seen := reported[user{n.Owner, n.Kind}]; found && seen {
+			out[i].Covers = append(out[i].Covers, f.Covers...)
+		} else if found {
+			reported[user{n.Owner, n.Kind}], out = len(out), append(out, f)
+		}
+	}
+	return out
+}
+
+// lateCRD returns the deadlock of a resource that needs its new CRD, and whose refusal keeps that CRD from arriving.
+func lateCRD(ctx context.Context, c *compare.Comparison, n *compare.Node, running, next []appliedCRD) (Finding, bool) {
+	if n.Unchanged() || n.Owner == nil || !runsAlready(n) {
+		return Finding{}, false
+	}
+	path, problem := refusedByRunning(ctx, n, running, next)
+	if problem == "" || (len(running) == 0 && servedFromElsewhere(c, n)) {
+		return Finding{}, false
+	}
+	var held *compare.Node
+	for _, crd := range next {
+		if held = (compare.Refused{Node: n, UnknownKind: len(path) == 1}).Blocks(crd.node); held == nil {
+			return Finding{}, false
+		}
+	}
+	ch, unless := compare.ChangeOf(n), ""
+	if len(running) == 0 {
+		unless = unrenderedProvider(c, n)
+	}
+	f := harm(n, causeAt(ctx, c, ch, path), finding.Fault{
+		Code: finding.AppliedTooLate, Object: finding.Object{Field: path.String()},
+		Message: fmt.Sprintf("%s needs the CRD that this change brings: %s; %s therefore fails, and %s is never applied", n, problem, n.Owner, held),
+		Remedy:  "commit the change to " + held.String() + " first, and the rest once that is applied",
+	}, cmp.Or(unless, doubt(c, n, ch.Fields)))
+	f.Covers = []field{{n, values.Path{"kind"}}}
+	return f, true
+}
+
+// runsAlready is false for an object of a new cluster, which another tool may bootstrap.
+func runsAlready(n *compare.Node) bool {
+	return slices.ContainsFunc(slices.Collect(n.Owner.Chain()), func(owner *compare.Node) bool { return owner.Counterpart != nil })
+}
+
+// refusedByRunning returns why all running CRDs refuse a resource that a new one accepts. The path is kind or apiVersion if they do not
+// serve it at all.
+func refusedByRunning(ctx context.Context, n *compare.Node, running, next []appliedCRD) (path values.Path, problem string) {
+	name := n.GroupVersionKind().Version
+	if !slices.ContainsFunc(next, func(crd appliedCRD) bool { return crd.schemaFor(name) != nil }) {
+		return nil, ""
+	}
+	path, problem = values.Path{"kind"}, "the running cluster does not have the kind "+string(n.Kind)
+	for _, crd := range running {
+		if _, served := crd.Version(name); !served {
+			path, problem = values.Path{"apiVersion"}, "the running CRD does not serve "+n.GetAPIVersion()
+			continue
+		}
+		remaining := schemaErrors(ctx, n, next[0].schemaFor(name))
+		cured := slices.DeleteFunc(schemaErrors(ctx, n, crd.schemaFor(name)), func(f finding.Fault) bool {
+			return slices.ContainsFunc(remaining, func(other finding.Fault) bool { return other.Field == f.Field })
+		})
+		if len(cured) == 0 {
+			return nil, ""
+		}
+		path, problem = values.PathOf(n.Object, cured[0].Field), "the running CRD refuses "+cmp.Or(cured[0].Field, "it")
+	}
+	return path, problem
+}
+
+// schemaErrors returns why a schema, which may be nil, refuses a resource as its tool sends it.
+func schemaErrors(ctx context.Context, n *compare.Node, set *definition.Set) []finding.Fault {
+	if set == nil {
+		return nil
+	}
+	var stored *unstructured.Unstructured
+	if n.Counterpart != nil {
+		stored = n.Counterpart.Unstructured
+	}
+	out := slices.DeleteFunc(set.Check(ctx, n.Unstructured, stored), func(f finding.Fault) bool {
+		value, _ := values.LookupField(n.Object, f.Field)
+		return f.Severity != finding.Error || n.Placeholder(value)
+	})
+	if n.Apply().OnlyServerSide { // Otherwise the API server drops them.
+		out = append(out, set.Unknown(n.Unstructured)...)
+	}
+	return out
+}
+
+// servedFromElsewhere reports whether the running cluster has the kind of a resource, although the base applies no CRD for it.
+func servedFromElsewhere(c *compare.Comparison, n *compare.Node) bool {
+	target := c.Base.Options.Cluster(n.Entry.Cluster)
+	declared := slices.Contains(target.Capabilities.APIVersions, n.GetAPIVersion()) ||
+		slices.Contains(target.Capabilities.APIVersions, n.GetAPIVersion()+"/"+n.GetKind())
+	if declared || len(definition.NewCatalog(c.Base.CRDs...).Lookup(n.ID.GroupKind)) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(c.Base.Nodes, func(old *compare.Node) bool { return old.Kind == n.Kind && old.Beside(n) })
+}
+
+// unrenderedProvider returns a condition if the base has a part that is not known, and so may bring a CRD.
+func unrenderedProvider(c *compare.Comparison, n *compare.Node) string {
+	for _, r := range c.Base.Releases {
+		if r.Rendered == nil && r.Resource.Scope() == n.Scope() {
+			return "a release that was not rendered has installed it, such as " + r.Resource.String()
+		}
+	}
+	if slices.ContainsFunc(c.Base.Entries, func(e *lint.Entry) bool { return e.Document.Problem != nil }) {
+		return "a part that was not built has installed it"
+	}
+	return ""
+}
+
+// unconvertible returns the refusal of a resource that moves to another version and gets a field that the old version does not have.
+// Server-side apply converts it to the version that was applied last, which without a webhook only renames it.
+func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
+	old := n.Counterpart
+	if old == nil || old.GetAPIVersion() == n.GetAPIVersion() || old.Deletion() != nil {
+		return nil
+	}
+	if apply := n.Apply(); !apply.OnlyServerSide || !old.Apply().OnlyServerSide || apply.CreateOnly {
+		return nil
+	}
+	renamed, from := n.DeepCopy(), old.GroupVersionKind().Version
+	renamed.SetAPIVersion(old.GetAPIVersion())
+	var unknown []finding.Fault
+	for _, crd := range crds {
+		previous, current := crd.schemaFor(from), crd.schemaFor(n.GroupVersionKind().Version)
+		if previous == nil || current == nil || crd.node.Text("spec", "conversion", "strategy") == "Webhook" || len(current.Unknown(n.Unstructured)) > 0 {
+			return nil
+		}
+		if unknown = previous.Unknown(renamed); len(unknown) == 0 {
+			return nil
+		}
+	}
+	ch, name := compare.ChangeOf(n), unknown[0].Field
+	return []Finding{harm(n, causeAt(ctx, c, ch, values.PathOf(n.Object, name)), finding.Fault{
+		Code: finding.UpdateRefused, Object: finding.Object{Field: name},
+		Message: fmt.Sprintf("%s cannot be updated: server-side apply converts it to %s, in which it was last applied, and that version has no field %s", n, from, name),
+		Remedy:  "keep " + name + " for a later commit, after the new apiVersion is applied",
+	}, doubt(c, n, ch.Fields))}
+}
+
+// ratcheted replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
+func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
+	old, set := n.Counterpart, crds[0].schemaFor(n.GroupVersionKind().Version)
+	if old == nil || set == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
+		return nil
+	}
+	if v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+		return nil
+	}
+	faults := set.Check(ctx, n.Unstructured, old.Unstructured)
+	var out []Finding
+	for _, f := range c.NewFindings(n.Entry) {
+		var at field
+		tolerated := false
+		for _, fault := range faults {
+			sameCode := f.Code == fault.Code || f.Code == finding.ObjectInvalid
+			if candidate := (field{n, values.PathOf(n.Object, fault.Field)}); sameCode && candidate.concerns(f) {
+				if at, tolerated = candidate, fault.Severity == finding.Warning; !tolerated {
+					break
+				}
+			}
+		}
+		if tolerated && f.Severity == finding.Error {
+			softened := f.Reported()
+			softened.Severity = finding.Warning
+			softened.Message += "; the running cluster accepts it while the field stays as it is, but a new cluster fails"
+			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
+		}
+	}
+	return out
+}
