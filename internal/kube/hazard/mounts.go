@@ -194,7 +194,7 @@ func hiddenAt(dir string, before, after container, sameClaims bool) HiddenData {
 		h.Paths = append(h.Paths, slices.Concat(after.path, values.Path{"volumeMounts"}))
 	case sameClaim(next.claim, old.claim) && from != to:
 		h.Message = fmt.Sprintf("starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s", dir, to, old.claim, from)
-		h.Remedy = "keep the old subPath, or first move the files on the volume"
+		h.Remedy = "keep the old subPath"
 		h.Paths = slices.Insert(h.Paths, 0, slices.Concat(next.path, values.Path{"subPath"}))
 	}
 	return h

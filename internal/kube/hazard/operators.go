@@ -77,8 +77,9 @@ func ownVolumes(kind string, u *unstructured.Unstructured) (managedData, bool) {
 	case "DataVolume.cdi.kubevirt.io":
 		return managedData{what: "the data on its volume"}, true
 	case "MariaDB.k8s.mariadb.com", "MongoDBCommunity.mongodbcommunity.mongodb.com", "InnoDBCluster.mysql.oracle.com", "Dragonfly.dragonflydb.io",
-		"Tenant.minio.min.io", "VMCluster.operator.victoriametrics.com", "VMAlertmanager.operator.victoriametrics.com", "VMAgent.operator.victoriametrics.com",
-		"Prometheus.monitoring.coreos.com", "PrometheusAgent.monitoring.coreos.com", "Alertmanager.monitoring.coreos.com", "ThanosRuler.monitoring.coreos.com":
+		"MariaDB.mariadb.mmontes.io", "Tenant.minio.min.io", "VMCluster.operator.victoriametrics.com", "VMAlertmanager.operator.victoriametrics.com",
+		"VMAgent.operator.victoriametrics.com", "Prometheus.monitoring.coreos.com", "PrometheusAgent.monitoring.coreos.com", "Alertmanager.monitoring.coreos.com",
+		"ThanosRuler.monitoring.coreos.com":
 		return volumes.when(sets(spec, "whenDeleted", "Delete")), true // Their claims are those of a StatefulSet.
 	}
 	if u.GroupVersionKind().Group == "kubedb.com" {
@@ -92,7 +93,7 @@ func ownVolumes(kind string, u *unstructured.Unstructured) (managedData, bool) {
 func serverContent(kind string, u *unstructured.Unstructured) (managedData, bool) {
 	spec, database := u.Object["spec"], managedData{what: "its database"}
 	switch kind {
-	case "Database.k8s.mariadb.com":
+	case "Database.k8s.mariadb.com", "Database.mariadb.mmontes.io":
 		return database.when(values.At(spec, "cleanupPolicy") != "Skip"), true
 	case "Database.postgresql.cnpg.io":
 		return database.when(values.At(spec, "databaseReclaimPolicy") == "delete" && values.At(spec, "ensure") != "absent"), true

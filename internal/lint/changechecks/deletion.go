@@ -17,21 +17,22 @@ import (
 // deletions returns the data that is deleted with an object which the change removes, at once or on the way to the new revision.
 func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
+	k := newKeeper(c)
 	for _, n := range c.Base.Nodes {
 		if n.HoldsData() && n.Known() {
-			out = append(out, deletion(ctx, c, n)...)
+			out = append(out, deletion(ctx, c, k, n)...)
 		}
 	}
 	return out
 }
 
 // deletion returns the most certain way in which an object of the base is lost, if there is one.
-func deletion(ctx context.Context, c *compare.Comparison, n *compare.Node) []Finding {
+func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) []Finding {
 	d := n.Deletion()
 	if d == nil || certainty(d.Unless, d.Race) < certain {
 		early := lossInSteps(ctx, n, d)
 		if early != nil && early.outweighs(d) {
-			return []Finding{early.finding(ctx, c, n)}
+			return []Finding{early.finding(ctx, c, k, n)}
 		}
 	}
 	if d == nil {
@@ -42,13 +43,17 @@ func deletion(ctx context.Context, c *compare.Comparison, n *compare.Node) []Fin
 	if d.Trigger.AppliesItself() {
 		f.Remedy = "keep that resource among the manifests that it applies, or first deploy " + d.Trigger.KeepSetting()
 	}
-	if user := startsWithout(c, n); user != nil {
-		f.Remedy = "keep it mounted: " + d.Keep + " saves the data, but " + user.String() + " starts without it"
-	} else if h, moves := compare.HandoverOf(d.Trigger); moves {
+	if d.Trigger.Stage == compare.InstallOnly {
+		f.Remedy = "to keep it, " + annotateByHand(d.Trigger)
+	}
+	if h, moves := compare.HandoverOf(d.Trigger); moves {
 		f.Remedy = "to move it, first deploy " + cmp.Or(d.Trigger.KeepSetting(), d.Keep) + " in a commit of its own"
 		if obstacle := h.Obstacle(); obstacle != "" {
 			f.Message += "; " + obstacle
 		}
+	}
+	if !d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
+		f.Remedy = k.remedy(n, d.Keep, f.Remedy)
 	}
 	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)), d.Race)}
 }

@@ -39,7 +39,7 @@ func installOnlyObjects(c *compare.Comparison) []Finding {
 			}
 			delete(gone, key)
 			out = append(out, harm(n, c.UpgradeOf(n).Trigger(), finding.Fault{
-				Severity: finding.Warning, Code: finding.ReferenceMissing, Remedy: "render it on upgrades too, or first deploy " + n.KeepSetting(),
+				Severity: finding.Warning, Code: finding.ReferenceMissing, Remedy: "render it on upgrades too, or " + annotateByHand(n),
 				Message: "the chart renders " + n.String() + " only at install, so the upgrade deletes it; " + user.String() + " needs it: " + string(need.Effect),
 			}, ""))
 		}

@@ -76,10 +76,11 @@ func (l *stepLoss) outweighs(end *compare.Deletion) bool {
 	return end == nil || l.certainty() > certainty(end.Unless, end.Race)
 }
 
-func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, n *compare.Node) Finding {
+func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) Finding {
 	s := l.step
 	at, what := changeOfSpec(ctx, c, s)
 	remedy := cmp.Or(safeOrder(ctx, s, n, what), "to keep it, first deploy "+cmp.Or(l.keep, "a commit that turns the force setting off"))
+	remedy = k.remedy(n, cmp.Or(l.keep, n.KeepSetting()), remedy)
 	unless := cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil))
 	return racingLoss(n, at, loss(n, describe(s, what)+", and "+l.effect, remedy), unless, l.race)
 }

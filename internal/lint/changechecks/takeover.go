@@ -66,7 +66,7 @@ func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding
 		}
 		for _, victim := range lostWith(n) {
 			f := loss(victim, r.Resource.String()+" has the release name of "+old.Resource.String()+", and replaces that release",
-				"give it another spec.releaseName, or first deploy "+n.KeepSetting())
+				"correct spec.releaseName so that the two differ")
 			out = append(out, harm(victim, at, f, cmp.Or(unless, retained(victim), doubt(c, n, nil))))
 		}
 	}

@@ -103,14 +103,17 @@ func claimOf(workload *compare.Node, name string) *compare.Node {
 	return nil
 }
 
-// hiddenData returns nothing if another workload goes on with the claim, or if its replacement is made from a copy.
+// hiddenData returns nothing if another workload goes on with the claim, if its replacement is made from a copy, or if the change
+// corrects its name to that of a claim of the base.
 func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, h hazard.HiddenData) []Finding {
 	n, unless := ch.After, "the data has been moved or is not needed"
 	f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " " + h.Message, Remedy: h.Remedy, Object: finding.Object{Field: h.Paths[0].String()}}
 	if h.Unmounted {
 		next := claimOf(n, h.Replacement)
 		restored := next != nil && (next.Value("spec", "dataSource") != nil || next.Value("spec", "dataSourceRef") != nil)
-		if restored || stillWritten(c, ch.Before, h.Claim) || sameVolume(claimOf(ch.Before, h.Claim), next) {
+		old := claimOf(ch.Before, h.Claim)
+		misspelled := old == nil && !hazard.HasVolumes(ch.Before.Unstructured) && next != nil && predecessor(next) != nil
+		if restored || misspelled || stillWritten(c, ch.Before, h.Claim) || sameVolume(old, next) {
 			return nil
 		}
 		if startsEmpty(next) {
@@ -155,19 +158,6 @@ func runsBeside(ch *compare.Change) string {
 		return "it is meant to run beside " + ch.Before.String() + ", which is not pruned"
 	}
 	return ""
-}
-
-// startsWithout returns a workload of the new revision that goes on without a claim of the base, or nil.
-func startsWithout(c *compare.Comparison, claim *compare.Node) *compare.Node {
-	if claim.Kind != kindClaim || stillWritten(c, claim, claim.ID.Name) {
-		return nil
-	}
-	for _, ch := range continuedWorkloads(c) {
-		if claimOf(ch.Before, claim.ID.Name) == claim && hazard.WritesTo(ch.Before.Unstructured, claim.ID.Name) {
-			return ch.After
-		}
-	}
-	return nil
 }
 
 // causeAt returns the edit behind the first of some paths that differs, or behind the coming of an object.

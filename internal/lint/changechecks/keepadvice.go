@@ -1,0 +1,75 @@
+package changechecks
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+)
+
+// keeper corrects the advice to keep an object of the base where following it would not keep the data in use.
+type keeper struct {
+	comparison *compare.Comparison
+	workloads  []*compare.Change
+	// containers are the Namespaces and CRDs that the change deletes.
+	containers []*compare.Node
+}
+
+func newKeeper(c *compare.Comparison) keeper {
+	k := keeper{comparison: c, workloads: continuedWorkloads(c)}
+	for _, n := range c.Base.Nodes {
+		if isContainer := n.Kind == deploy.KindNamespace || n.Kind == deploy.KindCRD; isContainer && n.HoldsData() && n.Deletion() != nil {
+			k.containers = append(k.containers, n)
+		}
+	}
+	return k
+}
+
+// remedy returns the advice for an object, which its setting keeps, with what else has to be kept.
+func (k keeper) remedy(n *compare.Node, setting, advice string) string {
+	if user := k.startsWithout(n); user != nil {
+		withdrawal := "keep it mounted: "
+		if n.Kind != kindClaim {
+			withdrawal = "keep its name: "
+		}
+		return withdrawal + setting + " saves the data, but " + user.String() + " starts without it"
+	}
+	for _, container := range k.containers {
+		if keep := container.Deletion().Keep; keep != "" && keep != setting && contains(container, n) {
+			advice += ", and first deploy " + keep
+		}
+	}
+	return advice
+}
+
+// startsWithout returns a workload of the new revision that goes on without the data of a claim or StatefulSet of the base, or nil.
+func (k keeper) startsWithout(n *compare.Node) *compare.Node {
+	i := slices.IndexFunc(k.workloads, func(ch *compare.Change) bool {
+		if n.Kind != kindClaim {
+			return ch.Before == n && hazard.EmptyVolumes(n.Unstructured, ch.After.Unstructured) != ""
+		}
+		return hazard.WritesTo(ch.Before.Unstructured, n.ID.Name) && claimOf(ch.Before, n.ID.Name) == n
+	})
+	if i < 0 || stillWritten(k.comparison, n, n.ID.Name) {
+		return nil
+	}
+	return k.workloads[i].After
+}
+
+// contains reports whether Kubernetes deletes an object together with a Namespace or a CRD.
+func contains(container, n *compare.Node) bool {
+	if container.Kind == deploy.KindNamespace {
+		return container.ID.Name == n.ID.Namespace && container.Beside(n)
+	}
+	crd := definition.ReadCRD(container.Unstructured)
+	return crd != nil && crd.Kind == n.ID.GroupKind && container.Beside(n)
+}
+
+// annotateByHand is the advice for an object that only an install renders. Deploying its annotation is an upgrade, which deletes it.
+func annotateByHand(n *compare.Node) string {
+	annotation := strings.Replace(n.Delete().KeepAnnotation, ": ", "=", 1)
+	return `run "kubectl annotate ` + hazard.Target(n.Unstructured) + " " + annotation + `" before the merge`
+}

@@ -1,0 +1,28 @@
+package changechecks_test
+
+import (
+	"testing"
+
+	. "github.com/portcullis-operator/portcullis/test/changes"
+)
+
+// The law: the advice of a finding keeps its data by itself, whatever is done about the other findings.
+func TestAdviceKeepsWhatHoldsTheData(t *testing.T) {
+	const both = lost + ", " + lost
+	apps := func(manifests string) Files { return fluxApps("prune: true", manifests) }
+	namespace, claim := Object("v1", "Namespace", "shop", ""), Claim("data, namespace: shop", "1Gi", "")
+	renamed := Database("<<a|b>>, namespace: web", "pg", "1Gi", "persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete}")
+	runStepCases(t, map[string]outcome{
+		"Namespace":       {apps(removed(namespace + claim)), both, `on PersistentVolumeClaim shop/data, and first deploy the annotation .* on Namespace shop;`},
+		"other Namespace": {apps(removed(namespace + dataClaim(""))), both, `on PersistentVolumeClaim web/data; to accept`},
+		"CRD": {
+			apps(removed(CRD("example.com", "storage: {type: string}") + disk("v1", "storage: 1Gi"))), lost + ", " + atRisk,
+			`on Disk web/a, and first deploy the annotation .* on CustomResourceDefinition disks.example.com;`,
+		},
+		"only at install": {
+			Flux(filler("a")+onlyIf(".Release.IsInstall", Claim("data", "1Gi", "")), "values: {a: <<1|2>>}"), lost,
+			`run "kubectl annotate persistentvolumeclaim data -n web helm.sh/resource-policy=keep" before the merge`,
+		},
+		"StatefulSet": {apps(renamed), both, `keep its name: the annotation .* StatefulSet web/b starts without it`},
+	})
+}
