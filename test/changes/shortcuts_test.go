@@ -175,8 +175,9 @@ func compareShortcuts(t *testing.T, files Files) []reported {
 	isNew := func(r reported) bool {
 		return !r.isHazard() && !slices.ContainsFunc(before, func(old reported) bool { return old.File == r.File && old.Code == r.Code })
 	}
-	sameFindings(t, "--base", only(change, isNew), only(after, isNew))
-	sameFindings(t, "--base, beyond what the full runs differ by,", only(change, func(r reported) bool {
+	asNew := inANewCluster(change)
+	sameFindings(t, "--base", only(asNew, isNew), only(after, isNew))
+	sameFindings(t, "--base, beyond what the full runs differ by,", only(asNew, func(r reported) bool {
 		return !r.isHazard() && (slices.Contains(before, r) || !slices.Contains(after, r))
 	}), nil)
 
@@ -187,6 +188,17 @@ func compareShortcuts(t *testing.T, files Files) []reported {
 	}
 	sameFindings(t, "--base with a warm cache", change, findingsIn(t, filepath.Join(everywhere.Write(t), "new"), nil, "--base", "../old", "."))
 	return change
+}
+
+// inANewCluster turns the warnings about what only a running cluster accepts back into errors.
+func inANewCluster(found []reported) []reported {
+	out := slices.Clone(found)
+	for i, r := range out {
+		if message, _, tolerated := strings.Cut(r.Message, "; the running cluster accepts it"); tolerated {
+			out[i].Severity, out[i].Message = "error", message
+		}
+	}
+	return out
 }
 
 func TestShortcutsReportWhatFullRunsDo(t *testing.T) {

@@ -12,14 +12,13 @@ import (
 
 // keeper corrects the advice to keep an object of the base where following it would not keep the data in use.
 type keeper struct {
-	comparison *compare.Comparison
-	workloads  []*compare.Change
+	workloads []*compare.Change
 	// containers are the Namespaces and CRDs that the change deletes.
 	containers []*compare.Node
 }
 
 func newKeeper(c *compare.Comparison) keeper {
-	k := keeper{comparison: c, workloads: continuedWorkloads(c)}
+	k := keeper{workloads: continuedWorkloads(c)}
 	for _, n := range c.Base.Nodes {
 		if isContainer := n.Kind == deploy.KindNamespace || n.Kind == deploy.KindCRD; isContainer && n.HoldsData() && n.Deletion() != nil {
 			k.containers = append(k.containers, n)
@@ -53,7 +52,7 @@ func (k keeper) startsWithout(n *compare.Node) *compare.Node {
 		}
 		return hazard.WritesTo(ch.Before.Unstructured, n.ID.Name) && claimOf(ch.Before, n.ID.Name) == n
 	})
-	if i < 0 || stillWritten(k.comparison, n, n.ID.Name) {
+	if i < 0 || stillWritten(k.workloads[i], n.ID.Name) {
 		return nil
 	}
 	return k.workloads[i].After

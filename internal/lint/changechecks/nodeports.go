@@ -71,7 +71,7 @@ func takenNodePorts(ctx context.Context, c *compare.Comparison) []Finding {
 // portConflict has no Message if none of some objects, of either revision, stands in the way of a port.
 func portConflict(n *compare.Node, port nodePort, others []*compare.Node) (f finding.Fault, unless string) {
 	for _, holder := range others {
-		if !port.heldBy(holder) || holder.ID == n.ID || !holder.Beside(n) || !holder.Known() {
+		if !port.heldBy(holder) || holder.ID == n.ID || !together(cmp.Or(holder.Counterpart, holder), n) || !holder.Known() {
 			continue
 		}
 		f, unless = keepsPort(holder, n, port)

@@ -41,7 +41,8 @@ func definitionsOf(s *compare.Side) definitions {
 
 // of returns the CRDs of a resource on its API server. There are several if more than one chart ships it.
 func (d definitions) of(n *compare.Node) []appliedCRD {
-	return slices.DeleteFunc(slices.Clone(d[n.ID.GroupKind]), func(crd appliedCRD) bool { return !crd.node.Beside(n) })
+	beside := slices.DeleteFunc(slices.Clone(d[n.ID.GroupKind]), func(crd appliedCRD) bool { return !crd.node.Beside(n) })
+	return compare.Prefer(beside, func(crd appliedCRD) bool { return crd.node.Cluster() == n.Cluster() })
 }
 
 // schemaFor returns nil if the CRD does not serve a version, or if that cannot be compiled.
@@ -66,7 +67,7 @@ func runningCRDs(ctx context.Context, c *compare.Comparison) []Finding {
 	reported := map[user]int{}
 	for _, n := range c.Head.Nodes {
 		crds := after.of(n)
-		if len(crds) == 0 || !n.Known() || !isApplied(n) {
+		if len(crds) == 0 || !together(crds[0].node, n) || !n.Known() || !isApplied(n) {
 			continue
 		}
 		out = append(out, unconvertible(ctx, c, n, crds)...)

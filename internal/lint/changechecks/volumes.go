@@ -113,7 +113,7 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 		restored := next != nil && (next.Value("spec", "dataSource") != nil || next.Value("spec", "dataSourceRef") != nil)
 		old := claimOf(ch.Before, h.Claim)
 		misspelled := old == nil && !hazard.HasVolumes(ch.Before.Unstructured) && next != nil && predecessor(next) != nil
-		if restored || misspelled || stillWritten(c, ch.Before, h.Claim) || sameVolume(old, next) {
+		if restored || misspelled || stillWritten(ch, h.Claim) || sameVolume(old, next) {
 			return nil
 		}
 		if startsEmpty(next) {
@@ -123,12 +123,17 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, unless)}
 }
 
-// stillWritten reports whether any workload of the new revision writes to a claim of one of the base.
-func stillWritten(c *compare.Comparison, old *compare.Node, claim string) bool {
-	return slices.ContainsFunc(c.Head.Nodes, func(n *compare.Node) bool {
-		return n.ID.Namespace == old.ID.Namespace && n.Role == deploy.Regular && hazard.WritesTo(n.Unstructured, claim) && n.Beside(old)
+// stillWritten reports whether any workload of the new revision writes to a claim that a changed one had.
+func stillWritten(ch *compare.Change, claim string) bool {
+	return slices.ContainsFunc(ch.After.Side.Nodes, func(n *compare.Node) bool {
+		writes := n.ID.Namespace == ch.Before.ID.Namespace && n.Role == deploy.Regular && hazard.WritesTo(n.Unstructured, claim)
+		return writes && n.Beside(ch.Before) && together(n, ch.After)
 	})
 }
+
+// together is stricter than Beside, which holds for the objects of all Argo CD roots. Another root may be for another cluster, and is
+// not rendered unless it changes.
+func together(a, b *compare.Node) bool { return a.Cluster() == b.Cluster() && a.Beside(b) }
 
 // sameVolume reports whether two claims, which may be nil, name one PersistentVolume.
 func sameVolume(a, b *compare.Node) bool {
