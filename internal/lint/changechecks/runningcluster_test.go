@@ -59,6 +59,7 @@ func TestStoredResources(t *testing.T) {
 		"other field changes": {apps(stricter + disk("v1", "tier: c<<|, zone: a>>")), "warning FieldInvalid", ""},
 		"rendered":            {ChartInCluster(disk("v1", "tier: c"), "").With(Files{"clusters/prod/crd.yaml": stricter}), "warning ObjectInvalid", "a new cluster fails"},
 		"field changes":       {apps(stricter + disk("v1", "tier: <<c|d>>")), "error FieldInvalid", ""},
+		"type changes":        {apps(CRD("example.com", "tier: {type: <<string|integer>>}") + disk("v1", "tier: c")), "error FieldInvalid", ""},
 		"new resource":        {apps(stricter + added(disk("v1", "tier: c"))), "error FieldInvalid", ""},
 		"old Kubernetes":      {apps(stricter + disk("v1", "tier: c")).With(Files{".portcullis.yaml": "{version: 1, kubeVersion: '1.29'}"}), "error FieldInvalid", ""},
 		"field is dropped":    {apps(CRD("example.com", removed("tier: {type: string}")) + disk("v1", "tier: c")), "error FieldUnknown", ""},

@@ -8,7 +8,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -214,36 +213,4 @@ func unconvertible(ctx context.Context, c *compare.Comparison, n *compare.Node, 
 		Message: fmt.Sprintf("%s cannot be updated: server-side apply converts it to %s, in which it was last applied, and that version has no field %s", n, from, name),
 		Remedy:  "keep " + name + " for a later commit, after the new apiVersion is applied",
 	}, doubt(c, n, ch.Fields))}
-}
-
-// ratcheted replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
-func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
-	old, set := n.Counterpart, crds[0].schemaFor(n.GroupVersionKind().Version)
-	if old == nil || set == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
-		return nil
-	}
-	if v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
-		return nil
-	}
-	faults := set.Check(ctx, n.Unstructured, old.Unstructured)
-	var out []Finding
-	for _, f := range c.NewFindings(n.Entry) {
-		var at field
-		tolerated := false
-		for _, fault := range faults {
-			sameCode := f.Code == fault.Code || f.Code == finding.ObjectInvalid
-			if candidate := (field{n, values.PathOf(n.Object, fault.Field)}); sameCode && candidate.concerns(f) {
-				if at, tolerated = candidate, fault.Severity == finding.Warning; !tolerated {
-					break
-				}
-			}
-		}
-		if tolerated && f.Severity == finding.Error {
-			softened := f.Reported()
-			softened.Severity = finding.Warning
-			softened.Message += "; the running cluster accepts it while the field stays as it is, but a new cluster fails"
-			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
-		}
-	}
-	return out
 }

@@ -22,7 +22,7 @@ func TestFluxOldSpec(t *testing.T) {
 		"prune off, suspended":    {fluxApps("prune: <<true, suspend: true|false>>", removed(claim)), "", ""},
 		"suspended too late":      {fluxApps("prune: true<<|, suspend: true>>", removed(claim)), lost, "spec.suspend"},
 		"prune off earlier":       {fluxApps("prune: false", removed(claim)), "", ""},
-		"prune on":                {fluxApps("prune: <<false|true>>", removed(claim)), lost, "old spec, which does not prune"},
+		"prune on":                {fluxApps("prune: <<false|true>>", removed(claim)), atRisk, "old spec, which does not prune"},
 		"prune on, after parent":  {fluxApps("prune: <<false|true>>"+afterParent, removed(claim)), lost, ""},
 		"waits for a sibling": {fluxApps("prune: <<true|false>>, dependsOn: [{name: base}]", removed(claim)).With(Files{
 			"clusters/prod/base.yaml": Kustomization("base", "./base", "prune: true"), "base/all.yaml": filler("base"),

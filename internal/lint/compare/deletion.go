@@ -105,7 +105,8 @@ func (n *Node) pruning(next *Node) *Deletion {
 	if !early.drops(n) {
 		d.Unless = cmp.Or(d.Unless, next.heldBack())
 	} else if n.OwnedBy(flux.KindKustomization) && !n.Delete().Prunes {
-		d.Race = cmp.Or(d.Race, n.Owner.String()+" first applies this commit with its old spec, which does not prune")
+		// This is no Race: the other order has not been seen with Flux.
+		d.Unless = cmp.Or(d.Unless, n.Owner.String()+" first applies this commit with its old spec, which does not prune")
 	}
 	if updated := early.Applied(n); updated != nil && !updated.DeleteBy(next).Prunes {
 		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")

@@ -1,0 +1,79 @@
+package changechecks
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// ratcheted replaces with warnings the errors that a stricter CRD finds in the unchanged fields of a stored resource.
+func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds []appliedCRD) []Finding {
+	old, set := n.Counterpart, crds[0].schemaFor(n.GroupVersionKind().Version)
+	if old == nil || set == nil || !n.Entry.Refused() || n.Role != deploy.Regular || n.Apply().Recreates || old.Deletion() != nil {
+		return nil
+	}
+	if v, err := version.ParseGeneric(c.Head.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+		return nil
+	}
+	faults := set.Check(ctx, n.Unstructured, old.Unstructured)
+	var out []Finding
+	for _, f := range c.NewFindings(n.Entry) {
+		var at field
+		tolerated := false
+		for _, fault := range faults {
+			sameCode := f.Code == fault.Code || f.Code == finding.ObjectInvalid
+			if candidate := (field{n, values.PathOf(n.Object, fault.Field)}); sameCode && candidate.concerns(f) {
+				// Server-side apply reads an object by the types of its schema before anything is validated.
+				unreadable := n.Apply().ServerSide && !crds[0].allowsType(n, candidate.path)
+				if at, tolerated = candidate, fault.Severity == finding.Warning && !unreadable; !tolerated {
+					break
+				}
+			}
+		}
+		if tolerated && f.Severity == finding.Error {
+			softened := f.Reported()
+			softened.Severity = finding.Warning
+			softened.Message += "; the running cluster accepts it while the field stays as it is, but a new cluster fails"
+			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
+		}
+	}
+	return out
+}
+
+// allowsType reports whether a field of a resource has the type that the CRD declares, if there is one.
+func (crd appliedCRD) allowsType(n *compare.Node, path values.Path) bool {
+	var schema any
+	for _, served := range values.MapsAt(crd.node.Object, "spec", "versions") {
+		if served["name"] == n.GroupVersionKind().Version {
+			schema = values.At(served, "schema", "openAPIV3Schema")
+		}
+	}
+	for _, key := range path {
+		parent := schema
+		for _, child := range []values.Path{{"additionalProperties"}, {"items"}, {"properties", key}} {
+			if found := values.At(parent, child...); found != nil {
+				schema = found
+			}
+		}
+	}
+	found, _ := values.LookupField(n.Object, path.String())
+	declared := values.StringAt(schema, "type")
+	switch found.(type) {
+	case string:
+		return declared == "" || declared == "string"
+	case bool:
+		return declared == "" || declared == "boolean"
+	case int64, float64:
+		return declared == "" || declared == "integer" || declared == "number"
+	case []any:
+		return declared == "" || declared == "array"
+	case map[string]any:
+		return declared == "" || declared == "object"
+	}
+	return true
+}
