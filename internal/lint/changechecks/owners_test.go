@@ -7,9 +7,6 @@ import (
 	. "github.com/portcullis-operator/portcullis/test/changes"
 )
 
-// raced is the finding for a loss that the order of two controllers decides.
-const raced = atRisk
-
 func setOf(name, elements string) string {
 	return Object("argoproj.io/v1alpha1", "ApplicationSet", name+", namespace: argocd", "spec: {generators: [{list: {elements: ["+elements+"]}}], "+
 		"template: {metadata: {name: '{{id}}'}, spec: "+ApplicationSpec("'{{id}}'", prune)+"}}")
@@ -44,15 +41,15 @@ func TestTheOrderOfAHandover(t *testing.T) {
 	const samePath, newPath = "./storage", "./<<empty|storage>>"
 	runStepCases(t, map[string]outcome{
 		"the old spec receives it":        {move(afterStorage, storage(samePath, "timeout: <<1m|2m>>")), "", ""},
-		"ready with its old path":         {move(afterStorage, storage(newPath, "")), raced, "takes it over first"},
+		"ready with its old path":         {move(afterStorage, storage(newPath, "")), lost, "takes it over first"},
 		"never runs with its old path":    {move(afterStorage, storage(newPath, "dependsOn: [{name: flux-system}]")), "", ""},
 		"let go with the new dependency":  {moveWithSpec(added(afterStorage), storage(samePath, "")), "", ""},
-		"let go with the new spec":        {moveWithSpec("", added(storage(samePath, ""))), raced, "takes it over first"},
-		"suspended too late":              {move("", storage(samePath, added("suspend: true"))), raced, "takes it over first"},
+		"let go with the new spec":        {moveWithSpec("", added(storage(samePath, ""))), lost, "takes it over first"},
+		"suspended too late":              {move("", storage(samePath, added("suspend: true"))), lost, "takes it over first"},
 		"still waits for the giver":       {move("", storage(samePath, removed(afterApps))), lost, "depends on the old one"},
-		"waits for the giver only later":  {move("", storage(samePath, added(afterApps))), raced, "takes it over first"},
+		"waits for the giver only later":  {move("", storage(samePath, added(afterApps))), lost, "takes it over first"},
 		"a new one waits for the giver":   {move("", added(storage(samePath, afterApps))), lost, "depends on the old one"},
-		"the giver goes":                  {giverRemoved(storage(samePath, "")), raced, "flux-system/apps is removed.*storage takes it over first"},
+		"the giver goes":                  {giverRemoved(storage(samePath, "")), lost, "flux-system/apps is removed.*storage takes it over first"},
 		"the giver goes before a new one": {giverRemoved(added(storage(samePath, ""))), lost, "is replaced by Kustomization flux-system/storage; to keep"},
 		"the giver applies the receiver": {moveWithSpec("", "").With(Files{"next/storage.yaml": storage(samePath, "")}), lost,
 			"it moves from Kustomization flux-system/apps, which prunes it, to Kustomization flux-system/storage; the new owner does not exist yet"},
@@ -68,7 +65,7 @@ func TestHandoversInArgoCD(t *testing.T) {
 	}
 	receiver := Application("other", "other", prune)
 	runStepCases(t, map[string]outcome{
-		"to an Application": {between(receiver), raced, "argocd/other takes it over first"},
+		"to an Application": {between(receiver), lost, "argocd/other takes it over first"},
 		"to another server": {between(strings.Replace(receiver, "in-cluster", "edge", 1)), lost, "it is removed"},
 		"to another set":    {belowRoot(prune, setOf("a", other+removed(web))+setOf("b", added(web))), lost, "does not take over the Application of another"},
 		"out of a set":      {belowRoot(prune, setOf("a", other+removed(web))+added(Application("web", "web", prune))), lost, "whatever else applies them"},
@@ -125,14 +122,14 @@ func TestHowFarADeletionReaches(t *testing.T) {
 			"sets/all.yaml": setOf("a", "{id: web}"),
 		}), lost, ""},
 		"through a release":        {Flux(dataClaim(""), "").With(ownerRemoved), lost, "prune: disabled on HelmRelease web/web"},
-		"marked in the same merge": {fluxApps("", dataClaim(added(keepsIt))).With(ownerRemoved), raced, "applies the new setting that keeps it first"},
+		"marked in the same merge": {fluxApps("", dataClaim(added(keepsIt))).With(ownerRemoved), lost, "applies the new setting that keeps it first"},
 		"an owner is left behind": {fluxApps("", removed(dataClaim(""))).With(Files{
 			"clusters/prod/apps.yaml": removed(Kustomization("apps"+keepsIt, "./apps", "prune: true")),
 		}), lost, ""},
-		"pruning starts with the removal": {fluxApps("prune: <<false|true>>", removed(dataClaim(""))), raced, "its old spec, which does not prune"},
+		"pruning starts with the removal": {fluxApps("prune: <<false|true>>", removed(dataClaim(""))), atRisk, "its old spec, which does not prune"},
 		"marked in the folder it leaves": {fluxApps("", dataClaim(added(keepsIt))).With(Files{
 			"clusters/prod/apps.yaml": Kustomization("apps", "./<<apps|next>>", "prune: true"), "next/all.yaml": filler("apps"),
-		}), raced, "applies the new setting that keeps it first"},
+		}), lost, "applies the new setting that keeps it first"},
 		"a loose file gets an owner": {Synced(filler("a")+added(dataClaim("")), "").With(Files{"claim.yaml": removed(dataClaim(""))}), "", ""},
 	})
 }
