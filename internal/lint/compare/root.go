@@ -99,6 +99,11 @@ func (s *Step) fails() bool {
 // builtFrom reports whether the build of an object reads a file, named as in the output.
 func (n *Node) builtFrom(file string) bool {
 	name, _ := n.Side.Snapshot.Inside(file)
+	return n.hasInput(name)
+}
+
+// hasInput is builtFrom for a path in the repository.
+func (n *Node) hasInput(name string) bool {
 	return n.Entry.Document.Built != nil && slices.Contains(n.Entry.Document.Built.Inputs, name)
 }
 

@@ -108,6 +108,8 @@ func (c *Comparison) affects(failed *repo.Document, still bool) bool {
 // ownersOf returns the resources that apply a failed build. Partial says that it went on without a part, such as a missing file.
 func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
 	var named []*Node
+	isOverlay := !namesOwner(failed.FailedBuild)
+	file, _ := s.Snapshot.Inside(failed.Problem.File)
 	for _, n := range s.Nodes {
 		startsThere := tools.IsOwner(n.Kind) && n.sourcePath() == failed.FailedBuild
 		switch {
@@ -115,7 +117,7 @@ func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
 			named = append(named, n)
 		case startsThere:
 			owners = appendNew(owners, n)
-		case !namesOwner(failed.FailedBuild) && n.builtFrom(failed.Problem.File):
+		case isOverlay && n.hasInput(file):
 			partial, owners = true, appendNew(owners, n.Owner)
 		}
 	}
