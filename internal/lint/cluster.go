@@ -40,6 +40,8 @@ type Cluster struct {
 	// Notes go to Result.Notes, and WithoutCRD gets the kind of each custom resource that no CRD describes.
 	Notes, WithoutCRD []string
 
+	// leftOut has the base of each entry whose warnings an overlay may correct.
+	leftOut  []string
 	assumed  assumptions
 	snapshot *repo.Snapshot
 	lines    memo.Map[string, []string]

@@ -174,6 +174,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			r.softenGuesses(e)
 		}
 		e.countUnrendered()
+		c.allowForOverlays(e)
 		if e.Release != nil && !r.options.Keep {
 			e.Release.Chart, e.Release.Rendered, e.Release.Check = nil, nil, chartcheck.Release{}
 		}

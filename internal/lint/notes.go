@@ -17,12 +17,13 @@ func (r *Fleet) chartNotes() []string {
 
 // notes returns some notes with those of all clusters, each once.
 func (r *Fleet) notes(notes []string) []string {
-	var withoutCRD []string
+	var withoutCRD, bases []string
 	for _, c := range r.clusters {
 		notes, withoutCRD = slices.Concat(notes, c.Notes, c.gapNotes()), append(withoutCRD, c.WithoutCRD...)
+		bases = append(bases, c.leftOut...)
 	}
 	slices.Sort(notes)
-	return append(slices.Compact(notes), withoutCRDNote(withoutCRD)...)
+	return slices.Concat(slices.Compact(notes), basesNote(bases), withoutCRDNote(withoutCRD))
 }
 
 // withoutCRDNote returns the line about objects whose kinds have no CRD, the most frequent first.

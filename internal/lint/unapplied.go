@@ -18,10 +18,12 @@ type Layout struct {
 	releases map[string]bool
 	// undefined are the dependencies that no document defines.
 	undefined map[dependencyName]bool
+	// overlaid has, by cluster, the files of unapplied bases that other builds read too.
+	overlaid map[string]map[string]bool
 }
 
 func layoutOf(documents []*repo.Document) Layout {
-	l := Layout{releases: map[string]bool{}, undefined: undefinedDependencies(documents)}
+	l := Layout{releases: map[string]bool{}, undefined: undefinedDependencies(documents), overlaid: overlaidFiles(documents)}
 	for _, d := range documents {
 		l.Managed = l.Managed || d.AppliedBy() != nil
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
@@ -36,6 +38,7 @@ func (l Layout) seenFrom(cluster string) Layout {
 	if cluster != "" {
 		l.releases = nil
 	}
+	l.overlaid = map[string]map[string]bool{cluster: l.overlaid[cluster]}
 	all := l.undefined
 	l.undefined = map[dependencyName]bool{}
 	for name := range all {

@@ -19,6 +19,7 @@ const (
 	SampleValues
 	Helmfiles
 	Downloads
+	Bases
 )
 
 // Names returns the names that have the meaning.
@@ -41,6 +42,8 @@ func (m Meaning) Names() []string {
 		Helmfiles: {"helmfile", "helmfile.d"},
 		// Helm and Kustomize download charts to these places, which Git is then told to ignore.
 		Downloads: {"charts", "Chart.lock", ".tgz"},
+		// Kustomize's and Flux's guides keep here what overlays complete.
+		Bases: {"base", "bases", "_base"},
 	}[m]
 }
 
