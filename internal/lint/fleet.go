@@ -76,10 +76,11 @@ func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
 	}
 	r.documents = append(r.documents, charts...)
 	r.entries = make([][]*Entry, len(r.documents))
-	layout := layoutOf(snapshot.Documents)
+	layout, unassigned := layoutOf(snapshot.Documents), unassignedGaps(snapshot.Documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{gapsOf(snapshot, d.Cluster), layout.seenFrom(d.Cluster)})
+			gaps := append(buildGaps(snapshot, d.Cluster), unassigned...)
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{gaps, layout.seenFrom(d.Cluster)})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}

@@ -30,15 +30,21 @@ type Gap struct {
 	By object.ID
 }
 
-// gapsOf returns those of a cluster.
-func gapsOf(snapshot *repo.Snapshot, cluster string) []Gap {
+// buildGaps returns the builds of a cluster that failed.
+func buildGaps(snapshot *repo.Snapshot, cluster string) []Gap {
 	var out []Gap
 	for _, failed := range snapshot.Gaps() {
 		if failed.Cluster == cluster {
 			out = append(out, buildGap(failed))
 		}
 	}
-	for _, d := range snapshot.Documents {
+	return out
+}
+
+// unassignedGaps returns the releases that may be in any cluster.
+func unassignedGaps(documents []*repo.Document) []Gap {
+	var out []Gap
+	for _, d := range documents {
 		if r := d.OtherRelease; r != nil {
 			owner := "the release " + r.Name + " in " + d.File
 			out = append(out, Gap{Gap: references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil), Anywhere: true})

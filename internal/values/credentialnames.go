@@ -36,21 +36,40 @@ var (
 	secretObject = regexp.MustCompile(`^(?:pull|tls|ssl|ca|certs?|certificate|password|credentials?|token|keys?|env|config|from|external|sealed|generate|create)$`)
 )
 
-// settingWord ends the name of what describes or locates a thing and is never the credential: secretName, tokenURL, PASSWORD_FILE.
-var settingWord = regexp.MustCompile(`^(?:(?:(?:host|user|file)?name|namespace|kind|type|version|class|mode|method|protocol|scheme|format|level|driver|provider|` +
-	`backend|engine|store|algorithm|alg|encoding|operator|effect|action|verb|group|role|scope|audience|issuer|claim|header|field|prefix|suffix|pattern|regex|` +
-	`image|tag|digest|chart|host|port|domain|server|endpoint|url|uri|addr|ip|cidr|region|zone|bucket|project|cluster|database|user|email|id|` +
-	`path|file|dir|folder|mount|volume|location|source|target|template|command|description|title|label|annotation|resource|` +
-	`length|size|count|limit|ttl|age|timeout|interval|period|duration|lifetime|expiration|second|minute|day|date|time|schedule|env|environment|stdin|keyout|service|realm|` +
-	`tz|timezone|locale|strength|separator|` +
-	`yaml|yml|json|toml|ini|conf|cfg|xml|sh|py|rb|js|lua|erb|tpl|crt|cert|certificate|ca|pub)s?|` +
-	`(?:polic|strateg|repositor|registr|director|propert|expir)(?:y|ies)|address(?:es)?|affinity|enabled|create)$`)
+// isSettingWord reports whether a word ends the name of what describes or locates a thing and is never the credential: secretName,
+// tokenURL, PASSWORD_FILE. It runs for every key of a repository, for which a regular expression is too slow.
+func isSettingWord(word string) bool {
+	switch word {
+	case "policy", "policies", "strategy", "strategies", "repository", "repositories", "registry", "registries", "directory", "directories",
+		"property", "properties", "expiry", "expiries", "address", "addresses", "class", "js", "affinity", "enabled", "create":
+		return true
+	}
+	switch strings.TrimSuffix(word, "s") {
+	case "name", "hostname", "username", "filename", "namespace", "kind", "type", "version", "mode", "method", "protocol", "scheme",
+		"format", "level", "driver", "provider", "backend", "engine", "store", "algorithm", "alg", "encoding", "operator", "effect", "action",
+		"verb", "group", "role", "scope", "audience", "issuer", "claim", "header", "field", "prefix", "suffix", "pattern", "regex", "image",
+		"tag", "digest", "chart", "host", "port", "domain", "server", "endpoint", "url", "uri", "addr", "ip", "cidr", "region", "zone",
+		"bucket", "project", "cluster", "database", "user", "email", "id", "path", "file", "dir", "folder", "mount", "volume", "location",
+		"source", "target", "template", "command", "description", "title", "label", "annotation", "resource", "length", "size", "count",
+		"limit", "ttl", "age", "timeout", "interval", "period", "duration", "lifetime", "expiration", "second", "minute", "day", "date",
+		"time", "schedule", "env", "environment", "stdin", "keyout", "service", "realm", "tz", "timezone", "locale", "strength", "separator",
+		"yaml", "yml", "json", "toml", "ini", "conf", "cfg", "xml", "sh", "py", "rb", "lua", "erb", "tpl", "crt", "cert", "certificate",
+		"ca", "pub":
+		return true
+	}
+	return false
+}
 
-// holdsSecrets are the names that end in a settingWord and are credentials all the same.
-var holdsSecrets = regexp.MustCompile(`(?:^| )(?:secret (?:id|env|environment)|access key id)$`)
+// holdsSecrets reports whether a name ends in a setting's word and is a credential all the same.
+func holdsSecrets(words []string) bool {
+	endsIn := func(end ...string) bool { return slices.Equal(words[max(0, len(words)-len(end)):], end) }
+	return endsIn("secret", "id") || endsIn("secret", "env") || endsIn("secret", "environment") || endsIn("access", "key", "id")
+}
 
-// referenceWord ends the name of a map that selects or refers to something.
-var referenceWord = regexp.MustCompile(`^(?:refs?|selectors?|tolerations|affinity|labels|limits|requests)$`)
+// isReferenceWord reports whether a word ends the name of a map that selects or refers to something.
+func isReferenceWord(word string) bool {
+	return slices.Contains([]string{"ref", "refs", "selector", "selectors", "tolerations", "affinity", "labels", "limits", "requests"}, word)
+}
 
 // name is what a key, variable or flag says about its value.
 type name struct {
@@ -71,9 +90,9 @@ func nameOf(key string) name {
 		return name{}
 	}
 	n := name{last: words[len(words)-1]}
-	n.reference = referenceWord.MatchString(n.last) || slices.Contains(words, "existing") || key == "secretKeys" || prefix == "checksum"
-	n.setting = n.reference || settingWord.MatchString(n.last)
-	if !n.reference && holdsSecrets.MatchString(strings.Join(words, " ")) {
+	n.reference = isReferenceWord(n.last) || slices.Contains(words, "existing") || key == "secretKeys" || prefix == "checksum"
+	n.setting = n.reference || isSettingWord(n.last)
+	if !n.reference && holdsSecrets(words) {
 		n.evidence, n.setting = doubtful, false
 	} else if !n.setting {
 		n.evidence = evidenceOf(key, words)
