@@ -28,12 +28,18 @@ type qualityIssue struct {
 // writeCodeQuality prints a Code Quality report as GitLab reads it from artifacts:reports:codequality.
 func writeCodeQuality(r *report, w io.Writer) error {
 	results := r.results
-	issues, marks := make([]qualityIssue, len(results)), fingerprints(results)
+	issues, marks := make([]qualityIssue, 0, len(results)), fingerprints(results)
 	for i, f := range results {
 		severity := map[string]string{"error": "major", "warning": "minor"}[f.level("")]
 		issue := qualityIssue{Description: f.text(), Check: f.Code, Fingerprint: marks[i], Severity: cmp.Or(severity, "info")}
 		issue.Location.Path, issue.Location.Lines.Begin = path.Clean(f.File), f.Line
-		issues[i] = issue
+		issues = append(issues, issue)
+	}
+	for _, note := range r.summary.hidden() {
+		sum := sha256.Sum256([]byte(note))
+		issue := qualityIssue{Description: note, Check: finding.NotBuilt, Fingerprint: hex.EncodeToString(sum[:16]), Severity: "info"}
+		issue.Location.Path, issue.Location.Lines.Begin = ".", 1
+		issues = append(issues, issue)
 	}
 	return WriteJSON(w, issues)
 }

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -60,6 +61,11 @@ func Summarize(found *lint.Result, options Options) Summary {
 	s.Warnings = countWarnings(Lines(found.Entries...))
 	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
 	return s
+}
+
+// hidden returns the notes that say what a gap hid, for the formats that have no summary.
+func (s Summary) hidden() []string {
+	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return !strings.HasPrefix(note, lint.GapNotePrefix) })
 }
 
 func countWarnings(results []Line) (count int) {
