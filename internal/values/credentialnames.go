@@ -29,7 +29,7 @@ var (
 		`licen[cs]e|master|private|priv|session|shared|signing|ssh|webhook)$`)
 	keyOfSomethingElse = regexp.MustCompile(`^(?:password|pass|token|user|username|name|host|port|url|uri|database|id|email|config|values|data|file|ca|cert|crt|` +
 		`topology|label|annotation|taint|public|pub|partition|sort|primary|foreign|cache|hash|group|index|map|merge|path|message|time|level|log|object|tag|key|` +
-		`translation|election|selector|contact|idempotency)$`)
+		`translation|routing|election|selector|contact|idempotency)$`)
 	// tokenCount comes before the tokens that a language model counts.
 	tokenCount   = regexp.MustCompile(`^(?:max|min|num|total|input|output|completion|prompt|context|per)$`)
 	nginxModule  = regexp.MustCompile(`^(?:proxy|fastcgi|uwsgi|scgi|grpc)$`)
@@ -90,7 +90,8 @@ func nameOf(key string) name {
 		return name{}
 	}
 	n := name{last: words[len(words)-1]}
-	n.reference = isReferenceWord(n.last) || slices.Contains(words, "existing") || key == "secretKeys" || prefix == "checksum"
+	existing := slices.Contains(words, "existing") && key != "existingPassword"
+	n.reference = isReferenceWord(n.last) || existing || key == "secretKeys" || prefix == "checksum"
 	n.setting = n.reference || isSettingWord(n.last)
 	if !n.reference && holdsSecrets(words) {
 		n.evidence, n.setting = doubtful, false
@@ -234,6 +235,7 @@ var (
 	identifier      = regexp.MustCompile(`^[A-Za-z][a-z]+(?:[A-Z_][a-z]+)*$`)
 	// sentenceOrURL is judged by the form of its parts.
 	sentenceOrURL = regexp.MustCompile(`^(?:[A-Z][a-z]* .*|.*(?:://|\{\{.*\}\}|\$\{.*\}| == ).*|[\w.-]+:\d+)$`)
+	passphrase    = regexp.MustCompile(`^\w+(?: \w+)+$`)
 	plainWord     = regexp.MustCompile(`^(?:[a-z]{1,15}|[A-Z]{1,5}|(?:[A-Z][a-z]+){1,4}[A-Z]{0,3})$`)
 )
 

@@ -59,6 +59,8 @@ func TestWhatIsACredential(t *testing.T) {
 		`{a: "https://api.telegram.org/bot«1102:AAHdqTcvCH1vGWJxfSeo»/send", b: «sk_live_0000000000000000»}`,
 		`{metadata: {name: shop}, jwt: {secret: «shop-horse-battery»}, secret: «other-horse-battery», passwords: [«shop-horse-staple»]}`,
 		`{metadata: {namespace: llama-cpp}, API_KEY: «llama-cpp», url: "http://llama-cpp.svc"}`,
+		`{a: "postgres://app:«12ab/cd»@db/app", b: "stats auth me:«pw-1»\nuser a insecure-password «pw-2»", c: "http://a:8080/b@c"}`,
+		`{existingPassword: «pw-1», encryption: {secret: «Correct horse battery»}, ROUTING_KEY: orders.created}`,
 		`{password: «postgres», image: "postgres:17", user: postgres}`,
 	} {
 		maskedAsMarked(t, marked)

@@ -158,6 +158,8 @@ func (p place) aboutSetting(text string) evidence {
 		return harmless
 	case p.last == "auth" && p.evidence == ifRandom && userAndPassword.MatchString(text):
 		return doubtful
+	case p.key == "secret" && p.evidence == doubtful && credentialQualifier.MatchString(p.parent) && passphrase.MatchString(text):
+		return doubtful
 	case found == doubtful && mayNameOne && !credentialQualifier.MatchString(p.parent) && hyphenatedWords.MatchString(text):
 		return nameOrSecret
 	}

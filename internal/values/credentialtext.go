@@ -28,7 +28,7 @@ var forms = sync.OnceValue(func() []form {
 	const token = `[\w.~+/=-]`
 	var out []form //nolint:prealloc // it is built once
 	for _, f := range [][2]string{
-		{"@", `://[^\s:/@"']*:([^\s/"$<{\[][^\s/"]*|[^\s/"$<{\[\d][^\s"@]*)@`},
+		{"@", `://[^\s:/@"']*:([^\s/"$<{\[][^\s/"]*|(?:[^\s/"$<{\[\d]|\d+[A-Za-z])[^\s"@]*)@`},
 		{"@", `https?://([\w-]{16,})@`},
 		{"@", `\w:([^\s"$<{\[/][^\s"]*)@(?:tcp|unix)\(`},
 		{"PRIVATE KEY", `(?s)(-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|$))`},
@@ -41,6 +41,8 @@ var forms = sync.OnceValue(func() []form {
 		{"sshpass ", `sshpass +-p *["']?([^\s"'$][^\s"']*)`},
 		{"redis-cli ", `redis-cli (?:[^\n;|&]* )?-a +["']?([^\s"'$\\{][^\s"']*)`},
 		{"machine ", `machine \S+\s+login \S+\s+password ([^\s$]\S*)`},
+		{"stats auth ", `stats auth [^\s:]+:([^\s"'${]\S*)`},
+		{"insecure-password ", `insecure-password ([^\s"'${]\S*)`},
 		{"jdbc:oracle", `jdbc:oracle:\w+:\w+/([^\s@$][^\s@]*)@`},
 		{"telegram", `api\.telegram\.org/bot(\d+:[\w-]{16,})`},
 		{"k_live_", `\b([sr]k_live_\w{16,})`},
