@@ -32,8 +32,8 @@ operator_specs() {
 flux_specs() {
   cluster up --flux >/dev/null
   run flux ./test/e2e -ginkgo.label-filter=flux
-  # A sample of the differential suite: a step between two revisions, an upgrade, a failure, a harmless change, and some seeds.
-  JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=8 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-claim|upgrade-render-fails|upgrade-render-revision|seed-.*)$' \
+  # A sample of the differential suite: a step between two revisions, upgrades, a harmless change, three remedies and a blind edit.
+  JUDGE_KUBECONFIG=$KUBECONFIG JUDGE_SEEDS=20 JUDGE_ONLY='^(old-spec-prune-off|upgrade-render-(claim|fails|revision)|release-selector|seed-018)$' \
     run judge ./test/judge -run '^TestFlux$'
 }
 

@@ -98,17 +98,32 @@ func (a ArgoCD) change(ctx context.Context, t *trial) error {
 	return run.finish(ctx)
 }
 
-// applyRoots does by hand what no Application does: it changes the clusters and the roots.
+func (ArgoCD) interval(ctx context.Context, t *trial) error {
+	return (&argoRun{trial: t, seen: map[string]string{}}).converge(ctx)
+}
+
+// applyRoots does by hand what no Application does: it changes the clusters, and the roots that do not apply themselves.
 func applyRoots(ctx context.Context, t *trial) error {
 	err := t.registerClusters(ctx, t.new)
-	oldRoots := argoRoots(t.old)
+	oldRoots, before, after := argoRoots(t.old), documents(t.old), documents(t.new)
+	has := func(all []document, d document) bool {
+		return slices.ContainsFunc(all, func(other document) bool { return other.id() == d.id() })
+	}
+	byHand := func(d document) bool {
+		return !slices.ContainsFunc(oldRoots, func(root document) bool { return within(d.file, argoFolders(root.object)) })
+	}
 	for _, root := range argoRoots(t.new) {
-		if !slices.ContainsFunc(oldRoots, func(old document) bool { return fmt.Sprint(old) == fmt.Sprint(root) }) {
-			err = errors.Join(err, apply(ctx, t.cluster, root.object, "kubectl"))
+		unchanged := slices.ContainsFunc(oldRoots, func(old document) bool { return fmt.Sprint(old) == fmt.Sprint(root) })
+		wasApplied := slices.ContainsFunc(before, func(d document) bool { return d.id() == root.id() && !(has(oldRoots, d) && byHand(d)) })
+		if unchanged || wasApplied || !byHand(root) {
+			continue
+		}
+		if refused := apply(ctx, t.cluster, root.object, "kubectl"); refused != nil {
+			t.refused = append(t.refused, root.id()+": "+refused.Error())
 		}
 	}
 	for _, root := range oldRoots {
-		if !slices.ContainsFunc(documents(t.new), func(d document) bool { return d.id() == root.id() }) {
+		if byHand(root) && !has(after, root) {
 			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, root.reference())))
 		}
 	}

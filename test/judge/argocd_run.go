@@ -11,10 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-var (
-	errRestless  = errors.New("the Applications keep changing")
-	ownFinalizer = regexp.MustCompile(`argoproj\.io|foregroundDeletion|orphan`)
-)
+var ownFinalizer = regexp.MustCompile(`argoproj\.io|foregroundDeletion|orphan`)
 
 func refreshAnnotation(o object) string {
 	if o.kind() == applicationSetKind {
@@ -64,7 +61,8 @@ func (r *argoRun) converge(ctx context.Context) error {
 			return err
 		}
 	}
-	return errRestless
+	r.awaited = append(r.awaited, "the Applications keep changing")
+	return nil
 }
 
 // pending names an object on which a controller works. It ends a sync that waits for its next retry, which takes minutes and
@@ -121,12 +119,16 @@ func (r *argoRun) finish(ctx context.Context) error {
 				continue
 			}
 			synced[o.id()] = true
-			sync := object{"prune": o.at("spec", "syncPolicy", "automated", "prune"), "syncOptions": o.at("spec", "syncPolicy", "syncOptions")}
-			// Argo CD's own API clears the last state too, since the controller merges the new one into it.
-			err = errors.Join(err, patch(ctx, r.cluster, o, object{"operation": object{"sync": sync}, "status": object{"operationState": nil}}))
+			err = errors.Join(err, r.sync(ctx, o, o.at("spec", "syncPolicy", "automated", "prune") == true))
 		}
 		if err != nil || len(synced) == before {
 			return err
 		}
 	}
+}
+
+// sync starts a sync as Argo CD's API does. That clears the last state too, since the controller merges the new one into it.
+func (r *argoRun) sync(ctx context.Context, o object, prune bool) error {
+	sync := object{"prune": prune, "syncOptions": o.at("spec", "syncPolicy", "syncOptions")}
+	return patch(ctx, r.cluster, o, object{"operation": object{"sync": sync}, "status": object{"operationState": nil}})
 }

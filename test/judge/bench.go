@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -9,6 +10,7 @@ import (
 	"sync"
 
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -22,6 +24,8 @@ type Controller interface {
 	// install pushes the old revision, and change the new one. Both return when the controller has settled.
 	install(ctx context.Context, t *trial) error
 	change(ctx context.Context, t *trial) error
+	// interval reconciles everything once, as the passing of time does.
+	interval(ctx context.Context, t *trial) error
 	inspect(ctx context.Context, t *trial) (State, error)
 	// retire makes the controller spend no more time on a scenario.
 	retire(ctx context.Context, t *trial) error
@@ -34,6 +38,7 @@ type Bench struct {
 	cache      client.Reader
 	server     *flux.Server
 	folder     string
+	kubeconfig string
 	config     *rest.Config
 	// remotes is held by a scenario that registers clusters, which the generators of all scenarios see.
 	remotes sync.Mutex
@@ -54,8 +59,11 @@ spec:
 `
 
 // NewBench starts the Git server in a folder, and watches the cluster until the context ends.
-func NewBench(ctx context.Context, controller Controller, config *rest.Config, folder string) (*Bench, error) {
-	config = rest.CopyConfig(config)
+func NewBench(ctx context.Context, controller Controller, kubeconfig, folder string) (*Bench, error) {
+	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", kubeconfig, err)
+	}
 	config.QPS, config.WarningHandler = -1, rest.NoWarnings{}
 	cluster, err := client.New(config, client.Options{})
 	if err != nil {
@@ -77,7 +85,7 @@ func NewBench(ctx context.Context, controller Controller, config *rest.Config, f
 	if err != nil {
 		return nil, err
 	}
-	return &Bench{controller: controller, cluster: cluster, cache: watched, server: server, folder: folder, config: config}, nil
+	return &Bench{controller: controller, cluster: cluster, cache: watched, server: server, folder: folder, kubeconfig: kubeconfig, config: config}, nil
 }
 
 // Close stops the Git server.
@@ -85,6 +93,15 @@ func (b *Bench) Close() { b.server.Close() }
 
 // Observe pushes the old revision and then the new one.
 func (b *Bench) Observe(ctx context.Context, s Scenario, order Order) (*Outcome, error) {
+	return b.try(ctx, s, Plan{Final: s.New}, order)
+}
+
+// Follow pushes the old revision and then does what a plan says.
+func (b *Bench) Follow(ctx context.Context, s Scenario, p Plan) (*Outcome, error) {
+	return b.try(ctx, s, p, ChildrenFirst)
+}
+
+func (b *Bench) try(ctx context.Context, s Scenario, p Plan, order Order) (*Outcome, error) {
 	if len(s.remoteClusters()) > 0 {
 		b.remotes.Lock()
 		defer b.remotes.Unlock()
@@ -94,10 +111,12 @@ func (b *Bench) Observe(ctx context.Context, s Scenario, order Order) (*Outcome,
 	if err := t.serve(ctx, s); err != nil {
 		return nil, err
 	}
-	outcome, err := t.run(ctx)
-	if retired := b.controller.retire(context.WithoutCancel(ctx), t); err == nil {
-		err = retired
+	outcome, err := t.run(ctx, p)
+	if ctx.Err() != nil {
+		outcome, err = &Outcome{Old: State{Failures: []string{fmt.Sprint(stuck, err)}}}, nil
 	}
+	ctx = context.WithoutCancel(ctx)
+	err = cmp.Or(err, b.controller.retire(ctx, t), t.cleanUp(ctx))
 	if err != nil {
 		return nil, fmt.Errorf("in the namespaces %v: %w", t.namespaces, err)
 	}

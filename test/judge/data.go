@@ -4,7 +4,9 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -78,19 +80,47 @@ func (t *trial) ownerGone(ctx context.Context, o object) (bool, error) {
 // get returns the live state of an object, or nil.
 func (t *trial) get(ctx context.Context, o object) (object, error) {
 	live := o.reference()
-	if err := t.cluster.Get(ctx, client.ObjectKeyFromObject(live), live); err != nil {
+	err := t.cluster.Get(ctx, client.ObjectKeyFromObject(live), live)
+	if meta.IsNoMatchError(err) {
+		return nil, nil
+	}
+	if err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
 	return live.Object, nil
 }
 
-func survivors(before, after map[string]string) (kept, lost []string) {
-	for _, id := range slices.Sorted(maps.Keys(before)) {
-		if after[id] == before[id] {
-			kept = append(kept, id)
-		} else {
-			lost = append(lost, id)
+// snapshot is what holds and uses data at one moment.
+type snapshot struct {
+	uids      map[string]string
+	workloads []object
+}
+
+func (t *trial) snapshot(ctx context.Context) (s snapshot, err error) {
+	if s.uids, err = t.data(ctx); err == nil {
+		s.workloads, err = t.workloads(ctx, t.cluster)
+	}
+	return s, err
+}
+
+// compare records what became of the data and the workloads.
+func (o *Outcome) compare(before, after snapshot) {
+	for _, id := range slices.Sorted(maps.Keys(before.uids)) {
+		switch {
+		case after.uids[id] == before.uids[id]:
+			o.Kept = append(o.Kept, id)
+			if abandoned(id, before, after) {
+				o.Unmounted = append(o.Unmounted, id)
+			}
+		case strings.HasPrefix(id, "StatefulSet "):
+			o.GoneSets = append(o.GoneSets, id)
+		default:
+			o.Lost = append(o.Lost, id)
 		}
 	}
-	return kept, lost
+	for _, w := range before.workloads {
+		if !after.has(w) {
+			o.Stopped = append(o.Stopped, w.id())
+		}
+	}
 }

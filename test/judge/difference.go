@@ -17,7 +17,8 @@ var (
 	// Flux sends the empty structs of built-in kinds, and so owns more than it was given.
 	serverDefault = regexp.MustCompile(`\.volumeClaimTemplates\[\d+\]\.(apiVersion="v1"|kind=.*|status\.phase="Pending"|spec\.volumeMode="Filesystem")$|` +
 		`^\.spec\.(strategy|updateStrategy)\.(type="RollingUpdate"|rollingUpdate\.\w+=("25%"|0|1))$|^\.spec\.(serviceName=""|finalizers\[0\]="kubernetes")$|` +
-		`\.ports\[\d+\]\.(protocol="TCP"|targetPort=\d+)$|\.fieldRef\.apiVersion="v1"$|\.substituteFrom\[\d+\]\.optional=false$`)
+		`\.ports\[\d+\]\.(protocol="TCP"|targetPort=\d+)$|\.fieldRef\.apiVersion="v1"$|\.substituteFrom\[\d+\]\.optional=false$|` +
+		`^\.spec\.template\.metadata\.labels\.(batch\.kubernetes\.io/)?(controller-uid|job-name)=`)
 	// unowned matches the identity of an object, which no manager owns, and Argo CD's mark, which the isolation changes.
 	unowned = regexp.MustCompile(`^\.(apiVersion|kind|metadata\.(name|namespace|annotations\.argocd\.argoproj\.io/tracking-id))$`)
 	// history matches templates whose output depends on more than the files. A build renders them as a first install.
@@ -101,6 +102,11 @@ func (s Scenario) DependsOnHistory() bool {
 			return true
 		}
 	}
+	return s.KeepsChartVersion()
+}
+
+// KeepsChartVersion says whether a chart in Git changes without a new version, so that a running Flux does not package it.
+func (s Scenario) KeepsChartVersion() bool {
 	for name, text := range s.New {
 		if path.Base(name) != "Chart.yaml" || s.Old[name] != text {
 			continue

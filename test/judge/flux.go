@@ -111,19 +111,27 @@ func (f Flux) change(ctx context.Context, t *trial) error {
 	if err := errors.Join(err, f.reconcile(ctx, t, charts)); err != nil {
 		return err
 	}
-	// The next interval reads changed variables and values, and gives a new owner back what the old one pruned.
-	now, err := readFlux(ctx, t.cluster, t)
-	if err != nil {
-		return err
-	}
-	due := slices.DeleteFunc(append(now.of("Kustomization"), now.of("HelmRelease")...), func(o object) bool {
-		return o.at("spec", "postBuild", "substituteFrom") == nil && o.at("spec", "valuesFrom") == nil &&
-			live.find(o.id()).text("metadata", "uid") == o.text("metadata", "uid")
-	})
-	if err := f.reconcile(ctx, t, due); err != nil {
+	if err := f.interval(ctx, t); err != nil {
 		return err
 	}
 	return f.retry(ctx, t)
+}
+
+// interval reads changed sources, variables and values, and gives a new owner back what the old one pruned.
+func (f Flux) interval(ctx context.Context, t *trial) error {
+	for _, sources := range []bool{true, false} {
+		live, err := readFlux(ctx, t.cluster, t)
+		if err != nil {
+			return err
+		}
+		due := slices.DeleteFunc(live.objects, func(o object) bool {
+			return suspended(o) || strings.HasPrefix(o.text("apiVersion"), "source.") != sources
+		})
+		if err := f.reconcile(ctx, t, due); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // hold keeps a Kustomization from applying. One that its parent may delete first is not suspended, since it would then prune nothing.
@@ -190,7 +198,12 @@ func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 	}
 	state := State{Applied: map[string]map[string]any{}}
 	for _, o := range live.failing() {
-		state.Failures = append(state.Failures, o.id()+": "+o.condition("Ready").text("message"))
+		message := o.condition("Ready").text("message")
+		// After a remediation, only this condition still has the cause.
+		if released := o.condition("Released"); released.text("status") == "False" && released.text("message") != message {
+			message += "; " + released.text("message")
+		}
+		state.Failures = append(state.Failures, o.id()+": "+message)
 	}
 	if len(state.Failures) > 0 {
 		return state, nil

@@ -40,11 +40,11 @@ func isolate(s Scenario, tag string) isolation {
 			switch d.kind() {
 			case "Namespace":
 				named[d.name()], created[d.name()] = true, true
-				global = append(global, d.object)
+				global = append(global, reference("v1", d.kind(), "", d.name()).Object)
 			case "CustomResourceDefinition":
 				first, _, _ := strings.Cut(d.text("spec", "group"), ".")
 				words[first] = true
-				global = append(global, d.object)
+				global = append(global, reference("apiextensions.k8s.io/v1", d.kind(), "", d.name()).Object)
 			case "StorageClass", "PersistentVolume", "ClusterRole", "ClusterRoleBinding", "PriorityClass", "IngressClass":
 				words[d.name()] = true
 			}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -19,29 +20,86 @@ func decode(t *testing.T, text string) object {
 }
 
 func TestTheVerdictNoticesEachDisagreement(t *testing.T) {
-	loss := func(severity, name string) Finding {
-		return Finding{Severity: severity, Code: "DataLoss", Resource: Subject{claimKind, "shop", name}}
+	loss := func(severity, kind, namespace, name string) []Finding {
+		return []Finding{{Severity: severity, Code: "DataLoss", Resource: Subject{kind, namespace, name}}}
 	}
-	refusal := Finding{Severity: "error", Code: "UpdateRefused", Message: "field is immutable", Resource: Subject{"Deployment", "shop", "web"}}
-	lost, failed := Outcome{Lost: []string{claimKind + " shop/data"}}, Outcome{New: State{Failures: []string{"Kustomization flux-system/apps: dry-run failed"}}}
+	refusal := func(name string) []Finding {
+		return []Finding{{Severity: "error", Code: "UpdateRefused", File: "apps/a.yaml", Message: "field is immutable", Resource: Subject{"Deployment", "shop", name}}}
+	}
+	failure := func(message string) Outcome {
+		return Outcome{New: State{Failures: []string{"Kustomization flux-system/apps: " + message}}}
+	}
+	const data = claimKind + " shop/data"
+	lost, failed := Outcome{Lost: []string{data}}, failure("Deployment/shop/web dry-run failed (Invalid)")
+	s := Scenario{Old: flux.Files{"a.yaml": "{kind: Kustomization, metadata: {name: apps}, spec: {path: ./apps}}"}}
 	for name, c := range map[string]struct {
 		findings            []Finding
 		outcome             Outcome
 		falseErrors, silent int
-		reported            bool
+		failed, reported    bool
 	}{
-		"a predicted loss":             {findings: []Finding{loss("error", "data")}, outcome: lost},
-		"a warning of a loss":          {findings: []Finding{loss("warning", "data")}, outcome: lost},
-		"a silent loss":                {outcome: lost, silent: 1},
-		"the loss of another claim":    {findings: []Finding{loss("error", "logs")}, outcome: lost, falseErrors: 1, silent: 1},
-		"a loss instead of a refusal":  {findings: []Finding{refusal}, outcome: lost, falseErrors: 1, silent: 1},
-		"an error on a harmless edit":  {findings: []Finding{refusal}, falseErrors: 1},
-		"a warning on a harmless edit": {findings: []Finding{loss("warning", "data")}},
-		"a predicted failure":          {findings: []Finding{refusal}, outcome: failed, reported: true},
-		"a loss tells of no failure":   {findings: []Finding{loss("error", "data")}, outcome: failed},
+		"a predicted loss":               {findings: loss("error", claimKind, "shop", "data"), outcome: lost},
+		"a warning of a loss":            {findings: loss("warning", claimKind, "shop", "data"), outcome: lost},
+		"a silent loss":                  {outcome: lost, silent: 1},
+		"the loss of another claim":      {findings: loss("error", claimKind, "shop", "logs"), outcome: lost, falseErrors: 1, silent: 1},
+		"a claim of another namespace":   {findings: loss("error", claimKind, "blog", "data"), outcome: lost, falseErrors: 1, silent: 1},
+		"another kind of that name":      {findings: loss("error", "HelmRelease", "shop", "data"), outcome: lost, falseErrors: 1, silent: 1},
+		"a Namespace":                    {findings: loss("error", claimKind, "shop", "data"), outcome: Outcome{Lost: []string{"Namespace shop", data}}, silent: 1},
+		"a claim that is not mounted":    {outcome: Outcome{Unmounted: []string{data}}, silent: 1},
+		"a loss instead of a refusal":    {findings: refusal("web"), outcome: lost, falseErrors: 1, silent: 1},
+		"an error on a harmless edit":    {findings: refusal("web"), falseErrors: 1},
+		"a warning on a harmless edit":   {findings: loss("warning", claimKind, "shop", "data")},
+		"a predicted failure":            {findings: refusal("web"), outcome: failed, failed: true, reported: true},
+		"the refusal of another object":  {findings: refusal("api"), outcome: failed, failed: true},
+		"a file of a build that fails":   {findings: refusal("api"), outcome: failure("kustomize build failed"), failed: true, reported: true},
+		"a loss tells of no failure":     {findings: loss("error", claimKind, "shop", "data"), outcome: failed, failed: true},
+		"only a new cluster fails":       {findings: refusal("web"), outcome: Outcome{Installed: &failed.New}},
+		"it fails on another object":     {findings: refusal("api"), outcome: Outcome{Installed: &failed.New}, falseErrors: 1},
+		"a time-out decides nothing":     {findings: refusal("web"), outcome: failure("health check failed after 30s: timeout waiting for: [Deployment/shop/web]")},
+		"a loss counts after a time-out": {outcome: Outcome{Lost: []string{data}, New: State{Failures: []string{stuck + data}}}, silent: 1},
 	} {
-		if v := Judge(c.findings, &c.outcome); len(v.FalseErrors) != c.falseErrors || len(v.SilentLosses) != c.silent || v.Reported != c.reported {
+		v := Judge(s, c.findings, &c.outcome)
+		if len(v.FalseErrors) != c.falseErrors || len(v.SilentLosses) != c.silent || v.Failed != c.failed || v.Reported != c.reported {
 			t.Errorf("%s: %+v", name, v)
+		}
+	}
+}
+
+func TestAClaimIsAbandonedOnlyByAWorkloadThatGoesOn(t *testing.T) {
+	web := func(name, claim string) object {
+		return decode(t, `{kind: Deployment, metadata: {name: `+name+`, namespace: shop}, spec: {template: {spec: {
+  containers: [{image: "web:1", volumeMounts: [{name: v}]}], volumes: [{name: v, persistentVolumeClaim: {claimName: `+claim+`}}]}}}}`)
+	}
+	for name, c := range map[string]struct {
+		after []object
+		want  bool
+	}{
+		"unchanged": {[]object{web("web", "data")}, false}, "another claim": {[]object{web("web", "files")}, true},
+		"renamed": {[]object{web("site", "data")}, false}, "both renamed": {[]object{web("site", "files")}, true}, "removed": {nil, false},
+	} {
+		if got := abandoned(claimKind+" shop/data", snapshot{workloads: []object{web("web", "data")}}, snapshot{workloads: c.after}); got != c.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}
+
+func TestPlansFollowEachAlternative(t *testing.T) {
+	const job = "{kind: Job, metadata: {name: migrate}}"
+	s := Scenario{Old: flux.Files{"a.yaml": job}, New: flux.Files{"a.yaml": job + "\n"}}
+	advise := func(remedy string) ([]Plan, bool, error) {
+		return Plans(s, []Finding{{Severity: "error", Code: "UpdateRefused", Remedy: remedy}})
+	}
+	plans, complete, err := advise(`revert the change, or merge it and, once the update has failed, run "kubectl delete job migrate -n shop" and ` +
+		`"argocd app sync argocd/shop"; it runs again, or to keep it, first deploy the annotation a/b: c on Job shop/migrate`)
+	if err != nil || !complete || len(plans) != 2 || len(plans[0].After) != 2 || plans[0].First != nil || !strings.Contains(plans[1].First["a.yaml"], "a/b: c") {
+		t.Errorf("plans %q, complete %t, error %v", plans, complete, err)
+	}
+	if plans, complete, _ := advise("revert the change"); complete || len(plans) > 0 {
+		t.Errorf("a withdrawal gives the plans %q", plans)
+	}
+	for _, remedy := range []string{"restart it", `merge it and, once the update has failed, run "helm rollback"`, "remove its annotation a/b"} {
+		if _, _, err := advise(remedy); !errors.Is(err, ErrUnknownAdvice) {
+			t.Errorf("%s: %v", remedy, err)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,14 +20,26 @@ type Subject struct{ Kind, Namespace, Name string }
 
 // Finding is a result of portcullis validate.
 type Finding struct {
-	Severity, Code, Message, File string
-	Line                          int
-	Resource, Object              Subject
+	Severity, Code, Message, Remedy, File string
+	Line                                  int
+	Resource, Object                      Subject
+	Affects                               []struct {
+		Resource    Subject
+		Application string
+	}
+}
+
+// Report is the result of portcullis validate.
+type Report struct {
+	ExitCode int
+	Findings []Finding `json:"results"`
 }
 
 func (f Finding) String() string {
 	return fmt.Sprintf("%s:%d: %s: %s %s: %s [%s]", f.File, f.Line, f.Severity, f.Resource.Kind, f.Resource.Name, f.Message, f.Code)
 }
+
+const configurationFile = ".portcullis.yaml"
 
 // configuration names the release of Flux that test/cluster runs, as a real repository does in gotk-components.yaml.
 const configuration = "version: 1\nfluxVersion: \"2.9\"\n"
@@ -37,17 +50,16 @@ type Command struct {
 	flags                   []string
 }
 
-// NewCommand writes a scenario into a folder, for either Validate or Build.
-func NewCommand(program string, s Scenario, folder string) (Command, error) {
+// NewCommand writes a scenario into a folder, for either Validate or Build. Settings are further lines of .portcullis.yaml.
+func NewCommand(program string, s Scenario, folder, settings string) (Command, error) {
 	c := Command{program: program, folder: folder, origin: s.origin()}
 	if len(s.Published) > 0 {
 		c.flags = []string{"--charts", filepath.Join(folder, "published")}
 	}
 	err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json")))
-	if _, configured := s.New[".portcullis.yaml"]; !configured {
-		for _, revision := range []string{"old", "new"} {
-			err = errors.Join(err, writeFiles(filepath.Join(folder, revision), flux.Files{".portcullis.yaml": configuration}))
-		}
+	for revision, files := range map[string]flux.Files{"old": s.Old, "new": s.New} {
+		text := cmp.Or(files[configurationFile], s.New[configurationFile], configuration) + settings
+		err = errors.Join(err, writeFiles(filepath.Join(folder, revision), flux.Files{configurationFile: text}))
 	}
 	return c, err
 }
@@ -66,32 +78,31 @@ func (c Command) git(ctx context.Context, revision string, commands ...string) e
 
 // run makes a revision a checkout of the scenario's repository, prepares it with Git commands, and returns the standard output
 // of portcullis there. Findings and unchecked parts are no error here.
-func (c Command) run(ctx context.Context, revision string, prepare []string, args ...string) ([]byte, error) {
+func (c Command) run(ctx context.Context, revision string, prepare []string, args ...string) (out []byte, exitCode int, err error) {
 	if err := c.git(ctx, revision, append([]string{"init --template= --initial-branch main", "remote add origin " + c.origin}, prepare...)...); err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	var problems bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.program, append(args, c.flags...)...)
 	cmd.Dir, cmd.Stderr, cmd.Env = filepath.Join(c.folder, revision), &problems, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + filepath.Join(c.folder, ".home"), "GOMAXPROCS=1"}
-	out, err := cmd.Output()
-	if err != nil && len(out) == 0 {
-		return nil, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &problems)
+	if out, err = cmd.Output(); err != nil && len(out) == 0 {
+		return nil, 0, fmt.Errorf("portcullis %s: %w: %s", args[0], err, &problems)
 	}
-	return out, nil
+	return out, cmd.ProcessState.ExitCode(), nil
 }
 
-// Validate returns the findings on the change.
-func (c Command) Validate(ctx context.Context) ([]Finding, error) {
+// Validate returns the report on the change.
+func (c Command) Validate(ctx context.Context) (Report, error) {
 	commits := []string{"--work-tree ../old add --all", "commit --message old", "read-tree --empty", "add --all", "commit --allow-empty --message new"}
-	out, err := c.run(ctx, "new", commits, "validate", "-o", "json", "--base", "HEAD~1", ".")
+	out, exitCode, err := c.run(ctx, "new", commits, "validate", "-o", "json", "--base", "HEAD~1", ".")
 	if err != nil {
-		return nil, err
+		return Report{}, err
 	}
-	var report struct{ Results []Finding }
+	report := Report{ExitCode: exitCode}
 	if err := json.Unmarshal(out, &report); err != nil {
-		return nil, fmt.Errorf("read the report: %w", err)
+		return report, fmt.Errorf("read the report: %w", err)
 	}
-	return report.Results, nil
+	return report, nil
 }
 
 func hook(o object) bool {
@@ -100,7 +111,7 @@ func hook(o object) bool {
 
 // Build returns the objects of the revision "old" or "new". Hooks belong to no inventory, and are left out.
 func (c Command) Build(ctx context.Context, revision string) ([]map[string]any, error) {
-	out, err := c.run(ctx, revision, nil, "build", "-o", "json", "--show-secrets", ".")
+	out, _, err := c.run(ctx, revision, nil, "build", "-o", "json", "--show-secrets", ".")
 	if err != nil {
 		return nil, err
 	}

@@ -87,9 +87,12 @@ func (s Scenario) Write(folder string) error {
 	return writeJSON(filepath.Join(folder, "case.json"), s)
 }
 
+// method changes when an outcome gets another meaning, so that older ones are not used.
+const method = 2
+
 // digest identifies the files, so that a kept outcome is used only for the input that it was observed with.
 func (s Scenario) digest() string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", []flux.Files{s.Old, s.New, s.Published})))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%d %q", method, []flux.Files{s.Old, s.New, s.Published})))
 }
 
 func writeFiles(folder string, files flux.Files) error {

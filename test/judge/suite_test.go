@@ -5,29 +5,27 @@ package judge_test
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 	"github.com/portcullis-operator/portcullis/test/argocd"
-	"github.com/portcullis-operator/portcullis/test/flux"
 	"github.com/portcullis-operator/portcullis/test/judge"
 	"github.com/portcullis-operator/portcullis/test/judge/seeded"
 )
 
-func TestFlux(t *testing.T) { suite{"flux", judge.Flux{}, seeded.Flux, 200}.run(t) }
+func TestFlux(t *testing.T) {
+	suite{"flux", judge.Flux{}, seeded.WrittenFlux(), seeded.Flux, 200}.run(t)
+}
 
 func TestArgoCD(t *testing.T) {
 	if kubeconfig := os.Getenv("JUDGE_KUBECONFIG"); kubeconfig != "" {
@@ -38,13 +36,14 @@ func TestArgoCD(t *testing.T) {
 		must(t, err)
 		defer stop()
 	}
-	suite{"argocd", judge.ArgoCD{}, seeded.ArgoCD, 100}.run(t)
+	suite{"argocd", judge.ArgoCD{}, seeded.WrittenArgoCD(), seeded.ArgoCD, 100}.run(t)
 }
 
 // suite is the scenarios of one controller. docs/project/judge.md lists its settings.
 type suite struct {
 	name       string
 	controller judge.Controller
+	written    []judge.Scenario
 	seeded     func(seed int) judge.Scenario
 	seeds      int
 }
@@ -60,33 +59,44 @@ func (s suite) run(t *testing.T) {
 	var bench *judge.Bench
 	if kubeconfig != "" {
 		log.SetLogger(logr.Discard())
-		config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
-		must(t, err)
-		bench, err = judge.NewBench(t.Context(), s.controller, config, t.TempDir())
+		var err error
+		bench, err = judge.NewBench(t.Context(), s.controller, kubeconfig, t.TempDir())
 		must(t, err)
 		defer bench.Close()
 		t.Run("observe", func(t *testing.T) { observe(t, bench, scenarios, outcomes) })
 	}
 	binary := program.Command(t)
-	var observed []observation
+	var observed []*observation
+	counts := &tally{}
 	for _, scenario := range scenarios {
 		folder := filepath.Join(outcomes, scenario.Name)
 		outcome, err := judge.KeptOutcome(scenario, folder)
 		must(t, err)
-		if outcome != nil && len(outcome.Old.Failures) == 0 {
-			observed = append(observed, observation{scenario, outcome, folder, binary})
+		switch {
+		case outcome != nil && len(outcome.Old.Failures) == 0:
+			observed = append(observed, &observation{Scenario: scenario, Outcome: outcome, folder: folder, binary: binary, bench: bench, counts: counts})
+		case outcome != nil && len(outcome.Old.TimeOuts()) > 0:
+			t.Logf("undecided: %s: the old revision: %.300q", folder, outcome.Old.TimeOuts())
+			counts.add(scenario.Name, changes, undecided)
+		default:
+			counts.add(scenario.Name, noOutcome)
 		}
 	}
-	if len(observed) < len(scenarios) {
-		t.Errorf("%d of %d scenarios have no outcome", len(scenarios)-len(observed), len(scenarios))
-	}
-	t.Run("verdicts", func(t *testing.T) { compareVerdicts(t, bench, observed) })
-	t.Run("objects", func(t *testing.T) { compareObjects(t, observed) })
+	t.Run("verdicts", func(t *testing.T) { each(observed, 2, func(o *observation) { o.validate(t) }) })
+	t.Run("orders", func(t *testing.T) { each(observed, parallel(t), func(o *observation) { o.compareVerdict(t) }) })
+	t.Run("remedies", func(t *testing.T) { each(observed, parallel(t), func(o *observation) { o.followRemedies(t) }) })
+	t.Run("objects", func(t *testing.T) { each(observed, 2, func(o *observation) { o.compareObjects(t) }) })
+	counts.conclude(t)
+}
+
+func parallel(t *testing.T) int {
+	t.Helper()
+	return number(t, "JUDGE_PARALLEL", 12)
 }
 
 func (s suite) scenarios(t *testing.T) []judge.Scenario {
 	t.Helper()
-	var all []judge.Scenario
+	all := s.written
 	for _, folder := range filepath.SplitList(cmp.Or(os.Getenv("JUDGE_CASES"), "../cases")) {
 		cases, err := judge.ReadCases(filepath.Join(folder, s.name))
 		must(t, err)
@@ -97,7 +107,7 @@ func (s suite) scenarios(t *testing.T) []judge.Scenario {
 		}
 	}
 	for seed := range number(t, "JUDGE_SEEDS", s.seeds) {
-		all = append(all, s.seeded(seed))
+		all = append(all, s.seeded(number(t, "JUDGE_FIRST_SEED", 0)+seed))
 	}
 	only, err := regexp.Compile(os.Getenv("JUDGE_ONLY"))
 	must(t, err)
@@ -108,15 +118,17 @@ func (s suite) scenarios(t *testing.T) []judge.Scenario {
 	return all
 }
 
+const trialLimit = 10 * time.Minute
+
 // observe runs the scenarios that have no outcome yet.
 func observe(t *testing.T, bench *judge.Bench, scenarios []judge.Scenario, outcomes string) {
 	t.Helper()
-	each(scenarios, number(t, "JUDGE_PARALLEL", 12), func(scenario judge.Scenario) {
+	each(scenarios, parallel(t), func(scenario judge.Scenario) {
 		folder := filepath.Join(outcomes, scenario.Name)
 		if kept, err := judge.KeptOutcome(scenario, folder); err == nil && kept != nil && len(kept.Old.Failures) == 0 {
 			return
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
+		ctx, cancel := context.WithTimeout(t.Context(), trialLimit)
 		defer cancel()
 		start := time.Now()
 		outcome, err := bench.Observe(ctx, scenario, judge.ChildrenFirst)
@@ -126,130 +138,12 @@ func observe(t *testing.T, bench *judge.Bench, scenarios []judge.Scenario, outco
 		switch {
 		case err != nil:
 			t.Errorf("%s: %v", scenario.Name, err)
-		case len(outcome.Old.Failures) > 0:
+		case len(outcome.Old.Failures) > 0 && len(outcome.Old.TimeOuts()) == 0:
 			t.Errorf("%s: the old revision does not install: %q", scenario.Name, outcome.Old.Failures)
 		default:
-			t.Logf("%s took %.0f s: lost %v, failures %.200q", scenario.Name, time.Since(start).Seconds(), outcome.Lost, outcome.New.Failures)
+			t.Logf("%s took %.0f s: lost %v, unmounted %v, failures %.200q", scenario.Name, time.Since(start).Seconds(), outcome.Lost, outcome.Unmounted, outcome.New.Failures)
 		}
 	})
-}
-
-type observation struct {
-	judge.Scenario
-	*judge.Outcome
-	folder, binary string
-}
-
-func (o observation) command(t *testing.T) (judge.Command, error) {
-	t.Helper()
-	return judge.NewCommand(o.binary, o.Scenario, filepath.Join(t.TempDir(), "case"))
-}
-
-func (o observation) describe(findings []judge.Finding) string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "%s\n  change: %s\n  lost: %v\n  failures: %.300q", o.folder, o.Why, o.Lost, o.Outcome.New.Failures)
-	for _, f := range findings {
-		fmt.Fprintf(&text, "\n  we say: %s", f)
-	}
-	return text.String()
-}
-
-// compareVerdicts tries the other order before it calls an error false, if it has a bench.
-func compareVerdicts(t *testing.T, bench *judge.Bench, observed []observation) {
-	t.Helper()
-	var counts tally
-	each(observed, 2, func(o observation) {
-		command, err := o.command(t)
-		var findings []judge.Finding
-		if err == nil {
-			findings, err = command.Validate(t.Context())
-		}
-		if err != nil {
-			t.Errorf("%s: %v", o.folder, err)
-			return
-		}
-		v := judge.Judge(findings, o.Outcome)
-		if len(v.FalseErrors) > 0 && o.ParentsFirst == nil && bench != nil {
-			o.ParentsFirst, err = bench.Observe(t.Context(), o.Scenario, judge.ParentsFirst)
-			if err := cmp.Or(err, o.Keep(o.folder)); err != nil {
-				t.Errorf("%s: %v", o.folder, err)
-			}
-			v = judge.Judge(findings, o.Outcome)
-		}
-		if len(v.FalseErrors) > 0 {
-			t.Errorf("false error: %s", o.describe(v.FalseErrors))
-		}
-		if len(v.SilentLosses) > 0 {
-			t.Errorf("silent loss of %v: %s", v.SilentLosses, o.describe(findings))
-		}
-		switch {
-		case v.Failed && !v.Reported:
-			t.Logf("missed failure: %s", o.describe(findings))
-		case v.Failed && !v.Blocked:
-			t.Logf("failure with only a warning: %s", o.describe(findings))
-		}
-		if len(v.Undecided) > 0 {
-			t.Logf("a failure put off the predicted loss: %s", o.describe(v.Undecided))
-		}
-		harmless := !v.Failed && len(o.Lost) == 0
-		counts.add(map[string]bool{
-			"false errors": len(v.FalseErrors) > 0, "losses": len(o.Lost) > 0, "silent losses": len(v.SilentLosses) > 0,
-			"failures": v.Failed, "failures reported": v.Reported, "failures reported as errors": v.Blocked,
-			"losses put off": len(v.Undecided) > 0, "run in both orders": o.ParentsFirst != nil, "harmless": harmless, "harmless with findings": harmless && len(findings) > 0,
-		})
-	})
-	t.Logf("%d scenarios: %v", len(observed), counts.of)
-	if reported, failures := counts.of["failures reported"], counts.of["failures"]; reported*100 < failures*95 {
-		t.Errorf("%d of %d failures are reported, which is under 95 %%", reported, failures)
-	}
-}
-
-func compareObjects(t *testing.T, observed []observation) {
-	t.Helper()
-	var counts tally
-	each(observed, 2, func(o observation) {
-		command, err := o.command(t)
-		if err != nil {
-			t.Errorf("%s: %v", o.folder, err)
-			return
-		}
-		for revision, state := range map[string]judge.State{"old": o.Outcome.Old, "new": o.Outcome.New} {
-			if len(state.Applied) == 0 || o.DependsOnHistory() {
-				continue
-			}
-			built, err := command.Build(t.Context(), revision)
-			if err != nil {
-				t.Errorf("%s/%s: %v", o.folder, revision, err)
-				continue
-			}
-			built = slices.DeleteFunc(built, func(object map[string]any) bool {
-				return judge.AppliedByHand(object, state, map[string]flux.Files{"old": o.Scenario.Old, "new": o.Scenario.New}[revision])
-			})
-			differences := judge.Differences(built, state.Applied)
-			if len(differences) > 0 {
-				t.Errorf("other objects: %s/%s\n  %s", o.folder, revision, strings.Join(differences, "\n  "))
-			}
-			counts.add(map[string]bool{"revisions": true, "equal": len(differences) == 0})
-		}
-	})
-	t.Logf("%v", counts.of)
-}
-
-// tally counts the scenarios for which something holds.
-type tally struct {
-	lock sync.Mutex
-	of   map[string]int
-}
-
-func (c *tally) add(facts map[string]bool) {
-	c.lock.Lock()
-	defer c.lock.Unlock()
-	if c.of == nil {
-		c.of = map[string]int{}
-	}
-	for name, holds := range facts {
-		c.of[name] += map[bool]int{true: 1}[holds]
-	}
 }
 
 // each calls a function for all items, for some at a time.

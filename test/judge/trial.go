@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,9 +23,11 @@ import (
 type trial struct {
 	*Bench
 	isolation
-	order    Order
-	remote   *flux.Remote
+	order  Order
+	remote *flux.Remote
+	// old and new are the revisions of the current commit, and servers puts the URLs of the test into one.
 	old, new flux.Files
+	servers  *strings.Replacer
 	// proxies stand for the other clusters of the scenario.
 	proxies []*httptest.Server
 	// namesHelm is false if the scenario has no kind of the helm controller, which saves most requests.
@@ -32,8 +35,10 @@ type trial struct {
 	// pushed is the revision that was pushed last, and commit its hash.
 	pushed flux.Files
 	commit string
-	// stuck says what the controller was waiting for when nothing moved any more. It is empty if it settled.
-	stuck string
+	// awaited are the things for which the controller was still waiting when the patience ran out.
+	awaited []string
+	// refused are the errors of what a person did.
+	refused []string
 	// restore undoes the isolation in a text.
 	restore *strings.Replacer
 }
@@ -66,7 +71,8 @@ func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
 		t.proxies = append(t.proxies, server)
 		stands(address, server.URL)
 	}
-	t.old, t.new = t.files(s.Old, strings.NewReplacer(there...)), t.files(s.New, strings.NewReplacer(there...))
+	t.servers = strings.NewReplacer(there...)
+	t.old, t.new = t.files(s.Old, t.servers), t.files(s.New, t.servers)
 	t.namesHelm = strings.Contains(fmt.Sprint(s.Old, s.New, s.Published), "kind: Helm")
 	t.restore = strings.NewReplacer(append(back, t.tag, "")...)
 	for _, match := range sourceURL.FindAllStringSubmatch(fmt.Sprint(t.old, t.new), -1) {
@@ -112,44 +118,88 @@ func (t *trial) publish(published flux.Files) (string, error) {
 	return t.server.ServeCharts(t.tag, folder)
 }
 
-func (t *trial) run(ctx context.Context) (*Outcome, error) {
+// run installs the old revision, and follows a plan.
+func (t *trial) run(ctx context.Context, p Plan) (*Outcome, error) {
 	var o Outcome
-	var err error
-	if o.Old, err = t.step(ctx, t.controller.install); err != nil || len(o.Old.Failures) > 0 {
+	err := t.controller.install(ctx, t)
+	if err == nil {
+		err = t.settle(ctx, t.unboundClaim)
+	}
+	if err == nil {
+		o.Old, err = t.state(ctx)
+	}
+	if err != nil || len(o.Old.Failures) > 0 {
 		return &o, err
 	}
-	if err := t.settle(ctx, t.unboundClaim); err != nil {
-		return nil, err
-	}
-	before, err := t.data(ctx)
+	before, err := t.snapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if o.New, err = t.step(ctx, t.controller.change); err != nil {
+	if o.New, err = t.follow(ctx, p); err != nil {
 		return nil, err
 	}
-	after, err := t.data(ctx)
-	kept, gone := survivors(before, after)
-	o.Kept = kept
-	for _, id := range gone {
-		if strings.HasPrefix(id, "StatefulSet ") {
-			o.GoneSets = append(o.GoneSets, id)
-		} else {
-			o.Lost = append(o.Lost, id)
-		}
-	}
+	after, err := t.snapshot(ctx)
+	o.compare(before, after)
 	return &o, err
 }
 
-func (t *trial) step(ctx context.Context, push func(context.Context, *trial) error) (State, error) {
-	if err := push(ctx, t); err != nil {
+// follow makes the commits of a plan and runs its commands. Those after the merge wait for a failure, as the advice says.
+func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
+	if p.First != nil {
+		if err := t.commitRevision(ctx, p.First); err != nil {
+			return State{}, err
+		}
+	}
+	if err := t.byHand(ctx, p.Before); err != nil {
 		return State{}, err
 	}
+	if err := t.commitRevision(ctx, p.Final); err != nil {
+		return State{}, err
+	}
+	state, err := t.state(ctx)
+	if err != nil || len(p.Advice) == 0 {
+		return state, err
+	}
+	if len(state.Failures) > 0 && len(p.After) > 0 {
+		if err := t.byHand(ctx, p.After); err != nil {
+			return State{}, err
+		}
+		if state, err = t.state(ctx); err != nil {
+			return state, err
+		}
+	}
+	if len(state.Failures) > 0 {
+		return state, nil
+	}
+	if err := t.settle(ctx, t.unreadyWorkload); err != nil {
+		return state, err
+	}
+	return t.state(ctx)
+}
+
+func (t *trial) commitRevision(ctx context.Context, revision flux.Files) error {
+	t.old, t.new = t.pushed, t.files(revision, t.servers)
+	return t.controller.change(ctx, t)
+}
+
+func (t *trial) state(ctx context.Context) (State, error) {
 	state, err := t.controller.inspect(ctx, t)
-	if t.stuck != "" {
-		state.Failures = append(state.Failures, "stuck: "+t.stuck)
+	state.Failures = append(state.Failures, t.refused...)
+	for _, awaited := range t.awaited {
+		state.Failures = append(state.Failures, stuck+awaited)
 	}
 	return state, err
+}
+
+// cleanUp deletes what would slow later scenarios down: pods fill the nodes, and every CRD adds to each discovery.
+func (t *trial) cleanUp(ctx context.Context) error {
+	workloads, err := t.workloads(ctx, t.cache)
+	for _, o := range slices.Concat(workloads, t.global) {
+		if o.kind() != "Namespace" {
+			err = errors.Join(err, client.IgnoreNotFound(t.cluster.Delete(ctx, o.reference())))
+		}
+	}
+	return err
 }
 
 func (t *trial) push(ctx context.Context, files flux.Files) (err error) {
@@ -158,7 +208,7 @@ func (t *trial) push(ctx context.Context, files flux.Files) (err error) {
 	return err
 }
 
-// patience is how long a controller may wait for one thing before it counts as stuck.
+// patience is how long a controller may wait for one thing before the scenario is undecided.
 const patience = 100 * time.Second
 
 // settle waits until pending names nothing. It polls the watches, which costs no request, and confirms with the API server.
@@ -178,9 +228,12 @@ func (t *trial) settle(ctx context.Context, pending func(context.Context, client
 		if waiting != last {
 			last, since = waiting, time.Now()
 		}
-		if err != nil || waiting == "" || waiting == t.stuck || time.Since(since) > patience {
-			t.stuck = waiting
+		if err != nil || waiting == "" || slices.Contains(t.awaited, waiting) {
 			return err
+		}
+		if time.Since(since) > patience {
+			t.awaited = append(t.awaited, waiting)
+			return nil
 		}
 	}
 }

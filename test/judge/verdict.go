@@ -10,46 +10,65 @@ import (
 
 // Verdict compares the findings on a change with its outcome.
 type Verdict struct {
+	// TimeOuts leave it undecided whether the change fails, and whether an error is false. A loss still counts.
+	TimeOuts []string
 	// FalseErrors predict a loss or a failure that did not happen.
 	FalseErrors []Finding
-	// Undecided predict a loss that did not happen while the controller failed. It may happen once the failure is corrected.
-	Undecided []Finding
-	// SilentLosses are the claims that were lost although no finding says so.
-	SilentLosses []string
-	// Failed says that the controller failed, Reported that a finding says so, and Blocked that this finding is an error.
+	// Hidden are the errors that were not borne out, while the controller failed on something else or timed out.
+	Hidden []Finding
+	// Races are the errors that say that they depend on an order, which the suite cannot force for every pair of controllers.
+	Races []Finding
+	// Deferred are the errors in a chart that keeps its version, on which only a new cluster fails.
+	Deferred []Finding
+	// Losses are the claims, Namespaces and CRDs that are lost or no longer mounted. No finding names the SilentLosses.
+	Losses, SilentLosses []string
+	// Failed says that the controller failed, Reported that a finding names what failed, and Blocked that this finding is an error.
 	Failed, Reported, Blocked bool
 }
 
 // Judge compares findings with what happened.
-func Judge(findings []Finding, o *Outcome) Verdict {
-	v := Verdict{Failed: len(o.New.Failures) > 0}
+func Judge(s Scenario, findings []Finding, o *Outcome) Verdict {
+	v := Verdict{TimeOuts: o.New.TimeOuts(), Losses: o.losses()}
+	v.Failed = len(o.New.Failures) > 0 && len(v.TimeOuts) == 0
+	outcomes := []*Outcome{o}
+	if o.ParentsFirst != nil {
+		outcomes = append(outcomes, o.ParentsFirst)
+	}
 	for _, f := range findings {
 		isError := f.Severity == "error"
-		if f.Code != string(finding.DataLoss) && v.Failed {
+		if v.Failed && f.explainsAny(s, o) {
 			v.Reported, v.Blocked = true, v.Blocked || isError
 		}
 		// A failure stops the controller before later steps, so it can hide a second failure or put off a loss.
 		switch {
-		case !isError || f.confirmed(o) || o.ParentsFirst != nil && f.confirmed(o.ParentsFirst):
-		case !v.Failed:
+		case !isError || slices.ContainsFunc(outcomes, func(o *Outcome) bool { return f.confirmed(o) || f.explainsAny(s, o) }):
+		case len(o.New.Failures) > 0 || o.ParentsFirst != nil && len(o.ParentsFirst.timeOuts()) > 0:
+			v.Hidden = append(v.Hidden, f)
+		case f.Code == string(finding.DataLoss) && strings.Contains(f.Message, "; nothing ensures that "):
+			v.Races = append(v.Races, f)
+		case o.Installed != nil && f.explainsAny(s, &Outcome{New: *o.Installed}):
+			v.Deferred = append(v.Deferred, f)
+		default:
 			v.FalseErrors = append(v.FalseErrors, f)
-		case f.Code == string(finding.DataLoss):
-			v.Undecided = append(v.Undecided, f)
 		}
 	}
-	for _, id := range o.Lost {
-		if strings.HasPrefix(id, claimKind) && !slices.ContainsFunc(findings, func(f Finding) bool { return f.predicts(id) }) {
+	for _, id := range v.Losses {
+		if !slices.ContainsFunc(findings, func(f Finding) bool { return f.predicts(id) }) {
 			v.SilentLosses = append(v.SilentLosses, id)
 		}
 	}
 	return v
 }
 
+func (o *Outcome) losses() []string { return slices.Concat(o.Lost, o.Unmounted) }
+
+func (o *Outcome) timeOuts() []string { return append(o.Old.TimeOuts(), o.New.TimeOuts()...) }
+
 var lossWords = regexp.MustCompile(`(?i)\b(delet|prune|uninstall|recreat|lose|lost)`)
 
-// confirmed says whether the outcome of a change that applied bears an error out.
+// confirmed says whether the losses of an outcome bear an error out.
 func (f Finding) confirmed(o *Outcome) bool {
-	if slices.ContainsFunc(o.Lost, f.predicts) {
+	if slices.ContainsFunc(o.losses(), f.predicts) {
 		return true
 	}
 	// In a kinder order the claim would have stayed, and its update would have been refused.
@@ -71,27 +90,44 @@ func (f Finding) subject() Subject {
 	return f.Resource
 }
 
-// predicts says whether the finding tells of the loss of an object: it speaks of a deletion, and names the object, or for a
-// claim its Namespace or its StatefulSet.
+// statement is the message without the advice, which names objects for other reasons.
+func (f Finding) statement() string { return strings.TrimSuffix(f.Message, f.Remedy) }
+
+// names says whether a finding is about an object, or has its kind and name in its message.
+func (f Finding) names(o Subject) bool {
+	subjects := []Subject{f.Resource, f.Object}
+	for _, affected := range f.Affects {
+		subjects = append(subjects, affected.Resource)
+	}
+	is := func(s Subject) bool {
+		sameNamespace := s.Namespace == o.Namespace || s.Namespace == "" || o.Namespace == ""
+		return strings.EqualFold(s.Kind, o.Kind) && s.Name == o.Name && sameNamespace
+	}
+	mention := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(o.Kind) + ` "?([\w-]+/)?` + regexp.QuoteMeta(o.Name) + `($|[^\w/-])`)
+	return slices.ContainsFunc(subjects, is) || mention.MatchString(f.statement())
+}
+
+// predicts says whether the finding tells of the loss of an object: it speaks of a loss, and names the object, or for a claim its
+// Namespace or its StatefulSet.
 func (f Finding) predicts(id string) bool {
-	if f.Code != string(finding.DataLoss) && !lossWords.MatchString(f.Message) {
+	if f.Code != string(finding.DataLoss) && !lossWords.MatchString(f.statement()) {
 		return false
 	}
-	_, name, _ := strings.Cut(id, " ")
-	namespace, name, namespaced := strings.Cut(name, "/")
-	if !namespaced {
-		name = namespace
-	}
-	s := f.subject()
-	switch {
-	case s.Kind == "Namespace" && s.Name == namespace, s.Kind == "StatefulSet" && strings.Contains(name, "-"+s.Name+"-"):
+	kind, name, _ := strings.Cut(id, " ")
+	lost, s := subjectOf(kind, name), f.subject()
+	if f.names(lost) {
 		return true
-	case s.Kind == claimKind:
-		return s.Name == name
 	}
-	words := strings.FieldsFunc(f.Message, func(r rune) bool { return strings.ContainsRune(` /,;:"()`, r) })
-	return s.Name == name || slices.ContainsFunc(words, func(word string) bool {
+	if kind != claimKind || s.Kind == claimKind {
+		return false
+	}
+	ofSet := s.Kind == "StatefulSet" && strings.HasSuffix(strings.TrimRight(lost.Name, "0123456789"), "-"+s.Name+"-")
+	if ofSet || s.Kind == "Namespace" && s.Name == lost.Namespace {
+		return true
+	}
+	words := strings.FieldsFunc(f.statement(), func(r rune) bool { return strings.ContainsRune(` /,;:"()`, r) })
+	return f.names(Subject{Kind: "claim", Name: lost.Name}) || slices.ContainsFunc(words, func(word string) bool {
 		prefix, pattern := strings.CutSuffix(word, "-*")
-		return strings.TrimSuffix(word, ".") == name || pattern && strings.HasPrefix(name, prefix+"-")
+		return pattern && strings.HasPrefix(lost.Name, prefix+"-")
 	})
 }

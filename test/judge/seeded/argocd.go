@@ -11,6 +11,9 @@ import (
 const (
 	argoNamespace = "argocd"
 	syncOptions   = "argocd.argoproj.io/sync-options"
+	argoFinalizer = "resources-finalizer.argocd.argoproj.io"
+	// rootByHand is the file of a root that no controller applies.
+	rootByHand = "root.yaml"
 )
 
 // applicationSet generates the Applications of its units, from a list or from the folders below one.
@@ -68,10 +71,14 @@ func application(name string, spec fields) fields {
 }
 
 func argoFiles(f *fleet) flux.Files {
-	files := flux.Files{
-		"root.yaml":               encode(application("root", applicationSpec(gitSource("clusters"), argoNamespace, true))),
-		"clusters/namespace.yaml": encode(manifest("v1", "Namespace", "", namespace, fields{})),
+	files, root, base := flux.Files{}, application("root", applicationSpec(gitSource("clusters"), argoNamespace, true)), "clusters"
+	setIf(f.layout.finalizer, root["metadata"].(fields), "finalizers", []string{argoFinalizer})
+	files[map[bool]string{false: rootByHand, true: "clusters/root.yaml"}[f.layout.bootstrapped]] = encode(root)
+	if f.layout.infrastructure {
+		base = infrastructure
+		files["clusters/infrastructure.yaml"] = encode(application(infrastructure, applicationSpec(gitSource(base), namespace, true)))
 	}
+	f.layout.writeShared(files, base)
 	if len(f.releases(inGit)) > 0 {
 		f.chart.write(files, "charts/web")
 	}
@@ -93,6 +100,9 @@ func argoFiles(f *fleet) flux.Files {
 			files["clusters/"+u.name+".yaml"] = encode(u.application())
 		}
 	}
+	if f.layout.listed {
+		listFolder(files, "clusters")
+	}
 	return files
 }
 
@@ -111,7 +121,7 @@ func (u *unit) application() fields {
 		delete(policy, "automated")
 	}
 	app := application(u.name, spec)
-	setIf(u.finalizer, app["metadata"].(fields), "finalizers", []string{"resources-finalizer.argocd.argoproj.io"})
+	setIf(u.finalizer, app["metadata"].(fields), "finalizers", []string{argoFinalizer})
 	return app
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
 
-// chart has a Deployment, a ConfigMap, and a claim that a value turns on.
+// chart has a Deployment, a ConfigMap, and a claim that a value turns on and mounts.
 type chart struct {
 	version string
 	// key is the value that turns the claim on.
@@ -55,6 +55,15 @@ spec:
       containers:
       - name: main
         image: registry.example.com/web:{{ required "tag is required" .Values.tag }}
+{{- if .Values.KEY }}
+        volumeMounts:
+        - name: data
+          mountPath: /data
+      volumes:
+      - name: data
+        persistentVolumeClaim:
+          claimName: {{ .Release.Name }}-CLAIM
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap

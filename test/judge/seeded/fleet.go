@@ -1,9 +1,10 @@
-// Package seeded composes scenarios for the differential suite. A seed chooses a small repository and one to three ordinary
-// edits, some with the mistake that usually goes with them. The edits know nothing of their effect: the controller decides it.
+// Package seeded composes scenarios for the differential suite. A seed chooses a small repository and edits it: with ordinary
+// changes and their usual mistakes, or blindly at any file, list entry or field. The edits know nothing of their effect.
 package seeded
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -32,6 +33,7 @@ type fleet struct {
 	// published says that a release takes its chart from the chart repository.
 	published bool
 	argo      bool
+	layout    layout
 }
 
 // place is where a setting is written.
@@ -79,15 +81,28 @@ type unit struct {
 // edit changes a fleet and says how. It says nothing if it does not apply to this fleet.
 type edit func(*fleet) string
 
-// compose applies edits to the fleet of a seed, until the files differ.
+// compose edits the fleet of a seed until the files differ. Half of the seeds edit only blindly, and a fifth do both.
 func compose(seed int, start func(*fleet), edits []edit, files func(*fleet) flux.Files) judge.Scenario {
-	f := &fleet{Rand: rand.New(rand.NewPCG(uint64(seed), 1)), chart: firstChart()}
+	f := &fleet{Rand: rand.New(rand.NewPCG(uint64(seed), 2)), chart: firstChart()}
+	f.layout = f.newLayout()
 	start(f)
-	s := judge.Scenario{Name: fmt.Sprintf("seed-%03d", seed), Origin: gitURL, Old: files(f)}
+	s := judge.Scenario{Name: fmt.Sprintf("seed-%03d", seed), Origin: gitURL, Old: files(f), New: files(f)}
+	ordinary, blind := 1+f.IntN(3), 0
+	switch share := f.IntN(10); {
+	case share < 5:
+		ordinary, blind = 0, 1+f.IntN(2)
+	case share < 7:
+		ordinary, blind = 1, 1
+	}
 	var done []string
-	for want := 1 + f.IntN(3); len(done) < want || fmt.Sprint(s.Old) == fmt.Sprint(s.New); {
+	for len(done) < ordinary || blind == 0 && maps.Equal(s.Old, s.New) {
 		if what := pick(f, edits)(f); what != "" {
 			done, s.New = append(done, what), files(f)
+		}
+	}
+	for len(done) < ordinary+blind || maps.Equal(s.Old, s.New) {
+		if what := f.editBlindly(s.New); what != "" {
+			done = append(done, what)
 		}
 	}
 	s.Why = strings.Join(done, "; ")
@@ -154,10 +169,16 @@ func (f *fleet) fill(u *unit) {
 	u.items = append(u.items, data)
 	if !f.oneIn(3) {
 		web := newItem(deployment, u.name+"-web")
-		if data.kind == claim && f.oneIn(3) {
+		if data.kind == claim && !f.oneIn(4) {
 			web.mounts = data
 		}
 		u.items = append(u.items, web)
+		if f.oneIn(2) {
+			u.items = append(u.items, &item{kind: service, name: web.name, file: "service.yaml", app: web.app, annotations: fields{}})
+		}
+	}
+	if f.layout.definition && !slices.ContainsFunc(f.units, func(other *unit) bool { return len(other.itemsOf(widget)) > 0 }) {
+		u.items = append(u.items, newItem(widget, u.name+"-widget"))
 	}
 	if f.oneIn(4) {
 		u.items = append(u.items, newItem(job, u.name+"-migrate"))

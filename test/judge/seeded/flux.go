@@ -9,7 +9,10 @@ import (
 	"github.com/portcullis-operator/portcullis/test/judge"
 )
 
-const fluxNamespace = "flux-system"
+const (
+	fluxNamespace = "flux-system"
+	fluxRoot      = "clusters/prod"
+)
 
 // Flux returns the scenario of a seed for Flux.
 func Flux(seed int) judge.Scenario {
@@ -57,26 +60,27 @@ func fluxKustomization(name, path string, spec fields) fields {
 }
 
 func fluxFiles(f *fleet) flux.Files {
-	const root = "clusters/prod"
-	files := flux.Files{
-		root + "/namespace.yaml": encode(manifest("v1", "Namespace", "", namespace, fields{})),
-		root + "/sync.yaml": encode(
-			manifest("source.toolkit.fluxcd.io/v1", "GitRepository", fluxNamespace, fluxNamespace, fields{"spec": fields{"interval": "1h", "url": gitURL, "ref": fields{"branch": "main"}}}),
-			fluxKustomization(fluxNamespace, root, fields{"prune": true})),
-	}
+	files := flux.Files{}
+	base := f.writeFluxBase(files)
 	if f.published {
-		files[root+"/charts.yaml"] = encode(manifest("source.toolkit.fluxcd.io/v1", "HelmRepository", fluxNamespace, "charts", fields{"spec": fields{"interval": "1h", "url": chartsURL}}))
+		files[base+"/charts.yaml"] = encode(manifest("source.toolkit.fluxcd.io/v1", "HelmRepository", fluxNamespace, "charts", fields{"spec": fields{"interval": "1h", "url": chartsURL}}))
 	}
 	if len(f.releases(inGit)) > 0 {
 		f.chart.write(files, "charts/web")
 	}
 	for _, u := range f.units {
-		parent := root
+		parent := fluxRoot
 		if u.nested {
 			parent = "tenants"
-			files[root+"/tenants.yaml"] = encode(fluxKustomization("tenants", parent, fields{"prune": true}))
+			files[fluxRoot+"/tenants.yaml"] = encode(fluxKustomization("tenants", parent, fields{"prune": true}))
 		}
-		files[parent+"/"+u.name+".yaml"] = encode(fluxKustomization(u.name, u.path, u.kustomizationSpec()))
+		spec := u.kustomizationSpec()
+		if dependencies, _ := spec["dependsOn"].([]fields); f.layout.infrastructure {
+			spec["dependsOn"] = append(dependencies, fields{"name": infrastructure})
+		}
+		k := fluxKustomization(u.name, u.path, spec)
+		setIf(f.layout.secondSource, spec, "sourceRef", fields{"kind": "GitRepository", "name": "apps"})
+		files[parent+"/"+u.name+".yaml"] = encode(k)
 		if u.variablesIn == inFile {
 			files[parent+"/"+u.name+"-variables.yaml"] = encode(manifest("v1", configMap, fluxNamespace, u.name+"-variables", fields{"data": u.variables}))
 		}
@@ -90,7 +94,35 @@ func fluxFiles(f *fleet) flux.Files {
 		}
 		withValues.writeFolder(files, dialect{"kustomize.toolkit.fluxcd.io/prune", "disabled"})
 	}
+	if f.layout.listed {
+		listFolder(files, fluxRoot)
+	}
 	return files
+}
+
+func gitRepository(name string) fields {
+	return manifest("source.toolkit.fluxcd.io/v1", "GitRepository", fluxNamespace, name, fields{"spec": fields{"interval": "1h", "url": gitURL, "ref": fields{"branch": "main"}}})
+}
+
+// writeFluxBase writes the root, the sources in Git and what the units share. It returns the folder of the latter.
+func (f *fleet) writeFluxBase(files flux.Files) string {
+	sync := encode(gitRepository(fluxNamespace), fluxKustomization(fluxNamespace, fluxRoot, fields{"prune": true}))
+	if f.layout.bootstrapped {
+		files[fluxRoot+"/flux-system/gotk-sync.yaml"] = sync
+		listFolder(files, fluxRoot+"/flux-system")
+	} else {
+		files[fluxRoot+"/sync.yaml"] = sync
+	}
+	if f.layout.secondSource {
+		files[fluxRoot+"/source.yaml"] = encode(gitRepository("apps"))
+	}
+	base := fluxRoot
+	if f.layout.infrastructure {
+		base = infrastructure
+		files[fluxRoot+"/infrastructure.yaml"] = encode(fluxKustomization(infrastructure, base, fields{"prune": true}))
+	}
+	f.layout.writeShared(files, base)
+	return base
 }
 
 func (u *unit) kustomizationSpec() fields {

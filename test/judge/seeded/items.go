@@ -15,6 +15,8 @@ const (
 	statefulSet = "StatefulSet"
 	job         = "Job"
 	helmRelease = "HelmRelease"
+	service     = "Service"
+	widget      = "Widget"
 )
 
 // item is a manifest of a unit.
@@ -65,6 +67,10 @@ func (i *item) manifest(in string, d dialect) fields {
 		m = manifest("v1", i.kind, in, name, fields{"spec": claimSpec(i.size)})
 	case configMap:
 		m = manifest("v1", i.kind, in, name, fields{"data": fields{i.key: i.setting}})
+	case service:
+		m = manifest("v1", i.kind, in, name, fields{"spec": fields{"selector": fields{"app": i.app}, "ports": []fields{{"name": "http", "port": 80}}}})
+	case widget:
+		m = manifest(widgetGroup+"/v1", i.kind, in, name, fields{"spec": fields{"zone": "a", "count": 1}})
 	case job:
 		m = manifest("batch/v1", i.kind, in, name, fields{"spec": i.workload()})
 	case helmRelease:

@@ -14,14 +14,14 @@ import (
 func TestASeedGivesOneChange(t *testing.T) {
 	for name, scenario := range map[string]func(int) judge.Scenario{"Flux": seeded.Flux, "Argo CD": seeded.ArgoCD} {
 		var edits strings.Builder
-		for seed := range 60 {
+		for seed := range 150 {
 			s := scenario(seed)
 			if maps.Equal(s.Old, s.New) || !reflect.DeepEqual(s, scenario(seed)) {
 				t.Errorf("%s: seed %d changes nothing, or differs between two calls: %s", name, seed, s.Why)
 			}
 			edits.WriteString(s.Why)
 		}
-		for _, edit := range []string{"rename", "move", "remove", "bump", "patch"} {
+		for _, edit := range []string{"rename", "move", "remove", "bump", "patch", "delete the file", "delete the field", "change", "root", "Namespace", "Service", "CustomResourceDefinition"} {
 			if !strings.Contains(edits.String(), edit) {
 				t.Errorf("%s: no seed has the edit %q", name, edit)
 			}

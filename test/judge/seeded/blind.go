@@ -1,0 +1,172 @@
+package seeded
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
+	"github.com/portcullis-operator/portcullis/test/flux"
+)
+
+// editBlindly deletes, renames, moves or changes any file, folder, list entry or field, and says how. It may do nothing.
+// It spares a root that only a person applies, since the files do not say what that person does.
+func (f *fleet) editBlindly(files flux.Files) string {
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(files)), func(name string) bool { return name == rootByHand })
+	file := pick(f, names)
+	folder := path.Dir(file)
+	switch f.IntN(16) {
+	case 0, 1:
+		delete(files, file)
+		return "delete the file " + file
+	case 2:
+		return move(files, file, path.Join(folder, pick(f, []string{"new-" + path.Base(file), path.Base(file) + ".bak", strings.TrimSuffix(path.Base(file), ".yaml") + ".yml"})))
+	case 3, 4:
+		return move(files, file, path.Join(path.Dir(pick(f, names)), path.Base(file)))
+	case 5:
+		if f.oneIn(2) {
+			return move(files, folder, folder+"-old")
+		}
+		maps.DeleteFunc(files, func(name, _ string) bool { return strings.HasPrefix(name, folder+"/") })
+		return "delete the folder " + folder
+	}
+	if documents := decode(files[file]); len(documents) > 0 {
+		return f.editDocument(files, file, documents)
+	}
+	lines := strings.SplitAfter(files[file], "\n")
+	at := f.IntN(len(lines))
+	files[file] = strings.Join(slices.Delete(lines, at, at+1), "")
+	return fmt.Sprintf("delete line %d of %s", at+1, file)
+}
+
+// move renames a file or a folder.
+func move(files flux.Files, from, to string) string {
+	if _, exists := files[to]; exists {
+		return ""
+	}
+	for name, text := range maps.Clone(files) {
+		if name == from || strings.HasPrefix(name, from+"/") {
+			delete(files, name)
+			files[to+strings.TrimPrefix(name, from)] = text
+		}
+	}
+	return "move " + from + " to " + to
+}
+
+// decode returns the documents of a file, or nothing for a template.
+func decode(text string) []fields {
+	var documents []fields
+	for part := range strings.SplitSeq(text, "---\n") {
+		document, err := values.Decode([]byte(part))
+		if err != nil {
+			return nil
+		}
+		documents = append(documents, document)
+	}
+	return documents
+}
+
+// slot is a field or a list entry of a document.
+type slot struct {
+	path, key string
+	value     any
+	set       func(any)
+	remove    func()
+	// in is the map that has the field, or nil for a list entry.
+	in fields
+}
+
+func slots(at, key string, value any, replace func(any)) []slot {
+	var found []slot
+	switch value := value.(type) {
+	case fields:
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			s := slot{strings.TrimPrefix(at+"."+key, "."), key, value[key], func(v any) { value[key] = v }, func() { delete(value, key) }, value}
+			found = append(append(found, s), slots(s.path, key, s.value, s.set)...)
+		}
+	case []any:
+		for i := range value {
+			s := slot{fmt.Sprintf("%s[%d]", at, i), key, value[i], func(v any) { value[i] = v }, func() { replace(slices.Delete(value, i, i+1)) }, nil}
+			found = append(append(found, s), slots(s.path, key, s.value, s.set)...)
+		}
+	}
+	return found
+}
+
+func (f *fleet) editDocument(files flux.Files, file string, documents []fields) string {
+	at := f.IntN(len(documents))
+	document := documents[at]
+	title := strings.Join(strings.Fields(values.StringAt(document, "kind")+" "+values.StringAt(document, "metadata", "name")+" in "+file), " ")
+	all := slots("", "", document, nil)
+	if len(all) == 0 {
+		return ""
+	}
+	s, what := pick(f, all), ""
+	// A document without its type or its metadata fails in one way, which needs few seeds.
+	if !strings.ContainsAny(s.path, ".[") && !f.oneIn(4) {
+		s = pick(f, all)
+	}
+	switch n := f.IntN(10); {
+	case n == 0 && len(documents) > 1:
+		documents, what = slices.Delete(documents, at, at+1), "delete the document"
+	case n < 3:
+		s.remove()
+		what = "delete the field " + s.path
+	case n == 3 && s.in != nil:
+		s.remove()
+		s.in[s.key+"s"], what = s.value, "rename the field "+s.path
+	default:
+		value := f.otherValue(files, s)
+		if value == nil || value == s.value {
+			return ""
+		}
+		s.set(value)
+		what = fmt.Sprintf("change %s to %#v", s.path, value)
+	}
+	files[file] = encode(documents...)
+	return what + " of " + title
+}
+
+var firstNumber = regexp.MustCompile(`\d+`)
+
+// otherValue returns a value like that of a slot, or nil. An address stays, since the suite serves only its own.
+func (f *fleet) otherValue(files flux.Files, s slot) any {
+	switch value := s.value.(type) {
+	case bool:
+		return !value
+	case int64:
+		return pick(f, []any{value + 1, value - 1, strconv.FormatInt(value, 10)})
+	case float64:
+		return pick(f, []any{value + 1, value - 1, fmt.Sprint(value)})
+	case string:
+		if strings.Contains(value, "://") {
+			return nil
+		}
+		choices := []any{value + "-b"}
+		if number := firstNumber.FindString(value); number != "" {
+			n, _ := strconv.Atoi(number)
+			choices = append(choices, strings.Replace(value, number, strconv.Itoa(n+1), 1), strings.Replace(value, number, strconv.Itoa(max(n-1, 1)), 1))
+		}
+		return pick(f, append(choices, pick(f, valuesOfKey(files, s.key))))
+	}
+	return nil
+}
+
+// valuesOfKey returns the strings that a key has anywhere in a repository, as a line copied from there would bring them.
+func valuesOfKey(files flux.Files, key string) []any {
+	var found []any
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		for _, document := range decode(files[file]) {
+			for _, s := range slots("", "", document, nil) {
+				if _, text := s.value.(string); text && s.key == key {
+					found = append(found, s.value)
+				}
+			}
+		}
+	}
+	return found
+}
