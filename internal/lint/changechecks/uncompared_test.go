@@ -46,6 +46,13 @@ func TestAnEditOfWhatIsNotBuilt(t *testing.T) {
 		"namesake in another cluster": {failing(Files{
 			"clusters/test/sync.yaml": Cluster("test") + Kustomization("apps", "./test", "prune: true"), "test/all.yaml": Object("v1", "Namespace", "web", "") + filler("<<a|b>>"),
 		}), 0, "fails in the base too: Kustomization flux-system/apps", anyFinding},
+		"variable of a failing overlay": {failing(Files{
+			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}") +
+				Object("v1", "ConfigMap", "vars, namespace: flux-system", "data: {a: <<b|c>>}"),
+		}), 2, "neither revision builds", ""},
+		"base of a plugin's folder": {plugin("db/settings.txt").With(Files{
+			"web/kustomization.yaml": "resources: [all.yaml, ../db]", "db/kustomization.yaml": "resources: [all.yaml]", "db/all.yaml": filler("db"),
+		}), 2, "NotBuilt", ""},
 		"unreadable file":     {unreadable("<<a|b>>"), 2, "neither revision builds", ""},
 		"folder of a plugin":  {plugin("web/settings.txt"), 2, "NotBuilt", ""},
 		"beside a plugin":     {plugin("other/settings.txt"), 0, "not checked in the base either", anyFinding},

@@ -2,10 +2,12 @@ package compare
 
 import (
 	"cmp"
+	"io/fs"
 	"path"
 	"slices"
 
 	"sigs.k8s.io/kustomize/api/konfig"
+	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -138,7 +140,7 @@ func (s *Side) editsBuild(failed *repo.Document) bool {
 	return slices.ContainsFunc(failed.Suspects, s.files.changed) || slices.ContainsFunc(owners, (*Node).sourceChanged)
 }
 
-// sourceChanged reports whether a resource that both revisions have gets another spec, another source or other files.
+// sourceChanged reports whether a resource that both revisions have gets another spec, source, variables or files.
 func (n *Node) sourceChanged() bool {
 	if n.Counterpart == nil {
 		return false
@@ -146,7 +148,9 @@ func (n *Node) sourceChanged() bool {
 	kind := deploy.Kind(n.Text("spec", "sourceRef", "kind") + "." + flux.GroupSource)
 	sources := n.Side.Find(kind, cmp.Or(n.Text("spec", "sourceRef", "namespace"), n.ID.Namespace), n.Text("spec", "sourceRef", "name"))
 	moves := func(source *Node) bool { return source.Beside(n) && source.Counterpart != nil && source.SpecChanged() }
-	return n.SpecChanged() || slices.ContainsFunc(sources, moves) || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
+	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
+	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
+	return n.SpecChanged() || otherVariables || slices.ContainsFunc(sources, moves) || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
 }
 
 // sourceFolders returns the folders that a Kustomization or an Application reads.
@@ -170,5 +174,25 @@ func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
 			folders = append(folders, sourceFolders(application)...)
 		}
 	}
-	return slices.ContainsFunc(folders, f.changedIn)
+	return slices.ContainsFunc(withBases(f.head, folders), f.changedIn)
+}
+
+// withBases returns some folders and what their kustomization files include, since a plugin usually runs Kustomize.
+func withBases(files fs.FS, folders []string) []string {
+	out := slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return folder == "" })
+	for next := 0; next < len(out); {
+		folder := out[next]
+		next++
+		for _, name := range konfig.RecognizedKustomizationFileNames() {
+			var listed struct{ Resources, Components, Bases []string }
+			text, err := fs.ReadFile(files, path.Join(folder, name))
+			if err != nil || yaml.Unmarshal(text, &listed) != nil {
+				continue
+			}
+			for _, entry := range slices.Concat(listed.Resources, listed.Components, listed.Bases) {
+				out = appendNew(out, path.Join(folder, entry))
+			}
+		}
+	}
+	return out
 }
