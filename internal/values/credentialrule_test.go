@@ -61,6 +61,7 @@ func TestWhatIsACredential(t *testing.T) {
 		`{metadata: {namespace: llama-cpp}, API_KEY: «llama-cpp», url: "http://llama-cpp.svc"}`,
 		`{a: "postgres://app:«12ab/cd»@db/app", b: "stats auth me:«pw-1»\nuser a insecure-password «pw-2»", c: "http://a:8080/b@c"}`,
 		`{existingPassword: «pw-1», encryption: {secret: «Correct horse battery»}, ROUTING_KEY: orders.created}`,
+		`{a: "uri ldap://a\nbindpw «pw-1»\n"}`,
 		`{password: «postgres», image: "postgres:17", user: postgres}`,
 	} {
 		maskedAsMarked(t, marked)

@@ -43,6 +43,7 @@ var forms = sync.OnceValue(func() []form {
 		{"machine ", `machine \S+\s+login \S+\s+password ([^\s$]\S*)`},
 		{"stats auth ", `stats auth [^\s:]+:([^\s"'${]\S*)`},
 		{"insecure-password ", `insecure-password ([^\s"'${]\S*)`},
+		{"bindpw ", `(?m)^\s*bindpw +([^\s"'${=]\S*)`},
 		{"jdbc:oracle", `jdbc:oracle:\w+:\w+/([^\s@$][^\s@]*)@`},
 		{"telegram", `api\.telegram\.org/bot(\d+:[\w-]{16,})`},
 		{"k_live_", `\b([sr]k_live_\w{16,})`},
