@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Diff describes the change. Its hazards are the findings that Result has when it is called, so ignores can be applied first.
@@ -84,7 +85,8 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 			continue
 		}
 		one, edits := object, c.Causes(ctx, ch, &f)
-		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool { return e.setsSecret() && !c.masksInPlace(f, e.value) })
+		// A secret may be too short to search for, or encoded by the chart.
+		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool { return e.Origin.Sensitive || values.NamesCredential(e.value) })
 		one.Fields = []Field{{Path: known(f.Name), Lines: c.Masker().Lines(n.GetKind(), f), Causes: c.causesOf(edits)}}
 		if f.Reordered {
 			one.Fields[0].Path += " (order)"

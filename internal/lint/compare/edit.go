@@ -26,8 +26,8 @@ type Edit struct {
 	Origin   values.Origin
 	// InChart marks an edit of a chart, which other releases may share.
 	InChart bool
-	// value is the change of the chart value that it sets. It has no path for a boolean.
-	value diff.Field
+	// value is the path of the chart value that it sets, unless that is a boolean.
+	value values.Path
 }
 
 // EditAt returns the edit of one line. Removed says that the position counts in the base.

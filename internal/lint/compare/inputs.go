@@ -150,9 +150,8 @@ func (u *Upgrade) valueEdit(f diff.Field) Edit {
 	}
 	out := u.After.Resource.locate(f, u.Before.Entry.Locate(finding.Fault{}.At(before)), u.After.Entry.Locate(finding.Fault{}.At(after)))
 	out.Cause.What, out.Origin = f.Path.String(), after
-	out.value = f
-	if _, isSwitch := f.After.(bool); isSwitch {
-		out.value.Path = nil
+	if _, isSwitch := f.After.(bool); !isSwitch {
+		out.value = f.Path
 	}
 	out.Origin.Sensitive = before.Sensitive || after.Sensitive
 	return out
