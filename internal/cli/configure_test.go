@@ -203,8 +203,8 @@ func TestShardsReportEveryReleaseOnce(t *testing.T) {
 	files := webChart()
 	for i := range 12 {
 		name := "app" + strconv.Itoa(i)
-		if files[name+"/app.yaml"] = argoApp(name, "web", "{}"); i < 4 {
-			files[name+"/kustomization.yaml"] = "resources: [app.yaml]"
+		if files["envs/"+name+"/app.yaml"] = argoApp(name, "web", "{}"); i < 4 {
+			files["envs/"+name+"/kustomization.yaml"] = "resources: [app.yaml]"
 		}
 	}
 	cases := func(flags string) []string {

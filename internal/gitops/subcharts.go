@@ -109,7 +109,11 @@ func (s Source) strayValues(field string) []finding.Fault {
 
 // InstallsCharts reports whether a chart folder brings other charts: as dependencies, or by resources of its templates.
 func InstallsCharts(files fs.FS, folder string) bool {
-	found := len(Source{Files: files, Path: folder}.subcharts()) > 0
+	return len(Source{Files: files, Path: folder}.subcharts()) > 0 || DeclaresReleases(files, folder)
+}
+
+// DeclaresReleases reports whether the templates of a chart folder hold Applications, ApplicationSets or HelmReleases.
+func DeclaresReleases(files fs.FS, folder string) (found bool) {
 	installing := regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
 	_ = fs.WalkDir(files, path.Join(folder, "templates"), func(name string, entry fs.DirEntry, err error) error {
 		if found || err != nil || entry.IsDir() {

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -61,6 +62,16 @@ func (e *Entry) Scope() string {
 		return path.Dir(e.snapshot.Display(by.Root().Inputs[0]))
 	}
 	return e.Applier().GetName()
+}
+
+// ConflictScope is equal for entries whose owners can take an object from each other. Applications of different environments are in
+// different clusters already, wherever their files are.
+func (e *Entry) ConflictScope() string {
+	underArgoCD := isArgoOwner(e.Document) || isApplication(e.Applier())
+	if scope := e.Scope(); !underArgoCD || convention.Samples.In(scope) {
+		return scope
+	}
+	return ""
 }
 
 // NamespaceOf returns the namespace that a namespaced object gets.

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -83,6 +85,19 @@ func (r *Fleet) placeholderNotes() []string {
 		note += "; list the clusters under argocd.clusters in .portcullis.yaml"
 	}
 	return []string{note}
+}
+
+// helmNotes name the checked clusters whose charts Argo CD may render with either Helm.
+func (r *Fleet) helmNotes() []string {
+	var notes []string
+	byArgoCD := func(e *Entry) bool { return e.Release != nil && e.Release.Applier == chartcheck.ArgoCD }
+	for name, c := range r.clusters {
+		if slices.ContainsFunc(c.Entries, byArgoCD) && c.resources.ArgoCDIsAmbiguous() {
+			notes = append(notes, fmt.Sprintf("Helm 4 is assumed for %s: the files install Argo CD both before and from 3.5; set argocd.version in .portcullis.yaml",
+				cmp.Or(name, "the Applications")))
+		}
+	}
+	return notes
 }
 
 // hiddenField names a field of an Application's spec, the same for one source as for several.

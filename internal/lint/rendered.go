@@ -2,6 +2,7 @@ package lint
 
 import (
 	"context"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -22,9 +24,14 @@ func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Option
 	hasAppOfApps := slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool {
 		return d.ChartFolder != "" && gitops.InstallsCharts(snapshot.Files, d.ChartFolder)
 	})
+	// Beside a known root, a chart that nothing installs is a leftover.
+	hasRoot := len(options.Roots) > 0 || slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool { return isArgoOwner(d) && d.AppliedBy() != nil })
 	followed := 0
 	for range maxDepth {
 		options.Documents = slices.DeleteFunc(append([]*repo.Document{}, snapshot.Documents...), func(d *repo.Document) bool {
+			if d.ChartFolder != "" {
+				return hasRoot || !mayBeRootChart(snapshot.Files, d.ChartFolder)
+			}
 			return !mayRenderApplications(d, hasAppOfApps)
 		})
 		if len(options.Documents)+len(options.Roots) == 0 || options.NoRender {
@@ -48,6 +55,11 @@ func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Option
 }
 
 func isArgoOwner(d *repo.Document) bool { return argocd.IsOwner(deploy.KindOf(&d.Unstructured)) }
+
+// mayBeRootChart reports whether a chart may be an app of apps whose own values are the real ones.
+func mayBeRootChart(files fs.FS, folder string) bool {
+	return !convention.Samples.In(folder) && gitops.DeclaresReleases(files, folder) && len(environments(files, folder)) == 0
+}
 
 // mayRenderApplications spares most releases of Flux and Kustomize a second survey.
 func mayRenderApplications(d *repo.Document, hasAppOfApps bool) bool {

@@ -94,9 +94,10 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 	if err != nil {
 		return nil, err
 	}
-	r.argoCD = sync.OnceValue(func() *argoinstall.Installation { return r.installation(files(), built) })
+	r.helms = sync.OnceValue(func() argoHelms { return r.argoHelms(files()) })
+	installed := sync.OnceValue(func() *argoinstall.Installation { return r.installation(files(), built) })
 	r.controller = func(scope, namespace string) applicationset.Controller {
-		return r.argoCD().Controller(scope, namespace)
+		return installed().Controller(scope, namespace)
 	}
 	for key, controller := range used {
 		if !reflect.DeepEqual(controller, r.controller(key[0], key[1])) {
@@ -115,6 +116,3 @@ func (c *Cluster) ArgoCDController(namespace string) applicationset.Controller {
 func (c *Cluster) DeclaredClusters() []applicationset.Cluster {
 	return c.snapshot.options.ArgoCD.Clusters
 }
-
-// ArgoCDHasHelm3 reports whether Argo CD is known to render charts with Helm 3.
-func (c *Cluster) ArgoCDHasHelm3() bool { return c.snapshot.argoCD().Helm3() }

@@ -40,13 +40,24 @@ func (r *Snapshot) hideIgnored(files fs.FS) {
 	visible, downloaded, excluded := hideGit(files), map[string]bool{}, r.options.Exclude
 	visible.hidden = map[string]bool{}
 	for _, name := range r.options.Ignored {
-		if convention.IsDownloadedChart(name) {
-			downloaded[name] = true
-		} else {
-			visible.hidden[name] = true
-		}
+		downloaded[name] = hideAllButCharts(files, name, visible.hidden)
 	}
 	r.Files, r.options.Exclude = visible, func(name string) bool { return downloaded[name] || excluded != nil && excluded(name) }
+}
+
+// hideAllButCharts hides a file or folder, except the downloaded charts that it is or holds. It reports whether there are any.
+func hideAllButCharts(files fs.FS, name string, hidden map[string]bool) (kept bool) {
+	if convention.IsDownloadedChart(name) {
+		if path.Ext(name) == ".tgz" || path.Base(name) == "Chart.lock" || build.IsChart(files, name) {
+			return true
+		}
+		entries, _ := fs.ReadDir(files, name) // A file has none.
+		for _, entry := range entries {
+			kept = hideAllButCharts(files, path.Join(name, entry.Name()), hidden) || kept
+		}
+	}
+	hidden[name] = !kept
+	return kept
 }
 
 // ReadFile returns the content of a file, which the caller must not change.

@@ -26,9 +26,9 @@ func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []
 	out := &Snapshot{
 		Location: r.Location, Files: r.Files, secrets: r.secrets,
 		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
-		built: built, argoCD: r.argoCD, controller: r.controller,
+		built: built, helms: r.helms, controller: r.controller,
 	}
-	out.reload = func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
+	out.reload = func(ctx context.Context, rendered []build.Rendered, _ []*build.Resource) (*Snapshot, error) {
 		return r.reapply(ctx, resource, held, rendered)
 	}
 	out.Documents = out.builtDocuments(built)

@@ -47,6 +47,8 @@ type Options struct {
 	Logf func(format string, args ...any)
 
 	rendered []build.Rendered
+	// impliedRoots are those that the base revision has and this one no longer shows.
+	impliedRoots []*build.Resource
 }
 
 // Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
@@ -58,14 +60,14 @@ type Snapshot struct {
 	Documents []*Document
 
 	options Options
-	// reload makes the snapshot again, for WithRendered.
-	reload   func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error)
+	// reload makes the snapshot again with other rendered resources and implied roots.
+	reload   func(ctx context.Context, rendered []build.Rendered, impliedRoots []*build.Resource) (*Snapshot, error)
 	secrets  *secrets
 	followed map[memo.Digest]bool
 	built    *build.Result
 	clusters map[string]*Cluster
-	// argoCD is what the repository says about Argo CD, and controller what builds and checks expand ApplicationSets with.
-	argoCD     func() *argoinstall.Installation
+	// helms is what Argo CD renders with, and controller what builds and checks expand ApplicationSets with.
+	helms      func() argoHelms
 	controller func(scope, namespace string) applicationset.Controller
 	// manifests are the documents that each Application applies.
 	manifests map[applicationKey][]sourced
@@ -87,9 +89,10 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.hideIgnored(files)
 	var input bytes.Buffer
 	r.options.Stdin = io.TeeReader(options.Stdin, &input)
-	r.reload = func(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
+	r.reload = func(ctx context.Context, rendered []build.Rendered, impliedRoots []*build.Resource) (*Snapshot, error) {
 		again := options
-		again.Stdin, again.Logf, again.rendered = bytes.NewReader(input.Bytes()), nil, rendered
+		again.Stdin, again.Logf = bytes.NewReader(input.Bytes()), nil
+		again.rendered, again.impliedRoots = rendered, impliedRoots
 		return Load(ctx, files, paths, again)
 	}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
@@ -118,7 +121,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 
 // WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts render are followed too.
 func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
-	out, err := r.reload(ctx, rendered)
+	out, err := r.reload(ctx, rendered, r.options.impliedRoots)
 	if err != nil {
 		return nil, err
 	}
@@ -127,6 +130,16 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 		out.followed[memo.Sum(one.Object)] = true
 	}
 	return out, nil
+}
+
+// WithRootsOf returns the snapshot as it is if the implied roots of an earlier one still exist, since no commit deletes them.
+// It is nil if that changes nothing.
+func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, error) {
+	lost := r.built.LostRoots(base.built)
+	if len(lost) == 0 {
+		return nil, nil
+	}
+	return r.reload(ctx, nil, lost)
 }
 
 // Follows reports whether a rendered object was given to WithRendered.

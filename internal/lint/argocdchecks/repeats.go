@@ -61,7 +61,7 @@ func trackedID(o lint.Object) (scopedID, bool) {
 	if deploy.KindOf(o.Owner) != argocd.KindApplication || !argocd.Tracks(o.Unstructured) || by != nil && by.Assumed {
 		return scopedID{}, false
 	}
-	return scopedID{o.Entry.Scope(), object.IDIn(o.Unstructured, argocd.DestinationOf(o.Owner).Namespace)}, true
+	return scopedID{o.Entry.ConflictScope(), object.IDIn(o.Unstructured, argocd.DestinationOf(o.Owner).Namespace)}, true
 }
 
 func (r repeats) addManifest(o lint.Object) {
@@ -75,7 +75,7 @@ func (r repeats) addGenerated(set lint.Object) {
 	for i, content := range expanded.Applications {
 		if application := (&unstructured.Unstructured{Object: content}); !expanded.Assumed[i] {
 			id := object.IDIn(application, argocd.DestinationOf(set.Owner).Namespace)
-			r.add(scopedID{set.Entry.Scope(), id}, lint.Object{Unstructured: application, Entry: set.Entry, Owner: set.Unstructured})
+			r.add(scopedID{set.Entry.ConflictScope(), id}, lint.Object{Unstructured: application, Entry: set.Entry, Owner: set.Unstructured})
 		}
 	}
 }

@@ -28,7 +28,7 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		if r == nil || r.Rendered == nil || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
 			continue
 		}
-		at, near, reported := c.APIServerOfRelease(e), e.Scope(), map[*lint.Entry]finding.Severity{}
+		at, near, reported := c.APIServerOfRelease(e), e.ConflictScope(), map[*lint.Entry]finding.Severity{}
 		for _, u := range r.Rendered.Objects {
 			id := identity{at.Name, near, object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Name: u.GetName()}}
 			if standIn := r.Check.Key.Name; standIn != r.Key.Name { // All releases with unknown names are rendered under the same one.

@@ -8,10 +8,13 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path"
 	"slices"
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -27,9 +30,14 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	result := fleet.Result()
 	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
 	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
-	for _, d := range snapshot.Documents {
-		if isEntryPoint(snapshot, d) && !lint.Below(d.Cluster, exclude...) {
-			clusters[d.Cluster] = Cluster{Name: d.Cluster, Paths: []string{d.Cluster}}
+	for name, paths := range entryPoints(snapshot) {
+		if !lint.Below(name, exclude...) && !isSample(name) {
+			clusters[name] = Cluster{Name: name, Paths: slices.Sorted(maps.Keys(paths))}
+		}
+	}
+	for _, e := range result.Entries {
+		if folder := e.Document.ChartFolder; e.Followed() && e.Guessed() {
+			clusters[folder] = Cluster{Name: folder, RootCharts: []RootChart{{Path: folder}}}
 		}
 	}
 	// The values files of other charts are most likely read by the releases that an app of apps renders.
@@ -50,9 +58,59 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	}, nil
 }
 
+// entryPoints returns the files and folders that each named cluster starts from.
+func entryPoints(snapshot *repo.Snapshot) map[string]map[string]bool {
+	out := map[string]map[string]bool{}
+	for _, d := range snapshot.Documents {
+		var entry string
+		switch by := d.AppliedBy(); {
+		case by != nil && argocd.IsOwner(deploy.KindIn(by.Root().Object)):
+			entry = by.EntryPoint()
+		case isArgoRoot(d) && d.Built != nil:
+			entry = d.Built.EntryPoint()
+		case isArgoRoot(d):
+			entry, _ = snapshot.Inside(d.File)
+		case isEntryPoint(snapshot, d):
+			entry = d.Cluster
+		}
+		if entry == "" || d.Cluster == "" {
+			continue
+		}
+		if out[d.Cluster] == nil {
+			out[d.Cluster] = map[string]bool{}
+		}
+		out[d.Cluster][entry] = true
+	}
+	for name, entries := range out {
+		if isWholeFolder(snapshot, name, entries) {
+			out[name] = map[string]bool{name: true} // It takes in the Applications that are added later.
+		}
+	}
+	return out
+}
+
+// isWholeFolder reports whether the entry points of a cluster are all that the folder of that name holds.
+func isWholeFolder(snapshot *repo.Snapshot, cluster string, entries map[string]bool) bool {
+	files, _ := fs.ReadDir(snapshot.Files, cluster)
+	isOther := func(file fs.DirEntry) bool { return !entries[path.Join(cluster, file.Name())] }
+	return len(files) == len(entries) && !slices.ContainsFunc(files, isOther) && !slices.ContainsFunc(files, fs.DirEntry.IsDir)
+}
+
+func isArgoRoot(d *repo.Document) bool {
+	return d.AppliedBy() == nil && argocd.IsOwner(deploy.KindOf(&d.Unstructured))
+}
+
+// isSample is false for a folder such as clusters/docs, which is a cluster whatever its name.
+func isSample(folder string) bool {
+	if above := path.Dir(folder); convention.Clusters.Is(path.Base(above)) {
+		folder = above
+	}
+	return convention.Samples.In(folder)
+}
+
 // isEntryPoint reports whether a document shows that its cluster starts from the folder of that name.
 func isEntryPoint(snapshot *repo.Snapshot, d *repo.Document) bool {
-	if d.Built == nil || !d.Built.AppliesOthers() || convention.Samples.In(d.Cluster) {
+	if d.Built == nil || !d.Built.AppliesOthers() {
 		return false
 	}
 	if info, err := fs.Stat(snapshot.Files, d.Cluster); err != nil || !info.IsDir() {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -44,6 +45,18 @@ func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot)
 	return lint.FollowRendered(ctx, snapshot, lint.Options{
 		Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded), Cache: w.cache,
 	})
+}
+
+// keepImpliedRoots loads the new revision again if it no longer shows a root that the base implies.
+func (w *Workspace) keepImpliedRoots(ctx context.Context, head *compare.Revision, base compare.Revision) error {
+	snapshot, err := head.Snapshot.WithRootsOf(ctx, base.Snapshot)
+	if snapshot == nil {
+		return err
+	}
+	if head.Snapshot, err = w.followRendered(ctx, snapshot); err == nil {
+		head.Options, err = w.lintOptions(ctx, head.Snapshot)
+	}
+	return err
 }
 
 // ignoredByGit returns the files and folders that no commit will have, except those that the command line names.

@@ -28,14 +28,11 @@ type Installation struct {
 	// moreClusters says that the repository makes cluster Secrets in a way that cannot be read, such as with a chart.
 	moreClusters bool
 	newGlobbing  bool
-	// helm3 and helm4 say that the repository installs an Argo CD that has, or may have, that Helm.
-	helm3, helm4 bool
 }
 
 // Add notes what an object says. The scope is the cluster of the repository that gets it, empty if that is not known.
 func (in *Installation) Add(scope string, object map[string]any) {
 	in.addSecret(scope, object)
-	in.addVersion(object)
 	in.newGlobbing = in.newGlobbing || enablesNewGlobbing(object)
 }
 

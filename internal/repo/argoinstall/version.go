@@ -35,93 +35,96 @@ func IsVersion(text string) bool {
 	return err == nil && strings.Contains(text, ".")
 }
 
-// Helm3 reports whether Argo CD is known to render charts with Helm 3. A repository that installs several releases must agree.
-func (in *Installation) Helm3() bool {
+// Helm is a set of major versions of Helm.
+type Helm int
+
+// The versions that Argo CD renders with.
+const (
+	Helm3 Helm = 1 << iota
+	Helm4
+)
+
+// HelmOfRelease returns the Helm of a release of Argo CD, and none for another text.
+func HelmOfRelease(version string) Helm {
 	switch {
-	case in == nil:
-		return false
-	case in.Version != "":
-		return hasHelm3(in.Version)
+	case !IsVersion(version):
+		return 0
+	case semver.MustParse(version).LessThan(semver.MustParse(firstWithHelm4)):
+		return Helm3
 	}
-	return in.helm3 && !in.helm4
+	return Helm4
 }
 
-func hasHelm3(version string) bool {
-	v, err := semver.NewVersion(version)
-	return err == nil && v.LessThan(semver.MustParse(firstWithHelm4))
-}
-
-// addVersion finds Argo CD as a workload, in a kustomization file, as a chart, and as the resource of its operator.
-func (in *Installation) addVersion(object map[string]any) {
+// HelmOf returns the Helm of the Argo CD that an object installs: as a workload, in a kustomization file, as a chart, or as the
+// resource of its operator.
+func HelmOf(object map[string]any) (found Helm) {
 	switch kind := object["kind"]; kind {
 	case "ArgoCD":
-		in.release(values.StringAt(object, "spec", "version"))
+		return HelmOfRelease(values.StringAt(object, "spec", "version"))
 	case "Deployment":
 		if strings.HasSuffix(values.StringAt(object, "metadata", "name"), "repo-server") {
 			for _, container := range values.MapsAt(object, "spec", "template", "spec", "containers") {
-				in.releaseIn(image, values.StringAt(container, "image"))
+				found |= helmInText(image, values.StringAt(container, "image"))
 			}
 		}
 	case flux.KindHelmRelease.Name():
 		if spec := values.At(object, "spec", "chart", "spec"); values.StringAt(spec, "chart") == chartName {
-			in.chart(values.StringAt(spec, "version"), values.At(object, "spec", "values"))
+			return helmOfChart(values.StringAt(spec, "version"), values.At(object, "spec", "values"))
 		}
 	case argocd.KindApplication.Name():
 		source, _ := values.At(object, "spec", "source").(map[string]any)
 		for _, source := range append(values.MapsAt(object, "spec", "sources"), source) {
 			if source["chart"] == chartName {
-				in.chart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
+				found |= helmOfChart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
 			}
 		}
 	case nil, types.KustomizationKind, types.ComponentKind:
-		in.addFile(object)
+		return helmOfFile(object)
 	}
+	return found
 }
 
-// addFile reads a kustomization file, a Chart.yaml or a values file.
-func (in *Installation) addFile(file map[string]any) {
+// helmOfFile reads a kustomization file, a Chart.yaml or a values file.
+func helmOfFile(file map[string]any) (found Helm) {
 	for _, field := range []string{"resources", "bases"} {
 		for _, address := range values.All[string](file[field], nil) {
-			in.releaseIn(manifests, address)
+			found |= helmInText(manifests, address)
 		}
 	}
 	for _, entry := range values.MapsAt(file, "images") {
 		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
-			in.release(values.StringAt(entry, "newTag"))
+			found |= HelmOfRelease(values.StringAt(entry, "newTag"))
 		}
 	}
 	for _, chart := range append(values.MapsAt(file, "helmCharts"), values.MapsAt(file, "dependencies")...) {
 		if path.Base(values.StringAt(chart, "name")) == chartName {
-			in.chart(values.StringAt(chart, "version"), chart["valuesInline"])
+			found |= helmOfChart(values.StringAt(chart, "version"), chart["valuesInline"])
 		}
 	}
-	in.release(values.StringAt(file, chartName, "global", "image", "tag"))
+	return found | HelmOfRelease(values.StringAt(file, chartName, "global", "image", "tag"))
 }
 
-func (in *Installation) releaseIn(pattern *regexp.Regexp, text string) {
+func helmInText(pattern *regexp.Regexp, text string) Helm {
 	if found := pattern.FindStringSubmatch(text); found != nil {
-		in.release(strings.Join(found[1:], ""))
+		return HelmOfRelease(strings.Join(found[1:], ""))
 	}
+	return 0
 }
 
-func (in *Installation) release(version string) {
-	if IsVersion(version) {
-		in.helm3, in.helm4 = in.helm3 || hasHelm3(version), in.helm4 || !hasHelm3(version)
-	}
-}
-
-// chart notes a version or a range of the chart argo-cd, unless its values choose the image.
-func (in *Installation) chart(version string, set any) {
+// helmOfChart reads a version or a range of the chart argo-cd, unless its values choose the image.
+func helmOfChart(version string, set any) Helm {
 	if tag := values.StringAt(set, "global", "image", "tag"); IsVersion(tag) {
-		in.release(tag)
-		return
+		return HelmOfRelease(tag)
 	}
 	last := semver.MustParse(lastChartWithHelm3)
 	early := staysBelow(version, last.Major())
 	if v, err := semver.NewVersion(version); err == nil {
 		early = !v.GreaterThan(last)
 	}
-	in.helm3, in.helm4 = in.helm3 || early, in.helm4 || !early
+	if early {
+		return Helm3
+	}
+	return Helm4
 }
 
 var leadingNumber = regexp.MustCompile(`^[~^]?v?\d+`)

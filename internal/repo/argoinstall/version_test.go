@@ -24,19 +24,16 @@ func TestTheHelmOfArgoCD(t *testing.T) {
 		early + "\n{images: [{name: quay.io/argoproj/argocd, newTag: v3.5.1}]}":                                                                         false,
 		"{kind: ConfigMap}": false,
 	} {
-		var in argoinstall.Installation
+		var found argoinstall.Helm
 		for line := range strings.Lines(objects) {
 			object, err := values.Decode([]byte(line))
 			if err != nil {
 				t.Fatal(err)
 			}
-			in.Add("", object)
+			found |= argoinstall.HelmOf(object)
 		}
-		if in.Helm3() != helm3 {
+		if (found == argoinstall.Helm3) != helm3 {
 			t.Errorf("%s: Helm 3 is %t", objects, !helm3)
-		}
-		if in.Version = "3.0"; !in.Helm3() {
-			t.Errorf("%s wins over the setting", objects)
 		}
 	}
 }

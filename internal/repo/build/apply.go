@@ -72,7 +72,7 @@ func (r *run) buildOverlay(cluster, dir string) {
 		return
 	}
 	if r.first(cluster + " " + dir) {
-		root := impliedRoot(cluster, dir, b)
+		root := r.impliedRoot(cluster, dir, b)
 		r.building = Gap{Cluster: cluster, Owner: root}
 		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster, AppliedBy: root, Substituted: root != nil, dir: dir}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
 	}

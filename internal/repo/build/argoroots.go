@@ -3,105 +3,142 @@ package build
 import (
 	"cmp"
 	"path"
+	"slices"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// argoRoots sorts the Applications and ApplicationSets that nothing applies into clusters, by their files.
-type argoRoots struct {
-	// first is the file of the root that led to an object first.
-	first map[placed]string
-	// sharedFolders are those with a root that collides with one of another folder, and ownFiles collide within their folder.
-	sharedFolders, ownFiles map[string]bool
-	// parents are the roots that lead to further Applications, by file.
-	parents map[string]*Resource
+// argoRoot is a file or an overlay with Applications or ApplicationSets that nothing applies.
+type argoRoot struct {
+	start *start
+	// file is the kustomization file for an overlay, and folder holds it.
+	file, folder string
+	// parent is the resource that leads to further Applications, nil for none.
+	parent *Resource
 }
 
-// placed is an object on an API server.
-type placed struct {
-	apiServer string
-	id        object.ID
-	// folder is that of the root, for collisions within it.
-	folder string
+func (a *argoRoot) isOverlay() bool { return a.start.resource == nil }
+
+// argoGroup is equal for the roots that are for one Argo CD.
+type argoGroup struct {
+	// installation is the folder or file that is set apart from the others, empty for the rest of the repository.
+	installation string
+	// Beside an app of apps, other Applications are most likely leftovers, and do not join it.
+	withParent, overlays bool
 }
 
-// placeArgoRoots returns the cluster of each such file that gets a named one. The roots in a folder are for one Argo CD, unless they
-// lead to Applications of one name. The folder is a cluster if it holds an app of apps, or if it applies an object that another
-// folder applies too. What remains is the cluster without a name.
+// placeArgoRoots returns the cluster of each root that gets another one than it has, by its file or overlay. Roots are for one Argo CD
+// unless something sets them apart. Files without an app of apps then stay in the cluster without a name.
 func (r *run) placeArgoRoots() map[string]string {
-	roots := argoRoots{map[placed]string{}, map[string]bool{}, map[string]bool{}, map[string]*Resource{}}
-	for _, application := range r.applications {
-		roots.addApplication(application)
-	}
-	for _, resource := range r.result.Resources {
-		u := &unstructured.Unstructured{Object: resource.Object}
-		if file := resource.looseRootFile(); file != "" && argocd.Tracks(u) && !deploy.IsNamespaceOrCRD(u) && !resource.AppliesOthers() {
-			namespace := argocd.DestinationOf(resource.AppliedBy.Unstructured()).Namespace
-			roots.add(placed{apiServer: resource.AppliedBy.APIServer(), id: object.IDIn(u, namespace)}, file)
+	roots := r.argoRoots()
+	apart := r.installations(roots)
+	unitOf := func(root *argoRoot) string {
+		if root.isOverlay() || apart[root.file] {
+			return root.file
 		}
+		return root.folder
 	}
-	parents := map[string][]*Resource{}
-	for file, root := range roots.parents {
-		parents[roots.groupOf(file)] = append(parents[roots.groupOf(file)], root)
+	withParent := map[string]bool{}
+	for _, root := range roots {
+		withParent[unitOf(root)] = withParent[unitOf(root)] || root.parent != nil
+	}
+	groups := map[argoGroup][]*argoRoot{}
+	for _, root := range roots {
+		group := argoGroup{installation: innermost(root.file, apart), withParent: withParent[unitOf(root)]}
+		group.overlays = root.isOverlay() && !group.withParent
+		if group.withParent || group.overlays {
+			group.installation = longer(group.installation, r.apartByName(root))
+		}
+		groups[group] = append(groups[group], root)
 	}
 	clusters := map[string]string{}
-	for _, s := range r.starts {
-		if s.resource == nil || !r.finished[s.file] || !argocd.IsOwner(deploy.KindIn(s.resource.Object)) {
+	for group, members := range groups {
+		if group == (argoGroup{}) {
 			continue
 		}
-		switch group := roots.groupOf(s.file); {
-		case len(parents[group]) == 1:
-			clusters[s.file] = r.relative(cmp.Or(r.folderOfApplications(parents[group][0]), group))
-		case len(parents[group]) > 1, roots.ownFiles[s.file], roots.sharedFolders[group]:
-			clusters[s.file] = r.relative(group)
+		name := r.relative(r.folderOfCluster(group, members))
+		for _, root := range members {
+			if !root.isOverlay() || name != root.start.cluster {
+				clusters[root.start.name()] = name
+			}
 		}
 	}
 	return clusters
 }
 
-func (a argoRoots) addApplication(application *Resource) {
-	file := application.looseRootFile()
-	if file == "" || application.Assumed {
-		return
+// argoRoots returns the roots that this pass has built, by their file or overlay.
+func (r *run) argoRoots() map[string]*argoRoot {
+	roots := map[string]*argoRoot{}
+	for _, s := range r.starts {
+		if !r.finished[s.name()] || !s.isOfArgoCD() {
+			continue
+		}
+		file := cmp.Or(s.file, r.repository.kustomizationFile(s.dir))
+		roots[s.name()] = &argoRoot{start: s, file: file, folder: path.Dir(file)}
 	}
-	root, isChild := application.Root(), false
-	for above := application.AppliedBy; above != nil; above = above.AppliedBy {
-		isChild = isChild || deploy.KindIn(above.Object) == argocd.KindApplication
+	for _, application := range r.applications {
+		root, top := roots[application.EntryPoint()], application.Root()
+		if root != nil && application.isChild() && application.Unstructured().GetName() != top.Unstructured().GetName() {
+			root.parent = top
+		}
 	}
-	if isChild && application.Unstructured().GetName() != root.Unstructured().GetName() {
-		a.parents[file] = root
-	}
-	// A root that another one applies too is a copy for the first installation, so the two are not compared.
-	name := object.IDIn(application.Unstructured(), "")
-	if name.Namespace = ""; isChild {
-		name.Namespace = "child"
-	}
-	a.add(placed{apiServer: application.AppliedBy.APIServer(), id: name}, file)
-	inFolder := placed{application.AppliedBy.APIServer(), name, path.Dir(file)}
-	if a.first[inFolder] = cmp.Or(a.first[inFolder], file); a.first[inFolder] != file {
-		a.ownFiles[file], a.ownFiles[a.first[inFolder]] = true, true
-	}
+	return roots
 }
 
-func (a argoRoots) add(at placed, file string) {
-	a.first[at] = cmp.Or(a.first[at], file)
-	if first := a.first[at]; path.Dir(first) != path.Dir(file) {
-		a.sharedFolders[path.Dir(first)], a.sharedFolders[path.Dir(file)] = true, true
+// isOfArgoCD reports whether the start is an Application or ApplicationSet, or an overlay with some and with no resource of Flux.
+func (s *start) isOfArgoCD() bool {
+	if s.resource != nil {
+		return argocd.IsOwner(deploy.KindIn(s.resource.Object))
 	}
+	resources := slices.DeleteFunc(slices.Clone(s.leads), func(lead *start) bool { return lead.resource == nil })
+	return len(resources) > 0 && every(resources, (*start).isOfArgoCD)
 }
 
-// groupOf is equal for the files whose roots are for one Argo CD.
-func (a argoRoots) groupOf(file string) string {
-	if a.ownFiles[file] {
-		return strings.TrimSuffix(file, path.Ext(file))
+// isChild reports whether an Application leads to the resource.
+func (r *Resource) isChild() bool {
+	for above := r.AppliedBy; above != nil; above = above.AppliedBy {
+		if deploy.KindIn(above.Object) == argocd.KindApplication {
+			return true
+		}
 	}
-	return path.Dir(file)
+	return false
+}
+
+// apartByName returns the folder or file that a root shares its cluster within, as far as the layout tells.
+func (r *run) apartByName(root *argoRoot) string {
+	switch {
+	case convention.Samples.In(root.folder):
+		return root.folder
+	case !root.isOverlay() && r.repository.kustomizationFile(root.folder) != "": // Its folder does not list it.
+		return root.folder
+	}
+	return convention.EnvironmentOf(root.folder)
+}
+
+// folderOfCluster returns what a cluster is named after: the folder that its only app of apps reads, or else the one of its roots.
+func (r *run) folderOfCluster(group argoGroup, members []*argoRoot) string {
+	var parents []*argoRoot
+	folder := members[0].folder
+	for _, root := range members {
+		folder = commonFolder(folder, root.folder)
+		if root.parent != nil {
+			parents = append(parents, root)
+		}
+	}
+	if group.installation == members[0].file {
+		folder = strings.TrimSuffix(group.installation, path.Ext(group.installation))
+	}
+	switch {
+	case len(parents) != 1:
+		return folder
+	case parents[0].isOverlay():
+		return parents[0].folder
+	}
+	return cmp.Or(r.folderOfApplications(parents[0].parent), folder)
 }
 
 // folderOfApplications returns the folder that an app of apps reads, which names its cluster as the path of Flux's root does.
@@ -123,11 +160,26 @@ func (r *run) folderOfApplications(root *Resource) string {
 	return dir
 }
 
-// looseRootFile returns the file of the root that leads to a resource, if that is one of Argo CD and has no cluster yet.
-func (r *Resource) looseRootFile() string {
-	root := r.Root()
-	if r.Cluster != "" || root.BuiltBy != "" || len(root.Inputs) != 1 || !argocd.IsOwner(deploy.KindIn(root.Object)) {
-		return ""
+// innermost returns the longest of some paths that is or holds a file, empty for none.
+func innermost(file string, paths map[string]bool) (found string) {
+	for name := range paths {
+		if isBelow(file, name) {
+			found = longer(found, name)
+		}
 	}
-	return root.Inputs[0]
+	return found
+}
+
+func longer(a, b string) string {
+	if len(b) > len(a) {
+		return b
+	}
+	return a
+}
+
+func commonFolder(a, b string) string {
+	for !isBelow(b, a) {
+		a = path.Dir(a)
+	}
+	return a
 }

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"maps"
 	"path"
 	"slices"
 
@@ -74,7 +75,27 @@ func (r *run) fluxLayout(roots []*start) fluxLayout {
 			l.hasRoot[path.Dir(s.file)] = true
 		}
 	}
+	for _, dir := range foldersOfVariants(roots) {
+		take(dir)
+	}
 	return l
+}
+
+// foldersOfVariants returns those with two overlays that build on the same Flux Kustomization, and so are for different clusters.
+func foldersOfVariants(roots []*start) (folders []string) {
+	lastUser := map[*start]*start{}
+	for _, s := range roots {
+		for _, lead := range s.leads {
+			if s.resource != nil || lead.flux == nil {
+				continue
+			}
+			if other := lastUser[lead]; other != nil && other != s {
+				folders = append(folders, commonFolder(other.dir, s.dir))
+			}
+			lastUser[lead] = s
+		}
+	}
+	return folders
 }
 
 // place names the cluster of a root in a folder, and makes the root build the whole folder of that cluster if Flux could.
@@ -102,7 +123,7 @@ func (l fluxLayout) folderAround(dir string) string {
 	if known || !l.mayBeOneCluster(above) || l.repository.kustomizationFile(above) != "" {
 		return found
 	}
-	if l.hasRoot[above] || convention.Clusters.Is(path.Base(path.Dir(above))) || l.subfoldersDepend(above) {
+	if l.hasRoot[above] || l.isNamedAsCluster(above) || l.repeatsItsNeighbour(above) || l.subfoldersDepend(above) {
 		found = above
 	}
 	l.folders[above] = cmp.Or(l.folderAround(above), found)
@@ -124,13 +145,45 @@ func (l fluxLayout) mayBeOneCluster(dir string) bool {
 	return true
 }
 
+// isNamedAsCluster reports whether the name or the place of a folder is that of a cluster, and it holds more than environments.
+func (l fluxLayout) isNamedAsCluster(dir string) bool {
+	isNamed := convention.Clusters.Is(path.Base(path.Dir(dir))) || convention.IsEnvironment(dir)
+	return isNamed && !l.holdsEnvironments(dir)
+}
+
+// repeatsItsNeighbour reports whether a folder beside this one has a Kustomization of the same name, as another cluster would.
+func (l fluxLayout) repeatsItsNeighbour(dir string) bool {
+	own := map[string]bool{}
+	for _, s := range l.below[dir] {
+		own[s.flux.key()] = true
+	}
+	isRepeat := func(s *start) bool {
+		return s.flux != nil && own[s.flux.key()] && isBelow(s.file, path.Dir(dir)) && !isBelow(s.file, dir)
+	}
+	return !l.holdsEnvironments(dir) && slices.ContainsFunc(l.starts, isRepeat)
+}
+
+// holdsEnvironments reports whether all Kustomizations of a folder lie in several subfolders that are named like environments.
+func (l fluxLayout) holdsEnvironments(dir string) bool {
+	subfolders := map[string]bool{}
+	for _, s := range l.below[dir] {
+		subfolders[stepTowards(dir, s.file)] = true
+	}
+	return len(subfolders) > 1 && every(slices.Collect(maps.Keys(subfolders)), convention.IsEnvironment)
+}
+
+// stepTowards returns the entry of a folder that is or holds a path below it.
+func stepTowards(dir, name string) string {
+	for path.Dir(name) != dir {
+		name = path.Dir(name)
+	}
+	return name
+}
+
 // subfoldersDepend reports whether a Kustomization depends on one that only another subfolder has.
 func (l fluxLayout) subfoldersDepend(dir string) bool {
 	for _, s := range l.below[dir] {
-		subfolder := s.file
-		for path.Dir(subfolder) != dir {
-			subfolder = path.Dir(subfolder)
-		}
+		subfolder := stepTowards(dir, s.file)
 		for _, dependency := range values.MapsAt(s.resource.Object, "spec", "dependsOn") {
 			isMeant := func(other *start) bool { return other.flux.Metadata.Name == values.StringAt(dependency, "name") }
 			if slices.ContainsFunc(l.below[dir], isMeant) && !slices.ContainsFunc(l.below[subfolder], isMeant) {
@@ -142,8 +195,8 @@ func (l fluxLayout) subfoldersDepend(dir string) bool {
 }
 
 // impliedRoot returns the Kustomization that applies the folder of a cluster and is not in the repository. It is nil for other folders.
-func impliedRoot(cluster, dir string, b kustomized) *Resource {
-	holdsKustomization := false
+func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
+	holdsKustomization := slices.ContainsFunc(r.options.ImpliedRoots, func(root *Resource) bool { return root.dir == dir })
 	for _, resource := range b.resources {
 		isBootstrap := isFluxKustomization(resource.object) && values.StringAt(resource.object, "metadata", "name") == flux.DefaultRoot
 		if isBootstrap || deploy.KindIn(resource.object) == flux.KindInstance {
@@ -151,9 +204,27 @@ func impliedRoot(cluster, dir string, b kustomized) *Resource {
 		}
 		holdsKustomization = holdsKustomization || isFluxKustomization(resource.object)
 	}
-	if !holdsKustomization || !convention.Clusters.In(path.Dir(dir)) {
+	isWritten := slices.ContainsFunc(r.starts, func(s *start) bool { return s.liesInItsPath() && s.applies == dir })
+	if isWritten || !holdsKustomization || !convention.Clusters.In(path.Dir(dir)) {
 		return nil
 	}
 	root := flux.Root("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
-	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true}
+	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true, dir: dir}
+}
+
+// LostRoots returns the implied roots of an earlier result whose folders still exist here, and that nothing applies any more.
+func (r *Result) LostRoots(base *Result) []*Resource {
+	roots := map[string]*Resource{}
+	for _, resource := range base.Resources {
+		if by := resource.AppliedBy; by != nil && by.Implied {
+			roots[by.dir] = by
+		}
+	}
+	for _, resource := range slices.Concat(r.Resources, slices.Collect(maps.Values(r.Files))) {
+		if resource.AppliedBy != nil {
+			delete(roots, resource.dir)
+		}
+	}
+	maps.DeleteFunc(roots, func(dir string, _ *Resource) bool { return !r.run.repository.isDir(dir) })
+	return slices.SortedFunc(maps.Values(roots), func(a, b *Resource) int { return cmp.Compare(a.dir, b.dir) })
 }

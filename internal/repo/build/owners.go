@@ -26,6 +26,21 @@ func (r *Resource) Root() *Resource {
 	return r
 }
 
+// EntryPoint returns the overlay or the file that holds the root of a resource. It is empty if a chart or an operator makes that root.
+func (r *Resource) EntryPoint() string {
+	root := r.Root()
+	if root.BuiltBy == "" && len(root.Inputs) == 1 {
+		return root.Inputs[0]
+	}
+	if root.BuiltBy == root.dir {
+		return root.dir
+	}
+	return ""
+}
+
+// Folder returns the one that the build of a resource starts from, empty for none.
+func (r *Resource) Folder() string { return r.dir }
+
 // APIServer names the one that an owner sends its objects to. It is empty for that of the root, and for nil.
 func (r *Resource) APIServer() string {
 	for at := r; at != nil; at = at.AppliedBy {

@@ -106,7 +106,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 		if !r.objects.resolved() && len(r.premature) == 0 && len(r.ignored) == ignored && len(r.argoClusters) == placed {
 			break
 		}
-		isPremature := func(s *start) bool { return r.premature[cmp.Or(s.file, s.dir)] }
+		isPremature := func(s *start) bool { return r.premature[s.name()] }
 		later := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !isPremature(s) })
 		slices.Reverse(later)
 		roots = append(slices.DeleteFunc(roots, isPremature), later...)
@@ -150,6 +150,10 @@ func (r *run) discover(ctx context.Context, dirs []string) error {
 		}
 	}
 	r.dropPatches()
+	for _, root := range r.options.ImpliedRoots {
+		r.starts = slices.DeleteFunc(r.starts, func(s *start) bool { return s.dir == root.dir })
+		r.starts = append(r.starts, &start{dir: root.dir, cluster: root.Cluster})
+	}
 	return r.outline(ctx)
 }
 
@@ -196,7 +200,7 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		if err := r.drain(ctx); err != nil {
 			return err
 		}
-		r.finished[cmp.Or(s.file, s.dir)] = true
+		r.finished[s.name()] = true
 	}
 	return nil
 }
@@ -246,7 +250,7 @@ func (r *run) begin(s *start) {
 		}
 		r.follow(s.resource)
 	default:
-		r.buildOverlay(s.cluster, s.dir)
+		r.buildOverlay(cmp.Or(r.argoClusters[s.dir], s.cluster), s.dir)
 	}
 }
 

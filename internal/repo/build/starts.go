@@ -2,6 +2,7 @@ package build
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -32,6 +33,9 @@ type start struct {
 	// leads are the starts that its build includes, as far as the files tell.
 	leads []*start
 }
+
+// name is the file of the resource, or the folder of the overlay.
+func (s *start) name() string { return cmp.Or(s.file, s.dir) }
 
 // find lists every place below a folder where a build may begin, and notes the objects that Kustomizations refer to.
 func (r *run) find(ctx context.Context, dir string) error {

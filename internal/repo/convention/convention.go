@@ -20,6 +20,8 @@ const (
 	Helmfiles
 	Downloads
 	Bases
+	Overlays
+	Environments
 )
 
 // Names returns the names that have the meaning.
@@ -30,8 +32,8 @@ func (m Meaning) Names() []string {
 			"tests", "testdata", "fixtures", "examples", "samples", "docs", "hack",
 			"archive", "_archive", "archived", "deprecated", "disabled", "retired",
 		},
-		// Flux's guides, its Terraform provider and its operator point each cluster at a folder in this one.
-		Clusters: {"clusters"},
+		// Flux's guides, its Terraform provider and its operator point each cluster at a folder in one of these.
+		Clusters: {"clusters", "envs", "environments"},
 		// A Kustomize patch looks like a manifest, and is incomplete by itself.
 		Patches: {"patch", "patches"},
 		// values-common.yaml is passed before the file of each environment, in this order.
@@ -44,6 +46,10 @@ func (m Meaning) Names() []string {
 		Downloads: {"charts", "Chart.lock", ".tgz"},
 		// Kustomize's and Flux's guides keep here what overlays complete.
 		Bases: {"base", "bases", "_base"},
+		// Kustomize's guides keep a folder for each environment in this one.
+		Overlays: {"overlays"},
+		// Folders that differ by such a word are for different clusters, although their Applications all say in-cluster.
+		Environments: {"prod", "production", "prd", "preprod", "stage", "staging", "stg", "dev", "development", "test", "qa", "uat", "sandbox"},
 	}[m]
 }
 
@@ -63,6 +69,19 @@ func IsHelmfile(file string) bool {
 
 // IsDownloadedChart reports whether a file or folder that Git ignores is named like a chart that was downloaded.
 func IsDownloadedChart(name string) bool { return Downloads.In(name) || Downloads.Is(path.Ext(name)) }
+
+// IsEnvironment reports whether a folder is named like an environment, as are prod and eu-staging.
+func IsEnvironment(folder string) bool { return Environments.isWordOf(folder) }
+
+// EnvironmentOf returns the innermost folder of a path that stands for a cluster by its name or its place, empty for none.
+func EnvironmentOf(folder string) string {
+	for ; folder != "." && folder != "/"; folder = path.Dir(folder) {
+		if above := path.Base(path.Dir(folder)); IsEnvironment(folder) || Clusters.Is(above) || Overlays.Is(above) {
+			return folder
+		}
+	}
+	return ""
+}
 
 func (m Meaning) isWordOf(file string) bool {
 	return slices.ContainsFunc(strings.FieldsFunc(path.Base(file), func(c rune) bool { return c < 'a' || c > 'z' }), m.Is)

@@ -1,0 +1,86 @@
+package repo
+
+import (
+	"path"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// argoHelms says which Helm the Argo CD of each cluster has.
+type argoHelms struct {
+	// applied is from the objects that an owner sends to a cluster, and read from the files that those are made of.
+	applied, read map[string]argoinstall.Helm
+	// unapplied is from the other files, such as those of a bootstrap script, and all from every file.
+	unapplied, all argoinstall.Helm
+}
+
+// of returns the most direct evidence that there is for a cluster.
+func (h argoHelms) of(cluster string) argoinstall.Helm {
+	for _, found := range []argoinstall.Helm{h.applied[cluster], h.read[cluster], h.unapplied} {
+		if found != 0 {
+			return found
+		}
+	}
+	return h.all
+}
+
+func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
+	if declared := argoinstall.HelmOfRelease(r.options.ArgoCD.Version); declared != 0 {
+		return argoHelms{all: declared}
+	}
+	h := argoHelms{applied: map[string]argoinstall.Helm{}, read: map[string]argoinstall.Helm{}}
+	inFile, isRead := map[string]argoinstall.Helm{}, map[string]bool{}
+	for _, file := range files {
+		for _, object := range file.objects {
+			inFile[file.name] |= argoinstall.HelmOf(object)
+		}
+	}
+	for _, d := range r.Documents {
+		by := d.AppliedBy()
+		if by == nil || by.APIServer() != "" {
+			continue
+		}
+		h.applied[d.Cluster] |= argoinstall.HelmOf(d.Object)
+		for _, name := range r.filesBehind(d) {
+			if found := inFile[name]; found != 0 {
+				h.read[d.Cluster], isRead[name] = h.read[d.Cluster]|found, true
+			}
+		}
+	}
+	for name, found := range inFile {
+		if h.all |= found; !isRead[name] {
+			h.unapplied |= found
+		}
+	}
+	return h
+}
+
+// filesBehind returns the files that a document is made of. An Application adds those that say what its chart folders install.
+func (r *Snapshot) filesBehind(d *Document) []string {
+	name, _ := r.Inside(d.File)
+	names := []string{name}
+	if d.Built != nil {
+		names = append(names, d.Built.Inputs...)
+	}
+	if deploy.KindOf(&d.Unstructured) != argocd.KindApplication || argocd.DestinationOf(&d.Unstructured).APIServer() != "" {
+		return names
+	}
+	source, _ := values.At(d.Object, "spec", "source").(map[string]any)
+	for _, source := range append(values.MapsAt(d.Object, "spec", "sources"), source) {
+		if dir := values.StringAt(source, "path"); dir != "" {
+			names = append(names, path.Join(dir, "Chart.yaml"), path.Join(dir, "values.yaml"), path.Join(dir, "kustomization.yaml"))
+		}
+	}
+	return names
+}
+
+// ArgoCDHasHelm3 reports whether the Argo CD of the cluster is known to render charts with Helm 3.
+func (c *Cluster) ArgoCDHasHelm3() bool { return c.snapshot.helms().of(c.name) == argoinstall.Helm3 }
+
+// ArgoCDIsAmbiguous reports whether the files have releases of Argo CD with either Helm, and do not say which one the cluster runs.
+func (c *Cluster) ArgoCDIsAmbiguous() bool {
+	return c.snapshot.helms().of(c.name) == argoinstall.Helm3|argoinstall.Helm4
+}
