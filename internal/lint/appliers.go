@@ -43,10 +43,22 @@ func documentServer(e *Entry) string {
 	if e.Parent != nil {
 		return releaseServer(e.Parent)
 	}
-	return e.Document.AppliedBy().APIServer()
+	return e.apiServer(e.Document.AppliedBy().APIServer())
 }
 
-func releaseServer(e *Entry) string { return cmp.Or(remote(e.Installer()), documentServer(e)) }
+func releaseServer(e *Entry) string {
+	if written := remote(e.Installer()); written != "" {
+		return e.apiServer(written)
+	}
+	return documentServer(e)
+}
+
+func (e *Entry) apiServer(written string) string {
+	if written == "" {
+		return ""
+	}
+	return e.snapshot.Cluster(e.Cluster).APIServer(written)
+}
 
 // Scope is equal for entries that are applied together. Files outside any cluster are so only within one folder:
 // the folders may be environments.

@@ -23,6 +23,7 @@ type Built struct {
 
 // Build builds and renders the named destinations, or all if none is named. It runs no checks across a cluster.
 func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destinations []string) (*Built, error) {
+	leftovers := slices.DeleteFunc(snapshot.Leftovers(), func(name string) bool { return slices.Contains(destinations, name) })
 	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
 	var (
 		lock    sync.Mutex
@@ -45,14 +46,22 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	}}
 	options.Keep = true
 	fleet := NewFleet(snapshot, options)
-	if err := fleet.Check(ctx, fleet.mayApplyTo(destinations)); err != nil {
+	mayApply := fleet.mayApplyTo(destinations)
+	if err := fleet.Check(ctx, func(name string) bool { return mayApply(name) && !slices.Contains(leftovers, name) }); err != nil {
 		return nil, err
 	}
 	for name := range fleet.clusters {
-		known[name] = true
+		if !slices.Contains(leftovers, name) {
+			known[name] = true
+		}
 	}
 	delete(known, "") // It counts only if it gets objects.
 	built := &Built{Result: fleet.Result()}
+	if len(destinations) == 0 && len(leftovers) > 0 {
+		const listed = 5
+		built.Result.Notes = append(built.Result.Notes,
+			fmt.Sprintf("overlays left out because nothing applies them: %d (%s); print one with --cluster", len(leftovers), finding.List(leftovers, listed)))
+	}
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
 		built.Objects = append(built.Objects, objects[name]...)
 	}

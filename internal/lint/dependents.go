@@ -22,7 +22,7 @@ import (
 
 // standsAlone reports whether no build reads the paths, and they hold a user of each of their ConfigMaps, Secrets and sources that has any.
 func (f *Focus) standsAlone() bool {
-	files, unused := map[string]bool{}, f.referable()
+	files, unused := map[string]bool{}, f.referable("")
 	environment := f.repeatsOtherFiles()
 	for d, selected := range f.documents {
 		if !selected {
@@ -54,14 +54,25 @@ func (f *Focus) repeatsOtherFiles() bool {
 	})
 }
 
-// referable returns the names of the selected ConfigMaps, Secrets and sources.
-func (f *Focus) referable() map[string]bool {
-	names := map[string]bool{}
-	for d, selected := range f.documents {
-		if selected && (d.Data != nil || repo.GroupOf(d.GetAPIVersion()) == flux.GroupSource) {
-			names[d.GetName()] = true
+// referable returns the names of the selected ConfigMaps, Secrets and sources that the resources of a cluster can mean. Those of
+// another cluster count only if they are shared, and if this one has none of that name.
+func (f *Focus) referable(cluster string) map[string]bool {
+	names, shared, own := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, d := range f.snapshot.Documents {
+		isSource := repo.GroupOf(d.GetAPIVersion()) == flux.GroupSource
+		switch name := d.GetName(); {
+		case d.Data == nil && !isSource:
+		case d.Cluster == cluster:
+			own[name] = true
+			if f.documents[d] {
+				names[name] = true
+			}
+		case f.documents[d] && (isSource || d.Cluster == "" || cluster == ""):
+			shared[name] = true
 		}
 	}
+	maps.DeleteFunc(shared, func(name string, _ bool) bool { return own[name] })
+	maps.Copy(names, shared)
 	return names
 }
 
@@ -92,20 +103,26 @@ func generatesFrom(d *repo.Document, names []string) bool {
 
 // addDependents adds what refers to a selected document or reads a path, and what a selected resource applies.
 func (f *Focus) addDependents() {
-	names, appliers := f.referable(), map[object.Ref][]*repo.Document{}
+	names, appliers := map[string]map[string]bool{}, map[object.Ref][]*repo.Document{}
+	for _, d := range f.snapshot.Documents {
+		if names[d.Cluster] == nil {
+			names[d.Cluster] = f.referable(d.Cluster)
+		}
+	}
 	clusters := slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool { return f.documents[d] && argoinstall.IsClusterSecret(d.Object) })
 	for _, d := range f.snapshot.Documents {
 		selectsClusters := clusters && deploy.KindOf(&d.Unstructured) == argocd.KindApplicationSet && applicationset.NeedsCluster(d.Object)
-		if f.documents[d] = f.documents[d] || refersTo(d, names) || generatesFrom(d, f.data) || selectsClusters; f.documents[d] {
+		if f.documents[d] = f.documents[d] || refersTo(d, names[d.Cluster]) || generatesFrom(d, f.data) || selectsClusters; f.documents[d] {
 			ref := object.RefOf(&d.Unstructured)
 			appliers[ref] = append(appliers[ref], d)
 		}
 	}
 	for _, d := range f.snapshot.Documents {
 		for by := d.AppliedBy(); by != nil && !f.documents[d]; by = by.AppliedBy {
-			// Clusters often have appliers of the same name.
+			// Clusters often have appliers of the same name, and so have files outside any cluster.
 			f.documents[d] = slices.ContainsFunc(appliers[object.RefOf(&unstructured.Unstructured{Object: by.Object})], func(applier *repo.Document) bool {
-				return reflect.DeepEqual(applier.Object["spec"], by.Object["spec"])
+				inCluster := applier.Cluster == d.Cluster || applier.Cluster == by.Cluster
+				return inCluster && reflect.DeepEqual(applier.Object["spec"], by.Object["spec"])
 			})
 		}
 	}

@@ -93,7 +93,7 @@ func (x *Index) addGaps(at *APIServer) {
 		owners[references.IDOf(o.Object.Unstructured, "")] = o
 	}
 	for _, g := range c.Gaps {
-		if g.Anywhere || g.APIServer == at.Name {
+		if g.Anywhere || c.snapshot.Cluster(c.Name).APIServer(g.APIServer) == at.Name {
 			add(g.Gap, owners[g.By])
 		}
 	}

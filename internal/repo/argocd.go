@@ -116,3 +116,11 @@ func (c *Cluster) ArgoCDController(namespace string) applicationset.Controller {
 func (c *Cluster) DeclaredClusters() []applicationset.Cluster {
 	return c.snapshot.options.ArgoCD.Clusters
 }
+
+// APIServer returns the same name for a destination of Argo CD, whether it is written by its name or by its server.
+func (c *Cluster) APIServer(written string) string {
+	if written == "" {
+		return ""
+	}
+	return c.apiServers.Get(written, func() string { return c.ArgoCDController("").APIServer(written) })
+}

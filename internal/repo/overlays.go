@@ -1,9 +1,11 @@
 package repo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -77,4 +79,33 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 		out = append(out, &Document{Unstructured: unstructured.Unstructured{Object: one.Object}, Built: one, snapshot: r, Cluster: one.Cluster})
 	}
 	return out
+}
+
+// Leftovers returns the overlays that nothing applies and that apply nothing, by the name that they are checked under. They are no
+// clusters in a repository that says what its clusters get.
+func (r *Snapshot) Leftovers() []string {
+	leftovers, applied, managed := map[string]bool{}, map[string]bool{"": true}, false
+	for _, declared := range r.options.Clusters {
+		applied[declared.Name] = true
+	}
+	for _, d := range r.Documents {
+		leftovers[d.Cluster], managed = true, managed || d.AppliedBy() != nil
+		if d.AppliedBy() != nil || d.Built == nil || d.Built.AppliesOthers() {
+			applied[d.Cluster] = true
+		}
+	}
+	maps.DeleteFunc(leftovers, func(name string, _ bool) bool { return applied[name] || !managed })
+	return slices.Sorted(maps.Keys(leftovers))
+}
+
+// StartsFrom reports whether a folder is built for a document or for one of its owners, or holds its root. An ignore may name a
+// cluster by such a folder, and so outlives a change in how the roots are sorted into clusters.
+func (d *Document) StartsFrom(folder string) bool {
+	for at := cmp.Or(d.Built, d.AppliedBy()); at != nil; at = at.AppliedBy {
+		holdsRoot := at.AppliedBy == nil && len(at.Inputs) == 1 && path.Dir(at.Inputs[0]) == folder
+		if at.Folder() == folder || holdsRoot {
+			return true
+		}
+	}
+	return false
 }

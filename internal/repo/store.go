@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -24,6 +25,7 @@ type Cluster struct {
 	name     string
 	// own wins over shared.
 	own, shared store
+	apiServers  memo.Map[string, string]
 }
 
 type store map[collection]map[string]*Document
@@ -43,10 +45,10 @@ func (s store) add(d *Document) {
 func (r *Snapshot) index() {
 	all, shared := store{}, store{}
 	r.generators = map[string]*Document{}
-	r.clusters = map[string]*Cluster{"": {r, "", store{}, all}}
+	r.clusters = map[string]*Cluster{"": {snapshot: r, own: store{}, shared: all}}
 	for _, d := range r.Documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = &Cluster{r, d.Cluster, store{}, shared}
+			r.clusters[d.Cluster] = &Cluster{snapshot: r, name: d.Cluster, own: store{}, shared: shared}
 		}
 		if name := d.generatedName(); name != "" {
 			r.generators[name] = d

@@ -17,6 +17,18 @@ type Controller struct {
 	NewGlobbing bool
 }
 
+// APIServer returns one name for a destination that is written by its name or by its server: the name that it is registered with.
+// It is empty for the cluster that Argo CD runs in.
+func (c Controller) APIServer(written string) string {
+	for _, cluster := range c.Clusters {
+		isKnown := !HasMark(cluster.Name) && !HasMark(cluster.Server) && cluster.Name != ""
+		if isKnown && (written == cluster.Name || strings.TrimSuffix(written, "/") == strings.TrimSuffix(cluster.Server, "/")) {
+			return argocd.Destination{Name: cluster.Name, Server: cluster.Server}.APIServer()
+		}
+	}
+	return written
+}
+
 // Cluster is one that is registered with Argo CD. A text that the repository does not tell is a Placeholder.
 type Cluster struct {
 	Name, Server, Project string

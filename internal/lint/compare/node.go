@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -147,7 +148,17 @@ func (n *Node) Destination() string {
 
 // target is the cluster that an Application deploys to, or empty for its own.
 func (n *Node) target() string {
-	return finding.WithoutCredentials(argocd.DestinationOf(n.Unstructured).APIServer())
+	name := argocd.DestinationOf(n.Unstructured).APIServer()
+	sides := []*Side{n.Side, n.Side.Other} // The change may register the cluster, so both sides ask both in one order.
+	if n.Side.IsBase {
+		slices.Reverse(sides)
+	}
+	for _, side := range sides {
+		if side != nil {
+			name = side.Snapshot.Cluster(n.Entry.Cluster).APIServer(name)
+		}
+	}
+	return finding.WithoutCredentials(name)
 }
 
 // OwnedBy reports whether a resource of a kind applies the object.

@@ -101,7 +101,8 @@ func (c *Config) rules(at repo.Location, scope Scope) []*rule {
 			covered: lint.Below(c.path(ignore.File), scope.Paths...),
 			matches: func(e *lint.Entry, f lint.Finding) bool {
 				name, _ := at.Inside(f.File)
-				return (ignore.File == "" || file.MatchString(name)) && cluster.MatchString(e.Cluster) && slices.ContainsFunc(f.Keys(), key.MatchString) &&
+				inCluster := cluster.MatchString(e.Cluster) || e.Document.StartsFrom(ignore.Cluster)
+				return (ignore.File == "" || file.MatchString(name)) && inCluster && slices.ContainsFunc(f.Keys(), key.MatchString) &&
 					(ignore.Resource == "" || slices.ContainsFunc(resourceNames(e, f), resource.MatchString))
 			},
 		}

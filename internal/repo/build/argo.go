@@ -84,7 +84,11 @@ func (r *run) isFirstCopy(owner *Resource) bool {
 
 // destination returns the cluster that gets the objects of an Application: its own, unless it names one that the user declared.
 func (r *run) destination(application *Resource) string {
-	name := argocd.DestinationOf(application.Unstructured()).Name
+	written := argocd.DestinationOf(application.Unstructured())
+	name := written.Name
+	if server := written.APIServer(); name == "" && server != "" && len(r.options.Clusters) > 0 && r.options.ArgoCD != nil {
+		name = r.options.ArgoCD(application.Cluster, "").APIServer(server)
+	}
 	if _, declared := r.objects.declared[name]; declared {
 		return name
 	}
