@@ -112,15 +112,19 @@ func InstallsCharts(files fs.FS, folder string) bool {
 	return len(Source{Files: files, Path: folder}.subcharts()) > 0 || DeclaresReleases(files, folder)
 }
 
-// DeclaresReleases reports whether the templates of a chart folder hold Applications, ApplicationSets or HelmReleases.
+var releaseKind = regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
+
+// IsTemplateOfRelease reports whether a template holds an Application, an ApplicationSet or a HelmRelease.
+func IsTemplateOfRelease(text []byte) bool { return releaseKind.Match(text) }
+
+// DeclaresReleases reports whether a chart folder has such a template.
 func DeclaresReleases(files fs.FS, folder string) (found bool) {
-	installing := regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
 	_ = fs.WalkDir(files, path.Join(folder, "templates"), func(name string, entry fs.DirEntry, err error) error {
 		if found || err != nil || entry.IsDir() {
 			return nil //nolint:nilerr // what cannot be read installs nothing
 		}
 		text, err := fs.ReadFile(files, name)
-		found = err == nil && installing.Match(text)
+		found = err == nil && IsTemplateOfRelease(text)
 		return nil
 	})
 	return found

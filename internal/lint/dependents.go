@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
@@ -120,7 +118,7 @@ func (f *Focus) addDependents() {
 	for _, d := range f.snapshot.Documents {
 		for by := d.AppliedBy(); by != nil && !f.documents[d]; by = by.AppliedBy {
 			// Clusters often have appliers of the same name, and so have files outside any cluster.
-			f.documents[d] = slices.ContainsFunc(appliers[object.RefOf(&unstructured.Unstructured{Object: by.Object})], func(applier *repo.Document) bool {
+			f.documents[d] = slices.ContainsFunc(appliers[object.RefOf(by.Unstructured())], func(applier *repo.Document) bool {
 				inCluster := applier.Cluster == d.Cluster || applier.Cluster == by.Cluster
 				return inCluster && reflect.DeepEqual(applier.Object["spec"], by.Object["spec"])
 			})

@@ -8,10 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
@@ -66,11 +63,9 @@ func buildGap(failed build.Gap) Gap {
 	if failed.Owner == nil {
 		return g
 	}
-	owner := &unstructured.Unstructured{Object: failed.Owner.Object}
+	owner := failed.Owner.Unstructured()
 	g.By, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
-	for by := failed.Owner; by != nil && g.APIServer == ""; by = by.AppliedBy {
-		g.APIServer = tools.Of(&unstructured.Unstructured{Object: by.Object}).Destination().APIServer
-	}
+	g.APIServer = failed.Owner.APIServer()
 	return g
 }
 

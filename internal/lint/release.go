@@ -87,7 +87,7 @@ func (r *Release) mayDeclareReleases(cache *memo.Cache) bool {
 			if ext == ".tgz" || ext == ".md" || path.Base(file.Name) == "values.schema.json" {
 				return false
 			}
-			return namesRelease(file.Data) || declaresRelease(file.Data)
+			return namesRelease(file.Data) || gitops.IsTemplateOfRelease(file.Data)
 		}), true
 	})
 }

@@ -10,9 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
-
-	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -54,24 +51,6 @@ func (r *Fleet) rootDocument(root RootChart) *repo.Document {
 
 // Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
 func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
-
-// rendersReleases reports whether the templates of the chart hold Applications or HelmReleases.
-func (r *Release) rendersReleases() bool {
-	return r.Chart != nil && slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool {
-		return strings.Contains(f.Name, "templates/") && declaresRelease(f.Data)
-	})
-}
-
-func declaresRelease(template []byte) bool {
-	for line := range bytes.Lines(template) {
-		if kind, ok := bytes.CutPrefix(line, []byte("kind:")); ok {
-			if name := strings.Trim(string(kind), "\"' \r\n"); slices.ContainsFunc(gitops.Kinds(), func(k schema.GroupVersionKind) bool { return k.Kind == name }) {
-				return true
-			}
-		}
-	}
-	return false
-}
 
 // environments returns the values files beside a chart's values.yaml, by environment.
 func environments(files fs.FS, folder string) map[string]string {
@@ -117,7 +96,7 @@ func (r *Fleet) nameUnread(e *Entry, read map[string]bool) bool {
 	if maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] }); len(unread.Files) == 0 {
 		return false
 	}
-	unread.AppOfApps = e.Release != nil && e.Release.rendersReleases()
+	unread.AppOfApps = gitops.DeclaresReleases(r.snapshot.Files, d.ChartFolder)
 	r.unread = append(r.unread, unread)
 	if len(r.options.Roots) > 0 && !unread.AppOfApps {
 		return false // The root charts are known, and none of them turns this one on.

@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -13,11 +12,9 @@ import (
 
 // Tools returns what the cluster shows of Flux and Argo CD. The settings on its own API server come first.
 func (c *Cluster) Tools() tools.Installed {
-	for _, name := range slices.Sorted(maps.Keys(c.APIServers)) {
-		for _, o := range c.APIServers[name].Objects {
-			if settings, found := argocd.SettingsIn(o.Unstructured); found {
-				return tools.Installed{Flux: c.Flux, ArgoCD: settings}
-			}
+	for o := range c.Objects() {
+		if settings, found := argocd.SettingsIn(o.Unstructured); found {
+			return tools.Installed{Flux: c.Flux, ArgoCD: settings}
 		}
 	}
 	return tools.Installed{Flux: c.Flux}

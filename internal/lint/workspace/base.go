@@ -16,7 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/changechecks"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
 // Revision holds the files of a Git commit. Close reports whether any could not be read.
@@ -28,7 +28,7 @@ type Revision interface {
 	// Branch is the one that it was named by, empty for a tag or a commit.
 	Branch() string
 	// Gaps returns what cannot be compared with the work tree, as far as it was read.
-	Gaps() []remote.Gap
+	Gaps() []uncloned.Gap
 }
 
 // lintChange returns the findings that are new since --base.

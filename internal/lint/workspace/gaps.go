@@ -4,11 +4,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
 // reportGaps names the parts of a change that the clone has no files for.
-func (w *Workspace) reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []remote.Gap) {
+func (w *Workspace) reportGaps(result *lint.Result, snapshot *repo.Snapshot, gaps []uncloned.Gap) {
 	excluded := w.config.Excluded()
 	for _, gap := range gaps {
 		if excluded(gap.Path) {
@@ -18,7 +18,7 @@ func (w *Workspace) reportGaps(result *lint.Result, snapshot *repo.Snapshot, gap
 			doubtLosses(result, gap.Path)
 		}
 		problem := repo.Located{Position: repo.Position{File: snapshot.Display(gap.File), Line: 1, Column: 1}, Fault: finding.Fault{
-			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: remote.CauseNotCloned,
+			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: uncloned.Cause,
 			Message: gap.Path + " is not compared: " + gap.Reason, Remedy: gap.Remedy,
 		}}
 		e := lint.NewEntry(snapshot, &repo.Document{File: problem.File, Problem: &problem}, nil)

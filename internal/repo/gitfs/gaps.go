@@ -12,11 +12,11 @@ import (
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
 // Gaps returns what cannot be compared with the work tree. Files in Git LFS count once they were read.
-func (f *FS) Gaps() []remote.Gap {
+func (f *FS) Gaps() []uncloned.Gap {
 	var pointers []string
 	f.pointers.Range(func(name, _ any) bool {
 		pointers = append(pointers, fmt.Sprint(name))
@@ -24,7 +24,7 @@ func (f *FS) Gaps() []remote.Gap {
 	})
 	gaps := slices.Clone(f.gaps)
 	for _, name := range slices.Sorted(slices.Values(pointers)) {
-		gaps = append(gaps, remote.Gap{
+		gaps = append(gaps, uncloned.Gap{
 			Path: name, File: name, Reason: "its content in Git LFS is not downloaded",
 			Remedy: `run "git lfs pull" and "git lfs fetch origin BASE", with the base revision for BASE`,
 		})
@@ -62,7 +62,7 @@ func readIndex(ctx context.Context, dir string, work fs.FS) (index, error) {
 func (f *FS) omit(omitted map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(omitted)) {
 		if n := f.nodes[name]; (n == nil || n.object != omitted[name]) && mayBeInput(name) {
-			f.gaps = append(f.gaps, remote.Gap{
+			f.gaps = append(f.gaps, uncloned.Gap{
 				Path: name, File: name, InWorkTree: true, Reason: "it changes, and the sparse checkout leaves it out",
 				Remedy: `add its folder with "git sparse-checkout add"`,
 			})
@@ -101,7 +101,7 @@ func (f *FS) findSubmoduleGaps(ctx context.Context, dir string, staged map[strin
 		if hasCommit(ctx, folder, "HEAD") {
 			checkedOut, _ = Resolve(ctx, folder, "HEAD")
 		}
-		gap := remote.Gap{Path: name, File: ".gitmodules"}
+		gap := uncloned.Gap{Path: name, File: ".gitmodules"}
 		switch {
 		case before == after && (checkedOut == "" || checkedOut == before):
 			continue

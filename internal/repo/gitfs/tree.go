@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
 // FS holds the files of one commit. Symbolic links are followed while they stay inside it. It is safe for concurrent use.
@@ -27,7 +27,7 @@ type FS struct {
 
 	// The others are set by OpenBase. Pointers has the names of the files in Git LFS that were read and are not available.
 	branch   string
-	gaps     []remote.Gap
+	gaps     []uncloned.Gap
 	pointers sync.Map
 }
 

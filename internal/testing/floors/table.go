@@ -58,6 +58,7 @@ func table() []room {
 		{path: "internal/lint/diskcache", floor: 5, nature: effect},
 		{path: "internal/memo", floor: 5, nature: pure},
 		{path: "internal/repo/remote", floor: 5, nature: pure},
+		{path: "internal/repo/uncloned", floor: 0, nature: pure},
 		{path: "internal/runtime/certs", floor: 5, nature: effect},
 		{path: "internal/runtime/egress", floor: 5, nature: effect},
 		{path: "internal/runtime/kubeconfig", floor: 5, nature: effect},

@@ -1,7 +1,8 @@
-package remote
+// Package uncloned describes the parts of a change that a clone has no files for.
+package uncloned
 
-// CauseNotCloned groups the gaps.
-const CauseNotCloned = "changed files not in the clone"
+// Cause groups the gaps.
+const Cause = "changed files not in the clone"
 
 // Gap is a part of a change that the clone does not have the files for.
 type Gap struct {
