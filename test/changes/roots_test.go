@@ -106,6 +106,14 @@ func TestARootThatNoFileHas(t *testing.T) {
 			}),
 			1, `error: .*web/pg is deleted`, "",
 		},
+		"an overlay installs the root that drops itself": {
+			db.With(Files{
+				"boot/kustomization.yaml": "resources: [../clusters/eu/flux-system]", "clusters/eu/kustomization.yaml": "resources: [db.yaml<<, flux-system|>>]",
+				"clusters/eu/flux-system/kustomization.yaml": "resources: [sync.yaml]", "clusters/eu/flux-system/sync.yaml": Cluster("eu"),
+				"clusters/eu/db.yaml": Kustomization("db", "./apps/db", "prune: true"),
+			}),
+			1, `error: .*web/pg is deleted`, "",
+		},
 		"its folder is renamed": {db.With(Files{"clusters/<<eu|west>>/db.yaml": Kustomization("db", "./apps/db", "prune: true")}), 0, "", anyFinding},
 	} {
 		t.Run(name, v.check)

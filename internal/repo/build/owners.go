@@ -76,18 +76,31 @@ func (r *run) followRendered(rendered Rendered, parent *Resource) {
 	r.queue = append(r.queue, func() { r.follow(resource) })
 }
 
-// dropTakenOver removes the resources of a folder that was built without an owner, if an owner in that cluster applies them from the
-// same folder. That is a root which applies itself.
+// dropTakenOver removes the resources that were built without an owner, if an owner in that cluster applies them from the same folder.
+// That is a root which applies itself. An owner counts as the same in any folder, since an overlay may include it for the first installation.
 func (r *run) dropTakenOver() {
-	type source struct{ cluster, dir, kind, name string }
-	sourceOf := func(resource Resource) source {
-		return source{resource.Cluster, resource.dir, values.StringAt(resource.Object, "kind"), values.StringAt(resource.Object, "metadata", "name")}
+	type source struct {
+		cluster, dir, kind, name string
+		owner                    memo.Digest
+	}
+	sourcesOf := func(resource Resource) []source {
+		u := resource.Unstructured()
+		sources := []source{{cluster: resource.Cluster, dir: resource.dir, kind: u.GetKind(), name: u.GetName()}}
+		if resource.AppliesOthers() {
+			sources = append(sources, source{cluster: resource.Cluster, owner: digestOfOwner(resource.Object)})
+		}
+		return sources
 	}
 	owned := map[source]bool{}
 	for _, resource := range r.result.Resources {
 		if resource.AppliedBy != nil && resource.dir != "" {
-			owned[sourceOf(resource)] = true
+			for _, from := range sourcesOf(resource) {
+				owned[from] = true
+			}
 		}
 	}
-	r.result.Resources = slices.DeleteFunc(r.result.Resources, func(resource Resource) bool { return resource.AppliedBy == nil && owned[sourceOf(resource)] })
+	isOwned := func(from source) bool { return owned[from] }
+	r.result.Resources = slices.DeleteFunc(r.result.Resources, func(resource Resource) bool {
+		return resource.AppliedBy == nil && resource.dir != "" && slices.ContainsFunc(sourcesOf(resource), isOwned)
+	})
 }
