@@ -15,8 +15,6 @@ import (
 // decides instead.
 func APIVersions(_ context.Context, c *lint.Cluster) error {
 	for _, server := range c.APIServers {
-		// Without a known version, one warning for each API is enough.
-		warned := map[string]bool{}
 		for _, o := range server.Objects {
 			if !flux.IsGroup(o.GroupVersionKind().Group) {
 				continue
@@ -24,8 +22,7 @@ func APIVersions(_ context.Context, c *lint.Cluster) error {
 			if schema, _ := server.Schema(o.Unstructured); !schema.Bundled { // The check of the object reports the error.
 				continue
 			}
-			if p, found := notServed(o, c.Flux); found && !warned[p.Rule] {
-				warned[p.Rule] = p.Severity == finding.Warning
+			if p, found := notServed(o, c.Flux); found {
 				o.Report(p)
 			}
 		}
