@@ -40,3 +40,11 @@ func TestACopyOfTheRootSavesNothing(t *testing.T) {
 		}, atRisk, "Application argocd/top takes it over"},
 	})
 }
+
+func TestARootThatAppliesItselfIsNeverEmpty(t *testing.T) {
+	runStepCases(t, map[string]outcome{
+		"last child": {Files{
+			"apps/root.yaml": Application("root", "apps", prune), "apps/db.yaml": removed(Application("db"+finalizer, "db", prune)), "db/all.yaml": dataClaim(""),
+		}, lost, "argocd/db is removed"},
+	})
+}

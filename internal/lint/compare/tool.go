@@ -79,7 +79,7 @@ func (n *Node) Delete() deploy.Delete { return n.DeleteBy(n.applier()) }
 func (n *Node) DeleteBy(owner *Node) deploy.Delete {
 	var state deploy.OwnerState
 	if owner != nil {
-		state.Empty = !slices.ContainsFunc(owner.Children(), func(child *Node) bool { return child.Role == deploy.Regular })
+		state.Empty = !owner.AppliesItself() && !slices.ContainsFunc(owner.Children(), func(child *Node) bool { return child.Role == deploy.Regular })
 		if owner.Owner != nil {
 			state.Parent = owner.Owner.Unstructured
 		}
