@@ -87,8 +87,8 @@ func (r *Fleet) placeholderNotes() []string {
 	return []string{note}
 }
 
-// helmNotes name the checked clusters whose charts Argo CD may render with either Helm.
-func (r *Fleet) helmNotes() []string {
+// HelmNotes name the checked clusters whose charts Argo CD may render with either Helm.
+func (r *Fleet) HelmNotes() []string {
 	var notes []string
 	byArgoCD := func(e *Entry) bool { return e.Release != nil && e.Release.Applier == chartcheck.ArgoCD }
 	for name, c := range r.clusters {

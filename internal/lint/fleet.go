@@ -185,5 +185,5 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 
 // Result returns the entries of the clusters that were surveyed or checked.
 func (r *Fleet) Result() *Result {
-	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(slices.Concat(r.chartNotes(), r.placeholderNotes(), r.helmNotes())), Unread: r.unread}
+	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(slices.Concat(r.chartNotes(), r.placeholderNotes(), r.HelmNotes())), Unread: r.unread}
 }

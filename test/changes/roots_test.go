@@ -138,7 +138,11 @@ func TestEachClusterHasTheHelmOfItsArgoCD(t *testing.T) {
 		"an unapplied copy":  {fleet("3.4.6", "3.4.6").With(Files{"next/server.yaml": "<<|" + server("3.5.1") + ">>"}), 0, "", anyFinding},
 		"files that disagree": {
 			chart.With(Files{"web.yaml": Application("web", "charts/web", prune), "a/server.yaml": server("<<3.4.6|3.4.7>>"), "b/server.yaml": server("3.5.1")}),
-			0, "Helm 4 is assumed", "",
+			0, "Helm 4 is assumed", "in the base",
+		},
+		"files that disagreed": {
+			chart.With(Files{"web.yaml": Application("web", "charts/web", prune), "a/server.yaml": server("<<3.4.6|3.5.1>>"), "b/server.yaml": server("3.5.1")}),
+			0, "in the base, Helm 4 is assumed", "",
 		},
 	} {
 		t.Run(name, v.check)
