@@ -96,7 +96,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a document that aliases make huge": {
 			template(configMap + "a: &a " + strings.Repeat("s3cret", 10_000) + "\nb: [" + strings.Repeat("*a,", 1_000) + "]\n"), nil,
-			Error{Kind: Template, Template: at, Text: "a document that is too large once its YAML aliases are expanded; use fewer aliases"},
+			Error{Kind: Template, Template: at, Text: "a document that is too large once its YAML aliases are expanded; use fewer aliases, which may add at most 8 MiB and 83886 values"},
 		},
 		"a document of text": {
 			template("s3cret"), nil,

@@ -27,7 +27,7 @@ func TestReferencedValuesAreBoundedTogether(t *testing.T) {
 				"ConfigMap good": holding("a: 1", ""), "ConfigMap bad": holding("a: &a "+strings.Repeat("x", 1<<17)+"\nb: ["+strings.Repeat("*a,", 500)+"]", ""),
 			},
 			from: []v2alpha1.ValuesReference{configMap("good"), configMap("bad"), configMap("good")},
-			want: []string{"spec.chart.valuesFrom[1]: key values.yaml of ConfigMap bad is too large once its YAML aliases are expanded; use fewer aliases"},
+			want: []string{"spec.chart.valuesFrom[1]: key values.yaml of ConfigMap bad is too large once its YAML aliases are expanded; use fewer aliases, which may add at most 8 MiB and 83886 values"},
 		},
 		"entries that are too large together are refused from the one that passes the limit on": {
 			objects: map[string]plan.Content{"ConfigMap half": holding(half, "")},
