@@ -93,11 +93,12 @@ func nameOf(key string) name {
 	existing := slices.Contains(words, "existing") && key != "existingPassword"
 	n.reference = isReferenceWord(n.last) || existing || key == "secretKeys" || prefix == "checksum"
 	n.setting = n.reference || isSettingWord(n.last)
-	if !n.reference && holdsSecrets(words) {
+	switch {
+	case !n.reference && holdsSecrets(words):
 		n.evidence, n.setting = doubtful, false
-	} else if !n.setting {
+	case !n.setting:
 		n.evidence = evidenceOf(key, words)
-	} else if !n.reference && slices.Contains([]string{"json", "database"}, n.last) { // As in credentialsJson and PASSWORD_OF_DATABASE.
+	case !n.reference && slices.Contains([]string{"json", "database"}, n.last): // As in credentialsJson and PASSWORD_OF_DATABASE.
 		n.evidence = min(evidenceOf(key, words), ifRandom)
 	}
 	if namesOne := n.evidence == doubtful || n.last == "secret"; qualified && namesOne { // An annotation names a Secret far more often than it holds one.

@@ -114,7 +114,10 @@ func applyRoots(ctx context.Context, t *trial) error {
 	}
 	for _, root := range argoRoots(t.new) {
 		unchanged := slices.ContainsFunc(oldRoots, func(old document) bool { return fmt.Sprint(old) == fmt.Sprint(root) })
-		wasApplied := slices.ContainsFunc(before, func(d document) bool { return d.id() == root.id() && !(has(oldRoots, d) && byHand(d)) })
+		wasApplied := slices.ContainsFunc(before, func(d document) bool {
+			wasByHand := has(oldRoots, d) && byHand(d)
+			return d.id() == root.id() && !wasByHand
+		})
 		if unchanged || wasApplied || !byHand(root) {
 			continue
 		}

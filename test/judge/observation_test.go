@@ -161,7 +161,7 @@ func (o *observation) follow(t *testing.T, plan judge.Plan) (err error) {
 		o.counts.add(o.Name, unrunRemedies)
 		return nil
 	}
-	timeOuts := append(outcome.Old.Failures, outcome.New.TimeOuts()...)
+	timeOuts := slices.Concat(outcome.Old.Failures, outcome.New.TimeOuts())
 	if len(timeOuts) > 0 && len(outcome.Lost)+len(outcome.Unmounted) == 0 {
 		o.counts.add(o.Name, undecidedRemedies)
 		t.Logf("undecided: %s: %q: %.300q", o.folder, plan.Advice, timeOuts)

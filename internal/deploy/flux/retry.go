@@ -13,6 +13,7 @@ func RetryCommand(kind deploy.Kind, namespace, name string) string {
 		return "flux reconcile kustomization " + name
 	case KindHelmRelease:
 		return "flux reconcile helmrelease " + name + " --force"
+	default:
+		return ""
 	}
-	return ""
 }

@@ -30,7 +30,8 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 			continue
 		}
 		onePod, oneNode := modes[0] == "ReadWriteOncePod", modes[0] == "ReadWriteOnce"
-		effect, remedy := "", "use the strategy Recreate"
+		var effect string
+		remedy := "use the strategy Recreate"
 		switch {
 		case onePod && replicas > 1:
 			effect, remedy = fmt.Sprintf("only one of the %d pods can start", replicas), "run one replica, or give each pod a claim of its own"

@@ -36,12 +36,13 @@ func (k keeper) remedy(n *compare.Node, setting, advice string) string {
 		}
 		return withdrawal + setting + " saves the data, but " + user.String() + " starts without it"
 	}
+	steps := []string{advice}
 	for _, container := range k.containers {
 		if keep := container.Deletion().Keep; keep != "" && keep != setting && contains(container, n) {
-			advice += ", and first deploy " + keep
+			steps = append(steps, keep)
 		}
 	}
-	return advice
+	return strings.Join(steps, ", and first deploy ")
 }
 
 // startsWithout returns a workload of the new revision that goes on without the data of a claim or StatefulSet of the base, or nil.

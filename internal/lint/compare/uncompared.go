@@ -2,12 +2,12 @@ package compare
 
 import (
 	"cmp"
+	"encoding/json"
 	"io/fs"
 	"path"
 	"slices"
 
 	"sigs.k8s.io/kustomize/api/konfig"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -186,7 +186,10 @@ func withBases(files fs.FS, folders []string) []string {
 		for _, name := range konfig.RecognizedKustomizationFileNames() {
 			var listed struct{ Resources, Components, Bases []string }
 			text, err := fs.ReadFile(files, path.Join(folder, name))
-			if err != nil || yaml.Unmarshal(text, &listed) != nil {
+			if err != nil {
+				continue
+			}
+			if text, err = values.YAMLToJSON(text); err != nil || json.Unmarshal(text, &listed) != nil {
 				continue
 			}
 			for _, entry := range slices.Concat(listed.Resources, listed.Components, listed.Bases) {

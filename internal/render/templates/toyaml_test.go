@@ -17,14 +17,14 @@ func randomText(r *rand.Rand) string {
 		"a", "b", "Z", "name", "_", ".", "/", "-", "0", "1", "10", "y", "No", "null", "TRUE", "off", " ", ": ", "#", "\n", "\t", "'", `"`, "é", "\u2028",
 		"<", "`", "[", "@", "~", "\xff", "\x7f", "1e3", strings.Repeat("long text ", 9), strings.Repeat("k", 127),
 	}
-	out := parts[r.IntN(4)]
+	out := []string{parts[r.IntN(4)]}
 	if r.IntN(8) == 0 {
-		out = ""
+		out = nil
 	}
 	for range r.IntN(3) {
-		out += parts[r.IntN([]int{11, 11, len(parts)}[r.IntN(3)])]
+		out = append(out, parts[r.IntN([]int{11, 11, len(parts)}[r.IntN(3)])])
 	}
-	return out
+	return strings.Join(out, "")
 }
 
 func randomValue(r *rand.Rand, depth int) any {

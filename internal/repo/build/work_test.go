@@ -126,11 +126,11 @@ func randomOverlay(r *rand.Rand) map[string]string {
 	files := map[string]string{"base/widgets.yaml": document("one") + "---\n" + document("two")}
 	for _, layer := range [][2]string{{"base", "widgets.yaml"}, {"top", "../base"}} {
 		patch, target := document([]string{"one", "two"}[r.IntN(2)]), []string{"", "kind: Widget", "name: one", "name: t.*"}[r.IntN(4)]
-		switch {
+		switch form := r.IntN(4); {
 		case target == "":
-		case r.IntN(4) == 0:
+		case form == 0:
 			patch = fmt.Sprintf("- {op: add, path: /spec/%c, value: {a: z}}\n", 'a'+r.IntN(4))
-		case r.IntN(4) == 0:
+		case form == 1:
 			patch = strings.Replace(patch, "spec:\n", "spec:\n  $patch: replace\n", 1)
 		}
 		if target != "" {

@@ -105,7 +105,8 @@ func (f *fleet) editDocument(files flux.Files, file string, documents []fields) 
 	if len(all) == 0 {
 		return ""
 	}
-	s, what := pick(f, all), ""
+	var what string
+	s := pick(f, all)
 	// A document without its type or its metadata fails in one way, which needs few seeds.
 	if !strings.ContainsAny(s.path, ".[") && !f.oneIn(4) {
 		s = pick(f, all)
