@@ -110,13 +110,14 @@ func Unreadable(before, after *unstructured.Unstructured) []UnreadableFiles {
 	var out []UnreadableFiles
 	for _, pair := range containerPairs(before, after) {
 		db, from, oldTag := databaseOf(values.StringAt(pair[0].fields, "image"))
-		next, to, tag := databaseOf(values.StringAt(pair[1].fields, "image"))
+		image, _, _ := strings.Cut(values.StringAt(pair[1].fields, "image"), "@")
+		next, to, _ := databaseOf(image)
 		if db.name == "" || db.name != next.name || db.obstacle(from, to) == "" || upgradesFiles(after) {
 			continue
 		}
 		if claim := db.keptClaim(pair[0], pair[1]); claim != "" {
 			out = append(out, UnreadableFiles{
-				Message: fmt.Sprintf("runs %s %s on the files that %s wrote to claim %s, so the server does not start", db.name, tag, oldTag, claim),
+				Message: fmt.Sprintf("runs %s on the files that %s wrote to claim %s, so the server does not start", path.Base(image), oldTag, claim),
 				Remedy:  db.obstacle(from, to), Path: slices.Concat(pair[1].path, values.Path{"image"}),
 			})
 		}
