@@ -8,12 +8,11 @@ func RetryCommand(kind deploy.Kind, namespace, name string) string {
 	if namespace != "" {
 		name += " -n " + namespace
 	}
-	switch kind {
-	case KindKustomization:
+	if kind == KindKustomization {
 		return "flux reconcile kustomization " + name
-	case KindHelmRelease:
-		return "flux reconcile helmrelease " + name + " --force"
-	default:
-		return ""
 	}
+	if kind == KindHelmRelease {
+		return "flux reconcile helmrelease " + name + " --force"
+	}
+	return ""
 }
