@@ -22,7 +22,8 @@ type Controller struct {
 func (c Controller) APIServer(written string) string {
 	for _, cluster := range c.Clusters {
 		isKnown := !HasMark(cluster.Name) && !HasMark(cluster.Server) && cluster.Name != ""
-		if isKnown && (written == cluster.Name || strings.TrimSuffix(written, "/") == strings.TrimSuffix(cluster.Server, "/")) {
+		matches := written == cluster.Name || strings.TrimSuffix(written, "/") == strings.TrimSuffix(cluster.Server, "/")
+		if isKnown && matches {
 			return argocd.Destination{Name: cluster.Name, Server: cluster.Server}.APIServer()
 		}
 	}

@@ -31,7 +31,8 @@ func cloudResource(_ string, u *unstructured.Unstructured) (managedData, bool) {
 		keeps = slices.Contains([]string{"skip", "detach-on-delete"}, annotations["serviceoperator.azure.com/reconcile-policy"])
 	case service == "aiven" && domain == "io":
 		keeps = annotations["controllers.aiven.io/deletion-policy"] == "Orphan" || values.At(spec, "terminationProtection") == true
-		return data.when(!keeps && (values.At(spec, "plan") != nil || storesData(service, u.GetKind()))), true
+		hasData := values.At(spec, "plan") != nil || storesData(service, u.GetKind())
+		return data.when(hasData && !keeps), true
 	case service == "atlas" && domain == "mongodb.com":
 		data.unless = "the operator has its deletion protection on"
 		return data.when(u.GetKind() == "AtlasDeployment" && annotations["mongodb.com/atlas-resource-policy"] != "keep"), true
@@ -60,5 +61,6 @@ var (
 )
 
 func storesData(service, kind string) bool {
-	return dataKind.MatchString(kind) || (dataService.MatchString(service) && containerKind.MatchString(kind))
+	isDataService := dataService.MatchString(service) && containerKind.MatchString(kind)
+	return dataKind.MatchString(kind) || isDataService
 }

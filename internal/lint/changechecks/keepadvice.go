@@ -20,7 +20,7 @@ type keeper struct {
 func newKeeper(c *compare.Comparison) keeper {
 	k := keeper{workloads: continuedWorkloads(c)}
 	for _, n := range c.Base.Nodes {
-		if isContainer := n.Kind == deploy.KindNamespace || n.Kind == deploy.KindCRD; isContainer && n.HoldsData() && n.Deletion() != nil {
+		if deploy.IsNamespaceOrCRD(n.Unstructured) && n.HoldsData() && n.Deletion() != nil {
 			k.containers = append(k.containers, n)
 		}
 	}

@@ -50,7 +50,7 @@ func (l *stepLoss) stands(end *compare.Deletion) bool {
 	}
 	h, moves := compare.HandoverOf(l.trigger)
 	if moves {
-		l.race = cmp.Or(l.race, h.Condition())
+		l.race = cmp.Or(l.race, h.Race())
 	}
 	return !moves || !h.Safe()
 }

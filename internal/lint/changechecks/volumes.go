@@ -110,7 +110,7 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 	f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " " + h.Message, Remedy: h.Remedy, Object: finding.Object{Field: h.Paths[0].String()}}
 	if h.Unmounted {
 		next := claimOf(n, h.Replacement)
-		restored := next != nil && (next.Value("spec", "dataSource") != nil || next.Value("spec", "dataSourceRef") != nil)
+		restored := next != nil && hasDataSource(next)
 		old := claimOf(ch.Before, h.Claim)
 		misspelled := old == nil && !hazard.HasVolumes(ch.Before.Unstructured) && next != nil && predecessor(next) != nil
 		if restored || misspelled || stillWritten(ch, h.Claim) || sameVolume(old, next) {
@@ -183,4 +183,9 @@ func fieldAt(ch *compare.Change, paths ...values.Path) *diff.Field {
 		}
 	}
 	return &ch.Fields[0]
+}
+
+// hasDataSource reports whether a claim starts as a copy of a snapshot or of another claim.
+func hasDataSource(claim *compare.Node) bool {
+	return claim.Value("spec", "dataSource") != nil || claim.Value("spec", "dataSourceRef") != nil
 }

@@ -61,7 +61,10 @@ func (r Refused) stopsBefore(other *Node) bool {
 	has := func(objects []deploy.Object, n *Node) bool {
 		return slices.ContainsFunc(objects, func(o deploy.Object) bool { return o.Unstructured == n.Unstructured })
 	}
-	fails := slices.IndexFunc(stages, func(s deploy.Stage) bool { return has(s.Objects, r.Node) || (r.UnknownKind && has(s.Resolved, r.Node)) })
+	fails := slices.IndexFunc(stages, func(s deploy.Stage) bool {
+		lookupFails := r.UnknownKind && has(s.Resolved, r.Node)
+		return has(s.Objects, r.Node) || lookupFails
+	})
 	applies := slices.IndexFunc(stages, func(s deploy.Stage) bool { return has(s.Objects, other) })
 	if fails < 0 || applies < fails {
 		return false

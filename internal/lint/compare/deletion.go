@@ -75,7 +75,7 @@ func (n *Node) cascade() *Deletion {
 		d.Race = cmp.Or(d.Race, n.Owner.String()+" applies the new setting that keeps it first")
 	}
 	if h, moves := HandoverOf(n); moves && h.receivedAtOnce() && h.Receiver.ID != n.Owner.ID { // A copy of the owner goes with it.
-		d.Race = cmp.Or(d.Race, h.Condition())
+		d.Race = cmp.Or(d.Race, h.Race())
 	}
 	return d
 }
@@ -94,7 +94,7 @@ func (n *Node) pruning(next *Node) *Deletion {
 		if h.Safe() {
 			return nil
 		}
-		d.Race = h.Condition()
+		d.Race = h.Race()
 	} else if heir := n.Heir(); heir != nil && !n.OwnedBy(flux.KindHelmRelease) {
 		if heir.Owner == next {
 			return nil

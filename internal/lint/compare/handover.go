@@ -84,8 +84,8 @@ func (h Handover) waitsForGiver() bool {
 	return h.object.Owner.Counterpart.doneBefore(h.Receiver)
 }
 
-// Condition is the order of the two owners that saves the object. It is empty if there is none.
-func (h Handover) Condition() string {
+// Race says which owner has to reconcile first so that the object is not deleted. It is empty if no order prevents that.
+func (h Handover) Race() string {
 	if h.Obstacle() != "" {
 		return ""
 	}
