@@ -23,7 +23,7 @@ func (c *command) valuesCommand() *cobra.Command {
 
 func (c *command) renderCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "render [flags] PATH...", Short: "Print the rendered objects in apply order", RunE: c.run(c.list)}
-	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -f gitlab.yaml | kubectl apply -f -"
+	cmd.Example = "  portcullis render --pull apps/production\n  portcullis render --rbac -f gitlab.yaml --charts charts | kubectl apply -f -"
 	c.addPaths(cmd)
 	c.addChartsFlag(cmd)
 	c.addClusterFlags(cmd)
