@@ -106,12 +106,12 @@ nav:
           - reference/checks/order.md
           - reference/checks/hazards.md
           - reference/checks/steps.md
-      - reference/api.md
-      - reference/conditions-gitlab.md
-      - reference/conditions-harbor.md
+      - API: reference/api.md
+      - Conditions of GitLab: reference/conditions-gitlab.md
+      - Conditions of Harbor: reference/conditions-harbor.md
       - reference/labels.md
       - reference/gitlabsecrets.md
-      - reference/cli.md
+      - Commands: reference/cli.md
       - reference/output.md
       - reference/limits.md
       - reference/compatibility.md
