@@ -37,6 +37,7 @@ func all() []check {
 		emptyVolumes,
 		detachedData,
 		volumeUse,
+		movedOwners,
 		droppedData,
 		unlistedManifests,
 		brokenReferences,

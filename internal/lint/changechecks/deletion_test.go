@@ -211,13 +211,11 @@ func TestWhatIsNeverDeleted(t *testing.T) {
 	named := func(kind, name string) string { return Object("v1", kind, name, "") }
 	hook := annotations("helm.sh/hook: pre-install")
 	runStepCases(t, map[string]outcome{
-		"system namespace":    {fluxApps("prune: true", removed(named("Namespace", "default"))), "", ""},
-		"claim named default": {fluxApps("prune: true", removed(Claim("default, namespace: web", "1Gi", ""))), lost, ""},
-		"hook of Argo CD":     {Synced(filler("a")+removed(dataClaim(hook)), ""), "", ""},
-		"kept in a reinstall": {Flux(dataClaim(keep), "<<|releaseName: shop>>"), "", ""},
-		"left in the old cluster": {Files{
-			"root.yaml": strings.Replace(Application("web", "apps", prune), "in-cluster", "<<in-cluster|edge>>", 1), "apps/all.yaml": filler("a") + dataClaim(""),
-		}, "", ""},
+		"system namespace":                {fluxApps("prune: true", removed(named("Namespace", "default"))), "", ""},
+		"claim named default":             {fluxApps("prune: true", removed(Claim("default, namespace: web", "1Gi", ""))), lost, ""},
+		"hook of Argo CD":                 {Synced(filler("a")+removed(dataClaim(hook)), ""), "", ""},
+		"kept in a reinstall":             {Flux(dataClaim(keep), "<<|releaseName: shop>>"), "", ""},
+		"another release name in Argo CD": {Argo(dataClaim(""), "web", prune).With(Files{"apps/web.yaml": Application("web", "charts/web"+added(", helm: {releaseName: shop}"), prune)}), "", ""},
 	})
 }
 

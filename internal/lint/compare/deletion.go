@@ -86,8 +86,8 @@ func (n *Node) pruning(next *Node) *Deletion {
 	if !rule.Prunes || n.staysWith(next) {
 		return nil
 	}
-	if next != nil && next.target() != n.Owner.target() {
-		return nil // The owner now looks at another cluster only.
+	if next != nil && next.Kind == argocd.KindApplication && next.Target() != n.Owner.Target() {
+		return nil // It now looks at another cluster only. Another kubeConfig of Flux is more often for the same one.
 	}
 	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, next.suspension()), Manual: rule.Manual, Keep: n.KeepSetting(), orphans: rule.Orphans}
 	if h, moves := HandoverOf(n); moves {

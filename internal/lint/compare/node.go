@@ -128,7 +128,7 @@ type APIServer struct{ cluster, name string }
 func (n *Node) APIServer() APIServer {
 	at := APIServer{cluster: n.Scope()}
 	for owner := range n.Owner.Chain() {
-		at.name = cmp.Or(at.name, tools.Of(owner.Unstructured).Destination().APIServer)
+		at.name = cmp.Or(at.name, owner.Target())
 	}
 	return at
 }
@@ -139,16 +139,19 @@ func (n *Node) Beside(other *Node) bool { return n.APIServer() == other.APIServe
 // Destination is the cluster that Argo CD applies the object to, or empty for its own.
 func (n *Node) Destination() string {
 	for at := range n.Owner.Chain() {
-		if name := at.target(); name != "" {
-			return name
+		if at.Kind == argocd.KindApplication && at.Target() != "" {
+			return at.Target()
 		}
 	}
 	return ""
 }
 
-// target is the cluster that an Application deploys to, or empty for its own.
-func (n *Node) target() string {
-	name := argocd.DestinationOf(n.Unstructured).APIServer()
+// Target is the API server that a resource deploys to, or empty for its own.
+func (n *Node) Target() string {
+	name := tools.Of(n.Unstructured).Destination().APIServer
+	if name == "" {
+		return ""
+	}
 	sides := []*Side{n.Side, n.Side.Other} // The change may register the cluster, so both sides ask both in one order.
 	if n.Side.IsBase {
 		slices.Reverse(sides)
