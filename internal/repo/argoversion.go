@@ -2,6 +2,8 @@ package repo
 
 import (
 	"path"
+	"strings"
+	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -15,11 +17,16 @@ type argoHelms struct {
 	applied, read map[string]argoinstall.Helm
 	// unapplied is from the other files, such as those of a bootstrap script, and all from every file.
 	unapplied, all argoinstall.Helm
+	// inFolder is from the unapplied files, by each name in their paths. A folder with the name of a cluster is for that one.
+	inFolder map[string]argoinstall.Helm
+	// withHelm3 counts the files that install a release with Helm 3, and upgraded says that the next revision has fewer.
+	withHelm3 int
+	upgraded  bool
 }
 
 // of returns the most direct evidence that there is for a cluster.
 func (h argoHelms) of(cluster string) argoinstall.Helm {
-	for _, found := range []argoinstall.Helm{h.applied[cluster], h.read[cluster], h.unapplied} {
+	for _, found := range []argoinstall.Helm{h.applied[cluster], h.read[cluster], h.inFolder[path.Base(cluster)], h.unapplied} {
 		if found != 0 {
 			return found
 		}
@@ -31,7 +38,7 @@ func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
 	if declared := argoinstall.HelmOfRelease(r.options.ArgoCD.Version); declared != 0 {
 		return argoHelms{all: declared}
 	}
-	h := argoHelms{applied: map[string]argoinstall.Helm{}, read: map[string]argoinstall.Helm{}}
+	h := argoHelms{applied: map[string]argoinstall.Helm{}, read: map[string]argoinstall.Helm{}, inFolder: map[string]argoinstall.Helm{}}
 	inFile, isRead := map[string]argoinstall.Helm{}, map[string]bool{}
 	for _, file := range files {
 		for _, object := range file.objects {
@@ -51,11 +58,29 @@ func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
 		}
 	}
 	for name, found := range inFile {
-		if h.all |= found; !isRead[name] {
-			h.unapplied |= found
+		if h.all |= found; found&argoinstall.Helm3 != 0 {
+			h.withHelm3++
+		}
+		if isRead[name] {
+			continue
+		}
+		h.unapplied |= found
+		for folder := range strings.SplitSeq(strings.TrimSuffix(name, path.Ext(name)), "/") {
+			h.inFolder[folder] |= found
 		}
 	}
 	return h
+}
+
+// ComesBefore tells the snapshot which revision it is compared with. If that upgrades one of several installations of Argo CD, each
+// cluster that may run it is taken to have Helm 3 here. It must be called before the snapshot is shared.
+func (r *Snapshot) ComesBefore(next *Snapshot) {
+	own := r.helms
+	r.helms = sync.OnceValue(func() argoHelms {
+		h := own()
+		h.upgraded = next.helms().withHelm3 < h.withHelm3
+		return h
+	})
 }
 
 // filesBehind returns the files that a document is made of. An Application adds those that say what its chart folders install.
@@ -77,8 +102,13 @@ func (r *Snapshot) filesBehind(d *Document) []string {
 	return names
 }
 
-// ArgoCDHasHelm3 reports whether the Argo CD of the cluster is known to render charts with Helm 3.
-func (c *Cluster) ArgoCDHasHelm3() bool { return c.snapshot.helms().of(c.name) == argoinstall.Helm3 }
+// ArgoCDHasHelm3 reports whether the Argo CD of the cluster is taken to render charts with Helm 3.
+func (c *Cluster) ArgoCDHasHelm3() bool {
+	if c.ArgoCDIsAmbiguous() {
+		return c.snapshot.helms().upgraded
+	}
+	return c.snapshot.helms().of(c.name) == argoinstall.Helm3
+}
 
 // ArgoCDIsAmbiguous reports whether the files have releases of Argo CD with either Helm, and do not say which one the cluster runs.
 func (c *Cluster) ArgoCDIsAmbiguous() bool {

@@ -140,10 +140,6 @@ func TestEachClusterHasTheHelmOfItsArgoCD(t *testing.T) {
 			chart.With(Files{"web.yaml": Application("web", "charts/web", prune), "a/server.yaml": server("<<3.4.6|3.4.7>>"), "b/server.yaml": server("3.5.1")}),
 			0, "Helm 4 is assumed", "in the base",
 		},
-		"files that disagreed": {
-			chart.With(Files{"web.yaml": Application("web", "charts/web", prune), "a/server.yaml": server("<<3.4.6|3.5.1>>"), "b/server.yaml": server("3.5.1")}),
-			0, "in the base, Helm 4 is assumed", "",
-		},
 	} {
 		t.Run(name, v.check)
 	}

@@ -100,6 +100,9 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 		if suspended && u.After.GitOps == nil {
 			return "it is replaced while the resource is suspended"
 		}
+		if u.RendererIsGuessed() {
+			return "the change upgrades the Argo CD of another cluster"
+		}
 		if missing := slices.Concat(u.After.Missing, u.Before.Missing); len(missing) > 0 {
 			return "the values of " + missing[0] + " prevent it"
 		}

@@ -189,6 +189,17 @@ func (u *Upgrade) rendererEdit() (Edit, bool) {
 	return at, before != after
 }
 
+// RendererIsGuessed reports whether the release changes only with its version of Helm, which the files do not tell for one revision.
+func (u *Upgrade) RendererIsGuessed() bool {
+	ambiguous := func(r *ReleaseNode) bool {
+		return r.Resource.Side.Snapshot.Cluster(r.Entry.Cluster).ArgoCDIsAmbiguous()
+	}
+	if _, changed := u.rendererEdit(); !changed || u.After.Edited {
+		return false
+	}
+	return ambiguous(u.Before) || ambiguous(u.After)
+}
+
 // renderedFrom reports whether an object stands in a file of its chart.
 func (n *Node) renderedFrom(file string) bool {
 	for ref, template := range n.Release.Rendered.Templates {

@@ -5,7 +5,6 @@ package compare
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -119,12 +118,6 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 		}
 	}
 	after := head.fleet.Result()
-	// A change that ends a staged upgrade of Argo CD leaves only the base in doubt.
-	for _, note := range base.fleet.HelmNotes() {
-		if !slices.Contains(after.Notes, note) {
-			after.Notes = append(after.Notes, "in the base, "+note)
-		}
-	}
 	c := &Comparison{Result: after, Base: newSide(base, base.fleet.Result().Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
 	c.Base.IsBase, c.Base.Other, c.Head.Other = true, c.Head, c.Base
 	c.Base.files = &fileChanges{base: base.Snapshot.Files, head: head.Snapshot.Files}

@@ -90,6 +90,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err := w.keepImpliedRoots(ctx, &head, base); err != nil {
 		return err
 	}
+	base.Snapshot.ComesBefore(head.Snapshot)
 	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
 	defer func() { err = errors.Join(err, earlier.close()) }()
 	comparison, err := changechecks.Run(ctx, base, head, earlier.revisions(ctx))
