@@ -35,6 +35,7 @@ func All() []lint.Check {
 		fluxchecks.UnnamedObjects,
 		fluxchecks.SharedReleaseNames,
 		fluxchecks.RenderedAndApplied,
+		fluxchecks.SharedData,
 		fluxchecks.UninstallRemediation,
 		dependencies,
 		fluxchecks.APIVersions,
