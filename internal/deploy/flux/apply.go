@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	keyForce     = GroupKustomize + "/force"
-	keyReconcile = GroupKustomize + "/reconcile"
+	keyForce             = GroupKustomize + "/force"
+	keyReconcile         = GroupKustomize + "/reconcile"
+	keyOperatorReconcile = GroupOperator + "/reconcile"
 )
 
 // Suspended reports whether a resource applies and deletes nothing for now.

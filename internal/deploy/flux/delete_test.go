@@ -72,3 +72,16 @@ func TestReinstalledFor(t *testing.T) {
 		}
 	}
 }
+
+func TestUninstallsFlux(t *testing.T) {
+	const instance = "apiVersion: fluxcd.controlplane.io/v1, kind: FluxInstance, "
+	for object, want := range map[string]bool{
+		instance: true,
+		instance + manifest.Annotated("fluxcd.controlplane.io/reconcile: disabled"): false,
+		"apiVersion: example.com/v1, kind: FluxInstance":                            false,
+	} {
+		if got := UninstallsFlux(manifest.Of(t, object)); got != want {
+			t.Errorf("%s: got %v", object, got)
+		}
+	}
+}

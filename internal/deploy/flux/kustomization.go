@@ -65,7 +65,7 @@ type ResourceSet struct{ Resource *unstructured.Unstructured }
 
 // Role is regular unless the object opts out.
 func (ResourceSet) Role(o deploy.Object) deploy.Role {
-	if deploy.Annotation(o.Unstructured, GroupOperator+"/reconcile") == "disabled" {
+	if deploy.Annotation(o.Unstructured, keyOperatorReconcile) == "disabled" {
 		return deploy.Ignored
 	}
 	return deploy.Regular

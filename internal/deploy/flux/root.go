@@ -3,6 +3,8 @@ package flux
 import (
 	"cmp"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -12,6 +14,11 @@ const (
 	KindInstance      deploy.Kind = "FluxInstance." + GroupOperator
 	KindInputProvider deploy.Kind = "ResourceSetInputProvider." + GroupOperator
 )
+
+// UninstallsFlux reports whether the operator removes Flux's controllers and CRDs when an object is deleted.
+func UninstallsFlux(u *unstructured.Unstructured) bool {
+	return deploy.KindOf(u) == KindInstance && deploy.Annotation(u, keyOperatorReconcile) != "disabled"
+}
 
 // DefaultRoot is the name and the namespace of the source and the Kustomization that Flux installs itself with.
 const DefaultRoot = "flux-system"

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -25,6 +26,8 @@ func Data(u *unstructured.Unstructured) string {
 		return "everything in it"
 	case is(u, "CustomResourceDefinition.apiextensions.k8s.io"):
 		return "every resource of its kind"
+	case flux.UninstallsFlux(u):
+		return "Flux itself and all its resources"
 	case deletesClaims(u, "whenDeleted"):
 		return "its volumes (whenDeleted: Delete)"
 	}

@@ -194,8 +194,8 @@ func TestARootThatLeavesItsSource(t *testing.T) {
 			"clusters/prod/more.yaml": Kustomization("more", "./gone", "prune: true"),
 		}), lost, ""},
 		"renamed":                {cluster(root("Kustomization\nmetadata: {name: flux-system", "Kustomization\nmetadata: {name: <<flux-system|root>>"), "resources: [flux-system, apps.yaml]"), lost, ""},
-		"the operator took over": {instance("sync: {kind: GitRepository, url: https://git.example.com/fleet.git, ref: refs/heads/main, path: clusters/prod}"), atRisk, "FluxInstance flux-system/flux takes it over"},
-		"operator without sync":  {instance(""), lost, ""},
+		"the operator took over": {instance("sync: {kind: GitRepository, url: https://git.example.com/fleet.git, ref: refs/heads/main, path: clusters/prod}"), atRisk + ", " + atRisk, "FluxInstance flux-system/flux takes it over"},
+		"operator without sync":  {instance(""), lost + ", " + lost, "web/data is deleted"},
 		"moves out of its path": {Files{
 			"clusters/<<a|b>>/sync.yaml": Cluster("<<a|b>>"), "clusters/<<a|b>>/data.yaml": dataClaim(""), "clusters/a/rest.yaml": filler("rest"),
 		}, lost, "prunes itself"},
