@@ -1,6 +1,7 @@
 package changechecks_test
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes"
@@ -46,5 +47,42 @@ func TestARootThatAppliesItselfIsNeverEmpty(t *testing.T) {
 		"last child": {Files{
 			"apps/root.yaml": Application("root", "apps", prune), "apps/db.yaml": removed(Application("db"+finalizer, "db", prune)), "db/all.yaml": dataClaim(""),
 		}, lost, "argocd/db is removed"},
+	})
+}
+
+func TestAFluxInstanceThatItsOwnSyncDrops(t *testing.T) {
+	cluster := func(metadata string) Files {
+		return Files{
+			"clusters/prod/flux/instance.yaml": Object("fluxcd.controlplane.io/v1", "FluxInstance", "flux, namespace: flux-system"+metadata,
+				"spec: {distribution: {version: 2.x, registry: ghcr.io/fluxcd}, sync: {kind: GitRepository, url: https://git.example.com/fleet.git, ref: refs/heads/main, path: clusters/prod}}"),
+			"clusters/prod/all.yaml": filler("a"), "clusters/prod/kustomization.yaml": added("resources: [all.yaml]"),
+		}
+	}
+	runStepCases(t, map[string]outcome{
+		"unlisted":          {cluster(""), lost, "FluxInstance flux-system/flux is deleted with Flux itself"},
+		"marked to be kept": {cluster(annotations("kustomize.toolkit.fluxcd.io/prune: disabled")), "", ""},
+	})
+}
+
+func TestTheDiffOfARootThatIsUnlisted(t *testing.T) {
+	files := Files{
+		"clusters/prod/flux-system/gotk-sync.yaml": Cluster("prod"), "clusters/prod/flux-system/kustomization.yaml": "resources: [gotk-sync.yaml]",
+		"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true"), "apps/all.yaml": dataClaim(""),
+		"clusters/prod/kustomization.yaml": added("resources: [apps.yaml]"), ".portcullis.yaml": "{version: 1, clusters: [{name: prod, paths: [clusters/prod]}]}",
+	}
+	if out, _ := Run(t, files.Write(t), "diff"); !strings.Contains(out, "removed Kustomization flux-system/flux-system") || strings.Contains(out, "added") {
+		t.Errorf("want the root removed and nothing added:\n%s", out)
+	}
+}
+
+func TestARootThatGetsAnotherSpec(t *testing.T) {
+	root := func(file, source, spec string) Files {
+		return Files{file: Application("root"+finalizer, source, prune+spec), "apps/all.yaml": dataClaim("")}
+	}
+	const recurses = ", directory: {recurse: true}"
+	runStepCases(t, map[string]outcome{
+		"in its file":          {root("apps/root.yaml", "apps", added(", revisionHistoryLimit: 3")), "", ""},
+		"in another file":      {root("apps/<<root|self>>.yaml", "apps"+added(recurses), ""), "", ""},
+		"out of its old reach": {root("apps/<<root|argo/root>>.yaml", "apps"+added(recurses), ""), lost, "prunes itself"},
 	})
 }

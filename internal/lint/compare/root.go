@@ -13,20 +13,15 @@ import (
 
 // stopsApplyingItself reports whether a root of the base is missing from its own build in the new revision.
 func (n *Node) stopsApplyingItself() bool {
-	if n.Counterpart == nil {
-		return n.AppliesItself()
-	}
-	return n.AppliesItself() && !n.Counterpart.AppliesItself()
+	stays := n.Counterpart != nil && n.Counterpart.AppliesItself()
+	return n.AppliesItself() && !stays
 }
 
 // selfPruning returns the deletion of a root that its own build no longer has. Its old spec decides, since it never gets another.
 func (n *Node) selfPruning() *Deletion {
 	rule, early := n.Delete(), n.OldSpec()
 	dropped := n.stopsApplyingItself() || early.missesOwnFile()
-	if !dropped || !rule.Prunes {
-		return nil
-	}
-	if !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
+	if !dropped || !rule.Prunes || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
 		return nil
 	}
 	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, n.suspension()), Manual: rule.Manual, Keep: n.KeepSetting()}
@@ -73,8 +68,8 @@ func (n *Node) sourcePath() string {
 // hasFilesIn reports whether a commit would have a folder. Git keeps no empty ones.
 func (s *Side) hasFilesIn(folder string) (found bool) {
 	_ = fs.WalkDir(s.Snapshot.Files, folder, func(_ string, entry fs.DirEntry, err error) error {
-		if found = err == nil && !entry.IsDir(); found {
-			return fs.SkipAll
+		if err == nil && !entry.IsDir() {
+			found = true
 		}
 		return nil
 	})
@@ -109,12 +104,11 @@ func (n *Node) hasInput(name string) bool {
 
 // missesOwnFile reports whether the old spec of a root builds the commit without the file that now holds the root. The step may be nil.
 func (s *Step) missesOwnFile() bool {
-	if s == nil || s.Applier.Counterpart == nil {
+	if s == nil {
 		return false
 	}
-	file, applied := s.Applier.Counterpart.Entry.Document.Position("kind").File, s.Change.Head.Nodes[0].Children()
-	mayReadFile := func(n *Node) bool { return n.Entry.Document.Built == nil || n.builtFrom(file) }
-	return len(applied) > 0 && !slices.ContainsFunc(applied, mayReadFile)
+	step, file := s.Change.Head, s.Applier.Counterpart.Entry.Document.Position("kind").File
+	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file)
 }
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.
@@ -123,8 +117,7 @@ func (n *Node) otherApplier() *Node {
 		return heir.Owner
 	}
 	for _, other := range n.Side.Other.Nodes {
-		isInstance := other.ID.Group == flux.GroupOperator && other.ID.Kind == "FluxInstance"
-		if isInstance && other.Value("spec", "sync") != nil && other.Beside(n) {
+		if other.Kind == flux.KindInstance && other.Value("spec", "sync") != nil && other.Beside(n) {
 			return other
 		}
 	}
