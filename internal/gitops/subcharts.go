@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	schemas "github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -112,11 +112,6 @@ func InstallsCharts(files fs.FS, folder string) bool {
 	return len(Source{Files: files, Path: folder}.subcharts()) > 0 || DeclaresReleases(files, folder)
 }
 
-var releaseKind = regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
-
-// IsTemplateOfRelease reports whether a template holds an Application, an ApplicationSet or a HelmRelease.
-func IsTemplateOfRelease(text []byte) bool { return releaseKind.Match(text) }
-
 // DeclaresReleases reports whether a chart folder has such a template.
 func DeclaresReleases(files fs.FS, folder string) (found bool) {
 	_ = fs.WalkDir(files, path.Join(folder, "templates"), func(name string, entry fs.DirEntry, err error) error {
@@ -124,7 +119,7 @@ func DeclaresReleases(files fs.FS, folder string) (found bool) {
 			return nil //nolint:nilerr // what cannot be read installs nothing
 		}
 		text, err := fs.ReadFile(files, name)
-		found = err == nil && IsTemplateOfRelease(text)
+		found = err == nil && tools.IsTemplateOfRelease(text)
 		return nil
 	})
 	return found

@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -87,7 +88,7 @@ func (r *Release) mayDeclareReleases(cache *memo.Cache) bool {
 			if ext == ".tgz" || ext == ".md" || path.Base(file.Name) == "values.schema.json" {
 				return false
 			}
-			return namesRelease(file.Data) || gitops.IsTemplateOfRelease(file.Data)
+			return namesRelease(file.Data) || tools.IsTemplateOfRelease(file.Data)
 		}), true
 	})
 }

@@ -62,3 +62,8 @@ func (s ApplicationSet) Delete(deploy.Object, deploy.OwnerState) deploy.Delete {
 	keeps := s.policy() == "create-only" || s.policy() == "create-update"
 	return deploy.Delete{Prunes: !keeps, Cascades: true, CascadeRaces: keeps}
 }
+
+// PrunesLast reports whether an Application prunes an object only after all others are synced. Otherwise each wave prunes first.
+func PrunesLast(application, u *unstructured.Unstructured) bool {
+	return slices.Concat(SyncOptions(application), ObjectOptions(u)).Has("PruneLast=true")
+}

@@ -82,3 +82,10 @@ func TestApplicationSetDelete(t *testing.T) {
 		}
 	}
 }
+
+func TestPrunesLast(t *testing.T) {
+	last, plain := manifest.Of(t, withOptions("PruneLast=true")+", spec: {syncPolicy: {syncOptions: [PruneLast=true]}}"), manifest.Of(t, "")
+	if !PrunesLast(last, plain) || !PrunesLast(plain, last) || PrunesLast(plain, plain) {
+		t.Error("want the option to count on the Application and on the object")
+	}
+}

@@ -111,6 +111,6 @@ func matches(pattern, text string, separators ...rune) (hit bool) {
 }
 
 func matchesName(pattern, name string) bool {
-	hit, err := path.Match(pattern, name)
-	return hit && err == nil
+	hit, _ := path.Match(pattern, name) // A malformed pattern matches nothing.
+	return hit
 }

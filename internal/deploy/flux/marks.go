@@ -46,6 +46,11 @@ func Merges(u *unstructured.Unstructured) bool { return Marked(u, KeySSA, "merge
 // OnlyCreates reports whether a Kustomization leaves an object alone once it exists.
 func OnlyCreates(u *unstructured.Unstructured) bool { return Marked(u, KeySSA, "IfNotPresent") }
 
+// Watched reports whether a change of a ConfigMap or Secret reconciles the resources that refer to it at once.
+func Watched(u *unstructured.Unstructured) bool {
+	return u.GetLabels()["reconcile.fluxcd.io/watch"] == "Enabled"
+}
+
 func ownerLabels(prefix string, owner *unstructured.Unstructured) map[string]string {
 	return map[string]string{prefix + "/name": owner.GetName(), prefix + "/namespace": cmp.Or(owner.GetNamespace(), "default")}
 }

@@ -12,7 +12,7 @@ import (
 func TestParse(t *testing.T) {
 	for text, want := range map[string]string{
 		"2.9": "Flux 2.9", "v2.6.4": "Flux 2.6", "2.7.x": "Flux 2.7", "2.10.x": "Flux 2.10", "~2.5.1": "Flux 2.5", ">=2.3 <2.8": "Flux 2.7",
-		"2.x": "Flux 2.0 or later", "2": "Flux 2.0 or later", ">=2.8.0": "Flux 2.8 or later",
+		"2.x": "Flux 2.0 or later", "v2": "Flux 2.0 or later", "2": "Flux 2.0 or later", ">=2.8.0": "Flux 2.8 or later",
 		"": "", "1.9": "", "v0.41.2": "", "latest": "", "${FLUX}": "", "3.x": "",
 	} {
 		got := ""
@@ -44,8 +44,19 @@ func TestEvidence(t *testing.T) {
 			controller("helm-controller", "", "--feature-gates=OOMWatch=true,UseHelm3Defaults=false"),
 			flux.Version{Gates: map[string]bool{"OOMWatch": true, "UseHelm3Defaults": false}},
 		},
-		"an instance":       {instance("2.7.x"), flux.Version{Minor: 7, Exact: true}},
-		"two that disagree": {instance("2.9.x") + "\n" + instance("2.7.x"), flux.Version{Minor: 7}},
+		"its manifests":           {"{kind: OCIRepository, spec: {url: 'oci://ghcr.io/fluxcd/flux-manifests', ref: {tag: v2.8.1}}}", flux.Version{Minor: 8, Exact: true}},
+		"other sources":           {"{kind: OCIRepository, spec: {ref: {tag: v2.8.1}}}\n{kind: HelmRelease, spec: {values: {instance: {distribution: {version: 2.6.4}}}}}", flux.Version{}},
+		"a chart by its name":     {"{kind: HelmRelease, spec: {chart: {spec: {chart: flux-instance}}, values: {instance: {distribution: {version: 2.6.4}}}}}", flux.Version{Minor: 6, Exact: true}},
+		"a chart by reference":    {"{kind: HelmRelease, spec: {chartRef: {name: flux-instance}, values: {instance: {distribution: {version: 2.6.4}}}}}", flux.Version{Minor: 6, Exact: true}},
+		"a flag with a value":     {controller("helm-controller", "", "--no-cross-namespace-refs=true"), flux.Version{OwnNamespaceOnly: map[string]bool{"HelmRelease": true}}},
+		"a flag alone":            {controller("helm-controller", "", "--no-cross-namespace-refs"), flux.Version{OwnNamespaceOnly: map[string]bool{"HelmRelease": true}}},
+		"tenants":                 {"{kind: FluxInstance, spec: {cluster: {multitenant: true}}}", flux.Version{OwnNamespaceOnly: map[string]bool{"HelmRelease": true, "Kustomization": true}}},
+		"tenants, patched":        {"{kind: FluxInstance, spec: {cluster: {multitenant: true}, kustomize: {patches: [{patch: no-cross-namespace-refs}]}}}", flux.Version{}},
+		"a gate without a value":  {controller("helm-controller", "", "--feature-gates=A"), flux.Version{}},
+		"a range, then a release": {instance(">=2.7") + "\n" + instance("2.7.x") + "\n" + instance("latest"), flux.Version{Minor: 7}},
+		"a release, then a range": {instance("2.7.x") + "\n" + instance(">=2.7"), flux.Version{Minor: 7}},
+		"an instance":             {instance("2.7.x"), flux.Version{Minor: 7, Exact: true}},
+		"two that disagree":       {instance("2.9.x") + "\n" + instance("2.7.x"), flux.Version{Minor: 7}},
 		"the chart of an instance": {
 			"{kind: HelmRelease, metadata: {name: flux-instance}, spec: {values: {instance: {distribution: {version: 2.6.4}, " +
 				"kustomize: {patches: [{patch: 'value: --feature-gates=StrictPostBuildSubstitutions=true'}]}}}}}",
@@ -60,8 +71,25 @@ func TestEvidence(t *testing.T) {
 			}
 			evidence.Add(object)
 		}
-		if got := evidence.Version(); !reflect.DeepEqual(got, test.want) {
+		if got := evidence.Version(); !reflect.DeepEqual(got, test.want) || evidence.Empty() != reflect.DeepEqual(got, flux.Version{}) {
 			t.Errorf("%s: got %#v, want %#v", name, got, test.want)
+		}
+	}
+}
+
+func TestTheGateOfStrictVariablesWinsOverTheVersion(t *testing.T) {
+	const gate = "StrictPostBuildSubstitutions"
+	for _, c := range []struct {
+		version flux.Version
+		want    flux.Answer
+	}{
+		{flux.Version{Gates: map[string]bool{gate: true}}, flux.Yes},
+		{flux.Version{Minor: 9, Gates: map[string]bool{gate: false}}, flux.No},
+		{flux.Version{Minor: 9}, flux.Yes},
+		{flux.Version{Minor: 8}, flux.Unknown},
+	} {
+		if got := c.version.StrictVariables(); got != c.want {
+			t.Errorf("%+v: got %v", c.version, got)
 		}
 	}
 }

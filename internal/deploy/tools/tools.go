@@ -2,6 +2,8 @@
 package tools
 
 import (
+	"regexp"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
@@ -49,6 +51,11 @@ func IsResource(u *unstructured.Unstructured) bool {
 	kind := deploy.KindOf(u)
 	return flux.IsGroup(u.GroupVersionKind().Group) || argocd.IsOwner(kind) || kind == argocd.KindAppProject
 }
+
+var releaseKind = regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
+
+// IsTemplateOfRelease reports whether a template holds an Application, an ApplicationSet or a HelmRelease.
+func IsTemplateOfRelease(text []byte) bool { return releaseKind.Match(text) }
 
 // APIs returns the kinds of both tools that decide what a cluster gets.
 func APIs() []deploy.API { return append(flux.APIs(), argocd.API()) }
