@@ -20,11 +20,6 @@ const (
 // DefaultNamespace is that of a resource without a namespace, as with kubectl.
 const DefaultNamespace = "default"
 
-// IsOperatorGroup reports whether an API group is one of the operator's.
-func IsOperatorGroup(group string) bool {
-	return group == GroupApps || group == groupHarbor || group == GroupPolicy
-}
-
 // IsOperatorResource reports whether an object has one of the operator's kinds, or is meant to. GitLab's own operators share GroupApps,
 // with kinds such as GitLab and Runner.
 func IsOperatorResource(u *unstructured.Unstructured) bool {

@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -163,7 +162,7 @@ func lostWith(deleted *compare.Node) []*compare.Node {
 	}
 	var out []*compare.Node
 	for _, n := range deleted.Children() {
-		if tools.IsOwner(deleted.Kind) && n.Role == deploy.Regular && n.Delete().Cascades {
+		if n.Role == deploy.Regular && n.Delete().Cascades {
 			out = append(out, lostWith(n)...)
 		}
 	}

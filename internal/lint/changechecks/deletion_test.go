@@ -245,7 +245,7 @@ func TestMovesThatCannotSucceed(t *testing.T) {
 	fromChart := Flux(filler("chart")+removed(dataClaim("")), "").With(Files{"apps/claim.yaml": added(dataClaim(""))})
 	const failsOnShared = "syncPolicy: {automated: {prune: true}, syncOptions: [FailOnSharedResource=true]}"
 	runStepCases(t, map[string]outcome{
-		"into a chart":   {toChart, lost, "Helm leaves the labels"},
+		"into a chart":   {toChart, lost, "it moves out of .*Helm leaves the labels"},
 		"out of a chart": {fromChart, lost, "no longer renders it; to keep it"},
 		"to an Application that shares nothing": {Files{
 			"root.yaml":  Application("a", "a", prune) + Application("b", "b", failsOnShared),
@@ -257,5 +257,18 @@ func TestMovesThatCannotSucceed(t *testing.T) {
 		"to another cluster": {fluxApps("prune: true", removed(dataClaim(""))).With(Files{
 			"clusters/test/sync.yaml": Cluster("test") + added(dataClaim("")),
 		}), lost, "it is removed"},
+		"from one of two owners":         {Layers("", "", removed(dataClaim("")), dataClaim("")), lost, "nothing ensures that Kustomization flux-system/b takes it over first"},
+		"from a chart to an Application": {Argo(filler("chart")+removed(dataClaim("")), "web", prune).With(Files{"apps/claim.yaml": added(dataClaim(""))}), lost, "no longer renders it"},
+	})
+}
+
+func TestWhyAClaimGoes(t *testing.T) {
+	inflated := Chart(filler("a") + removed(dataClaim(""))).With(Files{"kustomization.yaml": "helmCharts: [{name: web, releaseName: web}]"})
+	sources := Object("argoproj.io/v1alpha1", "Application", "web, namespace: argocd", "spec: {project: default, destination: {name: in-cluster, namespace: web}, "+prune+", sources: ["+
+		removed("{repoURL: https://git.example.com/fleet.git, path: charts/web}, ")+"{repoURL: https://git.example.com/fleet.git, path: apps}]}")
+	runStepCases(t, map[string]outcome{
+		"only an install has it":     {Flux(onlyIf(".Release.IsInstall", dataClaim(""))+filler("<<a|b>>"), ""), lost, "only at install, and this change upgrades.*kubectl annotate"},
+		"a chart of a kustomization": {inflated, atRisk, "does not prune; to keep it, first deploy a setting that turns pruning off"},
+		"its source is removed":      {Chart(dataClaim("")).With(Files{"root.yaml": sources, "apps/all.yaml": filler("a")}), lost, ""},
 	})
 }

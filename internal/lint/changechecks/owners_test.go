@@ -70,6 +70,10 @@ func TestHandoversInArgoCD(t *testing.T) {
 		"to another set":    {belowRoot(prune, setOf("a", other+removed(web))+setOf("b", added(web))), lost, "does not take over the Application of another"},
 		"out of a set":      {belowRoot(prune, setOf("a", other+removed(web))+added(Application("web", "web", prune))), lost, "whatever else applies them"},
 		"into a set":        {belowRoot(prune, setOf("a", other+added(web))+removed(Application("web"+finalizer, "web", prune))), lost, "does not have its new spec yet"},
+		"to a new root": {Files{
+			"root.yaml": Application("<<a|b>>", "<<a|b>>", prune), "a/all.yaml": filler("a") + removed(dataClaim("")), "b/all.yaml": added(dataClaim("")),
+		}, atRisk, "argocd/a applies this commit before it is removed"},
+		"a loose copy goes": {Synced(dataClaim(""), "").With(Files{"claim.yaml": removed(dataClaim(""))}), atRisk, "does not prune"},
 	})
 }
 

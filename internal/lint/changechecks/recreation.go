@@ -63,7 +63,7 @@ func upgradedByEveryCommit(r *compare.ReleaseNode) bool {
 
 func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 	h := n.Hook()
-	if h.Annotation == "" && n.NamedPerRender() {
+	if n.NamedPerRender() {
 		return recreation{why: "its name differs in every upgrade", remedy: fixedName}, old.DeleteBy(n.Owner).Prunes
 	}
 	how := recreation{
@@ -73,7 +73,7 @@ func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {
 	if before := old.Hook(); before.Annotation != "" && !before.OnInstall {
 		how.unless = firstUpgrade
 	}
-	return how, h.DeletedOnUpdate() && !n.NamedPerRender()
+	return how, h.DeletedOnUpdate()
 }
 
 // predecessor returns the object of the base that has the name of this one in the cluster, as a hook or not.
@@ -98,10 +98,10 @@ func exists(n *compare.Node) bool {
 
 // losses returns what is lost with an object that is deleted and created again. The edit is found only if needed.
 func (how recreation) losses(c *compare.Comparison, old, n *compare.Node, at func() compare.Edit) []Finding {
-	lost := lostWith(old)
-	if len(lost) == 0 || !n.Known() || old.Deletion() != nil {
+	if !n.Known() || old.Deletion() != nil {
 		return nil
 	}
+	lost := lostWith(old)
 	out := make([]Finding, len(lost))
 	for i, victim := range lost {
 		subject, why := n, how.why

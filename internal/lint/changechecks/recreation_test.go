@@ -36,13 +36,16 @@ func TestWhenHelmRunsAHookAgain(t *testing.T) {
 		return Flux(hook(always, ""), "").With(Files{"apps/web.yaml": release, "apps/more.yaml": filler("<<a|b>>")})
 	}
 	runStepCases(t, map[string]outcome{
-		"every commit":          {Flux(hook(always, ""), "").With(Files{"apps/more.yaml": filler("<<a|b>>")}), lost, ""},
-		"no upgrade":            {byVersion(""), "", ""},
-		"upgrade":               {byVersion(changed), lost, ""},
-		"suspended":             {Flux(hook(always, ""), "suspend: true\n  "+changed), "", ""},
-		"perhaps never run":     {Flux(hook("pre-upgrade", ""), changed), atRisk, "first upgrade"},
-		"becomes a hook":        {Flux("<<"+dataClaim("")+"|"+hook(always, "")+">>", ""), lost, ""},
-		"kept at install":       {Flux(hook("pre-install", ", helm.sh/hook-delete-policy: hook-failed"), renamed), "", ""},
-		"not run by an install": {Flux(hook("pre-upgrade", ""), renamed), "", ""},
+		"every commit":                  {Flux(hook(always, ""), "").With(Files{"apps/more.yaml": filler("<<a|b>>")}), lost, ""},
+		"no upgrade":                    {byVersion(""), "", ""},
+		"upgrade":                       {byVersion(changed), lost, ""},
+		"suspended":                     {Flux(hook(always, ""), "suspend: true\n  "+changed), "", ""},
+		"perhaps never run":             {Flux(hook("pre-upgrade", ""), changed), atRisk, "first upgrade"},
+		"becomes a hook":                {Flux("<<"+dataClaim("")+"|"+hook(always, "")+">>", ""), lost, ""},
+		"kept at install":               {Flux(hook("pre-install", ", helm.sh/hook-delete-policy: hook-failed"), renamed), "", ""},
+		"not run by an install":         {Flux(hook("pre-upgrade", ""), renamed), "", ""},
+		"a kept claim becomes a hook":   {Flux("<<"+dataClaim(keep)+"|"+hook(always, "")+">>", ""), lost, "every upgrade"},
+		"installed by another resource": {Flux(hook("pre-install", ""), "").With(Files{"apps/web.yaml": HelmRelease("<<web|shop>>", "")}), lost, "installs the release"},
+		"a random name at install":      {Flux(Claim("'data-{{ randNumeric 9 }}'"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), renamed), "", ""},
 	})
 }

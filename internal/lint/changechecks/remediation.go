@@ -18,7 +18,7 @@ func remediations(ctx context.Context, c *compare.Comparison) []Finding {
 	predicted := sync.OnceValue(func() []Finding { return slices.Concat(upgradeFaults(ctx, c), updates(ctx, c), forcedUpgrades(ctx, c)) })
 	var out []Finding
 	for _, r := range c.Head.Releases {
-		if c.Upgrades[r] == nil || !uninstallsAfterFailure(r) {
+		if !uninstallsAfterFailure(r) {
 			continue
 		}
 		failure, fails := upgradeFailure(r, c.NewFindings(r.Entry), predicted())

@@ -36,5 +36,13 @@ func TestWhichFailuresAreRemediated(t *testing.T) {
 		"refused crds folder": {Flux(dataClaim(""), uninstalls).With(Files{
 			"charts/web/crds/a.yaml": strings.Replace(CRD("example.com", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
 		}), "warning UpdateRefused", ""},
+		"the upgrade does not render": {Flux(dataClaim("")+invalid("j")+onlyIf(".Release.IsUpgrade", `{{ fail "no" }}`+"\n"), uninstalls), "", ""},
+		"invalid only in an upgrade":  {Flux(dataClaim("")+onlyIf(".Release.IsUpgrade", invalid("j")+"\n"), uninstalls), lost, ""},
+		"beside a crds folder":        {Flux(dataClaim("")+invalid("j"), uninstalls).With(Files{"charts/web/crds/a.yaml": CRD("example.com", "")}), lost, ""},
+		"refused only server-side": {Flux(dataClaim("")+InWeb("ConfigMap", "a", added("extra: 1")), uninstalls).With(Files{
+			".portcullis.yaml": `{version: 1, fluxVersion: "2.9"}`,
+		}), "", "before 2.8"},
+		"another error":         {Flux(dataClaim(""), uninstalls+"\n  values: {a: <<1|2>>}").With(Files{"apps/a.yaml": added(HelmRelease("a", ""))}), "", "error: .*OwnerConflict"},
+		"a reinstall fails too": {Flux(invalid("j")+filler("a"), "upgrade: {remediation: {strategy: uninstall, retries: 1}}"), "", "error: .*ObjectInvalid"},
 	})
 }

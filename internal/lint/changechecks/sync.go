@@ -55,7 +55,7 @@ func syncs(ctx context.Context, c *compare.Comparison) []Finding {
 		apply := syncBy(n.Owner, old, n)
 		if how, ok := recreatedBySync(old, n); ok {
 			out = append(out, how.losses(c, old, n, func() compare.Edit { return at(how.annotation) })...)
-			if repo.IsOperatorGroup(n.ID.Group) { // No webhook can prevent it.
+			if repo.IsOperatorResource(n.Unstructured) { // No webhook can prevent it.
 				f := finding.Fault{Code: finding.RecreatedOnSync, Message: n.String() + " is deleted and created again: " + how.why, Remedy: how.remedy}
 				out = append(out, harm(n, at(how.annotation), f, how.unless).covering(n))
 			}

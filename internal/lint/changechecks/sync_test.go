@@ -25,6 +25,7 @@ func TestSyncs(t *testing.T) {
 		"own kind gets the options":   {written(connection("<<|"+forced+">>"), prune), "error RecreatedOnSync", "apps/all.yaml:9"},
 		"own kind has the options":    {written(connection(SyncOptions("Force=true")), options("Replace=true")), "error RecreatedOnSync", "apps/all.yaml:9"},
 		"own kind with Force alone":   {written(connection(SyncOptions("Force=true")), prune), "", ""},
+		"a kind of GitLab's own":      {written(Object("apps.gitlab.com/v1beta2", "Runner", "a"+added(forced), "spec: {}"), prune), "", ""},
 		"no sync":                     {Argo(claim(forced)+Job("j"+annotations("argocd.argoproj.io/hook: PreSync"), ""), "web", prune), "", ""},
 		"manual sync":                 {Argo(claim(forced)+other, "web", ""), "warning DataLoss", ""},
 		"Replace of the Application":  {Argo(claim(SyncOptions("Force=true"))+other, "web", options("Replace=true")), loss, ""},

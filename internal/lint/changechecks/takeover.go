@@ -30,7 +30,7 @@ func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	running := map[storedRelease]*compare.ReleaseNode{}
 	for _, r := range c.Base.Releases {
-		if r.Applier == chartcheck.Flux && r.Rendered != nil && r.Resource.Entry.Applier() != nil {
+		if r.Applier == chartcheck.Flux && r.Resource.Entry.Applier() != nil {
 			running[stored(r)] = r
 		}
 	}

@@ -27,5 +27,13 @@ func TestWhatATakeoverKeeps(t *testing.T) {
 		"marked":           {handedOver(keep, ""), "", ""},
 		"suspended":        {handedOver("", "suspend: true"), "", ""},
 		"unknown values":   {handedOver("", "valuesFrom: [{kind: Secret, name: more}]"), atRisk, "Secret more"},
+		"of a file that nothing applies": {Flux(onlyIf(".Values.claim", Claim("data", "1Gi", "")), "").With(Files{
+			"apps/web.yaml": filler("a"), "old/web.yaml": HelmRelease("web", "values: {claim: true}"), "old/next.yaml": added(HelmRelease("next", "releaseName: web")),
+		}), "", ""},
+		"a name that is not known": {handedOver("", "").With(Files{
+			"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: names}]}"),
+			"apps/web.yaml":           HelmRelease("web", "suspend: true\n  storageNamespace: ${ns}\n  values: {claim: true}"),
+			"apps/next.yaml":          added(HelmRelease("next", "releaseName: web\n  storageNamespace: ${ns}")),
+		}), "", ""},
 	})
 }

@@ -182,5 +182,5 @@ func IsSystemNamespace(name string) bool {
 // LeftBehind reports whether a resource of the base is removed from the repository, and nothing deletes it from the cluster.
 func (n *Node) LeftBehind() bool {
 	applies := n.Kind == flux.KindKustomization || n.Kind == argocd.KindApplication
-	return applies && n.Counterpart == nil && n.Owner != nil && n.Heir() == nil && n.Known() && n.Deletion() == nil
+	return applies && n.Owner != nil && n.Heir() == nil && n.Deletion() == nil
 }

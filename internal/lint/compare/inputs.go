@@ -212,10 +212,7 @@ func (u *Upgrade) versionEdit() (Edit, bool) {
 			return u.After.FieldEdit(f.Path.String()), true
 		}
 	}
-	for _, n := range r.Side.Nodes {
-		if n.Counterpart == nil || n.ID.Name != r.Text("spec", "chartRef", "name") || n.GetKind() != r.Text("spec", "chartRef", "kind") || n.Cluster() != r.Cluster() {
-			continue
-		}
+	if n := r.ChartSource(); n != nil && n.Counterpart != nil {
 		if fields := diff.Fields(n.Counterpart.Object, n.Object); len(fields) > 0 {
 			out := n.written(Prefer(fields, func(f diff.Field) bool { return diff.Within(f.Name, "spec.ref") || f.Name == "spec.version" })[0])
 			out.Origin.Field = "spec.chartRef"

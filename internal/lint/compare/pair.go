@@ -165,10 +165,8 @@ func (n *Node) unresolved() bool {
 		for _, f := range e.Findings {
 			appliesNothing := f.Severity == finding.Error && len(n.Children()) == 0
 			incomplete := appliesNothing || f.Unchecked != ""
-			if f.Code == finding.NotBuilt {
-				return true
-			}
-			if incomplete && e.Release == nil {
+			ofResource := incomplete && e.Release == nil
+			if ofResource || f.Code == finding.NotBuilt {
 				return true
 			}
 		}

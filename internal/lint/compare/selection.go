@@ -112,7 +112,7 @@ func ownInputs(e *lint.Entry) memo.Digest {
 	for at := e; at != nil; at = at.Parent {
 		inputs = append(inputs, at.Resource, at.Release.Key)
 	}
-	for by, depth := e.Document.AppliedBy(), 0; by != nil && depth < maxOwners; by, depth = by.AppliedBy, depth+1 {
+	for by := e.Document.AppliedBy(); by != nil; by = by.AppliedBy {
 		inputs = append(inputs, fmt.Sprint(identify(by.Object)))
 	}
 	if release.Chart != nil {

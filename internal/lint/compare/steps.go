@@ -29,10 +29,9 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 			}
 		}
 	}
-	files := &fileChanges{base: c.Base.Snapshot.Files, head: c.Head.Snapshot.Files}
 	for _, ch := range c.Changes {
 		if n := ch.After; n != nil && n.Owner != nil && !concerned[n.Owner.Counterpart] {
-			concerned[n.Owner.Counterpart] = n.hasChangedFiles(files)
+			concerned[n.Owner.Counterpart] = n.hasChangedFiles()
 		}
 	}
 	for _, n := range nodes {
@@ -49,7 +48,8 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 }
 
 // hasChangedFiles reports whether an object of the new revision may differ for its files, and not only for the spec of its owner.
-func (n *Node) hasChangedFiles(files *fileChanges) bool {
+func (n *Node) hasChangedFiles() bool {
+	files := n.Side.files
 	if r := n.Release; r != nil {
 		_, inGit := r.Folder()
 		chartEdited := inGit && r.Counterpart != nil && r.Counterpart.Chart != nil && r.Chart.Digest != r.Counterpart.Chart.Digest
@@ -147,9 +147,9 @@ func (n *Node) ChartArrivesAlone() bool {
 	return same("chart") && same("chartRef") && otherValues
 }
 
-// ChartSource returns the resource that spec.chartRef of a HelmRelease names, or nil.
-func (n *Node) ChartSource() *Node {
-	ref := n.Value("spec", "chartRef")
+// source returns the source of Flux that a field of the spec names, or nil.
+func (n *Node) source(field string) *Node {
+	ref := n.Value("spec", field)
 	kind := deploy.Kind(values.StringAt(ref, "kind") + "." + flux.GroupSource)
 	sources := n.Side.Find(kind, cmp.Or(values.StringAt(ref, "namespace"), n.ID.Namespace), values.StringAt(ref, "name"))
 	if i := slices.IndexFunc(sources, n.Beside); i >= 0 {
@@ -157,6 +157,9 @@ func (n *Node) ChartSource() *Node {
 	}
 	return nil
 }
+
+// ChartSource returns the resource that spec.chartRef of a HelmRelease names, or nil.
+func (n *Node) ChartSource() *Node { return n.source("chartRef") }
 
 // OnlyRelease returns the release of a resource that has exactly one, or nil.
 func (n *Node) OnlyRelease() *ReleaseNode {

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"encoding/json"
 	"io/fs"
 	"path"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -145,12 +143,11 @@ func (n *Node) sourceChanged() bool {
 	if n.Counterpart == nil {
 		return false
 	}
-	kind := deploy.Kind(n.Text("spec", "sourceRef", "kind") + "." + flux.GroupSource)
-	sources := n.Side.Find(kind, cmp.Or(n.Text("spec", "sourceRef", "namespace"), n.ID.Namespace), n.Text("spec", "sourceRef", "name"))
-	moves := func(source *Node) bool { return source.Beside(n) && source.Counterpart != nil && source.SpecChanged() }
+	source := n.source("sourceRef")
+	otherSource := source != nil && source.Counterpart != nil && source.SpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	return n.SpecChanged() || otherVariables || slices.ContainsFunc(sources, moves) || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
+	return n.SpecChanged() || otherVariables || otherSource || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
 }
 
 // sourceFolders returns the folders that a Kustomization or an Application reads.
