@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -19,6 +20,8 @@ type Index struct {
 	// beside and named have the objects that certainly exist, by kind and namespace, and by name.
 	beside map[object.ID][]*candidate
 	named  map[string][]*candidate
+	// variants has the places in a list of beside by variantsOf their names. Meant fills it, so that comes after the last Add.
+	variants memo.Map[object.ID, map[string][]int]
 	// withheld are the objects that an operator would make on request.
 	withheld map[object.ID]Match
 }
@@ -27,6 +30,16 @@ type Index struct {
 type candidate struct {
 	Provided
 	name Name
+	// generatedFrom is the name without the hash that Kustomize gave it, empty for any other.
+	generatedFrom string
+}
+
+func newCandidate(p Provided) *candidate {
+	c := &candidate{Provided: p, name: NewName(p.Name)}
+	if from := withoutHash(p.Name); IsData(p.Kind) && from != p.Name {
+		c.generatedFrom = from
+	}
+	return c
 }
 
 // NewIndex returns an index of what every cluster has, and of the providers that were declared without a cause.
@@ -65,7 +78,7 @@ func (x *Index) Insert(provided ...Provided) {
 		default:
 			x.exact[p.ID] = append(x.exact[p.ID], p)
 			if p.By != nil && !p.Assumed {
-				c, key := &candidate{p, NewName(p.Name)}, object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
+				c, key := newCandidate(p), object.ID{GroupKind: p.GroupKind, Namespace: p.Namespace}
 				x.beside[key], x.named[p.Name] = append(x.beside[key], c), append(x.named[p.Name], c)
 			}
 		}

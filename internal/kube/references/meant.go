@@ -3,6 +3,7 @@ package references
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -57,24 +58,76 @@ func (x *Index) Meant(missing object.ID, accept func(Match) bool) (best Match, f
 	if m, isWithheld := x.withheld[missing]; isWithheld && accept(m) {
 		return m, true
 	}
-	wanted, mostShared := NewName(missing.Name), 0
-	for _, c := range slices.Concat(x.beside[object.ID{GroupKind: missing.GroupKind, Namespace: missing.Namespace}], x.named[missing.Name]) {
-		m := Match{Provided: c.Provided, Evidence: evidence(missing, wanted, c)}
-		if m.Evidence == 0 {
+	wanted, place := NewName(missing.Name), object.ID{GroupKind: missing.GroupKind, Namespace: missing.Namespace}
+	if best, found = strongest(missing, wanted, x.nearly(place, wanted), accept); found && best.Evidence <= OneLetter {
+		return best, true
+	}
+	return strongest(missing, wanted, slices.Concat(x.beside[place], x.named[missing.Name]), accept)
+}
+
+// strongest returns the first of the accepted candidates with the strongest evidence and the most shared words.
+func strongest(missing object.ID, wanted Name, candidates []*candidate, accept func(Match) bool) (best Match, found bool) {
+	mostShared := 0
+	for _, c := range candidates {
+		how := evidence(missing, wanted, c)
+		if how == 0 {
 			continue
 		}
-		shared := wanted.Shared(c.name)
-		closer := m.Evidence == best.Evidence && shared > mostShared
-		if better := !found || m.Evidence < best.Evidence || closer; better && accept(m) {
+		m, shared := Match{Provided: c.Provided, Evidence: how}, wanted.Shared(c.name)
+		closer := how == best.Evidence && shared > mostShared
+		if better := !found || how < best.Evidence || closer; better && accept(m) {
 			best, found, mostShared = m, true, shared
 		}
 	}
 	return best, found
 }
 
+// manyCandidates is from how many objects of a kind in a namespace on their names are indexed.
+const manyCandidates = 64
+
+// nearly returns, in their order, some objects of a kind and namespace that include all with the evidence Hash or OneLetter. It returns
+// none where there are so few that all can be compared.
+func (x *Index) nearly(place object.ID, wanted Name) []*candidate {
+	all := x.beside[place]
+	if len(all) < manyCandidates {
+		return nil
+	}
+	byVariant := x.variants.Get(place, func() map[string][]int {
+		out := map[string][]int{}
+		for i, c := range all {
+			for _, variant := range variantsOf(c.name) {
+				out[variant] = append(out[variant], i)
+			}
+		}
+		return out
+	})
+	var found []int
+	for _, variant := range variantsOf(wanted) {
+		found = append(found, byVariant[variant]...)
+	}
+	slices.Sort(found)
+	out := make([]*candidate, 0, len(found))
+	for _, i := range slices.Compact(found) {
+		out = append(out, all[i])
+	}
+	return out
+}
+
+// variantsOf returns texts of which two names share one if they differ only in a hash, in case and separators, or in one letter.
+func variantsOf(n Name) []string {
+	const longest = 256 // Edits compares no longer name.
+	if len(n.Text) > longest {
+		return []string{withoutHash(n.Text)}
+	}
+	out := append(make([]string, 0, 3+len(n.Text)), n.Text, withoutHash(n.Text), strings.Join(n.Words, ""))
+	for i := range len(n.Text) {
+		out = append(out, n.Text[:i]+n.Text[i+1:])
+	}
+	return out
+}
+
 // evidence returns 0 for an object that has nothing to do with the missing one.
 func evidence(missing object.ID, wanted Name, c *candidate) Evidence {
-	generated := IsData(c.Kind) && withoutHash(c.Name) != c.Name
 	switch {
 	case c.GroupKind != missing.GroupKind:
 		reachable := c.Namespace == missing.Namespace || c.Namespace == "" || missing.Namespace == ""
@@ -84,7 +137,7 @@ func evidence(missing object.ID, wanted Name, c *candidate) Evidence {
 	case c.Namespace != missing.Namespace:
 		return OtherNamespace
 	case c.Name == missing.Name:
-	case generated && withoutHash(c.Name) == withoutHash(missing.Name):
+	case c.generatedFrom != "" && c.generatedFrom == withoutHash(missing.Name):
 		return Hash
 	case wanted.Misspells(c.name, 1):
 		return OneLetter
