@@ -107,21 +107,25 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 	if len(params) == 0 {
 		return r.withoutParams(b, match)
 	}
-	doubt := r.doubt(b, request, match, defaulted)
 	var out []objectcheck.Problem
 	for _, param := range params {
 		verdict := b.Policy.Evaluate(ctx, request, param)
 		verdict.Denials = slices.DeleteFunc(verdict.Denials, func(d validating.Denial) bool {
-			return len(d.Fields) > 0 && !slices.ContainsFunc(d.Fields, func(at values.Path) bool { return !keepsOldDefault(written, request, at) })
+			if written.OldObject == nil || len(d.Fields()) == 0 {
+				return false
+			}
+			return !slices.ContainsFunc(d.Fields(), func(at values.Path) bool { return !keepsOldDefault(written, request, at) })
 		})
 		switch {
 		case match == validating.Converted && subject.GetKind() == "HorizontalPodAutoscaler":
 			r.gap(b, "it reads another API version")
 		case match == validating.Possibly && len(verdict.Denials) > 0:
 			r.gap(b, "its selectors need labels that the files do not show")
+		case len(verdict.Denials) == 0:
+			r.gap(b, verdict.Undecided)
 		default:
 			r.gap(b, verdict.Undecided)
-			out = append(out, problemsOf(b, verdict.Denials, verb, doubt)...)
+			out = append(out, problemsOf(b, verdict.Denials, verb, r.doubt(b, request, match, defaulted))...)
 		}
 	}
 	return out
@@ -129,7 +133,7 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 
 // keepsOldDefault reports whether an update leaves a field at the default of the creation, although a new object would get another.
 func keepsOldDefault(written, defaulted validating.Request, at values.Path) bool {
-	if written.OldObject == nil || values.At(written.Object.Object, at...) != nil || values.At(written.OldObject.Object, at...) != nil {
+	if values.At(written.Object.Object, at...) != nil || values.At(written.OldObject.Object, at...) != nil {
 		return false
 	}
 	old := values.At(defaulted.OldObject.Object, at...)
@@ -145,10 +149,10 @@ func problemsOf(b binding, denials []validating.Denial, verb, doubt string) []ob
 		} else if doubt != "" {
 			p = p.Warn(doubt)
 		}
-		if len(d.Fields) == 0 {
+		if len(d.Fields()) == 0 {
 			out = append(out, p)
 		}
-		for _, p.Path = range d.Fields {
+		for _, p.Path = range d.Fields() {
 			out = append(out, p)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/go-logr/logr"
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
@@ -27,8 +28,9 @@ type Verdict struct {
 
 // Denial is a validation that an object does not pass.
 type Denial struct {
-	// Fields are those of the object that cause it, as far as the expression tells. They may be missing from the object.
-	Fields  []values.Path
+	// Fields searches for those of the object that cause it, as far as the expression tells. They may be missing from the object.
+	// The denials of one Verdict are for one goroutine.
+	Fields  func() []values.Path
 	Message string
 }
 
@@ -53,7 +55,8 @@ func (p *Policy) Evaluate(ctx context.Context, r Request, params *unstructured.U
 		case !known || !certain:
 			out.Undecided = p.dependsOn()
 		case len(decisions) == len(p.spec.Validations) && decisions[i].Action == validating.ActionDeny:
-			out.Denials = append(out.Denials, Denial{Fields: trace.Offenders(i), Message: message(decisions[i], validation, confidential)})
+			fields := sync.OnceValue(func() []values.Path { return trace.Offenders(i) })
+			out.Denials = append(out.Denials, Denial{Fields: fields, Message: message(decisions[i], validation, confidential)})
 		}
 	}
 	if certain && len(out.Denials) == 0 && out.Undecided == "" {
@@ -68,7 +71,7 @@ func failures(decisions []validating.PolicyDecision, confidential bool) []Denial
 	if i < 0 || decisions[i].Evaluation != validating.EvalError {
 		return nil
 	}
-	return []Denial{{Message: message(decisions[i], admissionregistrationv1.Validation{}, confidential)}}
+	return []Denial{{Fields: func() []values.Path { return nil }, Message: message(decisions[i], admissionregistrationv1.Validation{}, confidential)}}
 }
 
 // decide asks the API server's validator, as a user without a name or permissions. Evaluate uses no answer that depends on that.

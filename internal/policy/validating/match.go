@@ -2,6 +2,7 @@ package validating
 
 import (
 	"slices"
+	"strings"
 
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -60,7 +61,7 @@ func (r Request) Match(m *admissionregistrationv1.MatchResources) Match {
 }
 
 func (r Request) matchRules(list []admissionregistrationv1.NamedRuleWithOperations, equivalent bool) Match {
-	if len(list) == 0 {
+	if !slices.ContainsFunc(list, r.mayBeNamedBy) {
 		return Never
 	}
 	covered := func(version string) bool {
@@ -78,6 +79,15 @@ func (r Request) matchRules(list []admissionregistrationv1.NamedRuleWithOperatio
 		return Converted
 	}
 	return Never
+}
+
+// mayBeNamedBy spares most pairs of a request and a rule the API server's matcher, whose input is costly to make.
+func (r Request) mayBeNamedBy(rule admissionregistrationv1.NamedRuleWithOperations) bool {
+	ofGroup := slices.Contains(rule.APIGroups, "*") || slices.Contains(rule.APIGroups, r.Resource.Group)
+	return ofGroup && slices.ContainsFunc(rule.Resources, func(written string) bool {
+		resource, _, _ := strings.Cut(written, "/")
+		return resource == "*" || resource == r.Resource.Resource
+	})
 }
 
 func (r Request) matchNamespace(selector *metav1.LabelSelector) Match {
