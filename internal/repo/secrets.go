@@ -1,6 +1,7 @@
 package repo
 
 import (
+	"reflect"
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -16,8 +17,12 @@ type secrets struct {
 func (r *Snapshot) keepSecrets(variables []string) {
 	found := sync.OnceValue(func() *values.Credentials {
 		var c values.Credentials
+		seen := map[uintptr]bool{} // Builds share their equal objects.
 		for _, d := range r.Documents {
-			c.Add(d.Object)
+			if id := reflect.ValueOf(d.Object).Pointer(); !seen[id] {
+				seen[id] = true
+				c.Add(d.Object)
+			}
 		}
 		for _, value := range variables {
 			c.AddFromSecret(value)

@@ -22,10 +22,13 @@ type lookahead struct {
 	runs int64
 }
 
-// buildAhead guesses only after a step has missed the cache, so that a warm run prepares nothing twice.
+// fewBuilds is how many an edit of one overlay usually causes.
+const fewBuilds = 3
+
+// buildAhead guesses only after steps have missed the cache, so that a warm run prepares nothing twice.
 func (r *run) buildAhead(ctx context.Context) {
 	cache := r.repository.cache
-	if cache.runs.Load() == r.ahead.runs {
+	if runs := cache.runs.Load(); runs == r.ahead.runs || runs <= fewBuilds {
 		return
 	}
 	var likely []*folder

@@ -24,6 +24,8 @@ type Cache struct {
 	kustomizations memo.Results[memo.Digest, []byte]
 	marked         memo.Map[memo.Digest, []byte]
 	builds         memo.Results[memo.Digest, []resource]
+	// facts are the results of file.holds. Memo keeps only those that are true.
+	facts memo.Map[memo.Digest, bool]
 	// objects has one tree for each encoding: most resources are the same in many overlays.
 	objects memo.Map[string, shared]
 	// replaced holds what variables do to one resource, and replacedInBuild to all of a build.

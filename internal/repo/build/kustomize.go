@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	nodes "go.yaml.in/yaml/v3"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
@@ -200,23 +201,29 @@ func (f *folder) optional(patch types.Patch) []types.Patch {
 	if patch.Target != nil {
 		return []types.Patch{patch}
 	}
-	documents, _ := parse(f.copied[patch.Path].text)
-	marked, _ := parse(f.copied[patch.Path].marked())
-	if len(documents) != len(marked) {
-		return []types.Patch{patch}
-	}
+	whole := f.copied[patch.Path]
+	documents, _ := parse(whole.text)
+	marked := sync.OnceValue(func() []*nodes.Node {
+		roots, _ := parse(whole.marked())
+		return roots
+	})
 	out := make([]types.Patch, 0, len(documents))
 	for i, document := range documents {
-		var one struct{ text, marked []byte }
-		var err [2]error
-		one.text, err[0] = nodes.Marshal(document)
-		one.marked, err[1] = nodes.Marshal(marked[i])
-		if errors.Join(err[:]...) != nil || document.Kind != nodes.MappingNode {
+		text, err := nodes.Marshal(document)
+		if err != nil || document.Kind != nodes.MappingNode {
 			return []types.Patch{patch}
 		}
+		one := copied{text: text, marked: sync.OnceValue(func() []byte {
+			if len(marked()) == len(documents) {
+				if withMarks, err := nodes.Marshal(marked()[i]); err == nil {
+					return withMarks
+				}
+			}
+			return text
+		})}
 		next := patch
 		next.Path, next.Target = patch.Path+"-"+index(i), targetOf(document)
-		f.copied[next.Path], out = fixed(one.text, one.marked), append(out, next)
+		f.copied[next.Path], out = one, append(out, next)
 	}
 	return out
 }

@@ -137,9 +137,12 @@ func (f *file) roots() []*nodes.Node {
 // holds reports whether the file is valid YAML and passes a named test. It keeps no documents: they take ten times the size of the
 // text, and most are never needed again.
 func (f *file) holds(name string, test func(roots []*nodes.Node) bool) bool {
-	return f.err == nil && f.cache.Memo.Holds(memo.Sum(name, f.digest), func() bool {
-		roots, err := parse(f.text)
-		return err == nil && test(roots)
+	fact := memo.Sum(name, f.digest)
+	return f.err == nil && f.cache.facts.Get(fact, func() bool {
+		return f.cache.Memo.Holds(fact, func() bool {
+			roots, err := parse(f.text)
+			return err == nil && test(roots)
+		})
 	})
 }
 

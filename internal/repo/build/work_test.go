@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	nodes "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -74,6 +76,52 @@ func TestBuildsOfOneRun(t *testing.T) {
 	want("the position of a patched value", builds(values.Path{"spec", "values", "replicas"}), 2*count)
 	files["applied/app0/kustomization.yaml"] += "commonAnnotations: {a: b}\n"
 	want("a changed overlay", builds(), 1)
+}
+
+func TestAnEditOfOneOverlayPreparesNoOtherTwice(t *testing.T) {
+	files, store := fleet(6), &storeInMemory{}
+	guesses := func() bool {
+		options := optionsOf(files)
+		options.Cache = &Cache{Memo: memo.New(store, "")}
+		r := newRun(repositoryOf(files), options)
+		if _, err := r.build(t.Context(), []string{"."}); err != nil {
+			t.Fatal(err)
+		}
+		return r.ahead.runs > 0
+	}
+	if !guesses() {
+		t.Error("a first run builds one overlay after the other")
+	}
+	files["applied/app0/kustomization.yaml"] += "commonAnnotations: {a: b}\n"
+	if guesses() {
+		t.Error("a run after one edit builds ahead")
+	}
+}
+
+func TestTheSecondRevisionParsesNoUnchangedFile(t *testing.T) {
+	cache, parsed := &Cache{}, 0
+	for range 2 {
+		f := &file{text: []byte("kind: Secret\n"), cache: cache}
+		f.holds("no Secret", func([]*nodes.Node) bool { parsed++; return false })
+	}
+	if parsed != 1 {
+		t.Errorf("the file is parsed %d times", parsed)
+	}
+}
+
+func TestAnOptionalPatchGetsMarksOnlyForAPosition(t *testing.T) {
+	marked := 0
+	f := &folder{copied: map[string]copied{"patch": {text: []byte("kind: A\n---\nkind: B\n"), marked: func() []byte {
+		marked++
+		return []byte("kind: A\nmark: a\n---\nkind: B\nmark: b\n")
+	}}}}
+	parts := f.optional(types.Patch{Path: "patch"})
+	if len(parts) != 2 || marked != 0 {
+		t.Fatalf("%d patches, marked %d times", len(parts), marked)
+	}
+	if got := string(f.copied[parts[0].Path].marked()) + string(f.copied[parts[1].Path].marked()); got != "kind: A\nmark: a\nkind: B\nmark: b\n" || marked != 1 {
+		t.Errorf("marked %d times:\n%s", marked, got)
+	}
 }
 
 func TestABuildWithItsOwnSchemaChangesNoOther(t *testing.T) {
