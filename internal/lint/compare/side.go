@@ -43,6 +43,8 @@ type Side struct {
 	owners  *lint.Owners
 	byOwner map[*lint.Owner]*Node
 	below   func() map[*Node][]*Node
+	// builders are the buildersOf the nodes.
+	builders func() []builder
 }
 
 func newSide(revision Revision, entries []*lint.Entry) *Side {
@@ -52,6 +54,7 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 			return d.AppliedBy() != nil && deploy.KindIn(d.AppliedBy().Object) == flux.KindKustomization
 		})
 	})
+	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
 	s.below = sync.OnceValue(func() map[*Node][]*Node {
 		out := map[*Node][]*Node{}
 		for _, n := range s.Nodes {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -103,26 +102,6 @@ func (c *Comparison) affects(failed *repo.Document, still bool) bool {
 	owners, _ := c.Base.ownersOf(failed)
 	repaired, _ := c.Head.builds()
 	return repaired[failed.FailedBuild] || slices.ContainsFunc(owners, func(n *Node) bool { return n.Counterpart != nil || n.Deletion() != nil })
-}
-
-// ownersOf returns the resources that apply a failed build. Partial says that it went on without a part, such as a missing file.
-func (s *Side) ownersOf(failed *repo.Document) (owners []*Node, partial bool) {
-	var named []*Node
-	isOverlay := !namesOwner(failed.FailedBuild)
-	file, _ := s.Snapshot.Inside(failed.Problem.File)
-	for _, n := range s.Nodes {
-		startsThere := tools.IsOwner(n.Kind) && n.sourcePath() == failed.FailedBuild
-		switch {
-		case n.Builds(failed.FailedBuild):
-			named = append(named, n)
-		case startsThere:
-			owners = appendNew(owners, n)
-		case isOverlay && n.hasInput(file):
-			partial, owners = true, appendNew(owners, n.Owner)
-		}
-	}
-	// Another cluster may have a resource of that name, whose build works.
-	return append(owners, Prefer(named, func(n *Node) bool { return len(n.Children()) == 0 })...), partial
 }
 
 // editsBuild reports whether the change edits something that a failed or skipped build is known to read.
