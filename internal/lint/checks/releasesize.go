@@ -45,9 +45,14 @@ func tooLarge(cache *memo.Cache, r *lint.Release) []finding.Fault {
 	if err != nil {
 		return nil
 	}
-	size, stored := 0, sync.OnceValue(func() []byte { return storedFiles(r.Chart) })
-	// Each level takes longer and gives a smaller size. Most releases fit without the last one, which is Helm's.
-	for _, level := range []int{gzip.NoCompression, gzip.BestSpeed, gzip.DefaultCompression} {
+	own, length := storedFiles(r.Chart)
+	size := base64.StdEncoding.EncodedLen(length + len(manifest))
+	if size < nearLimit {
+		return nil
+	}
+	stored := sync.OnceValue(func() []byte { return encoded(own, length) })
+	// Most releases fit without the last level, which is Helm's and takes longest.
+	for _, level := range []int{gzip.BestSpeed, gzip.DefaultCompression} {
 		files := memo.Value(cache, memo.Sum("stored chart", r.Chart.Digest, level), func() (int, bool) { return gzipped(stored(), level), true })
 		if size = base64.StdEncoding.EncodedLen(files + gzipped(manifest, level)); size < nearLimit {
 			return nil
@@ -64,15 +69,19 @@ func tooLarge(cache *memo.Cache, r *lint.Release) []finding.Fault {
 	}}
 }
 
-// storedFiles returns the part of a chart that Helm stores with a release.
-func storedFiles(c *chart.Chart) []byte {
-	files, size := slices.DeleteFunc(c.Files(), func(f chart.File) bool {
+// storedFiles returns the part of a chart that Helm stores with a release, and its length in base64.
+func storedFiles(c *chart.Chart) (files []chart.File, length int) {
+	files = slices.DeleteFunc(c.Files(), func(f chart.File) bool {
 		return strings.HasPrefix(f.Name, "charts/") || f.Name == "values.yaml" // The values are stored without their comments.
-	}), 0
+	})
 	for _, f := range files {
-		size += base64.StdEncoding.EncodedLen(len(f.Data))
+		length += base64.StdEncoding.EncodedLen(len(f.Data))
 	}
-	data := make([]byte, 0, size)
+	return files, length
+}
+
+func encoded(files []chart.File, length int) []byte {
+	data := make([]byte, 0, length)
 	for _, f := range files {
 		data = base64.StdEncoding.AppendEncode(data, f.Data)
 	}
@@ -80,9 +89,6 @@ func storedFiles(c *chart.Chart) []byte {
 }
 
 func gzipped(data []byte, level int) int {
-	if level == gzip.NoCompression {
-		return len(data)
-	}
 	var out bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&out, level) // The level is valid, and a buffer does not fail.
 	_, _ = w.Write(data)
