@@ -50,7 +50,11 @@ func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 	name, value = strings.ToLower(strings.TrimSpace(name)), strings.ToLower(strings.Trim(value, ` "'`))
 	const typos = 2
 	distance := func(o syncOption) int { return finding.Distance(name, strings.ToLower(o.name), typos) }
-	option := slices.MinFunc(syncOptions(), func(a, b syncOption) int { return distance(a) - distance(b) })
+	options := syncOptions()
+	if i := slices.IndexFunc(options, func(o syncOption) bool { return strings.ToLower(o.name) == name }); i >= 0 {
+		options = options[i : i+1]
+	}
+	option := slices.MinFunc(options, func(a, b syncOption) int { return distance(a) - distance(b) })
 	allowed := strings.Fields(option.values)
 	switch {
 	case strings.Contains(written, ","):
