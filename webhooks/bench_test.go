@@ -94,6 +94,9 @@ type discovered struct {
 
 func (d discovered) Capabilities(context.Context) (plan.Capabilities, error) { return d.served, nil }
 
+// Audience is that of a webhook, which reads no Secret.
+func (discovered) Audience() plan.Audience { return plan.AnyCaller }
+
 // round sends the bodies, callers at a time, and returns how long each answer took.
 func round(b *testing.B, client *http.Client, url string, bodies [][]byte) []time.Duration {
 	b.Helper()

@@ -26,9 +26,12 @@ func AsWarning(p crosscheck.Problem) objectcheck.Problem {
 	return objectcheck.Problem{Severity: finding.Warning, Code: p.Code, Path: p.Path, Rule: strings.TrimSuffix(p.Rule+"; "+p.Remedy, "; "), Remedy: p.Remedy}
 }
 
+//nolint:gochecknoglobals // constant, and too slow to make for every admission request
+var builtInReferences = sync.OnceValue(func() *references.Table { return references.NewTable() })
+
 // CrossCheckAlone is CrossCheck for a release of whose cluster nothing else is known.
 func (r Release) CrossCheckAlone(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	input := crosscheck.Input{Table: references.NewTable()}
+	input := crosscheck.Input{Table: builtInReferences()}
 	for _, u := range rendered.WithHooks() {
 		input.Objects = append(input.Objects, crosscheck.Object{Unstructured: u, Namespace: r.Key.Namespace})
 	}
