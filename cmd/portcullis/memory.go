@@ -7,17 +7,27 @@ import (
 	"runtime/metrics"
 )
 
-// Between two collections the heap may grow by headroom, or by minPercent if that is more. Templates make much garbage beside little
-// live data, so Go's default of doubling would collect hundreds of times in a short run.
-const headroom, minPercent = 96 << 20, 70
+// Between two collections the heap may grow by a headroom, or by minPercent if that is more. Templates and Kustomize make much garbage
+// beside little live data, so Go's default of doubling would collect hundreds of times in a short run.
+const (
+	minHeadroom, maxHeadroom = 96 << 20, 192 << 20
+	minPercent               = 70
+	// headroomShare is the part of all that a run has allocated which becomes its headroom, so that a short run stays small.
+	headroomShare = 16
+)
 
 // tuneGC sets that growth after every collection, unless the user has set GOGC.
 func tuneGC() {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(live)
-	debug.SetGCPercent(max(minPercent, int(100*headroom/max(float64(live[0].Value.Uint64()), headroom/8))))
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(heap)
+	debug.SetGCPercent(growthPercent(float64(heap[0].Value.Uint64()), float64(heap[1].Value.Uint64())))
 	runtime.AddCleanup(new(*int), func(struct{}) { tuneGC() }, struct{}{})
+}
+
+func growthPercent(live, allocated float64) int {
+	headroom := min(max(allocated/headroomShare, minHeadroom), maxHeadroom)
+	return max(minPercent, int(100*headroom/max(live, headroom/8)))
 }
