@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
@@ -66,15 +65,9 @@ func (c *Cluster) allowForOverlays(e *Entry) {
 			e.State = Skipped
 		}
 	}
-	// Where nothing is known to apply anything, the base may be all there is.
-	if c.Layout.Managed {
-		count := len(e.Findings)
-		if e.Findings = slices.DeleteFunc(e.Findings, isAboutPlaceholder); len(e.Findings) < count {
-			c.leftOut, e.State = append(c.leftOut, d.Built.BuiltBy), Skipped
-		}
-	}
 	for i := range e.Findings {
 		f := &e.Findings[i]
+		// Where nothing is known to apply anything, the base may be all there is.
 		mayBeCorrected := c.Layout.Managed || f.NeedsMoreValues()
 		if f.Severity == finding.Error && e.Release != nil && mayBeCorrected {
 			f.Message = f.Text() + "; this holds if the base is applied without an overlay"
@@ -84,21 +77,4 @@ func (c *Cluster) allowForOverlays(e *Entry) {
 	if len(e.Findings) > 0 {
 		e.State = Checked
 	}
-}
-
-// isAboutPlaceholder reports whether a warning is about what bases commonly leave to overlays: a valid value, or a namespace.
-func isAboutPlaceholder(f Finding) bool {
-	codes := []finding.Code{finding.FieldInvalid, finding.ObjectInvalid, finding.NamespaceMissing}
-	return f.Severity == finding.Warning && f.Unchecked == "" && slices.Contains(codes, f.Code)
-}
-
-// basesNote returns the line about the resources whose warnings were left out, given the base of each.
-func basesNote(bases []string) []string {
-	const listed = 5
-	if len(bases) == 0 {
-		return nil
-	}
-	return []string{fmt.Sprintf("resources with a value or namespace that an overlay must correct, in bases that nothing applies: %d (%s); "+
-		"to see the warnings, list the base under clusters in .portcullis.yaml",
-		len(bases), finding.List(slices.Compact(slices.Sorted(slices.Values(bases))), listed))}
 }

@@ -60,7 +60,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	if len(destinations) == 0 && len(leftovers) > 0 {
 		const listed = 5
 		built.Result.Notes = append(built.Result.Notes,
-			fmt.Sprintf("overlays left out because nothing applies them: %d (%s); print one with --cluster", len(leftovers), finding.List(leftovers, listed)))
+			fmt.Sprintf("overlays and Flux Kustomizations left out because nothing applies them: %d (%s); print one with --cluster", len(leftovers), finding.List(leftovers, listed)))
 	}
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
 		built.Objects = append(built.Objects, objects[name]...)

@@ -40,7 +40,7 @@ type Cluster struct {
 	// Notes go to Result.Notes, and WithoutCRD gets the kind of each custom resource that no CRD describes.
 	Notes, WithoutCRD []string
 
-	// leftOut has the base of each entry whose warnings an overlay may correct.
+	// leftOut has the folder of each warning that is not reported because nothing applies its file.
 	leftOut  []string
 	assumed  assumptions
 	snapshot *repo.Snapshot

@@ -76,7 +76,7 @@ func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
 	}
 	r.documents = append(r.documents, charts...)
 	r.entries = make([][]*Entry, len(r.documents))
-	layout, unassigned := layoutOf(snapshot.Documents), unassignedGaps(snapshot.Documents)
+	layout, unassigned := layoutOf(snapshot), unassignedGaps(snapshot.Documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
 			gaps := append(buildGaps(snapshot, d.Cluster), unassigned...)
@@ -176,6 +176,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 		}
 		e.countUnrendered()
 		c.allowForOverlays(e)
+		c.leaveOutWarnings(e)
 		if e.Release != nil && !r.options.Keep {
 			e.Release.Chart, e.Release.Rendered, e.Release.Check = nil, nil, chartcheck.Release{}
 		}
@@ -185,5 +186,5 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 
 // Result returns the entries of the clusters that were surveyed or checked.
 func (r *Fleet) Result() *Result {
-	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(slices.Concat(r.chartNotes(), r.placeholderNotes(), r.HelmNotes())), Unread: r.unread}
+	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(slices.Concat(r.chartNotes(), r.guessNotes(), r.placeholderNotes(), r.HelmNotes())), Unread: r.unread}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -15,15 +16,30 @@ func (r *Fleet) chartNotes() []string {
 	return slices.Concat(listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()))
 }
 
+// guessNotes name the Applications between which a conflict would not be found.
+func (r *Fleet) guessNotes() (notes []string) {
+	const listed = 5
+	guesses := r.snapshot.Guesses()
+	if len(guesses.Repeated) > 0 {
+		notes = append(notes, fmt.Sprintf("taken for different clusters, because their Applications apply the same objects: %s; "+
+			"if one Argo CD reads them, list them as one cluster in .portcullis.yaml", finding.List(guesses.Repeated, listed)))
+	}
+	if len(guesses.Loose) > 0 {
+		notes = append(notes, fmt.Sprintf("checked apart from the app of apps, which does not apply them: %s; "+
+			"if its Argo CD reads one, add it to the paths of that cluster in .portcullis.yaml", finding.List(guesses.Loose, listed)))
+	}
+	return notes
+}
+
 // notes returns some notes with those of all clusters, each once.
 func (r *Fleet) notes(notes []string) []string {
-	var withoutCRD, bases []string
+	var withoutCRD, leftOut []string
 	for _, c := range r.clusters {
 		notes, withoutCRD = slices.Concat(notes, c.Notes, c.gapNotes()), append(withoutCRD, c.WithoutCRD...)
-		bases = append(bases, c.leftOut...)
+		leftOut = append(leftOut, c.leftOut...)
 	}
 	slices.Sort(notes)
-	return slices.Concat(slices.Compact(notes), basesNote(bases), withoutCRDNote(withoutCRD))
+	return slices.Concat(slices.Compact(notes), leftOutNote(leftOut), withoutCRDNote(withoutCRD))
 }
 
 // withoutCRDNote returns the line about objects whose kinds have no CRD, the most frequent first.

@@ -1,10 +1,6 @@
 package lint
 
 import (
-	"path"
-	"slices"
-	"strings"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/kustomize/api/konfig"
 
@@ -12,7 +8,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // References returns the table of what objects need and provide, with the providers that the configuration declares.
@@ -59,25 +54,6 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 
 // Causes returns the objects of the API server that something is provided by.
 func (x *Index) Causes(p references.Provided) []Object { return x.objects[p.By] }
-
-// SampleFolder returns the folder, such as archive or examples, that holds the document of an entry, if the repository applies other
-// documents and not this one. It is empty otherwise.
-func (c *Cluster) SampleFolder(e *Entry) string {
-	if !c.Layout.Managed || e.Applier() != nil {
-		return ""
-	}
-	file, inside := c.snapshot.Inside(e.Document.File)
-	if built := e.Document.Built; built != nil && len(built.Inputs) > 0 {
-		file, inside = built.Inputs[0], true
-	}
-	folders := strings.Split(path.Dir(file), "/")
-	sample := slices.IndexFunc(folders, convention.Samples.Is)
-	// A cluster may be named "tests".
-	if !inside || sample < 0 || slices.ContainsFunc(folders[:sample], convention.Clusters.Is) {
-		return ""
-	}
-	return path.Join(folders[:sample+1]...)
-}
 
 // BelowKustomization reports whether a file lies in or below the folder of a kustomization.
 func (c *Cluster) BelowKustomization(d *repo.Document) bool {

@@ -20,10 +20,16 @@ type Layout struct {
 	undefined map[dependencyName]bool
 	// overlaid has, by cluster, the files of unapplied bases that other builds read too.
 	overlaid map[string]map[string]bool
+	// leftovers are the overlays and Flux Kustomizations that no cluster gets, by the name that they are checked under.
+	leftovers map[string]bool
 }
 
-func layoutOf(documents []*repo.Document) Layout {
-	l := Layout{releases: map[string]bool{}, undefined: undefinedDependencies(documents), overlaid: overlaidFiles(documents)}
+func layoutOf(snapshot *repo.Snapshot) Layout {
+	documents := snapshot.Documents
+	l := Layout{releases: map[string]bool{}, undefined: undefinedDependencies(documents), overlaid: overlaidFiles(documents), leftovers: map[string]bool{}}
+	for _, name := range snapshot.Leftovers() {
+		l.leftovers[name] = true
+	}
 	for _, d := range documents {
 		l.Managed = l.Managed || d.AppliedBy() != nil
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
@@ -39,6 +45,7 @@ func (l Layout) seenFrom(cluster string) Layout {
 		l.releases = nil
 	}
 	l.overlaid = map[string]map[string]bool{cluster: l.overlaid[cluster]}
+	l.leftovers = map[string]bool{cluster: l.leftovers[cluster]}
 	all := l.undefined
 	l.undefined = map[dependencyName]bool{}
 	for name := range all {

@@ -49,6 +49,9 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 // Gaps returns the parts of each cluster that were not built.
 func (r *Snapshot) Gaps() []build.Gap { return r.built.Gaps }
 
+// Guesses returns the Applications that may be in one cluster, and are not taken for that.
+func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }
+
 // withoutBuilt leaves out the files that went into a build: what the cluster gets is its result.
 func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source {
 	return slices.DeleteFunc(sources, func(s source) bool {
@@ -79,23 +82,6 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 		out = append(out, &Document{Unstructured: unstructured.Unstructured{Object: one.Object}, Built: one, snapshot: r, Cluster: one.Cluster})
 	}
 	return out
-}
-
-// Leftovers returns the overlays that nothing applies and that apply nothing, by the name that they are checked under. They are no
-// clusters in a repository that says what its clusters get.
-func (r *Snapshot) Leftovers() []string {
-	leftovers, applied, managed := map[string]bool{}, map[string]bool{"": true}, false
-	for _, declared := range r.options.Clusters {
-		applied[declared.Name] = true
-	}
-	for _, d := range r.Documents {
-		leftovers[d.Cluster], managed = true, managed || d.AppliedBy() != nil
-		if d.AppliedBy() != nil || d.Built == nil || d.Built.AppliesOthers() {
-			applied[d.Cluster] = true
-		}
-	}
-	maps.DeleteFunc(leftovers, func(name string, _ bool) bool { return applied[name] || !managed })
-	return slices.Sorted(maps.Keys(leftovers))
 }
 
 // StartsFrom reports whether a folder is built for a document or for one of its owners, or holds its root. An ignore may name a

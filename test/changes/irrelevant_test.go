@@ -106,6 +106,11 @@ func (l layout) write(s shop) string {
 		l.files["unapplied/old/all.yaml"] = Object("v1", "ConfigMap", "stock-setings, namespace: shop", "")
 		l.files["unapplied/owner.yaml"] = owner("old", "unapplied/old")
 	}
+	if l.maybe() { // An earlier copy of all apps, in which each misspells its ConfigMap.
+		earlier := slices.Concat(s[0][:1], s[1][:1], s[2][:1], s[0][2:3], s[1][2:3], s[2][2:3])
+		l.files["unapplied/copy/kustomization.yaml"] = "resources: [all.yaml]\n"
+		l.files["unapplied/copy/all.yaml"] = strings.NewReplacer("ANNOTATIONS", "", "-settings}", "-setings}").Replace(strings.Join(earlier, ""))
+	}
 	if l.maybe() {
 		l.files["built/owners.yaml"] = strings.Join(owners, "")
 	}

@@ -67,6 +67,17 @@ func TestInitListsTheClustersOfALayout(t *testing.T) {
 			"clusters/eu/base/app.yaml": ks("a", "w/a"), "clusters/eu/base/kustomization.yaml": listed,
 			"clusters/eu/00/kustomization.yaml": "resources: [../base]\n", "clusters/eu/01/kustomization.yaml": "resources: [../base]\n",
 		}, "clusters/eu/00 [clusters/eu/00]; clusters/eu/01 [clusters/eu/01]", 0},
+		"Flux in layers": {Files{
+			"flux/live/apps/a.yaml": ks("a", "w/a"), "flux/live/infra/b.yaml": ks("b", "w/c"), "w/c/all.yaml": InWeb("ConfigMap", "c", ""),
+		}, "flux/live [flux/live]", 0},
+		"a folder that is no environment": {Files{"argo/dev-portal/a.yaml": app("a", "w/a"), "argo/shop/b.yaml": app("b", "w/b")}, "", 1},
+		"environments with longer names":  {Files{"eu-prod/a.yaml": app("a", "w/a"), "eu-stage/b.yaml": app("b", "w/b")}, "eu-prod [eu-prod]; eu-stage [eu-stage]", 0},
+		"a Kustomization that is switched off": {Files{
+			"clusters/eu/sync.yaml": Cluster("eu"), "off/app.yaml": ks("a", "w/a"), "off/kustomization.yaml": listed,
+		}, "clusters/eu [clusters/eu]", 0},
+		"the output of build": {Files{
+			"clusters/eu/sync.yaml": Cluster("eu"), "built/clusters_eu/flux-system_kustomization_flux-system.yaml": "# Cluster: clusters/eu\n" + Cluster("eu"),
+		}, "clusters/eu [clusters/eu]", 0},
 		"a cluster named like a sample": {Files{"clusters/docs/sync.yaml": Cluster("docs")}, "clusters/docs [clusters/docs]", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -95,6 +106,20 @@ func TestARootThatNoFileHas(t *testing.T) {
 		"a chart drops an Application": {
 			db.With(Chart(Application("web", "apps/web", prune) + "<<" + Application("db"+finalizer, "apps/db", prune) + "|>>")).With(Files{"apps/web/a.yaml": ConfigMap("")}),
 			0, `web/pg is deleted.*no longer renders Application argocd/db`, "",
+		},
+		"a chart beside another app of apps drops one": {
+			db.With(Chart(Application("web", "apps/web", prune) + "<<" + Application("db"+finalizer, "apps/db", prune) + "|>>")).
+				With(Files{"apps/web/a.yaml": ConfigMap(""), "argo/root.yaml": Application("root", "argo", prune)}),
+			0, `web/pg is deleted.*no longer renders Application argocd/db`, "",
+		},
+		"a copied Application is taken for another cluster": {
+			db.With(Files{"apps/db/a.yaml": ConfigMap(""), "a/app.yaml": Application("a", "apps/db", prune), "b/app.yaml": "<<|" + Application("b", "apps/db", prune) + ">>"}),
+			0, `taken for different clusters.*: a, b;`, "",
+		},
+		"an Application beside an app of apps is named": {
+			db.With(Files{"boot/root.yaml": Application("root", "argo", prune), "argo/a.yaml": Application("a", "apps/db", prune),
+				"extra/b.yaml": "<<|" + Application("b", "apps/db", prune) + ">>"}),
+			0, `checked apart from the app of apps.*: extra/b.yaml;`, "",
 		},
 		"Terraform's root loses its last Kustomization": {
 			db.With(Files{"clusters/eu/db.yaml": "<<" + Kustomization("db", "./apps/db", "prune: true") + "|>>", "clusters/eu/own.yaml": Claim("own, namespace: web", "1Gi", "")}),

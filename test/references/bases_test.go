@@ -41,7 +41,7 @@ func TestABaseThatNothingAppliesIsNotTakenForApplied(t *testing.T) {
 		"no known cluster":            {files: changes.Files{"base/kustomization.yaml": "resources: [a.yaml]", "base/a.yaml": ingress}, exit: 1},
 	} {
 		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{"."})
-		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "bases that nothing applies: 1 (base)") })
+		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "nothing applies: 1 (base)") })
 		if got.exit != c.exit || noted != c.note || (len(got.Results) == 0) != (c.exit == 0) {
 			t.Errorf("%s: want exit code %d and a note: %v, got %+v", name, c.exit, c.note, got)
 		}

@@ -108,7 +108,10 @@ func (c *Cluster) budget(n *node) []Problem {
 	case total == 0:
 		return nil
 	case limited && unavailable == 0:
-		p.Path, p.Remedy = values.Path{"spec", "maxUnavailable"}, "allow at least 1"
+		// It names no workload, so that a repository which does this everywhere gets one finding.
+		p.Path, p.Rule = values.Path{"spec", "maxUnavailable"}, "never allows evicting a pod, so node drains hang"
+		p.Remedy = "allow at least 1, or add an ignore if drains are meant to wait for a person"
+		return []Problem{p}
 	case required && available >= total && !mayBeOperated(s, in):
 		p.Path, p.Remedy = values.Path{"spec", "minAvailable"}, "add a replica, or set maxUnavailable: 1 instead"
 		p.Gap = c.releaseNamedBy(s, n.id.Namespace)

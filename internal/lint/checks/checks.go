@@ -17,7 +17,6 @@ import (
 func All() []lint.Check {
 	return []lint.Check{
 		keysWithPurpose,
-		leftoverValues,
 		sharedKeys,
 		misreadNumbers,
 		secretFormats,
@@ -55,7 +54,6 @@ func All() []lint.Check {
 		projectLimits,
 		admissionpolicy.NewChecker().Check,
 		policyCoverage,
-		sampleWarnings,
 	}
 }
 

@@ -30,8 +30,9 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	result := fleet.Result()
 	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
 	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
+	leftovers := snapshot.Leftovers()
 	for name, paths := range entryPoints(snapshot) {
-		if !lint.Below(name, exclude...) && !isSample(name) {
+		if !lint.Below(name, exclude...) && !isSample(name) && !slices.Contains(leftovers, name) {
 			clusters[name] = Cluster{Name: name, Paths: slices.Sorted(maps.Keys(paths))}
 		}
 	}

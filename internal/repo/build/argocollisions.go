@@ -80,15 +80,28 @@ func (r *run) installations(roots map[string]*argoRoot) map[string]bool {
 			separate(files[0], files[1])
 		}
 	}
+	environments := map[string]string{}
+	for _, root := range roots {
+		environments[root.folder] = root.environment
+	}
 	objects := r.appliedObjects(roots)
 	copies := objects.copies()
+	var repeated [][2]string
 	for folders := range objects.neighbours() {
 		a, b := folders[0], folders[1]
-		namedApart := convention.EnvironmentOf(a) != convention.EnvironmentOf(b) || convention.Samples.In(a) != convention.Samples.In(b)
-		if namedApart || copies[a] || copies[b] {
+		if environments[a] != environments[b] || convention.Samples.In(a) != convention.Samples.In(b) {
 			separate(a, b)
+		} else if copies[a] || copies[b] {
+			repeated = append(repeated, folders)
 		}
 	}
+	repeated = slices.DeleteFunc(repeated, func(folders [2]string) bool { return innermost(folders[0], apart) != innermost(folders[1], apart) })
+	for _, folders := range repeated {
+		separate(folders[0], folders[1])
+		r.guesses.Repeated = append(r.guesses.Repeated, folders[:]...)
+	}
+	slices.Sort(r.guesses.Repeated)
+	r.guesses.Repeated = slices.Compact(r.guesses.Repeated)
 	return apart
 }
 

@@ -17,6 +17,8 @@ type argoRoot struct {
 	start *start
 	// file is the kustomization file for an overlay, and folder holds it.
 	file, folder string
+	// environment is the part of the folder's path that is named like one, if any.
+	environment string
 	// parent is the resource that leads to further Applications, nil for none.
 	parent *Resource
 }
@@ -55,6 +57,7 @@ func (r *run) placeArgoRoots() map[string]string {
 		}
 		groups[group] = append(groups[group], root)
 	}
+	r.guesses.Loose = r.looseRoots(groups)
 	clusters := map[string]string{}
 	for group, members := range groups {
 		if group == (argoGroup{}) {
@@ -70,15 +73,37 @@ func (r *run) placeArgoRoots() map[string]string {
 	return clusters
 }
 
+// looseRoots returns the roots that only an app of apps beside them keeps out of its cluster.
+func (r *run) looseRoots(groups map[argoGroup][]*argoRoot) (names []string) {
+	for group, members := range groups {
+		if group.withParent || groups[argoGroup{installation: group.installation, withParent: true}] == nil {
+			continue
+		}
+		for _, root := range members {
+			if r.apartByName(root) == "" {
+				names = append(names, root.start.name())
+			}
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 // argoRoots returns the roots that this pass has built, by their file or overlay.
 func (r *run) argoRoots() map[string]*argoRoot {
 	roots := map[string]*argoRoot{}
+	var folders []string
 	for _, s := range r.starts {
 		if !r.finished[s.name()] || !s.isOfArgoCD() {
 			continue
 		}
 		file := cmp.Or(s.file, r.repository.kustomizationFile(s.dir))
 		roots[s.name()] = &argoRoot{start: s, file: file, folder: path.Dir(file)}
+		folders = append(folders, path.Dir(file))
+	}
+	environments := convention.EnvironmentsOf(folders)
+	for _, root := range roots {
+		root.environment = environments[root.folder]
 	}
 	for _, application := range r.applications {
 		root, top := roots[application.EntryPoint()], application.Root()
@@ -116,7 +141,7 @@ func (r *run) apartByName(root *argoRoot) string {
 	case !root.isOverlay() && r.repository.kustomizationFile(root.folder) != "": // Its folder does not list it.
 		return root.folder
 	}
-	return convention.EnvironmentOf(root.folder)
+	return root.environment
 }
 
 // folderOfCluster returns what a cluster is named after: the folder that its only app of apps reads, or else the one of its roots.

@@ -123,7 +123,7 @@ func (l fluxLayout) folderAround(dir string) string {
 	if known || !l.mayBeOneCluster(above) || l.repository.kustomizationFile(above) != "" {
 		return found
 	}
-	if l.hasRoot[above] || l.isNamedAsCluster(above) || l.repeatsItsNeighbour(above) || l.subfoldersDepend(above) {
+	if l.hasRoot[above] || l.isNamedAsCluster(above) || l.holdsLayers(above) || l.repeatsItsNeighbour(above) || l.subfoldersDepend(above) {
 		found = above
 	}
 	l.folders[above] = cmp.Or(l.folderAround(above), found)
@@ -147,8 +147,13 @@ func (l fluxLayout) mayBeOneCluster(dir string) bool {
 
 // isNamedAsCluster reports whether the name or the place of a folder is that of a cluster, and it holds more than environments.
 func (l fluxLayout) isNamedAsCluster(dir string) bool {
-	isNamed := convention.Clusters.Is(path.Base(path.Dir(dir))) || convention.IsEnvironment(dir)
-	return isNamed && !l.holdsEnvironments(dir)
+	return convention.IsCluster(dir) && !l.holdsEnvironments(dir)
+}
+
+// holdsLayers reports whether several subfolders with roots are named like the parts of one cluster, as are apps and infra.
+func (l fluxLayout) holdsLayers(dir string) bool {
+	layers := slices.DeleteFunc(convention.Layers.Names(), func(name string) bool { return !l.hasRoot[path.Join(dir, name)] })
+	return len(layers) > 1
 }
 
 // repeatsItsNeighbour reports whether a folder beside this one has a Kustomization of the same name, as another cluster would.

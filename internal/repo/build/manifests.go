@@ -69,6 +69,8 @@ type Result struct {
 	Problems []Problem
 	// Gaps say for each cluster which builds are incomplete.
 	Gaps []Gap
+	// Guesses name the Applications that may be in one cluster, and are not taken for that.
+	Guesses Guesses
 	// SecretVariables are the values that Flux substitutes from Secrets.
 	SecretVariables []string
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
@@ -76,6 +78,14 @@ type Result struct {
 
 	// run has the files and folders that were read, for Reapply.
 	run *run
+}
+
+// Guesses are sorted files and folders with roots of Argo CD.
+type Guesses struct {
+	// Repeated are taken for different clusters only because they apply the same objects.
+	Repeated []string
+	// Loose stand beside an app of apps that does not apply them.
+	Loose []string
 }
 
 // Gap is a part that a cluster gets and that was not built.

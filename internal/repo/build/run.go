@@ -34,6 +34,7 @@ type run struct {
 	// rendered are the Options.Rendered by their Application, and argoClusters the result of placeArgoRoots.
 	rendered     map[memo.Digest][]Rendered
 	argoClusters map[string]string
+	guesses      Guesses
 	ahead        lookahead
 
 	progress
@@ -122,6 +123,7 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 	r.dropTakenOver()
 	r.addCharted()
 	r.result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
+	r.result.Guesses = r.guesses
 	r.result.sort()
 	return r.result, nil
 }

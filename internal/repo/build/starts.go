@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -87,7 +88,7 @@ func MayApply(ctx context.Context, files fs.FS, dir string, folders []string, ex
 // findObjects reads a file that may hold a resource that applies others, or something that one refers to.
 func (r *run) findObjects(name string) {
 	source, err := r.repository.file(name)
-	if err != nil {
+	if err != nil || convention.IsBuildOutput(name, source.text) {
 		return
 	}
 	content := UTF8(source.text)

@@ -27,7 +27,8 @@ func (r *run) settled(cluster string, k *fluxKustomization, b kustomized) bool {
 	}
 	_, declared := r.objects.declared[cluster]
 	// The folder that flux bootstrap adds is often not in a template or a mirror.
-	inClusterFolder := top.BuiltBy == "" && convention.Clusters.In(path.Dir(cmp.Or(top.Inputs...)))
+	folder := path.Dir(cmp.Or(top.Inputs...))
+	inClusterFolder := top.BuiltBy == "" && convention.Clusters.In(folder) && r.repository.kustomizationFile(folder) == ""
 	appliesItself := slices.ContainsFunc(b.resources, func(one built) bool {
 		return isFluxKustomization(one.object) && (Resource{Object: one.object}).name() == k.name()
 	})

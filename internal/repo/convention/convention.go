@@ -2,6 +2,8 @@
 package convention
 
 import (
+	"bytes"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -22,6 +24,7 @@ const (
 	Bases
 	Overlays
 	Environments
+	Layers
 )
 
 // Names returns the names that have the meaning.
@@ -50,6 +53,8 @@ func (m Meaning) Names() []string {
 		Overlays: {"overlays"},
 		// Folders that differ by such a word are for different clusters, although their Applications all say in-cluster.
 		Environments: {"prod", "production", "prd", "preprod", "stage", "staging", "stg", "dev", "development", "test", "qa", "uat", "sandbox"},
+		// Flux's guides split what one cluster gets into such folders.
+		Layers: {"apps", "applications", "infra", "infrastructure", "platform", "core", "tenants"},
 	}[m]
 }
 
@@ -73,14 +78,33 @@ func IsDownloadedChart(name string) bool { return Downloads.In(name) || Download
 // IsEnvironment reports whether a folder is named like an environment, as are prod and eu-staging.
 func IsEnvironment(folder string) bool { return Environments.isWordOf(folder) }
 
-// EnvironmentOf returns the innermost folder of a path that stands for a cluster by its name or its place, empty for none.
-func EnvironmentOf(folder string) string {
-	for ; folder != "." && folder != "/"; folder = path.Dir(folder) {
-		if above := path.Base(path.Dir(folder)); IsEnvironment(folder) || Clusters.Is(above) || Overlays.Is(above) {
-			return folder
+// IsCluster reports whether a folder stands for a cluster by its name or its place.
+func IsCluster(folder string) bool {
+	isFile := path.Ext(folder) == ".yaml" || path.Ext(folder) == ".yml"
+	return !isFile && (IsEnvironment(folder) || Clusters.Is(path.Base(path.Dir(folder))))
+}
+
+// EnvironmentsOf returns, for some folders, the innermost part of each path that stands for a cluster or is an overlay. A word in a longer
+// name, as in dev-portal, counts only beside another environment.
+func EnvironmentsOf(folders []string) map[string]string {
+	found, several := map[string]string{}, map[string]bool{}
+	for _, folder := range folders {
+		for at := folder; at != "." && at != "/" && found[folder] == ""; at = path.Dir(at) {
+			if IsCluster(at) || Overlays.Is(path.Base(path.Dir(at))) {
+				found[folder], several[at] = at, true
+			}
 		}
 	}
-	return ""
+	if len(several) == 1 {
+		maps.DeleteFunc(found, func(_, at string) bool { return IsEnvironment(at) && !Environments.Is(path.Base(at)) })
+	}
+	return found
+}
+
+// IsBuildOutput reports whether a file has the name and the first comment that the command build gives it.
+func IsBuildOutput(file string, text []byte) bool {
+	hasComment := bytes.HasPrefix(text, []byte("# Cluster: ")) || bytes.HasPrefix(text, []byte("# Applied by: "))
+	return hasComment && strings.Count(path.Base(file), "_") >= 2
 }
 
 func (m Meaning) isWordOf(file string) bool {

@@ -1,0 +1,75 @@
+package lint
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+)
+
+// leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps their folders for the summary.
+// Errors stay, and so does what was not checked.
+func (c *Cluster) leaveOutWarnings(e *Entry) {
+	if len(e.Findings) == 0 || !c.Layout.Managed {
+		return
+	}
+	sample, inBase := c.sampleFolder(e), e.Document.IsOfUnappliedBase() && !isArgoOwner(e.Document)
+	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
+		switch {
+		case f.Severity != finding.Warning, f.Unchecked != "", f.Code == finding.RenderFailed:
+			return false
+		case sample != "":
+			c.leftOut = append(c.leftOut, sample)
+		case inBase && isAboutPlaceholder(f.Code), c.Layout.leftovers[c.Name] && needsACluster(f.Code):
+			c.leftOut = append(c.leftOut, c.Name)
+		default:
+			return false
+		}
+		return true
+	})
+}
+
+// isAboutPlaceholder reports whether a code is about what bases commonly leave to overlays: a valid value, or a namespace.
+func isAboutPlaceholder(code finding.Code) bool {
+	return slices.Contains([]finding.Code{finding.FieldInvalid, finding.ObjectInvalid, finding.NamespaceMissing}, code)
+}
+
+// needsACluster reports whether a code is about how objects work with the others of a running cluster.
+func needsACluster(code finding.Code) bool {
+	return slices.Contains([]finding.Code{
+		finding.ReferenceMissing, finding.DependencyMissing, finding.NamespaceMissing, finding.SelectorUnmatched, finding.RouteNotAccepted,
+		finding.AppliedTooLate, finding.RolloutBlocked, finding.DrainBlocked,
+	}, code)
+}
+
+// sampleFolder returns the folder, such as archive or examples, that holds the document of an entry, if nothing applies that.
+// It is empty otherwise.
+func (c *Cluster) sampleFolder(e *Entry) string {
+	if e.Applier() != nil {
+		return ""
+	}
+	file, inside := c.snapshot.Inside(e.Document.File)
+	if built := e.Document.Built; built != nil && len(built.Inputs) > 0 {
+		file, inside = built.Inputs[0], true
+	}
+	folders := strings.Split(path.Dir(file), "/")
+	sample := slices.IndexFunc(folders, convention.Samples.Is)
+	// A cluster may be named "tests".
+	if !inside || sample < 0 || slices.ContainsFunc(folders[:sample], convention.Clusters.Is) {
+		return ""
+	}
+	return path.Join(folders[:sample+1]...)
+}
+
+// leftOutNote returns the line about the warnings that were left out, given the folder of each.
+func leftOutNote(folders []string) []string {
+	const listed = 5
+	if len(folders) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("warnings are left out for what nothing applies: %d (%s); if a cluster gets one of these, add it to the paths of "+
+		"that cluster in .portcullis.yaml", len(folders), finding.List(slices.Compact(slices.Sorted(slices.Values(folders))), listed))}
+}
