@@ -21,7 +21,7 @@ func (l *layers) read(field string, ref fields, namespace string, facts Facts) (
 	source = kind + " " + name
 	resource := facts.Resource("", kind, namespace, name)
 	if resource == nil {
-		if !ref.is("optional") && !values.HasVariable(name) && workTree(facts) != nil {
+		if isNamed := name != "" && !values.HasVariable(name); isNamed && !ref.is("optional") && workTree(facts) != nil {
 			l.fault(finding.Warning, finding.ReferenceMissing, field, source+" is not among the files, so its values are not checked; the release fails without it")
 		}
 		l.lacks(source)

@@ -42,6 +42,7 @@ func needsACluster(code finding.Code) bool {
 	return slices.Contains([]finding.Code{
 		finding.ReferenceMissing, finding.DependencyMissing, finding.NamespaceMissing, finding.SelectorUnmatched, finding.RouteNotAccepted,
 		finding.AppliedTooLate, finding.RolloutBlocked, finding.DrainBlocked,
+		finding.ManifestInvalid, // As a warning it is about a variable, which the cluster may set.
 	}, code)
 }
 

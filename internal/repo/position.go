@@ -63,7 +63,7 @@ func (d *Document) OfVariable(v build.Variable) Position {
 // Locate returns where the value of a finding about a document was written, which may be a file or object that it refers to.
 func (r *Snapshot) Locate(d *Document, f finding.Fault) Position {
 	if f.Source.Name != "" {
-		if found, ok := r.written(d, f.Source); ok {
+		if found, ok := r.written(d, f.Source); ok && found.File != "" {
 			return found
 		}
 	}

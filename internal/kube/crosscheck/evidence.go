@@ -2,6 +2,7 @@ package crosscheck
 
 import (
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -26,7 +27,7 @@ func (a absence) shownBy(m references.Match) bool {
 	case references.OnRequest, references.Hash:
 		return !covered
 	case references.OneLetter:
-		if a.mayBeMade() {
+		if a.mayBeMade() || a.belongsToOperator(m) {
 			return false
 		}
 		// Two workloads have their own credentials, settings and claims.
@@ -39,7 +40,7 @@ func (a absence) shownBy(m references.Match) bool {
 		couldBeShared := !ofAnother && !covered
 		return couldBeShared || a.unused(m)
 	case references.TwoLetters:
-		return !covered && !a.mayBeMade() && a.available(m)
+		return !covered && !a.mayBeMade() && !a.belongsToOperator(m) && a.available(m)
 	case references.OtherKind:
 		isToken := by.at("type") == "kubernetes.io/service-account-token"
 		reachable := m.Namespace == "" || m.Namespace == a.from.id.Namespace
@@ -99,6 +100,14 @@ func (a absence) namedAfterOperated() bool {
 		overlap := wanted.Holds(name) || name.Holds(wanted)
 		derived := len(name.Words) > 0 && overlap
 		return derived || unknown(name.Text)
+	})
+}
+
+// belongsToOperator reports whether the name starts with that of an unknown operator's resource, and the similar one does not.
+func (a absence) belongsToOperator(m references.Match) bool {
+	return slices.ContainsFunc(a.in(a.need.Namespace).operated, func(n *node) bool {
+		isDerived := func(name string) bool { return strings.HasPrefix(name+"-", n.id.Name+"-") }
+		return n != a.from && !a.input.Table.HasProviders(n.id.GroupKind) && isDerived(a.need.Name) && !isDerived(m.Name)
 	})
 }
 

@@ -137,8 +137,11 @@ func asPattern(text string) string {
 	if !strings.ContainsAny(text, "$<[{"+values.MarkStart) {
 		return text
 	}
+	if start, _, isTemplate := strings.Cut(text, "{{"); isTemplate && !strings.ContainsAny(start, "$<["+values.MarkStart) {
+		return start + "*"
+	}
 	if !values.HasVariable(text) && !strings.Contains(text, values.MarkStart) {
-		return "*" // It is encrypted, or a template.
+		return "*" // It is encrypted, or a placeholder.
 	}
 	return text[:strings.IndexAny(text, "$"+values.MarkStart)] + "*"
 }

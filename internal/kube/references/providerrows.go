@@ -101,6 +101,7 @@ func operatorRows() []Provider {
 		{From: "Pooler.postgresql.cnpg.io", Kind: "Service Deployment.apps", Name: ownName},
 		{From: "postgresql.acid.zalan.do", Kind: anyPart, Name: family + " *." + ownName + ".credentials*"},
 		{From: "PostgresCluster.postgres-operator.crunchydata.com PerconaPGCluster.pgv2.percona.com", Kind: anyPart, Name: family},
+		{From: "PostgresUser.db.movetokube.com", Kind: secret, Name: "{spec.secretName} {spec.secretName}-" + ownName},
 		{From: "MariaDB.k8s.mariadb.com InnoDBCluster.mysql.oracle.com PerconaXtraDBCluster.pxc.percona.com", Kind: anyPart, Name: family},
 		{From: "MariaDB.k8s.mariadb.com", Kind: secret, Name: "{spec.rootPasswordSecretKeyRef.name}", When: "spec.rootPasswordSecretKeyRef.generate=true"},
 		{From: "MariaDB.k8s.mariadb.com", Kind: secret, Name: "{spec.passwordSecretKeyRef.name}", When: "spec.passwordSecretKeyRef.generate=true"},

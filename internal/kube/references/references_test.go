@@ -74,6 +74,8 @@ func TestProviders(t *testing.T) {
 			"cert-manager.io/v1", "Certificate", "spec: {secretName: x, secretTemplate: {annotations: {kubed.appscode.com/sync: ''}}}",
 			"Secret other x", true, []string{"tls.crt", "tls.key", "ca.crt"},
 		},
+		{"kyverno.io/v1", "Policy", "spec: {rules: [{generate: {name: 'job-{{ request.name }}'}}]}", "Secret other job-1", true, nil},
+		{"kyverno.io/v1", "Policy", "spec: {rules: [{generate: {name: 'job-{{ request.name }}'}}]}", "Secret other login", false, nil},
 		{"apps/v1", "StatefulSet", "spec: {volumeClaimTemplates: [{metadata: {name: data}}]}", "PersistentVolumeClaim team data-shop-0", true, nil},
 		{"acid.zalan.do/v1", "postgresql", "spec: {}", "Secret team app.shop.credentials.postgresql.acid.zalan.do", true, nil},
 		{"helm.toolkit.fluxcd.io/v2", "HelmRelease", "spec: {targetNamespace: x, install: {createNamespace: true}}", "Namespace  x", true, nil},

@@ -17,6 +17,7 @@ import (
 func All() []lint.Check {
 	return []lint.Check{
 		keysWithPurpose,
+		valuesOfOperators,
 		sharedKeys,
 		misreadNumbers,
 		secretFormats,

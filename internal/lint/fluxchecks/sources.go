@@ -65,6 +65,8 @@ func missingSource(index *lint.Index, o lint.Object, field values.Path) (objectc
 	}
 	meant, found := index.Meant(id, references.Exact)
 	switch r := o.Entry.Release; {
+	case found && meant.Evidence == references.OtherNamespace && meant.By.GetNamespace() == "" && !o.Rendered:
+		return p, false // That source has a finding of its own, about its missing namespace.
 	case found:
 		p.Note = meant.Hint()
 	case id.Name == remote.Bootstrap:

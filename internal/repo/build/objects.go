@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -23,6 +24,8 @@ type objects struct {
 	known map[objectKey]map[string]any
 	// missing are keys that were looked up in vain.
 	missing map[objectKey]bool
+	// disputed are the keys of which files outside any cluster have different objects.
+	disputed map[objectKey]bool
 	// injected says that a webhook adds variables to every Kustomization when it is applied.
 	injected bool
 	// declared are the variables that the user gave each cluster.
@@ -45,17 +48,19 @@ func (o *objects) add(cluster string, object map[string]any) {
 		key := objectKey{cluster, kind, values.StringAt(object, "metadata", "namespace"), values.StringAt(object, "metadata", "name")}
 		if o.known[key] == nil {
 			o.ofKind[kind] = append(o.ofKind[kind], key)
+		} else if cluster == "" && slices.Contains([]string{"ConfigMap", "Secret"}, kind) && !reflect.DeepEqual(o.known[key], object) {
+			o.disputed[key] = true
 		}
 		o.known[key] = object
 	}
 }
 
-// find returns an object of the cluster, or else one from any file. The next pass prefers what the cluster has by then.
+// find returns an object of the cluster, or else one on which all files agree. The next pass prefers what the cluster has by then.
 func (o *objects) find(key objectKey) map[string]any {
 	for _, cluster := range []string{key.cluster, ""} {
 		for _, namespace := range []string{key.namespace, ""} {
-			if found := o.known[objectKey{cluster, key.kind, namespace, key.name}]; found != nil {
-				return found
+			if at := (objectKey{cluster, key.kind, namespace, key.name}); o.known[at] != nil && !o.disputed[at] {
+				return o.known[at]
 			}
 		}
 		o.missing[key] = true
@@ -66,7 +71,7 @@ func (o *objects) find(key objectKey) map[string]any {
 // resolved reports whether an object has been found since it was looked up.
 func (o *objects) resolved() bool {
 	for key := range o.missing {
-		if o.known[key] != nil {
+		if o.known[key] != nil && !o.disputed[key] {
 			return true
 		}
 	}

@@ -82,7 +82,8 @@ func newRun(files fs.FS, options Options) *run {
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
 		objects: &objects{
-			known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, ofKind: map[string][]objectKey{}, declared: declared, secrets: map[string]bool{},
+			known: map[objectKey]map[string]any{}, missing: map[objectKey]bool{}, disputed: map[objectKey]bool{},
+			ofKind: map[string][]objectKey{}, declared: declared, secrets: map[string]bool{},
 		},
 	}
 }

@@ -1,0 +1,32 @@
+package checks
+
+import (
+	"context"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// valuesOfOperators drops the warning that no file has an object of valuesFrom, if an operator or a chart of the cluster makes it.
+func valuesOfOperators(_ context.Context, c *lint.Cluster) error {
+	for _, e := range c.Releases() {
+		at := c.APIServerOfDocument(e)
+		if at == nil || deploy.KindOf(e.Object) != flux.KindHelmRelease {
+			continue
+		}
+		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+			path := values.PathOf(e.Object.Object, f.Reported().Field)
+			if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning || len(path) != 3 || path[1] != "valuesFrom" {
+				return false
+			}
+			ref, _ := values.Nearest(e.Object.Object, path)
+			return c.IndexAt(at).Has(references.IDOfKind(values.StringAt(ref, "kind"), e.Object.GetNamespace(), values.StringAt(ref, "name")))
+		})
+	}
+	return nil
+}
