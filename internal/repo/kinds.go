@@ -29,10 +29,14 @@ func (r *Snapshot) inspect(built *build.Result) {
 		if d.appliedBy, d.source = file.AppliedBy, file.Source; d.Built == nil && d.Problem == nil {
 			d.Cluster = file.Cluster
 		}
-		if d.Problem != nil || d.Object["metadata"] == nil || d.Object["spec"] == nil {
+		withoutVersion := d.GetAPIVersion() == "" && d.GetKind() != "" && d.AppliedBy() != nil
+		if d.Problem != nil || d.Object["metadata"] == nil || (d.Object["spec"] == nil && !withoutVersion) {
 			continue
 		}
 		f := mistakenType(d.GetAPIVersion(), d.GetKind())
+		if withoutVersion && f.Code == "" {
+			f = finding.Fault{Code: finding.ManifestInvalid, Field: "apiVersion", Message: "must be set, or nothing of its build is applied"}
+		}
 		if deploy.KindOf(&d.Unstructured) == flux.KindResourceSet && d.Built == nil && (d.File == stdin || !inside) {
 			f = finding.Fault{Severity: finding.Warning, Code: finding.NotBuilt, Message: "a ResourceSet is rendered only from a file of the repository"}
 		}
@@ -51,10 +55,13 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 	for _, known := range tools.APIs() {
 		kinds, versions := known.Kinds, known.Versions
 		served := slices.ContainsFunc(versions, func(version string) bool { return apiVersion == known.Group+"/"+version })
-		near := slices.IndexFunc(kinds, func(other string) bool { return oneTypoApart(kind, other) })
 		// Other projects have an Application, a Bucket and a HelmChart too.
 		meant := oneTypoApart(group, known.Group) || flux.IsGroup(group) ||
 			group == "" && (apiVersion == "" || kind == flux.KindHelmRelease.Name())
+		if !meant {
+			continue
+		}
+		near := slices.IndexFunc(kinds, func(other string) bool { return oneTypoApart(kind, other) })
 		f := finding.Fault{Code: finding.KindUnknown, Field: "kind", Message: fmt.Sprintf("no matches for kind %q in version %q", kind, apiVersion)}
 		switch {
 		case served && kind == "":
@@ -63,7 +70,7 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 			f.Severity, f.Unchecked = finding.Warning, "unknown kind of Flux"
 			unknown = f
 			continue
-		case near < 0 || !meant || served && kinds[near] == kind:
+		case near < 0, served && kinds[near] == kind:
 			continue
 		case kinds[near] != kind:
 			f.Remedy = finding.DidYouMean(kinds[near])

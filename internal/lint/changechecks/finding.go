@@ -95,6 +95,9 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 	if n.NeedsEarlierUpgrade() {
 		return firstUpgrade
 	}
+	if source := n.RemovedVariables(); source != nil {
+		return "the removal of " + source.String() + " stops " + n.Owner.String()
+	}
 	if u := c.UpgradeOf(n); u != nil {
 		suspended := !u.Before.Resource.Reconciles() || !u.After.Resource.Reconciles()
 		if suspended && u.After.GitOps == nil {

@@ -138,9 +138,12 @@ func (r *ReleaseNode) ChartName() string {
 func (s *Side) markUnknown() {
 	problems := s.Other.OwnProblems()
 	builds, inputs := s.Other.builds()
+	failed := s.Other.failedOwners(problems)
 	for _, n := range s.Nodes {
 		lostOwner := n.Owner != nil && n.Counterpart != nil && n.Counterpart.Owner == nil
 		switch {
+		case s.IsBase && n.Owner != nil && failed[n.Owner.Counterpart] && !n.staysWith(n.Owner.Counterpart):
+			n.unknown = true
 		case n.Counterpart != nil && !lostOwner:
 		case n.Release != nil && n.Release.Counterpart != nil:
 			n.unknown = n.Release.Counterpart.Rendered == nil
