@@ -9,6 +9,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/objectmeta"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -44,6 +45,20 @@ func (s *Set) Unknown(u *unstructured.Unstructured) []finding.Fault {
 		faults = append(faults, fault(finding.FieldUnknown, path, text, value).Advise(remedy))
 	}
 	return finding.Verdict{Faults: faults}.Sorted().Faults
+}
+
+// HasFieldNamed reports whether a kind has a field of some name, at any depth.
+func (s *Set) HasFieldNamed(gvk schema.GroupVersionKind, name string) bool {
+	found := false
+	if k := s.kinds[gvk]; k != nil {
+		visitor := structuralschema.Visitor{Structural: func(at *structuralschema.Structural) bool {
+			_, has := at.Properties[name]
+			found = found || has
+			return false // Nothing has changed.
+		}}
+		visitor.Visit(k.structural)
+	}
+	return found
 }
 
 func (k *kind) notAField(path string) (text, remedy string) {

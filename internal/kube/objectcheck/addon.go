@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -16,6 +17,26 @@ import (
 func (s Schema) isAddOn(u *unstructured.Unstructured) bool {
 	group := u.GroupVersionKind().Group
 	return s.Bundled && !flux.IsGroup(group) && group != argocd.Group
+}
+
+// isBehind reports whether a bundled schema is several releases older than what clusters run.
+func (s Schema) isBehind(u *unstructured.Unstructured) bool {
+	return s.Bundled && strings.HasSuffix(u.GroupVersionKind().Group, "external-secrets.io")
+}
+
+// withoutNewerFields drops the problems of fields that are neither misspelled nor misplaced, and so most likely newer than the schema.
+func withoutNewerFields(problems []Problem, u *unstructured.Unstructured, set *definition.Set) []Problem {
+	isNewer := func(p Problem) bool {
+		return p.Code == finding.FieldUnknown && p.Severity != finding.Error && len(p.Path) > 1 && !isSlip(p) &&
+			!set.HasFieldNamed(u.GroupVersionKind(), p.Path[len(p.Path)-1])
+	}
+	return slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool {
+		// Without its new provider, a store seems to have none.
+		holdsNewer := p.Severity != finding.Error && slices.ContainsFunc(problems, func(other Problem) bool {
+			return isNewer(other) && slices.Equal(other.Path[:len(other.Path)-1], p.Path)
+		})
+		return isNewer(p) || holdsNewer
+	})
 }
 
 // addOnSeverity keeps as an error only what no release of an add-on accepts. Within one API version their CRDs add and remove

@@ -18,6 +18,7 @@ func TestSchemasOfAddOns(t *testing.T) {
 	}
 	route, certificate := of("gateway.networking.k8s.io/v1", "HTTPRoute"), of("cert-manager.io/v1", "Certificate")
 	monitor, rule := of("monitoring.coreos.com/v1", "ServiceMonitor"), of("monitoring.coreos.com/v1", "PrometheusRule")
+	secret := of("external-secrets.io/v1", "ExternalSecret")
 	const issued, selected = "secretName: a, issuerRef: {name: a}, ", "selector: {}, endpoints: [], "
 	for name, tc := range map[string]struct{ object, want string }{
 		"valid":                       {route("hostnames: [a.example.com], rules: [{backendRefs: [{name: a, port: 80}]}]"), ""},
@@ -37,6 +38,11 @@ func TestSchemasOfAddOns(t *testing.T) {
 		"a label that is patched":     {rule("groups: [{name: a, rules: [{expr: up, labels: {level: 1}}]}]"), "warning spec.groups[0].rules[0].labels.level"},
 		"an alpha version":            {of("monitoring.coreos.com/v1alpha1", "ScrapeConfig")("NomadSDConfigs: []"), "warning spec.NomadSDConfigs"},
 		"a version that is withdrawn": {of("external-secrets.io/v1beta1", "ExternalSecret")("data: {}"), "error spec.data must be a list"},
+		"a field of a later release":  {secret("data: [{secretKey: a, remoteRef: {key: a, nullBytePolicy: Ignore}}]"), ""},
+		"a later provider":            {of("external-secrets.io/v1", "SecretStore")("provider: {novelty: {}}"), ""},
+		"no provider":                 {of("external-secrets.io/v1", "SecretStore")("provider: {}"), "warning spec.provider"},
+		"a misplaced field":           {secret("creationPolicy: Owner"), "warning spec.creationPolicy"},
+		"a slip in an old schema":     {secret("refreshIntervl: 1h"), "error spec.refreshIntervl"},
 		"a type that was widened": {
 			of("external-secrets.io/v1", "SecretStore")("provider: {fake: {data: []}}, refreshInterval: 1h"), "warning spec.refreshInterval",
 		},

@@ -88,6 +88,9 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 			out = append(out, s.severity(u, p, t))
 		}
 	}
+	if s.isBehind(u) {
+		out = withoutNewerFields(out, u, set)
+	}
 	if ctx.Err() != nil { // Interrupted rules report errors.
 		return []Problem{unchecked(finding.TimedOut, ctx.Err().Error())}
 	}
