@@ -3,6 +3,7 @@ package objectcheck
 import (
 	_ "crypto/sha256" // The parser accepts only the digests whose hash is linked in.
 	_ "crypto/sha512"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -63,16 +64,21 @@ func invalidImage(u *unstructured.Unstructured, c references.Container, t Target
 	switch {
 	case strings.HasSuffix(image, ":"), strings.Contains(image, ":@"):
 		p.Rule, p.Missing = "has an empty tag, so the container never starts", true
+	case missingValue.MatchString(image):
+		p.Rule = "has a value that its template did not get, so the container never starts"
 	case looksLikePlaceholder(image):
 		p = p.Warn("this holds unless something replaces it")
 	}
 	return []Problem{p}
 }
 
+// missingValue is what Go's templates print for a value that is not set, or has another type.
+var missingValue = regexp.MustCompile(`%!\w\(|<nil>|<no value>`)
+
 // looksLikePlaceholder reports whether a part of an image is written the way pipelines and plugins mark what they replace.
 func looksLikePlaceholder(image string) bool {
 	parts := strings.FieldsFunc(image, func(r rune) bool { return r == '/' || r == ':' || r == '@' })
-	return strings.ContainsAny(image, "${<#%") || slices.ContainsFunc(parts, func(part string) bool {
+	return strings.ContainsAny(image, "${<#%") || strings.HasPrefix(image, "ko://") || slices.ContainsFunc(parts, func(part string) bool {
 		return part == strings.ToUpper(part) && part != strings.ToLower(part)
 	})
 }
