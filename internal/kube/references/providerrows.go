@@ -89,10 +89,14 @@ func secretRows() []Provider {
 
 // operatorRows are the operators of databases and other services.
 func operatorRows() []Provider {
+	const ownLogin = "spec.bootstrap.initdb.secret.name|spec.bootstrap.recovery.secret.name|spec.bootstrap.pg_basebackup.secret.name"
 	login := []string{"username", "user", "password", "pgpass", "dbname", "host", "port", "uri", "jdbc-uri", "fqdn-uri", "fqdn-jdbc-uri"}
 	return []Provider{
-		{From: postgres, Kind: secret, Name: ownName + "-app", Keys: login},
-		{From: postgres, Kind: secret, Name: ownName + "-superuser", Keys: login, When: "spec.enableSuperuserAccess=true", OnRequest: true},
+		{From: postgres, Kind: secret, Name: ownName + "-app", Keys: login, Unless: ownLogin, OnRequest: true},
+		{
+			From: postgres, Kind: secret, Name: ownName + "-superuser", Keys: login,
+			When: "spec.enableSuperuserAccess=true", Unless: "spec.superuserSecret.name", OnRequest: true,
+		},
 		{From: postgres, Kind: secret, Name: ownName + "-ca " + ownName + "-server " + ownName + "-replication"},
 		{From: postgres, Kind: service, Name: ownName + "-rw " + ownName + "-ro " + ownName + "-r " + ownName + "-any"},
 		{From: postgres, Kind: service, Name: "{spec.managed.services.additional[].serviceTemplate.metadata.name}"},

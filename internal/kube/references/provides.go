@@ -28,7 +28,7 @@ type Provider struct {
 	Keys []string
 	// When and Unless are conditions on the causing object: field or field=value, with | between alternatives.
 	When, Unless string
-	// OnRequest says that without When, no other controller makes an object of that name either.
+	// OnRequest says that where When or Unless prevents it, no other controller makes an object of that name either.
 	OnRequest bool
 	// MoreKeys is a condition under which there are further keys.
 	MoreKeys string
@@ -78,14 +78,30 @@ func (t *Table) Provides(u *unstructured.Unstructured, namespace string) []Provi
 func (t *Table) withheld(by Provided) []Match {
 	var out []Match
 	for _, p := range t.providers[by.GroupKind] {
-		if !p.OnRequest || holds(by.By.Object, p.When) {
+		if !p.OnRequest {
 			continue
 		}
 		for _, made := range p.provided(by.By, by.Namespace) {
-			out = append(out, Match{Provided: made, Evidence: OnRequest, setting: strings.Replace(p.When, "=", ": ", 1)})
+			if setting := p.needs(by.By, made.Name); setting != "" {
+				out = append(out, Match{Provided: made, Evidence: OnRequest, setting: setting})
+			}
 		}
 	}
 	return out
+}
+
+// needs returns the setting without which an object of some name is not made, if any. An Unless that has this very name says that
+// the object comes from elsewhere.
+func (p Provider) needs(by *unstructured.Unstructured, name string) string {
+	if p.When != "" && !holds(by.Object, p.When) {
+		return strings.Replace(p.When, "=", ": ", 1)
+	}
+	for field := range strings.SplitSeq(p.Unless, "|") {
+		if holds(by.Object, field) && !holds(by.Object, field+"="+name) {
+			return field + " unset"
+		}
+	}
+	return ""
 }
 
 // HasProviders reports whether the table knows what the objects of a kind make.
