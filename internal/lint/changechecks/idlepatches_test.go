@@ -1,6 +1,7 @@
 package changechecks_test
 
 import (
+	"strings"
 	"testing"
 
 	. "github.com/portcullis-operator/portcullis/test/changes"
@@ -25,6 +26,7 @@ func TestPatchesThatSelectNothing(t *testing.T) {
 	expectOutcomes(t, map[string]outcome{
 		"the target is renamed":      {overlay(renamed, "", patch("web")), idle, `adds ConfigMap "front"`},
 		"it stands at the name":      {overlay(renamed, "", patch("web")), idle, "apps/kustomization.yaml:2:38"},
+		"the older field":            {overlay(renamed, "", strings.Replace(patch("web"), "patches", "patchesJson6902", 1)), idle, `adds ConfigMap "front"`},
 		"the patch follows":          {overlay(renamed, "", patch("<<web|front>>")), "", ""},
 		"a pattern still selects":    {overlay(renamed, "", patch("web|front")), "", ""},
 		"a new patch has a slip":     {overlay(kept, "", added(patch("wbe"))), idle, `"wbe"`},
