@@ -96,6 +96,8 @@ func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless 
 	refused, d := compare.Refused{Node: n}, holder.Deletion()
 	f.Remedy = "keep this Service for a later commit, after " + holder.String() + " has given up the port"
 	switch {
+	case d == nil && swapsPorts(n, next):
+		f.Message, f.Remedy = ", which in turn waits for a port of this one", "first deploy a commit that moves one of the two to a free port"
 	case d != nil && refused.BlocksDeletion(d):
 		f.Message = ", which is deleted only after this one is applied"
 	case d == nil && next != nil && refused.Blocks(next) != nil:
@@ -104,6 +106,12 @@ func keepsPort(holder, n *compare.Node, port nodePort) (f finding.Fault, unless 
 		f.Message, unless = ", which is not pruned", "that is deleted by hand first"
 	}
 	return f, unless
+}
+
+// swapsPorts reports whether a Service of the new revision, which may be nil, asks for a port that another one still has.
+func swapsPorts(n, other *compare.Node) bool {
+	asks := slices.ContainsFunc(nodePortsOf(other), func(p nodePort) bool { return p.heldBy(n.Counterpart) && !p.heldBy(other.Counterpart) })
+	return asks && !n.Apply().RecreatesRefused && !other.Apply().RecreatesRefused
 }
 
 func outermost(n *compare.Node) *compare.Node {

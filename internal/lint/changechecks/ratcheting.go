@@ -2,6 +2,7 @@ package changechecks
 
 import (
 	"context"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -27,7 +28,7 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 		tolerated := false
 		for _, fault := range faults {
 			sameCode := f.Code == fault.Code || f.Code == finding.ObjectInvalid
-			if candidate := (field{n, values.PathOf(n.Object, fault.Field)}); sameCode && candidate.concerns(f) {
+			if candidate := (field{n, pathOf(n, fault)}); sameCode && candidate.concerns(f) {
 				// Server-side apply reads an object by the types of its schema before anything is validated.
 				unreadable := n.Apply().ServerSide && !crds[0].allowsType(n, candidate.path)
 				if at, tolerated = candidate, fault.Severity == finding.Warning && !unreadable; !tolerated {
@@ -43,6 +44,15 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 		}
 	}
 	return out
+}
+
+// pathOf returns the field of a finding, also if that is missing.
+func pathOf(n *compare.Node, f finding.Fault) values.Path {
+	path := values.PathOf(n.Object, f.Field)
+	if f.Value == finding.Absent {
+		return append(path, f.Field[strings.LastIndex(f.Field, ".")+1:])
+	}
+	return path
 }
 
 // allowsType reports whether a field of a resource has the type that the CRD declares, if there is one.

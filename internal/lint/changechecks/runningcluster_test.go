@@ -60,9 +60,11 @@ func TestStoredResources(t *testing.T) {
 		"rendered":            {ChartInCluster(disk("v1", "tier: c"), "").With(Files{"clusters/prod/crd.yaml": stricter}), "warning ObjectInvalid", "a new cluster fails"},
 		"field changes":       {apps(stricter + disk("v1", "tier: <<c|d>>")), "error FieldInvalid", ""},
 		"type changes":        {apps(CRD("example.com", "tier: {type: <<string|integer>>}") + disk("v1", "tier: c")), "error FieldInvalid", ""},
-		"new resource":        {apps(stricter + added(disk("v1", "tier: c"))), "error FieldInvalid", ""},
-		"old Kubernetes":      {apps(stricter + disk("v1", "tier: c")).With(Files{".portcullis.yaml": "{version: 1, kubeVersion: '1.29'}"}), "error FieldInvalid", ""},
-		"field is dropped":    {apps(CRD("example.com", removed("tier: {type: string}")) + disk("v1", "tier: c")), "error FieldUnknown", ""},
+		"field is required": {apps(strings.Replace(CRD("example.com", "tier: {type: string}"), "spec: {type: object,", "spec: {type: object, "+added("required: [tier],"), 1) +
+			disk("v1", "zone: a")), "warning FieldInvalid", "a new cluster fails"},
+		"new resource":     {apps(stricter + added(disk("v1", "tier: c"))), "error FieldInvalid", ""},
+		"old Kubernetes":   {apps(stricter + disk("v1", "tier: c")).With(Files{".portcullis.yaml": "{version: 1, kubeVersion: '1.29'}"}), "error FieldInvalid", ""},
+		"field is dropped": {apps(CRD("example.com", removed("tier: {type: string}")) + disk("v1", "tier: c")), "error FieldUnknown", ""},
 
 		"version and field":   {apps(versions("") + moved), "error UpdateRefused", "has no field spec.size"},
 		"version alone":       {apps(versions("") + disk("<<v1|v2>>", "zone: a")), "", ""},
@@ -78,6 +80,7 @@ func TestNodePorts(t *testing.T) {
 		return InWeb("Service", name, "spec: {type: NodePort, ports: [{port: 80, nodePort: "+port+"}]}")
 	}
 	renamed, old, next := service("<<a|b>>", "30080"), service("a", "30080"), added(service("b", "30080"))
+	swapped := service("a", "<<30080|30081>>") + service("b", "<<30081|30080>>")
 	runStepCases(t, map[string]outcome{
 		"renamed":                {fluxApps("prune: true", renamed), refused, "nodePort 30080 is taken by Service web/a, which is deleted only after"},
 		"renamed, another port":  {fluxApps("prune: true", service("<<a|b>>", "<<30080|30081>>")), "", ""},
@@ -91,6 +94,10 @@ func TestNodePorts(t *testing.T) {
 		"renamed in a chart":     {Flux(renamed, ""), refused, ""},
 		"release is reinstalled": {Flux(service("'{{ .Release.Name }}'", "30080"), added("releaseName: shop")), "", ""},
 		"out of a release":       {Flux(old, "").With(Files{"apps/web.yaml": "<<" + HelmRelease("web", "") + "|" + service("b", "30080") + ">>"}), refused, ""},
+		"swapped":                {fluxApps("prune: true", swapped), refused + ", " + refused, "moves one of the two to a free port"},
+		"swapped in a chart":     {Flux(swapped, ""), refused + ", " + refused, ""},
+		"swapped under Argo CD":  {Synced(swapped, ""), refused + ", " + refused, ""},
+		"Argo CD hands it on":    {Synced(service("a", "<<30080|30082>>")+service("b", "<<30081|30080>>"), ""), "", ""},
 		"Argo CD prunes first":   {Synced(renamed, ""), "", ""},
 		"Argo CD prunes last":    {Synced(renamed, "PruneLast=true"), refused, ""},
 	})
