@@ -1,6 +1,7 @@
 package hazard
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,11 +35,26 @@ func Data(u *unstructured.Unstructured) string {
 	return managedBy(u).what
 }
 
-// ScalesVolumesAway reports whether a StatefulSet gets fewer replicas and deletes the claims of those that go.
-func ScalesVolumesAway(before, after *unstructured.Unstructured) bool {
-	from, _ := values.At(before.Object, "spec", "replicas").(int64)
-	to, set := values.At(after.Object, "spec", "replicas").(int64)
-	return set && to < from && deletesClaims(after, "whenScaled")
+// ScalesVolumesAway returns the field with which a StatefulSet gives up pods and deletes their claims, or nil.
+func ScalesVolumesAway(before, after *unstructured.Unstructured) values.Path {
+	first, count, known := ordinals(before)
+	nextFirst, nextCount, nextKnown := ordinals(after)
+	switch {
+	case !deletesClaims(after, "whenScaled") || !known || !nextKnown || count == 0:
+		return nil
+	case nextFirst <= first && nextFirst+nextCount >= first+count:
+		return nil
+	case nextFirst != first:
+		return values.Path{"spec", "ordinals"}
+	}
+	return values.Path{"spec", "replicas"}
+}
+
+// ordinals returns the numbers of the pods of a StatefulSet. They are not known if a variable stands for one.
+func ordinals(set *unstructured.Unstructured) (first, count int64, known bool) {
+	first, knownFirst := cmp.Or[any](values.At(set.Object, "spec", "ordinals", "start"), int64(0)).(int64)
+	count, knownCount := cmp.Or[any](values.At(set.Object, "spec", "replicas"), int64(1)).(int64)
+	return first, count, knownFirst && knownCount
 }
 
 // EmptyVolumes describes the loss if a StatefulSet that is added continues one that is removed, under another name or in another

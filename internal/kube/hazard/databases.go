@@ -146,6 +146,38 @@ func (db database) keptClaim(before, after container) string {
 	return ""
 }
 
+// dataDirectory returns where a PostgreSQL server keeps its files, or nothing if the manifest does not tell.
+func (c container) dataDirectory() string {
+	image := values.StringAt(c.fields, "image")
+	db, version, _ := databaseOf(image)
+	if dir := c.variable("PGDATA"); db.exact && path.IsAbs(dir) && !strings.Contains(dir, "$") {
+		return path.Clean(dir)
+	}
+	// The official image has another default from version 18 on.
+	official := db.exact && strings.HasPrefix(path.Base(image), "postgres:") && version[0] < 18
+	setsVariable := slices.ContainsFunc(values.MapsAt(c.fields, "env"), func(v map[string]any) bool { return v["name"] == "PGDATA" })
+	if !official || setsVariable || c.fields["envFrom"] != nil || c.fields["command"] != nil {
+		return ""
+	}
+	return "/var/lib/postgresql/data"
+}
+
+// movedDataDirectory has no Message unless PostgreSQL keeps its claim, and creates a new database because it looks elsewhere.
+func movedDataDirectory(before, after container) HiddenData {
+	oldDir, dir := before.dataDirectory(), after.dataDirectory()
+	old, from := before.resolve(oldDir)
+	next, to := after.resolve(dir)
+	same := sameClaim(old.claim, next.claim) && from == to
+	if oldDir == "" || dir == "" || old.claim == "" || same || !after.mountsClaim(old.claim) || values.Unknown(from+to) {
+		return HiddenData{}
+	}
+	return HiddenData{
+		Message: fmt.Sprintf("starts with an empty database in %s: its files are in folder %s of claim %s", dir, from, old.claim),
+		Remedy:  "keep PGDATA and the mount as before", Claim: old.claim,
+		Paths: []values.Path{slices.Concat(after.path, values.Path{"env"}), slices.Concat(after.path, values.Path{"volumeMounts"})},
+	}
+}
+
 func (c container) variable(name string) string {
 	for _, v := range values.MapsAt(c.fields, "env") {
 		if v["name"] == name {

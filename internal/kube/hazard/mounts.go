@@ -165,8 +165,14 @@ var disposable = regexp.MustCompile(`(?i)(^|[/._-])(te?mp|caches?|logs?|run|sock
 func Hidden(before, after *unstructured.Unstructured, sameClaims bool) []HiddenData {
 	var out []HiddenData
 	for _, pair := range containerPairs(before, after) {
+		var found []HiddenData
 		for _, m := range slices.Concat(pair[0].mounts, pair[1].mounts) {
-			h := hiddenAt(m.dir, pair[0], pair[1], sameClaims)
+			found = append(found, hiddenAt(m.dir, pair[0], pair[1], sameClaims))
+		}
+		if sameClaims && !upgradesFiles(after) {
+			found = append(found, movedDataDirectory(pair[0], pair[1]))
+		}
+		for _, h := range found {
 			reported := slices.ContainsFunc(out, func(other HiddenData) bool { return other.Claim == h.Claim })
 			copied := sameClaims && h.Replacement != "" && copiesFrom(after, h.Claim)
 			if h.Message != "" && !reported && !copied {
@@ -192,6 +198,8 @@ func hiddenAt(dir string, before, after container, sameClaims bool) HiddenData {
 		h.Unmounted, h.Replacement = true, next.claim
 		h.Message = fmt.Sprintf("starts without its data at %s: it no longer mounts claim %s", dir, old.claim)
 		h.Paths = append(h.Paths, slices.Concat(after.path, values.Path{"volumeMounts"}))
+	case next.claim != "" && !sameClaim(next.claim, old.claim) && before.mountsClaim(next.claim):
+		h.Message = fmt.Sprintf("starts without its data at %s: it mounts claim %s there, and the data is in claim %s", dir, next.claim, old.claim)
 	case sameClaim(next.claim, old.claim) && from != to:
 		h.Message = fmt.Sprintf("starts without its data at %s: the subPath now selects folder %s of claim %s, and the data is in %s", dir, to, old.claim, from)
 		h.Remedy = "keep the old subPath"

@@ -76,17 +76,30 @@ func ownVolumes(kind string, u *unstructured.Unstructured) (managedData, bool) {
 		return managedData{what: "the disks of its dataVolumeTemplates"}.when(len(values.MapsAt(spec, "dataVolumeTemplates")) > 0), true
 	case "DataVolume.cdi.kubevirt.io":
 		return managedData{what: "the data on its volume"}, true
-	case "MariaDB.k8s.mariadb.com", "MongoDBCommunity.mongodbcommunity.mongodb.com", "InnoDBCluster.mysql.oracle.com", "Dragonfly.dragonflydb.io",
-		"MariaDB.mariadb.mmontes.io", "Tenant.minio.min.io", "VMCluster.operator.victoriametrics.com", "VMAlertmanager.operator.victoriametrics.com",
-		"VMAgent.operator.victoriametrics.com", "Prometheus.monitoring.coreos.com", "PrometheusAgent.monitoring.coreos.com", "Alertmanager.monitoring.coreos.com",
-		"ThanosRuler.monitoring.coreos.com":
-		return volumes.when(sets(spec, "whenDeleted", "Delete")), true // Their claims are those of a StatefulSet.
+	}
+	if runsStatefulSet(kind) {
+		return volumes.when(sets(spec, "whenDeleted", "Delete")), true
 	}
 	if u.GroupVersionKind().Group == "kubedb.com" {
 		keeps := sets(spec, "deletionPolicy", "Halt", "DoNotTerminate") || sets(spec, "terminationPolicy", "Halt", "DoNotTerminate")
 		return volumes.when(asksForStorage(spec, false) && !keeps), true
 	}
 	return managedData{}, false
+}
+
+// runsStatefulSet is true for the kinds whose claims are those of a StatefulSet that is named after the resource.
+func runsStatefulSet(kind string) bool {
+	return slices.Contains([]string{
+		"MariaDB.k8s.mariadb.com", "MongoDBCommunity.mongodbcommunity.mongodb.com", "InnoDBCluster.mysql.oracle.com", "Dragonfly.dragonflydb.io",
+		"MariaDB.mariadb.mmontes.io", "Tenant.minio.min.io", "VMCluster.operator.victoriametrics.com", "VMAlertmanager.operator.victoriametrics.com",
+		"VMAgent.operator.victoriametrics.com", "Prometheus.monitoring.coreos.com", "PrometheusAgent.monitoring.coreos.com", "Alertmanager.monitoring.coreos.com",
+		"ThanosRuler.monitoring.coreos.com",
+	}, kind)
+}
+
+// HasOperatorVolumes reports whether an operator makes claims for a resource, and finds them again only by its name.
+func HasOperatorVolumes(u *unstructured.Unstructured) bool {
+	return runsStatefulSet(u.GroupVersionKind().GroupKind().String()) && asksForStorage(u.Object["spec"], false)
 }
 
 // serverContent knows the kinds that stand for something inside a server, such as a database or a topic.
@@ -171,15 +184,24 @@ func Drops(before, after *unstructured.Unstructured) (Dropped, bool) {
 	return d, values.At(after.Object, d.Path...) == trigger
 }
 
-// StorageClasses returns the classes that an object names for its volumes.
-func StorageClasses(u *unstructured.Unstructured) []string {
-	var out []string
+// RetainedByClass reports whether all volumes of an object have one of some StorageClasses that retains them.
+func RetainedByClass(u *unstructured.Unstructured, classes []*unstructured.Unstructured) bool {
+	retaining := slices.DeleteFunc(slices.Clone(classes), func(class *unstructured.Unstructured) bool { return class.Object["reclaimPolicy"] != "Retain" })
+	named := false
 	for at, name := range values.All[string](u.Object["spec"], nil) {
-		if len(at) > 0 && isStorageClassKey(at[len(at)-1]) {
-			out = append(out, name)
+		if len(at) == 0 || !isStorageClassKey(at[len(at)-1]) {
+			continue
+		}
+		if named = true; !slices.ContainsFunc(retaining, func(class *unstructured.Unstructured) bool { return class.GetName() == name }) {
+			return false
 		}
 	}
-	return out
+	getsDefault := !is(u, "CustomResourceDefinition.apiextensions.k8s.io") && asksForStorage(u.Object["spec"], false)
+	return named || (getsDefault && slices.ContainsFunc(retaining, isDefaultClass))
+}
+
+func isDefaultClass(class *unstructured.Unstructured) bool {
+	return values.At(class.Object, "metadata", "annotations", "storageclass.kubernetes.io/is-default-class") == "true"
 }
 
 func isStorageClassKey(key string) bool { return key == "storageClass" || key == "storageClassName" }

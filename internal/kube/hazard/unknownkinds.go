@@ -14,16 +14,19 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// unknownKind judges a custom resource by its spec. A deletion policy decides, and otherwise a request for storage.
+// unknownKind judges a custom resource by its spec. A deletion policy decides, and otherwise a request for storage or its kind.
 func unknownKind(u *unstructured.Unstructured) managedData {
-	if holdsNoData(u) {
+	if holdsNoData(u) || accessKind.MatchString(u.GetKind()) {
 		return managedData{}
 	}
 	const unless = "its operator keeps that"
 	spec := u.Object["spec"]
 	deletes, keeps := deletionPolicies(spec)
-	if deletes {
+	switch {
+	case deletes:
 		return managedData{"what its deletion policy covers", unless}
+	case bucketKind.MatchString(u.GetKind()):
+		return managedData{"its bucket", unless}.when(!keeps)
 	}
 	return managedData{"the storage that it asks for", unless}.when(!keeps && asksForStorage(spec, false))
 }
@@ -41,6 +44,12 @@ func holdsNoData(u *unstructured.Unstructured) bool {
 }
 
 var (
+	// accessKind ends the name of a kind whose manifest has all that is needed to create it again.
+	accessKind = regexp.MustCompile(`(User|Grant|Role|Permission|Binding|Exchange|Connection)$`)
+	bucketKind = regexp.MustCompile(`Bucket(Claim)?$`)
+	// copyKey leads to the settings of backups, which say nothing about the data itself.
+	copyKey = regexp.MustCompile(`(?i)backup|snapshot`)
+
 	policyKey   = regexp.MustCompile(`(?i)(deletion|delete|reclaim|cleanup|termination|removal)Policy$`)
 	deletingKey = regexp.MustCompile(`(?i)^(drop|delete|destroy|remove|purge)\w*(on|after)(delete|deletion|removal)$`)
 	keepingKey  = regexp.MustCompile(`(?i)^((keep|retain|preserve)\w*(on|after)(delete|deletion)|(deletion|termination)Protect(ion|ed)|preventDelet(e|ion))$`)
@@ -69,7 +78,8 @@ func deletionPolicies(spec any) (deletes, keeps bool) {
 		default:
 			continue
 		}
-		deletes, keeps = deletes || deleting, keeps || !deleting
+		keeping := !deleting && !slices.ContainsFunc(at, copyKey.MatchString)
+		deletes, keeps = deletes || deleting, keeps || keeping
 	}
 	return deletes, keeps
 }

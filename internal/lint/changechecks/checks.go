@@ -39,6 +39,8 @@ func all() []check {
 		volumeUse,
 		movedOwners,
 		droppedData,
+		scaledAway,
+		abandonedVolumes,
 		unlistedManifests,
 		brokenReferences,
 		earlyNeeds,

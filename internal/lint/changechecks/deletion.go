@@ -3,9 +3,6 @@ package changechecks
 import (
 	"cmp"
 	"context"
-	"slices"
-
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -111,46 +108,6 @@ func explain(ctx context.Context, c *compare.Comparison, n *compare.Node, d *com
 		return next.Whole(), subject + " is replaced by " + next.String()
 	}
 	return t.Whole(), subject + " is removed"
-}
-
-// retained returns a condition for a claim whose volume may outlive it.
-func retained(n *compare.Node) string {
-	if unless := hazard.Unless(n.Unstructured); unless != "" {
-		return unless
-	}
-	if n.Text("spec", "volumeName") != "" {
-		return "its PersistentVolume is retained"
-	}
-	deletes := func(name string) bool {
-		return !slices.ContainsFunc(n.Side.Find(kindStorageClass, "", name), func(class *compare.Node) bool {
-			return class.Cluster() == n.Cluster() && class.Text("reclaimPolicy") == "Retain"
-		})
-	}
-	if classes := hazard.StorageClasses(n.Unstructured); len(classes) > 0 && !slices.ContainsFunc(classes, deletes) {
-		return "its PersistentVolume is retained, as its class says"
-	}
-	return ""
-}
-
-// droppedData returns what an operator deletes because a field of its resource now says so.
-func droppedData(ctx context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
-	for _, ch := range c.Changes {
-		n := ch.After
-		if n == nil {
-			continue
-		}
-		var before *unstructured.Unstructured
-		if ch.Before != nil {
-			before = ch.Before.Unstructured
-		}
-		if d, drops := hazard.Drops(before, n.Unstructured); drops && isApplied(n) {
-			out = append(out, harm(n, causeAt(ctx, c, ch, d.Path), finding.Fault{
-				Code: finding.DataLoss, Message: n.String() + " tells its operator to delete " + d.What, Remedy: "revert " + d.Path.String() + " to keep it",
-			}, cmp.Or(d.Unless, doubt(c, n, ch.Fields))))
-		}
-	}
-	return out
 }
 
 const kindStorageClass = "StorageClass.storage.k8s.io"

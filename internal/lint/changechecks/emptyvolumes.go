@@ -15,7 +15,7 @@ func emptyVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 	for _, ch := range continuedWorkloads(c) {
 		message := hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured)
 		if n := ch.After; message != "" && n.Counterpart == nil {
-			f := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: "keep the old name and namespace"}
+			f := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: keepName}
 			out = append(out, harm(n, causeAt(ctx, c, ch), f, cmp.Or(runsBeside(ch), doubt(c, n, nil))))
 		}
 	}

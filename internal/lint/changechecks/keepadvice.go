@@ -53,7 +53,7 @@ func (k keeper) startsWithout(n *compare.Node) *compare.Node {
 		}
 		return hazard.WritesTo(ch.Before.Unstructured, n.ID.Name) && claimOf(ch.Before, n.ID.Name) == n
 	})
-	if i < 0 || stillWritten(k.workloads[i], n.ID.Name) {
+	if i < 0 || stillWritten(k.workloads[i], n.ID.Name) || !sharesIdentity(k.workloads[i].Before, k.workloads[i].After) {
 		return nil
 	}
 	return k.workloads[i].After

@@ -36,13 +36,6 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 		if len(refusals) == 0 && apply.RecreatesRefused {
 			out = append(out, forcedInvalid(c, ch)...)
 		}
-		if i := slices.IndexFunc(ch.Fields, func(f diff.Field) bool { return f.Name == "spec.replicas" }); i >= 0 &&
-			hazard.ScalesVolumesAway(ch.Before.Unstructured, n.Unstructured) {
-			out = append(out, harm(n, c.Causes(ctx, ch, &ch.Fields[i])[0], finding.Fault{
-				Code: finding.DataLoss, Message: n.String() + " is scaled down and deletes the volumes of the removed pods",
-				Remedy: "to keep them, set spec.persistentVolumeClaimRetentionPolicy.whenScaled: Retain",
-			}, "the remaining replicas hold the same data"))
-		}
 	}
 	return out
 }

@@ -18,7 +18,6 @@ func TestImmutableFields(t *testing.T) {
 		"expiring Job":            {Flux(Job("j", "ttlSecondsAfterFinished: 60"), ""), mayRefuse, ""},
 		"Job with random name":    {Flux(Job("'j-{{ lower (randAlpha 12) }}'", ""), ""), "", ""},
 		"default class named":     {Flux(Claim("data", "1Gi", "<<|storageClassName: a>>"), ""), mayRefuse, ""},
-		"claims scale away":       {Flux(Database("a", "pg", "1Gi", "replicas: <<3|1>>, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}"), ""), mayLose, ""},
 		"CRD of an unchanged release": {Flux(CRD("example.com", ""), "").With(Files{
 			"apps/disk.yaml": Object("example.com/v1", "Disk", "d, namespace: web", "spec: {zone: <<a|b>>}"),
 		}), refused, "zone is immutable"},

@@ -3,7 +3,9 @@ package changechecks
 import (
 	"cmp"
 	"context"
+	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -13,7 +15,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-const kindClaim = "PersistentVolumeClaim"
+const (
+	kindClaim     = "PersistentVolumeClaim"
+	dataNotNeeded = "the data has been moved or is not needed"
+	keepName      = "keep the old name and namespace"
+)
 
 // volumeUse finds the workloads whose claims stay, and that can no longer use the data on them.
 func volumeUse(ctx context.Context, c *compare.Comparison) []Finding {
@@ -103,21 +109,26 @@ func claimOf(workload *compare.Node, name string) *compare.Node {
 	return nil
 }
 
-// hiddenData returns nothing if another workload goes on with the claim, if its replacement is made from a copy, or if the change
+// hiddenData returns nothing if a workload leaves its claim to another one, if the replacement is made from a copy, or if the change
 // corrects its name to that of a claim of the base.
 func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, h hazard.HiddenData) []Finding {
-	n, unless := ch.After, "the data has been moved or is not needed"
+	n, unless := ch.After, dataNotNeeded
 	f := finding.Fault{Code: finding.DataLoss, Message: n.String() + " " + h.Message, Remedy: h.Remedy, Object: finding.Object{Field: h.Paths[0].String()}}
 	if h.Unmounted {
 		next := claimOf(n, h.Replacement)
 		restored := next != nil && hasDataSource(next)
 		old := claimOf(ch.Before, h.Claim)
 		misspelled := old == nil && !hazard.HasVolumes(ch.Before.Unstructured) && next != nil && predecessor(next) != nil
-		if restored || misspelled || stillWritten(ch, h.Claim) || sameVolume(old, next) {
+		shared, empty := stillWritten(ch, h.Claim), startsEmpty(next)
+		handedOn := shared && (!empty || n.Counterpart == nil)
+		if restored || misspelled || handedOn || sameVolume(old, next) {
 			return nil
 		}
-		if startsEmpty(next) {
-			f.Message, unless = f.Message+", and "+next.String()+" is new and empty", cmp.Or(runsBeside(ch), doubt(c, next, nil))
+		if empty {
+			f.Message += ", and " + next.String() + " is new and empty"
+		}
+		if empty && !shared {
+			unless = cmp.Or(runsBeside(ch), doubt(c, next, nil))
 		}
 	}
 	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, unless)}
@@ -161,8 +172,22 @@ func runsBeside(ch *compare.Change) string {
 		return "it is not deployed"
 	case ch.After.Counterpart == nil && (d == nil || d.Manual):
 		return "it is meant to run beside " + ch.Before.String() + ", which is not pruned"
+	case !sharesIdentity(ch.Before, ch.After):
+		return "it is another application than " + ch.Before.String()
 	}
 	return ""
+}
+
+// sharesIdentity reports whether two workloads have more in common than an image, which the databases of all applications have.
+func sharesIdentity(old, n *compare.Node) bool {
+	sameName := strings.Contains(n.ID.Name, old.ID.Name) || strings.Contains(old.ID.Name, n.ID.Name)
+	sameFile := old.Entry.Document.Position("kind").File == n.Entry.Document.Position("kind").File
+	if sameName || sameFile || reflect.DeepEqual(old.Value("spec", "selector"), n.Value("spec", "selector")) {
+		return true
+	}
+	sameRelease := old.Release != nil && old.Release.Counterpart != nil
+	renamedOwner := old.Owner != nil && n.Owner != nil && old.Owner.Counterpart == nil && old.Owner.Successor() == n.Owner
+	return sameRelease || renamedOwner
 }
 
 // causeAt returns the edit behind the first of some paths that differs, or behind the coming of an object.

@@ -25,6 +25,10 @@ func TestDataOnVolumes(t *testing.T) {
 	}
 	mounts := func(list string) Files { return server("app:1", list, "") }
 	database := func(image, dir string) Files { return server(image, "{name: data, mountPath: "+dir+"}", "") }
+	pgdata := func(mount, dir string) Files {
+		files := database("postgres:16", mount)
+		return files.With(Files{"apps/db.yaml": strings.Replace(files["apps/db.yaml"], "volumeMounts:", "env: [{name: PGDATA, value: "+dir+"}]\n          volumeMounts:", 1)})
+	}
 	const hidden, format = "warning DataLoss", "warning DataFormatChanged"
 	expectOfChanges(t, map[string]expectation{
 		"subPath added":          {mounts("{name: data, mountPath: /data<<|, subPath: db>>}"), hidden, `db.yaml:14:.*folder /db of claim data`},
@@ -39,6 +43,10 @@ func TestDataOnVolumes(t *testing.T) {
 			"apps/db.yaml": regexp.MustCompile(`persistentVolumeClaim: \{claimName: data\}`).
 				ReplaceAllString(mounts("{name: data, mountPath: /data}")["apps/db.yaml"], "<<$0|emptyDir: {}>>"),
 		}), "error DataLoss", ""},
+
+		"data directory unmounted": {database("postgres:16", "<</var/lib/postgresql/data|/data>>"), hidden, `empty database in /var/lib/postgresql/data`},
+		"PGDATA moves":             {pgdata("/data", "/data/<<a|b>>"), hidden, `its files are in folder /a of claim data`},
+		"PGDATA moves with mount":  {pgdata("/<<data|srv>>", "/<<data|srv>>/a"), "", ""},
 
 		"PostgreSQL major":      {database("postgres:<<16.4|17.2>>-alpine", "/var/lib/postgresql/data"), format, `db.yaml:13:.*pg_upgrade`},
 		"PostgreSQL extension":  {database("pgvector/pgvector:0.8.0-pg<<16|17>>", "/var/lib/postgresql/data"), format, ""},
@@ -71,13 +79,16 @@ func TestClaimsThatAreLeftBehind(t *testing.T) {
 	}
 	const template = "{name: data, mountPath: /data}"
 	runStepCases(t, map[string]outcome{
-		"unmounted":             {apps(old + unmounted), atRisk, "no longer mounts claim data"},
-		"another one writes":    {apps(old + unmounted + server("b"+inWeb, "data", mount)), "", ""},
-		"another one reads":     {apps(old + unmounted + server("b"+inWeb, "data", "{name: v, mountPath: /data, readOnly: true}")), atRisk, ""},
-		"namesake is mounted":   {apps(old + unmounted + server("b, namespace: default", "data", mount)), atRisk, ""},
-		"at another path":       {apps(old + server("a"+inWeb, "data", "{name: v, mountPath: /<<data|srv>>}")), "", ""},
-		"workload removed":      {apps(old + removed(server("a"+inWeb, "data", mount))), "", ""},
-		"new claim":             {apps(old + added(next("")) + switched), lost, "claim data.*PersistentVolumeClaim web/next is new and empty"},
+		"unmounted":                 {apps(old + unmounted), atRisk, "no longer mounts claim data"},
+		"another one writes":        {apps(old + unmounted + server("b"+inWeb, "data", mount)), "", ""},
+		"another one reads":         {apps(old + unmounted + server("b"+inWeb, "data", "{name: v, mountPath: /data, readOnly: true}")), atRisk, ""},
+		"namesake is mounted":       {apps(old + unmounted + server("b, namespace: default", "data", mount)), atRisk, ""},
+		"at another path":           {apps(old + server("a"+inWeb, "data", "{name: v, mountPath: /<<data|srv>>}")), "", ""},
+		"workload removed":          {apps(old + removed(server("a"+inWeb, "data", mount))), "", ""},
+		"new claim":                 {apps(old + added(next("")) + switched), lost, "claim data.*PersistentVolumeClaim web/next is new and empty"},
+		"new claim, old one shared": {apps(old + added(next("")) + switched + server("b"+inWeb, "data", mount)), atRisk, "is new and empty"},
+		"claims swapped": {apps(old + next("") + strings.Replace(server("a"+inWeb, "<<data|next>>", mount+", {name: w, mountPath: /media}"),
+			"volumes: [", "volumes: [{name: w, persistentVolumeClaim: {claimName: <<next|data>>} }, ", 1)), atRisk + ", " + atRisk, "it mounts claim next there"},
 		"prepared claim":        {apps(old + next("") + switched), atRisk, ""},
 		"name corrected":        {apps(old + server("a"+inWeb, "<<dtaa|data>>", mount)), "", ""},
 		"cloned claim":          {apps(old + added(next("dataSource: {kind: PersistentVolumeClaim, name: data}")) + switched), "", ""},
