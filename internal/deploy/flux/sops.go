@@ -16,7 +16,7 @@ const sopsValue = "ENC[AES256_GCM,"
 // HasCiphertext reports whether a text holds a value that SOPS has encrypted.
 func HasCiphertext(text string) bool { return strings.Contains(text, sopsValue) }
 
-// Undecryptable returns the first value of an object that is plain although the object's SOPS metadata says that it is encrypted.
+// Undecryptable returns the first value of an object that is plain or cut off although the object's SOPS metadata says that it is encrypted.
 // Flux skips the checksum of the file, but SOPS refuses such a value. The result is nil if there is none, or if comments decide.
 func Undecryptable(object map[string]any) values.Path {
 	metadata, _ := object["sops"].(map[string]any)
@@ -25,8 +25,31 @@ func Undecryptable(object map[string]any) values.Path {
 	}
 	content := maps.Clone(object)
 	delete(content, "sops")
-	return firstPlain(content, nil, encryptsUnder(metadata))
+	encrypts := encryptsUnder(metadata)
+	for _, value := range leaves(content, nil, nil) {
+		isWhole := strings.HasPrefix(value.Text, sopsValue) && strings.Contains(value.Text, "]")
+		if !isWhole && encrypts(value.Keys) {
+			return value.Path
+		}
+	}
+	return nil
 }
+
+// Value is a scalar of a SOPS file that is not empty.
+type Value struct {
+	// Text is empty for a number or a boolean.
+	Text string
+	Path values.Path
+	// Keys are the path without list positions. SOPS encrypts a value for them, and decrypts it under no others.
+	Keys []string
+}
+
+// Ciphertexts returns the values of an object that SOPS has encrypted, but for shortened ones, which stand in for any.
+func Ciphertexts(object map[string]any) []Value {
+	return slices.DeleteFunc(leaves(object, nil, nil), func(value Value) bool { return !wholeCiphertext.MatchString(value.Text) })
+}
+
+var wholeCiphertext = regexp.MustCompile(`^ENC\[AES256_GCM,data:.+,iv:.{44},tag:.{24},type:\w+\]`)
 
 // encryptsUnder returns the rule of a file: whether SOPS encrypts the value below some keys.
 func encryptsUnder(metadata map[string]any) func(keys []string) bool {
@@ -51,27 +74,22 @@ func encryptsUnder(metadata map[string]any) func(keys []string) bool {
 	return func([]string) bool { return false }
 }
 
-// firstPlain returns the path below a value. Keys are those above it, without list positions, which SOPS does not count.
-func firstPlain(value any, keys []string, encrypts func([]string) bool) values.Path {
-	switch v := value.(type) {
+func leaves(tree any, path values.Path, keys []string) []Value {
+	var out []Value
+	switch tree := tree.(type) {
 	case nil:
 	case map[string]any:
-		for _, key := range slices.Sorted(maps.Keys(v)) {
-			if below := firstPlain(v[key], append(slices.Clip(keys), key), encrypts); below != nil {
-				return append(values.Path{key}, below...)
-			}
+		for _, key := range slices.Sorted(maps.Keys(tree)) {
+			out = append(out, leaves(tree[key], append(slices.Clip(path), key), append(slices.Clip(keys), key))...)
 		}
 	case []any:
-		for i, item := range v {
-			if below := firstPlain(item, keys, encrypts); below != nil {
-				return append(values.Path{strconv.Itoa(i)}, below...)
-			}
+		for i, item := range tree {
+			out = append(out, leaves(item, append(slices.Clip(path), strconv.Itoa(i)), keys)...)
 		}
 	default:
-		text, _ := v.(string)
-		if v != "" && !strings.HasPrefix(text, sopsValue) && encrypts(keys) {
-			return values.Path{}
+		if text, _ := tree.(string); tree != "" {
+			out = append(out, Value{text, path, keys})
 		}
 	}
-	return nil
+	return out
 }

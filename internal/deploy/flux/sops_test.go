@@ -1,6 +1,9 @@
 package flux
 
 import (
+	_ "embed"
+	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,6 +28,32 @@ func TestUndecryptable(t *testing.T) {
 		content := strings.ReplaceAll(c.content, "SEALED", "'ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]'")
 		if got := Undecryptable(manifest.Of(t, content+", sops: {"+c.settings+"}").Object).String(); got != c.want {
 			t.Errorf("%s with %s: got %q, want %q", c.content, c.settings, got, c.want)
+		}
+	}
+}
+
+// What SOPS said about seeded edits, recorded by test/cluster/flux/recordsops.
+//
+//go:embed testdata/sops.jsonl
+var recordedEdits string
+
+// The law: SOPS refuses an edited file exactly if a value is Undecryptable, or a ciphertext has other keys than before.
+func TestEditsAgreeWithSOPS(t *testing.T) {
+	for seed, line := range strings.Split(strings.TrimSpace(recordedEdits), "\n") {
+		var edit struct {
+			Before, After map[string]any
+			Decrypts      bool
+		}
+		if err := json.Unmarshal([]byte(line), &edit); err != nil {
+			t.Fatal(err)
+		}
+		moved := slices.ContainsFunc(Ciphertexts(edit.After), func(value Value) bool {
+			return slices.ContainsFunc(Ciphertexts(edit.Before), func(old Value) bool { return old.Text == value.Text && !slices.Equal(old.Keys, value.Keys) })
+		})
+		// Outside the encrypted part SOPS passes a ciphertext on as it is, which is of no use either.
+		passedOn := slices.ContainsFunc(Ciphertexts(edit.After), func(value Value) bool { return !encryptsUnder(edit.After["sops"].(map[string]any))(value.Keys) })
+		if refused := Undecryptable(edit.After) != nil || (moved && !passedOn); refused == edit.Decrypts {
+			t.Errorf("seed %d: refused is %v for %s", seed, refused, line)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func all() []check {
 		earlyNeeds,
 		idlePatches,
 		idlePostRenderers,
-		movedSealedSecrets,
+		movedCiphertexts,
 		installHooks,
 		undeployedCharts,
 	}

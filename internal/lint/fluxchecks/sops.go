@@ -41,7 +41,7 @@ func reportEditedByHand(k *lint.Owner, manifests []lint.Object) {
 		if path := o.Entry.Document.Built.Undecryptable; path != nil {
 			o.Report(whenApplied(k, o, objectcheck.Problem{
 				Code: finding.ManifestInvalid, Path: path, Local: true,
-				Rule:   fmt.Sprintf("is a plain value in the encrypted part of a SOPS file, so %s cannot decrypt it and applies nothing", k),
+				Rule:   fmt.Sprintf("is a plain or incomplete value in the encrypted part of a SOPS file, so %s cannot decrypt it and applies nothing", k),
 				Remedy: "restore the file, and add the value with sops edit",
 			}))
 		}
