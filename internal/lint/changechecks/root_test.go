@@ -86,3 +86,11 @@ func TestARootThatGetsAnotherSpec(t *testing.T) {
 		"out of its old reach": {root("apps/<<root|argo/root>>.yaml", "apps"+added(recurses), ""), lost, "prunes itself"},
 	})
 }
+
+func TestARootChartOutlivesTheFileThatInstalledIt(t *testing.T) {
+	root := Application("root"+finalizer, "root", prune)
+	t.Run("no error", verdict{files: Files{
+		"boot/root.yaml": removed(root), "root/Chart.yaml": "apiVersion: v2\nname: root\nversion: 1.0.0\n", "root/templates/root.yaml": root,
+		"root/templates/db.yaml": Application("db"+finalizer, "db", prune), "db/all.yaml": dataClaim(""),
+	}, lacks: "error: "}.check)
+}

@@ -89,13 +89,17 @@ func (n *Node) pruning(next *Node) *Deletion {
 	if next != nil && next.Kind == argocd.KindApplication && next.Target() != n.Owner.Target() {
 		return nil // It now looks at another cluster only. Another kubeConfig of Flux is more often for the same one.
 	}
+	heir := n.Heir()
+	if next != nil && heir != nil && heir.Owner.renderedSelf() == next {
+		return nil // A root chart goes on without the file that first installed it.
+	}
 	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, next.suspension()), Manual: rule.Manual, Keep: n.KeepSetting(), orphans: rule.Orphans}
 	if h, moves := HandoverOf(n); moves {
 		if h.Safe() {
 			return nil
 		}
 		d.Race = h.Race()
-	} else if heir := n.Heir(); heir != nil && !n.OwnedBy(flux.KindHelmRelease) {
+	} else if heir != nil && !n.OwnedBy(flux.KindHelmRelease) {
 		if heir.Owner == next {
 			return nil
 		}
