@@ -1,6 +1,7 @@
 package argocd
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -15,6 +16,7 @@ func TestHookOf(t *testing.T) {
 		"":                      {},
 		helms + ": crd-install": {},
 		own + ": PreSync":       {Annotation: own, OnInstall: true, OnUpdate: true, DeletedBefore: true},
+		own + ": Typo":          {Annotation: own, DeletedBefore: true},
 		own + ": SyncFail":      {Annotation: own, DeletedBefore: true},
 		helms + ": pre-install": {Annotation: helms, OnInstall: true, OnUpdate: true, DeletedBefore: true},
 		helms + ": test":        {Annotation: helms, DeletedBefore: true},
@@ -102,9 +104,26 @@ func TestACustomHealthCheckOfApplicationsMakesWavesWait(t *testing.T) {
 		"kind: ConfigMap, metadata: {name: other}, data: {" + current + "}":     false,
 		"kind: Secret, metadata: {name: argocd-cm}, data: {" + current + "}":    false,
 	} {
-		settings, _ := SettingsIn(manifest.Of(t, text))
+		settings, found := SettingsIn(manifest.Of(t, text))
+		if found != strings.HasPrefix(text, "kind: ConfigMap, metadata: {name: argocd-cm}") {
+			t.Errorf("%s: found is %v", text, found)
+		}
 		if got := (Application{Settings: settings}).Stages(nil).AwaitsChildren; got != want {
 			t.Errorf("%s: got %v", text, got)
+		}
+	}
+}
+
+func TestTheNameInATrackingID(t *testing.T) {
+	for _, c := range []struct{ own, namespace, kind, want string }{
+		{"argocd", "argocd", "v1 Service", "shop:/Service:/web"},
+		{"", "team", "v1 Service", "shop:/Service:/web"},
+		{"argocd", "", "v1 Service", "shop:/Service:/web"},
+		{"argocd", "team", "apiextensions.k8s.io/v1 CustomResourceDefinition", ""},
+	} {
+		a := Application{Resource: manifest.Of(t, "metadata: {name: shop, namespace: '"+c.namespace+"'}"), Settings: Settings{Namespace: c.own}}
+		if got := a.Marks(manifest.Deployed(t, c.kind, "web", "")).Annotations[AnnotationTrackingID]; got != c.want {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

@@ -56,3 +56,13 @@ func TestStagesFollowTheOptionsOfTheInstall(t *testing.T) {
 		}
 	}
 }
+
+func TestRetriesMayBeAnyNumber(t *testing.T) {
+	for retries, want := range map[any]bool{int64(0): false, int64(1): true, 0.0: false, 1.0: true} {
+		r := releaseWith(t, "")
+		r.Resource.Object["spec"] = map[string]any{"upgrade": map[string]any{"remediation": map[string]any{"retries": retries}}}
+		if got := r.ReinstallsAfterFailure(); got != want {
+			t.Errorf("%T %[1]v: got %v", retries, got)
+		}
+	}
+}

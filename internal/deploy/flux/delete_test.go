@@ -3,6 +3,8 @@ package flux
 import (
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/manifest"
@@ -83,5 +85,12 @@ func TestUninstallsFlux(t *testing.T) {
 		if got := UninstallsFlux(manifest.Of(t, object)); got != want {
 			t.Errorf("%s: got %v", object, got)
 		}
+	}
+}
+
+func TestTheRootOfAnInstancePrunes(t *testing.T) {
+	root := Kustomization{Resource: &unstructured.Unstructured{Object: SyncObjects(nil)[1]}}
+	if d := root.Delete(deploy.Object{Unstructured: manifest.Of(t, "")}, deploy.OwnerState{}); !d.Prunes || !d.Cascades {
+		t.Errorf("got %+v", d)
 	}
 }

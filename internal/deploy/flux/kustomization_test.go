@@ -33,17 +33,19 @@ func TestKustomizationStages(t *testing.T) {
 }
 
 func TestKeysOfAnObject(t *testing.T) {
-	type read struct{ Substitutes, Decrypts, Merges, OnlyCreates bool }
+	type read struct{ Substitutes, Decrypts, Merges, OnlyCreates, Watched bool }
 	for metadata, want := range map[string]read{
 		"": {Substitutes: true, Decrypts: true},
-		"labels: {kustomize.toolkit.fluxcd.io/substitute: disabled}":   {Decrypts: true},
-		"labels: {kustomize.toolkit.fluxcd.io/substitute: Disabled}":   {Substitutes: true, Decrypts: true},
-		"annotations: {kustomize.toolkit.fluxcd.io/decrypt: Disabled}": {Substitutes: true},
-		"annotations: {kustomize.toolkit.fluxcd.io/ssa: Merge}":        {Substitutes: true, Decrypts: true, Merges: true},
-		"annotations: {kustomize.toolkit.fluxcd.io/ssa: ifnotpresent}": {Substitutes: true, Decrypts: true, OnlyCreates: true},
+		"labels: {reconcile.fluxcd.io/watch: Enabled}":                    {Substitutes: true, Decrypts: true, Watched: true},
+		"annotations: {kustomize.toolkit.fluxcd.io/substitute: disabled}": {Decrypts: true},
+		"labels: {kustomize.toolkit.fluxcd.io/substitute: disabled}":      {Decrypts: true},
+		"labels: {kustomize.toolkit.fluxcd.io/substitute: Disabled}":      {Substitutes: true, Decrypts: true},
+		"annotations: {kustomize.toolkit.fluxcd.io/decrypt: Disabled}":    {Substitutes: true},
+		"annotations: {kustomize.toolkit.fluxcd.io/ssa: Merge}":           {Substitutes: true, Decrypts: true, Merges: true},
+		"annotations: {kustomize.toolkit.fluxcd.io/ssa: ifnotpresent}":    {Substitutes: true, Decrypts: true, OnlyCreates: true},
 	} {
 		u := manifest.Of(t, "metadata: {"+metadata+"}")
-		if got := (read{Substitutes(u), Decrypts(u), Merges(u), OnlyCreates(u)}); got != want {
+		if got := (read{Substitutes(u), Decrypts(u), Merges(u), OnlyCreates(u), Watched(u)}); got != want {
 			t.Errorf("%s: got %+v, want %+v", metadata, got, want)
 		}
 	}

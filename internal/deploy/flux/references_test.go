@@ -36,3 +36,11 @@ func TestPatchTargetsHaveAName(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestKindsOfTheOperator(t *testing.T) {
+	for name, want := range map[string]bool{"FluxInstance": true, "ResourceSet": true, "ResourceSetInputProvider": true, "HelmRelease": false} {
+		if IsOperatorKind(name) != want {
+			t.Errorf("%s: got %v", name, !want)
+		}
+	}
+}

@@ -12,7 +12,7 @@ import (
 func TestParse(t *testing.T) {
 	for text, want := range map[string]string{
 		"2.9": "Flux 2.9", "v2.6.4": "Flux 2.6", "2.7.x": "Flux 2.7", "2.10.x": "Flux 2.10", "~2.5.1": "Flux 2.5", ">=2.3 <2.8": "Flux 2.7",
-		"2.x": "Flux 2.0 or later", "v2": "Flux 2.0 or later", "2": "Flux 2.0 or later", ">=2.8.0": "Flux 2.8 or later",
+		"2.x": "Flux 2.0 or later", "<=2.7.0": "Flux 2.7", "v2": "Flux 2.0 or later", "2": "Flux 2.0 or later", ">=2.8.0": "Flux 2.8 or later",
 		"": "", "1.9": "", "v0.41.2": "", "latest": "", "${FLUX}": "", "3.x": "",
 	} {
 		got := ""
@@ -87,6 +87,7 @@ func TestTheGateOfStrictVariablesWinsOverTheVersion(t *testing.T) {
 		{flux.Version{Minor: 9, Gates: map[string]bool{gate: false}}, flux.No},
 		{flux.Version{Minor: 9}, flux.Yes},
 		{flux.Version{Minor: 8}, flux.Unknown},
+		{flux.Version{Minor: 8, Exact: true}, flux.No},
 	} {
 		if got := c.version.StrictVariables(); got != c.want {
 			t.Errorf("%+v: got %v", c.version, got)

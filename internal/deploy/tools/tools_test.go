@@ -58,6 +58,9 @@ func TestDestination(t *testing.T) {
 		d, created := Of(manifest.Of(t, c.owner+", metadata: {namespace: ops}, spec: {"+c.spec+"}")).Destination(), ""
 		if d.Created != nil {
 			created = d.Created.GetName()
+			if created == "" {
+				t.Errorf("%s: a Namespace without a name is created", c.spec)
+			}
 		}
 		if diff := cmp.Diff([]string{c.apiServer, c.namespace, c.created}, []string{d.APIServer, d.Namespace, created}); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", c.spec, diff)

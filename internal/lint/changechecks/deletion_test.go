@@ -151,7 +151,7 @@ func TestFluxMoves(t *testing.T) {
 	storage := func(spec string) string { return Kustomization("storage", "./storage", "prune: true"+spec) }
 	const afterStorage = ", dependsOn: [{name: storage}]"
 	runStepCases(t, map[string]outcome{
-		"to a sibling":            {move("", storage("")), lost, "nothing ensures that .* takes it over first"},
+		"to a sibling":            {move("", storage("")), lost, "to Kustomization flux-system/storage; nothing ensures that .* takes it over first"},
 		"to a dependency":         {move(afterStorage, storage("")), "", ""},
 		"to a late dependency":    {move(added(afterStorage), storage("")), lost, "nothing ensures"},
 		"to a dependent":          {move("", storage(", dependsOn: [{name: apps}]")), lost, "depends on the old one"},

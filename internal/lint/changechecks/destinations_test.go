@@ -18,17 +18,18 @@ func TestOwnersThatMove(t *testing.T) {
 	}
 	kubeConfig := added("kubeConfig: {secretRef: {name: edge}}")
 	runStepCases(t, map[string]outcome{
-		"a claim":           {argo(toEdge, dataClaim("")), atRisk, `root.yaml:5:.*from its own cluster to https://edge.example.com, and the data of PersistentVolumeClaim web/data ` + stays},
-		"claim templates":   {argo(toEdge, Database("db, namespace: web", "pg", "1Gi", "")), atRisk, "StatefulSet web/db"},
-		"a database":        {argo(toEdge, Object("postgresql.cnpg.io/v1", "Cluster", "db, namespace: web", "spec: {instances: 1}")), atRisk, "Cluster web/db " + stays},
-		"no data":           {argo(toEdge, Object("v1", "Namespace", "web", "")), "", ""},
-		"the same cluster":  {argo("<<name: in-cluster|server: 'https://kubernetes.default.svc'>>", dataClaim("")), "", ""},
-		"a variable":        {argo("name: <<in-cluster|'${cluster}'>>", dataClaim("")), "", ""},
-		"generated":         {generated(setOf("a", "{id: web}")), atRisk, "apps/all.yaml:.*Application argocd/web moves"},
-		"never updated":     {generated(strings.Replace(setOf("a", "{id: web}"), "generators:", "syncPolicy: {applicationsSync: create-only}, generators:", 1)), "", ""},
-		"a Kustomization":   {fluxApps("prune: true, "+kubeConfig, dataClaim("")), atRisk, "to flux-system/edge"},
-		"a HelmRelease":     {Flux(dataClaim(""), kubeConfig), atRisk, "HelmRelease web/web moves"},
-		"through a release": {Flux(dataClaim(""), "").With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, "+kubeConfig)}), atRisk, "web/data " + stays},
-		"pruned as well":    {fluxApps("prune: true, "+kubeConfig, removed(dataClaim(""))), lost, "it is removed"},
+		"a claim":              {argo(toEdge, dataClaim("")), atRisk, `root.yaml:5:.*from its own cluster to https://edge.example.com, and the data of PersistentVolumeClaim web/data ` + stays},
+		"claim templates":      {argo(toEdge, Database("db, namespace: web", "pg", "1Gi", "")), atRisk, "StatefulSet web/db"},
+		"a database":           {argo(toEdge, Object("postgresql.cnpg.io/v1", "Cluster", "db, namespace: web", "spec: {instances: 1}")), atRisk, "Cluster web/db " + stays},
+		"no data":              {argo(toEdge, Object("v1", "Namespace", "web", "")), "", ""},
+		"the same cluster":     {argo("<<name: in-cluster|server: 'https://kubernetes.default.svc'>>", dataClaim("")), "", ""},
+		"a variable":           {argo("name: <<in-cluster|'${cluster}'>>", dataClaim("")), "", ""},
+		"generated":            {generated(setOf("a", "{id: web}")), atRisk, "apps/all.yaml:.*Application argocd/web moves"},
+		"never updated":        {generated(strings.Replace(setOf("a", "{id: web}"), "generators:", "syncPolicy: {applicationsSync: create-only}, generators:", 1)), "", ""},
+		"a Kustomization":      {fluxApps("prune: true, "+kubeConfig, dataClaim("")), atRisk, "to flux-system/edge"},
+		"a HelmRelease":        {Flux(dataClaim(""), kubeConfig), atRisk, "HelmRelease web/web moves"},
+		"through a release":    {Flux(dataClaim(""), "").With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, "+kubeConfig)}), atRisk, "web/data " + stays},
+		"pruned as well":       {fluxApps("prune: true, "+kubeConfig, removed(dataClaim(""))), lost, "it is removed"},
+		"told at its workload": {argo(toEdge, strings.Replace(Database("db, namespace: web", "pg", "1Gi", ""), "'pg'", "pg, volumeMounts: [{name: data, mountPath: /data}]", 1)), atRisk, ""},
 	})
 }

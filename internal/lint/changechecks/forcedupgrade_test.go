@@ -25,5 +25,6 @@ func TestWhatAForcedUpgradeAccepts(t *testing.T) {
 		"new claim":    {Flux(added(dataClaim("")), clientSide+changed), "", ""},
 		"hook":         {Flux(fixedJob("j"+annotations("helm.sh/hook: pre-upgrade")), clientSide+changed), "", ""},
 		"unknown Flux": {Flux(dataClaim(""), "upgrade: {force: true}"+changed), "warning UpdateRefused", "server-side"},
+		"no upgrade":   {Flux(dataClaim(""), clientSide+"\n  timeout: <<1m|2m>>"), "", ""},
 	})
 }

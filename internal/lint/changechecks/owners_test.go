@@ -193,3 +193,13 @@ func TestWhoseSettingsDecideALoss(t *testing.T) {
 		"a Kustomization is left without its files": {leftBehind(nil), "warning SpecNotApplied", "flux-system/apps is removed from the repository"},
 	})
 }
+
+func TestAnOwnerThatGoesWithItsFiles(t *testing.T) {
+	const warned, kept = "warning SpecNotApplied", ", annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}"
+	gone := Files{"<<old|new>>/all.yaml": filler("a")}
+	runStepCases(t, map[string]outcome{
+		"a kept Application":       {belowRoot(prune, removed(Application("old"+SyncOptions("Prune=false"), "old", prune))).With(gone), warned, ""},
+		"a pruned Kustomization":   {fluxApps("prune: true", removed(Kustomization("old", "./old", "prune: true"))).With(gone), "", ""},
+		"one that another applies": {Layers("", "", removed(Kustomization("old"+kept, "./old", "prune: true")), added(Kustomization("old"+kept, "./new", "prune: true"))).With(gone), "", ""},
+	})
+}

@@ -17,7 +17,7 @@ func TestHelmRecreates(t *testing.T) {
 	}
 	expectOutcomes(t, map[string]outcome{
 		"claim named by revision":    {Flux(Claim("'data-{{ .Release.Revision }}'", "1Gi", ""), changed), loss, "name differs"},
-		"hook claim":                 {Flux(hookClaim(""), changed), loss, "every upgrade"},
+		"hook claim":                 {Flux(hookClaim(""), changed), loss, "its volume: it is a hook that Helm deletes in every upgrade"},
 		"install hook of a new name": {Flux(Claim("data"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), "<<|releaseName: shop>>"), loss, "installs the release"},
 		"new hook claim":             {Flux("<<|"+hookClaim("")+">>", ""), "warning RecreatedOnSync", ""},
 		"scratch hook claim":         {Flux(hookClaim(", helm.sh/hook-delete-policy: 'before-hook-creation,hook-succeeded'"), changed), "", ""},
@@ -47,5 +47,17 @@ func TestWhenHelmRunsAHookAgain(t *testing.T) {
 		"a kept claim becomes a hook":   {Flux("<<"+dataClaim(keep)+"|"+hook(always, "")+">>", ""), lost, "every upgrade"},
 		"installed by another resource": {Flux(hook("pre-install", ""), "").With(Files{"apps/web.yaml": HelmRelease("<<web|shop>>", "")}), lost, "installs the release"},
 		"a random name at install":      {Flux(Claim("'data-{{ randNumeric 9 }}'"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), renamed), "", ""},
+		"deleted after an install":      {Flux("<<"+dataClaim(keep)+"|"+hook("pre-install", ", helm.sh/hook-delete-policy: hook-succeeded")+">>", renamed), lost, "installs the release"},
 	})
+}
+
+func TestACommitDoesNotUpgradeAChartFromElsewhere(t *testing.T) {
+	files := Manifests(Files{
+		"vendor/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "vendor/web/templates/all.yaml": dataClaim(annotations("helm.sh/hook: 'pre-install,pre-upgrade'")),
+		"apps/web.yaml":  strings.NewReplacer("./charts/web", "web, version: 1.0.0", "GitRepository", "HelmRepository").Replace(HelmRelease("web", "")),
+		"apps/more.yaml": filler("<<a|b>>"),
+	})
+	if out, _ := Run(t, files.Write(t), "validate", "--charts", "new/vendor"); strings.Contains(out, "DataLoss") || !strings.Contains(out, "1 unchanged") {
+		t.Errorf("want the release unchanged:\n%s", out)
+	}
 }

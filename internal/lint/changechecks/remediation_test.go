@@ -30,7 +30,7 @@ func TestWhichFailuresAreRemediated(t *testing.T) {
 	invalid := func(metadata string) string { return added(strings.Replace(fixedJob(metadata), "Never", "never", 1)) }
 	runStepCases(t, map[string]outcome{
 		"no failure":           {Flux(dataClaim("")+filler("<<a|b>>"), uninstalls), "", ""},
-		"invalid object":       {Flux(dataClaim("")+invalid("j"), uninstalls), lost, "then uninstalls"},
+		"invalid object":       {Flux(dataClaim("")+invalid("j"), uninstalls), lost, "then uninstalls.*portcullis:ignore"},
 		"invalid install hook": {Flux(dataClaim("")+invalid("j"+annotations("helm.sh/hook: pre-install")), uninstalls), "", ""},
 		"uncertain refusal":    {Flux(dataClaim("")+Job("j", "ttlSecondsAfterFinished: 60"), uninstalls), atRisk + ", warning UpdateRefused", "upgrade succeeds"},
 		"refused crds folder": {Flux(dataClaim(""), uninstalls).With(Files{
@@ -44,5 +44,13 @@ func TestWhichFailuresAreRemediated(t *testing.T) {
 		}), "", "before 2.8"},
 		"another error":         {Flux(dataClaim(""), uninstalls+"\n  values: {a: <<1|2>>}").With(Files{"apps/a.yaml": added(HelmRelease("a", ""))}), "", "error: .*OwnerConflict"},
 		"a reinstall fails too": {Flux(invalid("j")+filler("a"), "upgrade: {remediation: {strategy: uninstall, retries: 1}}"), "", "error: .*ObjectInvalid"},
+		"perhaps invalid":       {Flux(dataClaim("")+InWeb("ConfigMap", "a", added("extra: 1")), uninstalls), "", "warning: .*ObjectInvalid"},
+		"refused by the schema": {Flux(dataClaim("")+ConfigMap("a: '{{ .Values.a }}'"), uninstalls+"\n  install: {disableSchemaValidation: true}\n  values: {a: <<1|x>>}").With(Files{
+			"charts/web/values.schema.json": `{"properties": {"a": {"type": "integer"}}}`,
+		}), "error SchemaViolation", ""},
+		"a rollback cures nothing": {Flux(Workload("Deployment", "web", "<<a|b>>", "a", ""), "upgrade: {remediation: {retries: 1}}"), "error UpdateRefused", ""},
+		"a reinstall keeps the CRDs": {Flux(filler("a"), "upgrade: {crds: CreateReplace, remediation: {strategy: uninstall, retries: 1}}").With(Files{
+			"charts/web/crds/a.yaml": strings.Replace(CRD("example.com", ""), "Namespaced", "<<Namespaced|Cluster>>", 1),
+		}), "error UpdateRefused", ""},
 	})
 }

@@ -47,5 +47,6 @@ func TestSyncs(t *testing.T) {
 		"Force, server-side":          {Argo(Object("v1", "ConfigMap", "a<<|"+SyncOptions("Force=true")+">>", ""), "web", options("ServerSideApply=true")), "error ObjectInvalid", ""},
 		"Force, Replace, server-side": {Argo("<<|"+fixedJob("j"+forced)+">>", "web", options("ServerSideApply=true")), "", ""},
 		"generated name of a hook":    {Argo("<<|"+strings.Replace(fixedJob("j-"+annotations("argocd.argoproj.io/hook: Sync")), "{name: j-", "{generateName: j-", 1)+">>", "web", prune), "", ""},
+		"child with a skipped claim":  {Argo(claim(annotations("argocd.argoproj.io/hook: Skip")), "web"+finalizer+forced, prune).With(Files{"apps/other.yaml": other}), "", ""},
 	})
 }

@@ -35,7 +35,7 @@ func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 		}
 	}
 	for _, r := range c.Head.Releases {
-		if r.Same || r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.Reconciles() {
+		if r.Applier != chartcheck.Flux || r.Rendered == nil || !r.Resource.Reconciles() {
 			continue
 		}
 		old := running[stored(r)]
@@ -51,7 +51,9 @@ func takeovers(_ context.Context, c *compare.Comparison) []Finding {
 func takeover(c *compare.Comparison, old, r *compare.ReleaseNode) (out []Finding) {
 	rendered := map[object.ID]bool{}
 	for _, n := range r.Objects {
-		rendered[n.ID] = rendered[n.ID] || n.Role == deploy.Regular
+		if n.Role == deploy.Regular {
+			rendered[n.ID] = true
+		}
 	}
 	at, unless := r.Resource.Whole(), ""
 	if r.Resource.Text("spec", "releaseName") != "" {

@@ -35,5 +35,10 @@ func TestWhatATakeoverKeeps(t *testing.T) {
 			"apps/web.yaml":           HelmRelease("web", "suspend: true\n  storageNamespace: ${ns}\n  values: {claim: true}"),
 			"apps/next.yaml":          added(HelmRelease("next", "releaseName: web\n  storageNamespace: ${ns}")),
 		}), "", ""},
+		"by one that does not render": {handedOver("", "values: {fails: true}").With(Files{"charts/web/templates/fail.yaml": onlyIf(".Values.fails", `{{ fail "no" }}`)}), "", "RenderFailed"},
+		"shared before":               {handedOver("", "").With(Files{"apps/a.yaml": HelmRelease("a", "releaseName: web\n  values: {a: <<1|2>>}"), "apps/next.yaml": ""}), "", ""},
+		"by the default name": {handedOver("", "").With(Files{
+			"apps/web.yaml": HelmRelease("web", "suspend: true\n  releaseName: next\n  values: {claim: true}"), "apps/next.yaml": added(HelmRelease("next", "")),
+		}), lost, "apps/next.yaml:3"},
 	})
 }
