@@ -7,13 +7,32 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // chartNotes names the charts and values files that nothing leads to.
 func (r *Fleet) chartNotes() []string {
-	return slices.Concat(listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()))
+	return slices.Concat(
+		listNote("charts that no known release installs", r.uninstalled()), listNote("values files that no root chart leads to", r.disabled()),
+		listNote("charts whose Applications are not followed, because no known release installs them", r.unfollowed()),
+	)
+}
+
+// unfollowed returns the chart folders that would be an app of apps if they were installed, but for those whose values files have a finding.
+func (r *Fleet) unfollowed() []string {
+	var out []string
+	for _, e := range slices.Concat(r.entries...) {
+		if e.Parent != nil && e.Guessed() && argocd.IsOwner(deploy.KindOf(e.Object)) && !e.Followed() {
+			out = append(out, e.Document.ChartFolder)
+		}
+	}
+	slices.Sort(out)
+	return slices.DeleteFunc(slices.Compact(out), func(folder string) bool {
+		return slices.ContainsFunc(r.unread, func(unread UnreadValues) bool { return unread.Folder == folder })
+	})
 }
 
 // guessNotes name the Applications between which a conflict would not be found.

@@ -24,12 +24,13 @@ func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Option
 	hasAppOfApps := slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool {
 		return d.ChartFolder != "" && gitops.InstallsCharts(snapshot.Files, d.ChartFolder)
 	})
+	// Beside a known root, a chart that nothing installs is a leftover.
+	hasRoot := len(options.Roots) > 0 || slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool { return isArgoOwner(d) && d.AppliedBy() != nil })
 	followed := 0
 	for range maxDepth {
 		options.Documents = slices.DeleteFunc(append([]*repo.Document{}, snapshot.Documents...), func(d *repo.Document) bool {
 			if d.ChartFolder != "" {
-				// Beside the root charts of the configuration, any other is a leftover.
-				return len(options.Roots) > 0 || !mayBeRootChart(snapshot.Files, d.ChartFolder)
+				return hasRoot || !mayBeRootChart(snapshot.Files, d.ChartFolder)
 			}
 			return !mayRenderApplications(d, hasAppOfApps)
 		})

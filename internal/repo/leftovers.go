@@ -1,8 +1,12 @@
 package repo
 
 import (
+	"cmp"
 	"maps"
+	"path"
 	"slices"
+
+	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -12,45 +16,62 @@ import (
 )
 
 // Leftovers returns the names under which the overlays and Flux Kustomizations are checked that no cluster gets. An overlay is left over
-// if anything else has an applier, and a Kustomization if the repository shows where Flux starts.
+// if anything else has an applier. A Kustomization may be applied from outside the repository, so it must be switched off.
 func (r *Snapshot) Leftovers() []string {
-	leftovers, clusters, withKustomization := map[string]bool{}, map[string]bool{"": true}, map[string]bool{}
-	managed, hasFluxRoot := false, false
+	leftovers, clusters := map[string]bool{}, map[string]bool{"": true}
 	for _, declared := range r.options.Clusters {
 		clusters[declared.Name] = true
 	}
+	managed, listings := false, r.listingsOfFlux()
 	for _, d := range r.Documents {
 		leftovers[d.Cluster], managed = true, managed || d.AppliedBy() != nil
-		underArgoCD := argocd.IsOwner(deploy.KindOf(&d.Unstructured)) || argocd.IsOwner(deploy.KindOf(d.AppliedBy().Unstructured()))
-		switch {
-		case d.showsFluxRoot():
-			clusters[d.Cluster], hasFluxRoot = true, true
-		case underArgoCD, d.AppliedBy() != nil && convention.IsCluster(d.Cluster):
+		isOverlay := d.Built != nil && d.AppliedBy() == nil && !d.Built.AppliesOthers()
+		if !clusters[d.Cluster] && !isOverlay && !r.isSwitchedOff(d, listings) {
 			clusters[d.Cluster] = true
-		case d.AppliedBy() != nil, d.Built == nil, d.Built.AppliesOthers():
-			withKustomization[d.Cluster] = true
 		}
 	}
-	if !managed {
-		return nil
-	}
-	if !hasFluxRoot {
-		maps.Copy(clusters, withKustomization)
-	}
-	maps.DeleteFunc(leftovers, func(name string, _ bool) bool { return clusters[name] })
+	maps.DeleteFunc(leftovers, func(name string, _ bool) bool { return clusters[name] || !managed })
 	return slices.Sorted(maps.Keys(leftovers))
 }
 
-// showsFluxRoot reports whether Flux starts in the cluster of a document: at a known root, or at one that applies further Kustomizations.
-func (d *Document) showsFluxRoot() bool {
-	kind := deploy.KindOf(&d.Unstructured)
-	if kind == flux.KindInstance {
-		return true
+// listingsOfFlux returns, by folder, a cluster in which Flux builds the kustomization file of that folder.
+func (r *Snapshot) listingsOfFlux() map[string]string {
+	listings, seen := map[string]string{}, map[*build.Resource]bool{}
+	for _, d := range r.Documents {
+		by := d.AppliedBy()
+		if d.Built == nil || seen[by] || deploy.KindOf(by.Unstructured()) != flux.KindKustomization {
+			continue
+		}
+		seen[by] = true
+		for _, file := range d.Built.Inputs {
+			if slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(file)) {
+				listings[path.Dir(file)] = d.Cluster
+			}
+		}
 	}
-	if d.Built == nil || d.AppliedBy() == nil {
+	return listings
+}
+
+// isSwitchedOff reports whether a document comes from a root of Flux that a kustomization file above it, of another cluster, leaves out.
+func (r *Snapshot) isSwitchedOff(d *Document, listings map[string]string) bool {
+	if d.Built != nil && d.Built.Settled {
 		return false
 	}
-	return d.Built.Settled || kind == flux.KindKustomization
+	kind := deploy.KindOf(&d.Unstructured)
+	file, _ := r.Inside(d.File)
+	if resource := cmp.Or(d.Built, d.AppliedBy()); resource != nil {
+		root := resource.Root()
+		kind, file = deploy.KindIn(root.Object), cmp.Or(root.Inputs...)
+	}
+	if kind == flux.KindInstance || argocd.IsOwner(kind) {
+		return false
+	}
+	for folder := path.Dir(file); folder != "." && folder != "/"; folder = path.Dir(folder) {
+		if cluster, listed := listings[folder]; listed {
+			return cluster != d.Cluster
+		}
+	}
+	return false
 }
 
 // IsOfUnappliedBase reports whether a document was built from a folder that is named like a base, only because nothing else builds that

@@ -73,8 +73,17 @@ func TestInitListsTheClustersOfALayout(t *testing.T) {
 		"a folder that is no environment": {Files{"argo/dev-portal/a.yaml": app("a", "w/a"), "argo/shop/b.yaml": app("b", "w/b")}, "", 1},
 		"environments with longer names":  {Files{"eu-prod/a.yaml": app("a", "w/a"), "eu-stage/b.yaml": app("b", "w/b")}, "eu-prod [eu-prod]; eu-stage [eu-stage]", 0},
 		"a Kustomization that is switched off": {Files{
-			"clusters/eu/sync.yaml": Cluster("eu"), "off/app.yaml": ks("a", "w/a"), "off/kustomization.yaml": listed,
+			"clusters/eu/sync.yaml": Cluster("eu") + ks("apps", "apps"), "apps/kustomization.yaml": listed, "apps/app.yaml": InWeb("ConfigMap", "on", ""),
+			"apps/dev-tools/app.yaml": ks("a", "w/a"), "apps/dev-tools/kustomization.yaml": listed,
 		}, "clusters/eu [clusters/eu]", 0},
+		"a flat cluster beside a bootstrapped one": {Files{
+			"clusters/eu/sync.yaml": Cluster("eu"), "flux/edge/a.yaml": ks("a", "w/a"),
+		}, "clusters/eu [clusters/eu]; flux/edge [flux/edge]", 0},
+		"layers beside another cluster": {Files{
+			"flux/apps/a.yaml": ks("a", "w/a"), "flux/infra/b.yaml": ks("b", "w/b"), "flux/edge/c.yaml": ks("c", "w/copy"),
+		}, "flux/apps [flux/apps]; flux/edge [flux/edge]; flux/infra [flux/infra]", 0},
+		"one environment":                          {Files{"argo/eu-staging/a.yaml": app("a", "w/a"), "argo/live/b.yaml": app("b", "w/b")}, "argo/eu-staging [argo/eu-staging]; argo/live [argo/live]", 0},
+		"a file with a comment like that of build": {Files{"clusters/eu/eu_db_ks.yaml": "# Cluster: eu\n" + ks("a", "w/a")}, "clusters/eu [clusters/eu]", 0},
 		"the output of build": {Files{
 			"clusters/eu/sync.yaml": Cluster("eu"), "built/clusters_eu/flux-system_kustomization_flux-system.yaml": "# Cluster: clusters/eu\n" + Cluster("eu"),
 		}, "clusters/eu [clusters/eu]", 0},
@@ -107,10 +116,10 @@ func TestARootThatNoFileHas(t *testing.T) {
 			db.With(Chart(Application("web", "apps/web", prune) + "<<" + Application("db"+finalizer, "apps/db", prune) + "|>>")).With(Files{"apps/web/a.yaml": ConfigMap("")}),
 			0, `web/pg is deleted.*no longer renders Application argocd/db`, "",
 		},
-		"a chart beside another app of apps drops one": {
+		"a chart beside another app of apps is named": {
 			db.With(Chart(Application("web", "apps/web", prune) + "<<" + Application("db"+finalizer, "apps/db", prune) + "|>>")).
 				With(Files{"apps/web/a.yaml": ConfigMap(""), "argo/root.yaml": Application("root", "argo", prune)}),
-			0, `web/pg is deleted.*no longer renders Application argocd/db`, "",
+			0, `charts whose Applications are not followed.*: 1 \(charts/web\)`, anyFinding,
 		},
 		"a copied Application is taken for another cluster": {
 			db.With(Files{"apps/db/a.yaml": ConfigMap(""), "a/app.yaml": Application("a", "apps/db", prune), "b/app.yaml": "<<|" + Application("b", "apps/db", prune) + ">>"}),
@@ -120,6 +129,16 @@ func TestARootThatNoFileHas(t *testing.T) {
 			db.With(Files{"boot/root.yaml": Application("root", "argo", prune), "argo/a.yaml": Application("a", "apps/db", prune),
 				"extra/b.yaml": "<<|" + Application("b", "apps/db", prune) + ">>"}),
 			0, `checked apart from the app of apps.*: extra/b.yaml;`, "",
+		},
+		"a variable from a file that has a sample renames a claim": {
+			Files{
+				"clusters/eu/sync.yaml": Cluster("eu") + Kustomization("db", "./db", "prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}"),
+				"db/pvc.yaml":           Claim("'${CLAIM}', namespace: web", "1Gi", ""),
+				"setup/vars.yaml":       Object("v1", "ConfigMap", "vars, namespace: flux-system", "data: {CLAIM: <<pg|other>>}"),
+				"examples/vars.yaml":    Object("v1", "ConfigMap", "vars, namespace: flux-system", "data: {CLAIM: sample}"),
+				"tests/vars.yaml":       Object("v1", "ConfigMap", "vars, namespace: flux-system", "data: {CLAIM: sample}"),
+			},
+			1, `error: .*web/pg is deleted`, "",
 		},
 		"Terraform's root loses its last Kustomization": {
 			db.With(Files{"clusters/eu/db.yaml": "<<" + Kustomization("db", "./apps/db", "prune: true") + "|>>", "clusters/eu/own.yaml": Claim("own, namespace: web", "1Gi", "")}),

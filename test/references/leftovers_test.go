@@ -26,14 +26,14 @@ func TestWhatNoClusterGetsIsNotJudgedAsOne(t *testing.T) {
 		// leftover is what the summary names in place of the warning.
 		leftover string
 	}{
-		"an overlay":                           {cluster, "w/old"},
-		"a Kustomization that is not listed":   {cluster.With(changes.Files{"clusters/eu/old.yaml": owner}), "clusters/eu/old.yaml"},
-		"a Kustomization elsewhere":            {cluster.With(changes.Files{"off/ks.yaml": owner}), "off"},
-		"a Kustomization that is listed":       {files: listing("sync.yaml, old.yaml").With(changes.Files{"clusters/eu/old.yaml": owner})},
-		"a Kustomization of another cluster":   {files: cluster.With(changes.Files{"flux/staging/ks.yaml": owner})},
-		"a Kustomization without a root":       {files: app.With(changes.Files{"off/ks.yaml": owner})},
-		"an overlay without any applier":       {files: app},
-		"an overlay in the paths of a cluster": {files: cluster.With(changes.Files{".portcullis.yaml": "version: 1\nclusters: [{name: eu, paths: [clusters/eu, w/old]}]"})},
+		"an overlay":                                     {cluster, "w/old"},
+		"a Kustomization that is not listed":             {cluster.With(changes.Files{"clusters/eu/old.yaml": owner}), "clusters/eu/old.yaml"},
+		"a Kustomization in a folder that is not listed": {cluster.With(changes.Files{"clusters/eu/off/ks.yaml": owner}), "clusters/eu/off"},
+		"a Kustomization that is listed":                 {files: listing("sync.yaml, old.yaml").With(changes.Files{"clusters/eu/old.yaml": owner})},
+		"a Kustomization of another cluster":             {files: cluster.With(changes.Files{"flux/edge/ks.yaml": owner})},
+		"a Kustomization without a root":                 {files: app.With(changes.Files{"off/ks.yaml": owner})},
+		"an overlay without any applier":                 {files: app},
+		"an overlay in the paths of a cluster":           {files: cluster.With(changes.Files{".portcullis.yaml": "version: 1\nclusters: [{name: eu, paths: [clusters/eu, w/old]}]"})},
 	} {
 		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{"."})
 		want := []string{"FieldUnknown", "ReferenceMissing"}

@@ -46,7 +46,8 @@ func (c *Cluster) service(n *node) []Problem {
 			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
 				p.Unreachable = unreachable
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
-				p.Remedy = "set targetPort to " + strings.Repeat("one of ", min(1, len(free)-1)) + quoted(free) + ", or correct containerPort"
+				p.Remedy = "if the program listens there, declare it as containerPort; otherwise set targetPort to " +
+					strings.Repeat("one of ", min(1, len(free)-1)) + quoted(free)
 				out = append(out, p)
 			}
 		}

@@ -29,6 +29,8 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		return t.neverServed(gvk)
 	case life.Removed > 0 && minor >= life.Removed:
 		p.Rule = fmt.Sprintf("%s was removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
+	case t.VersionAssumed && minor == life.Deprecated: // Most clusters are older, and may not have the successor yet.
+		return nil
 	case life.Removed > 0 && minor >= life.Deprecated:
 		p.Severity, p.Code = finding.Warning, finding.APIDeprecated
 		p.Rule = fmt.Sprintf("%s is deprecated, and is removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)

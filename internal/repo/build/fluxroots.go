@@ -150,10 +150,9 @@ func (l fluxLayout) isNamedAsCluster(dir string) bool {
 	return convention.IsCluster(dir) && !l.holdsEnvironments(dir)
 }
 
-// holdsLayers reports whether several subfolders with roots are named like the parts of one cluster, as are apps and infra.
+// holdsLayers reports whether all Kustomizations of a folder lie in several subfolders that are named like the parts of one cluster.
 func (l fluxLayout) holdsLayers(dir string) bool {
-	layers := slices.DeleteFunc(convention.Layers.Names(), func(name string) bool { return !l.hasRoot[path.Join(dir, name)] })
-	return len(layers) > 1
+	return l.holdsOnly(dir, func(subfolder string) bool { return convention.Layers.Is(path.Base(subfolder)) && l.hasRoot[subfolder] })
 }
 
 // repeatsItsNeighbour reports whether a folder beside this one has a Kustomization of the same name, as another cluster would.
@@ -170,11 +169,15 @@ func (l fluxLayout) repeatsItsNeighbour(dir string) bool {
 
 // holdsEnvironments reports whether all Kustomizations of a folder lie in several subfolders that are named like environments.
 func (l fluxLayout) holdsEnvironments(dir string) bool {
+	return l.holdsOnly(dir, convention.IsEnvironment)
+}
+
+func (l fluxLayout) holdsOnly(dir string, fits func(subfolder string) bool) bool {
 	subfolders := map[string]bool{}
 	for _, s := range l.below[dir] {
 		subfolders[stepTowards(dir, s.file)] = true
 	}
-	return len(subfolders) > 1 && every(slices.Collect(maps.Keys(subfolders)), convention.IsEnvironment)
+	return len(subfolders) > 1 && every(slices.Collect(maps.Keys(subfolders)), fits)
 }
 
 // stepTowards returns the entry of a folder that is or holds a path below it.

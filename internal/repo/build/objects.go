@@ -45,22 +45,29 @@ func referable(kind string) bool {
 
 func (o *objects) add(cluster string, object map[string]any) {
 	if kind := values.StringAt(object, "kind"); referable(kind) {
-		key := objectKey{cluster, kind, values.StringAt(object, "metadata", "namespace"), values.StringAt(object, "metadata", "name")}
+		key := keyIn(cluster, object)
 		if o.known[key] == nil {
 			o.ofKind[kind] = append(o.ofKind[kind], key)
-		} else if cluster == "" && slices.Contains([]string{"ConfigMap", "Secret"}, kind) && !reflect.DeepEqual(o.known[key], object) {
+		} else if cluster == "" && !reflect.DeepEqual(o.known[key], object) {
 			o.disputed[key] = true
 		}
 		o.known[key] = object
 	}
 }
 
-// find returns an object of the cluster, or else one on which all files agree. The next pass prefers what the cluster has by then.
+// has reports whether some file has an object of that name already.
+func (o *objects) has(object map[string]any) bool { return o.known[keyIn("", object)] != nil }
+
+func keyIn(cluster string, object map[string]any) objectKey {
+	return objectKey{cluster, values.StringAt(object, "kind"), values.StringAt(object, "metadata", "namespace"), values.StringAt(object, "metadata", "name")}
+}
+
+// find returns an object of the cluster, or else one from any file. The next pass prefers what the cluster has by then.
 func (o *objects) find(key objectKey) map[string]any {
 	for _, cluster := range []string{key.cluster, ""} {
 		for _, namespace := range []string{key.namespace, ""} {
-			if at := (objectKey{cluster, key.kind, namespace, key.name}); o.known[at] != nil && !o.disputed[at] {
-				return o.known[at]
+			if found := o.known[objectKey{cluster, key.kind, namespace, key.name}]; found != nil {
+				return found
 			}
 		}
 		o.missing[key] = true
@@ -71,7 +78,7 @@ func (o *objects) find(key objectKey) map[string]any {
 // resolved reports whether an object has been found since it was looked up.
 func (o *objects) resolved() bool {
 	for key := range o.missing {
-		if o.known[key] != nil && !o.disputed[key] {
+		if o.known[key] != nil {
 			return true
 		}
 	}
@@ -89,7 +96,12 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 	}
 	v.always = k.Spec.PostBuild.SubstituteStrategy == "Always"
 	for _, reference := range k.Spec.PostBuild.SubstituteFrom {
-		source := o.find(objectKey{cluster, reference.Kind, k.Metadata.Namespace, reference.Name})
+		key := objectKey{cluster, reference.Kind, k.Metadata.Namespace, reference.Name}
+		source := o.find(key)
+		// One of several files may not be the one that this cluster gets, so what it lacks proves nothing.
+		if o.known[key] == nil && o.disputed[objectKey{"", key.kind, key.namespace, key.name}] {
+			v.open = true
+		}
 		if source == nil {
 			v.open = true
 			continue

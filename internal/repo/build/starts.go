@@ -112,7 +112,9 @@ func (r *run) findObjects(name string) {
 		return
 	}
 	for _, found := range source.objects(wanted) {
-		r.objects.add("", found.object)
+		if !convention.Samples.In(path.Dir(name)) || !r.objects.has(found.object) {
+			r.objects.add("", found.object)
+		}
 		r.objects.add(cluster, found.object)
 		if referable(values.StringAt(found.object, "kind")) {
 			continue

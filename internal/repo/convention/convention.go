@@ -80,12 +80,11 @@ func IsEnvironment(folder string) bool { return Environments.isWordOf(folder) }
 
 // IsCluster reports whether a folder stands for a cluster by its name or its place.
 func IsCluster(folder string) bool {
-	isFile := path.Ext(folder) == ".yaml" || path.Ext(folder) == ".yml"
-	return !isFile && (IsEnvironment(folder) || Clusters.Is(path.Base(path.Dir(folder))))
+	return IsEnvironment(folder) || Clusters.Is(path.Base(path.Dir(folder)))
 }
 
-// EnvironmentsOf returns, for some folders, the innermost part of each path that stands for a cluster or is an overlay. A word in a longer
-// name, as in dev-portal, counts only beside another environment.
+// EnvironmentsOf returns, for some folders, the innermost part of each path that stands for a cluster or is an overlay. A word that does not
+// end its name, as in dev-portal, counts only beside another environment.
 func EnvironmentsOf(folders []string) map[string]string {
 	found, several := map[string]string{}, map[string]bool{}
 	for _, folder := range folders {
@@ -96,15 +95,20 @@ func EnvironmentsOf(folders []string) map[string]string {
 		}
 	}
 	if len(several) == 1 {
-		maps.DeleteFunc(found, func(_, at string) bool { return IsEnvironment(at) && !Environments.Is(path.Base(at)) })
+		maps.DeleteFunc(found, func(_, at string) bool {
+			endsName := func(word string) bool { return strings.HasSuffix(at, word) }
+			return IsEnvironment(at) && !slices.ContainsFunc(Environments.Names(), endsName)
+		})
 	}
 	return found
 }
 
-// IsBuildOutput reports whether a file has the name and the first comment that the command build gives it.
+// IsBuildOutput reports whether a file has the name NAMESPACE_KIND_NAME and the first comment that the command build gives it.
 func IsBuildOutput(file string, text []byte) bool {
 	hasComment := bytes.HasPrefix(text, []byte("# Cluster: ")) || bytes.HasPrefix(text, []byte("# Applied by: "))
-	return hasComment && strings.Count(path.Base(file), "_") >= 2
+	_, rest, _ := strings.Cut(path.Base(file), "_")
+	kind, _, named := strings.Cut(rest, "_")
+	return hasComment && named && bytes.Contains(bytes.ToLower(text), []byte("\nkind: "+kind+"\n"))
 }
 
 func (m Meaning) isWordOf(file string) bool {
