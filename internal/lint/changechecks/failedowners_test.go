@@ -28,7 +28,7 @@ func TestAFailedBuildDeletesNothing(t *testing.T) {
 		"a moved file that is still listed": {
 			Layers("", "", "", "").With(Files{"a/kustomization.yaml": "resources: [all.yaml, claim.yaml]", "<<a|b>>/claim.yaml": claim}), invalid, "not found",
 		},
-		"required variables are gone": {variables(""), "warning DataLoss, warning ReferenceMissing", "unless the removal of ConfigMap flux-system/env stops"},
+		"required variables are gone": {variables(""), "warning DataLoss, error ReferenceMissing", "unless the removal of ConfigMap flux-system/env stops"},
 		"optional variables are gone": {variables(", optional: true"), lost, ""},
 	})
 }

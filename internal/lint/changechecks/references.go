@@ -108,7 +108,8 @@ func (p *placeChange) lostInputs(n *compare.Node) []breakage {
 		}
 	}
 	for _, need := range fluxchecks.Inputs(owner) {
-		add(finding.ReferenceMissing, need, false)
+		// A Secret or a source that leaves the repository is often made elsewhere from then on.
+		add(finding.ReferenceMissing, need, need.Kind == "ConfigMap" && !n.Enabled("spec", "suspend"))
 	}
 	for _, need := range fluxchecks.HealthChecks(owner) {
 		add(finding.DependencyMissing, need, false)

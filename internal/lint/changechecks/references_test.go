@@ -38,7 +38,7 @@ func TestBrokenReferences(t *testing.T) {
 		"Secret now generated": {Layers("", "", "<<"+InWeb("Secret", "login", "")+"|"+Object("bitnami.com/v1alpha1", "SealedSecret", "login, namespace: web", "spec: {}")+">>",
 			PodOf("Deployment", "server, namespace: web", "volumes: [{name: s, secret: {secretName: login}}]")), "", ""},
 		"pods removed":        {Layers("", "", removed(PodOf("Deployment", "server, namespace: web", "")), selecting), "warning SelectorUnmatched", `a/all.yaml.*Service web/front`},
-		"variables removed":   {Layers("", "postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}", removed(Object("v1", "ConfigMap", "vars, namespace: flux-system", "")), ""), missing, `Kustomization flux-system/b`},
+		"variables removed":   {Layers("", "postBuild: {substituteFrom: [{kind: ConfigMap, name: vars}]}", removed(Object("v1", "ConfigMap", "vars, namespace: flux-system", "")), ""), "error ReferenceMissing", `Kustomization flux-system/b`},
 		"dependency renamed":  {Layers("", "dependsOn: [{name: c}]", Kustomization("<<c|d>>", "./c", "prune: false"), "").With(Files{"c/all.yaml": settings}), "error DependencyMissing", `a/all.yaml:9:`},
 		"another Application": {twoApps(removed(settings), "b").With(Files{"b/kustomization.yaml": "resources: [all.yaml]", "b/all.yaml": reader}), missing, ""},
 		"another one's chart": {twoApps(removed(settings), "charts/web").With(Chart(reader)), missing, `of Application argocd/b`},
