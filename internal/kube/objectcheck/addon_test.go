@@ -57,3 +57,18 @@ func TestSchemasOfAddOns(t *testing.T) {
 		})
 	}
 }
+
+func TestAMisspelledFieldOfABundledKind(t *testing.T) {
+	bundle, err := gitopscrds.Open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	u := parse(t, manifest("argoproj.io/v1alpha1", "Application", "spec: {project: a, destination: {}, source: {repoURL: a, targetRevisions: b}}"))
+	crd, err := bundle.Lookup(u.GroupVersionKind().GroupKind())
+	if err != nil {
+		t.Fatal(err)
+	}
+	schema := objectcheck.Schema{CRDs: []*definition.CRD{crd}, Bundled: true}
+	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: objectcheck.ServerSide}), "error spec.source.targetRevisions")
+	expect(t, objectcheck.CheckCustom(t.Context(), u, schema, target{Method: objectcheck.ClientSide}), "warning spec.source.targetRevisions")
+}

@@ -142,6 +142,8 @@ func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Prob
 		s.Bundled, p = false, addOnSeverity(u, p)
 	}
 	switch {
+	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == ClientSide:
+		return p.Warn("the API server drops it")
 	case p.Code == finding.FieldUnknown && s.Bundled && p.Remedy != "":
 		return p // Refused or dropped, the controller does not do what was written.
 	case p.Code == finding.FieldUnknown && s.Bundled && !t.BundleIsCurrent && !isMisplacedMetadata(p.Path):
