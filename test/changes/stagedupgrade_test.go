@@ -21,6 +21,7 @@ func TestAStagedUpgradeOfAnArgoCDThatIsInstalledByHand(t *testing.T) {
 		"the first of any":         {fleet(map[string]string{"a/a.yaml": "3.4.6", "b/a.yaml": upgraded}), 0, guessed, ""},
 		"the second of any":        {fleet(map[string]string{"a/a.yaml": "3.4.6", "b/a.yaml": upgraded, "c/a.yaml": "3.5.1"}), 0, guessed, ""},
 		"the last of any":          {fleet(map[string]string{"a/a.yaml": upgraded, "b/a.yaml": "3.5.1"}), 0, guessed, ""},
+		"the only cluster":         {fleet(map[string]string{"a/a.yaml": "3.4.6", "b/a.yaml": upgraded}).With(Files{"clusters/stage/all.yaml": ""}), 1, `error: .*web/pg is deleted`, ""},
 	} {
 		t.Run(name, v.check)
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -189,7 +190,8 @@ func (u *Upgrade) rendererEdit() (Edit, bool) {
 	return at, before != after
 }
 
-// RendererIsGuessed reports whether the release changes only with its version of Helm, which the files do not tell for one revision.
+// RendererIsGuessed reports whether the release changes only with its version of Helm, and the files do not tell which of
+// several clusters gets that.
 func (u *Upgrade) RendererIsGuessed() bool {
 	ambiguous := func(r *ReleaseNode) bool {
 		return r.Resource.Side.Snapshot.Cluster(r.Entry.Cluster).ArgoCDIsAmbiguous()
@@ -197,7 +199,10 @@ func (u *Upgrade) RendererIsGuessed() bool {
 	if _, changed := u.rendererEdit(); !changed || u.After.Edited {
 		return false
 	}
-	return ambiguous(u.Before) || ambiguous(u.After)
+	severalClusters := slices.ContainsFunc(u.After.Resource.Side.Nodes, func(n *Node) bool {
+		return n.Kind == argocd.KindApplication && n.Entry.Cluster != u.After.Entry.Cluster && len(n.Installs) > 0
+	})
+	return severalClusters && (ambiguous(u.Before) || ambiguous(u.After))
 }
 
 // renderedFrom reports whether an object stands in a file of its chart.
