@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
 )
 
 func TestOneCauseIsOneFinding(t *testing.T) {
@@ -25,5 +27,16 @@ func TestOneCauseIsOneFinding(t *testing.T) {
 	marked := withRepeats(all)
 	if last := marked[len(marked)-1]; marked[0].Count != 5 || marked[0].RepeatOf != "" || marked[5].Count != 0 || last.RepeatOf != "error0" {
 		t.Errorf("got %+v", marked)
+	}
+}
+
+func TestTheValuesFilesOfOneUnknownSourceAreOneFinding(t *testing.T) {
+	all := make([]Line, maxRepeats+1)
+	for i := range all {
+		said := fmt.Sprintf("file \"%d.yaml\" is not checked: its repository is not known", i)
+		all[i] = Line{File: "app.yaml", Line: i + 1, Code: finding.ReferenceMissing, Message: said, said: said}
+	}
+	if got := byCause(all); len(got) != 1 || !strings.HasPrefix(got[0].Message, all[0].Message+" (4 times") {
+		t.Errorf("got %+v", got)
 	}
 }
