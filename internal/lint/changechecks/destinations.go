@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -38,12 +39,22 @@ func movedOwners(ctx context.Context, c *compare.Comparison) []Finding {
 func dataBelow(owner *compare.Node, except map[*compare.Node]bool) (names []string) {
 	for _, n := range owner.Children() {
 		hasData := n.HoldsData() || hazard.HasVolumes(n.Unstructured)
+		if n.Kind == kindClaim {
+			hasData = hasData && isWritten(n)
+		}
 		if hasData && !deploy.IsNamespaceOrCRD(n.Unstructured) && !except[n] && n.Deletion() == nil {
 			names = append(names, n.String())
 		}
 		names = append(names, dataBelow(n, except)...)
 	}
 	return names
+}
+
+// isWritten reports whether a workload writes to a claim. Otherwise nothing would miss its data.
+func isWritten(claim *compare.Node) bool {
+	return slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
+		return n.ID.Namespace == claim.ID.Namespace && together(n, claim) && hazard.WritesTo(n.Unstructured, claim.ID.Name)
+	})
 }
 
 // reportedAtWorkloads returns the workloads of the base that volumeUse reports for going on in another cluster, and their claims.
