@@ -56,10 +56,10 @@ func TestInitListsTheClustersOfALayout(t *testing.T) {
 		"a chart of Applications":           {Chart(app("a", "w/a")), "charts/web charts/web", 0},
 		"Flux in subfolders of environments": {Files{
 			"envs/eu/x/a.yaml": ks("a", "w/a"), "envs/eu/y/b.yaml": ks("b", "w/b"),
-		}, "envs/eu [envs/eu]", 0},
+		}, "envs/eu [envs/eu]", 1},
 		"Flux in subfolders that repeat a name": {Files{
 			"eu/x/a.yaml": ks("a", "w/a"), "eu/y/b.yaml": ks("b", "w/b"), "us/x/a.yaml": ks("a", "w/a"), "us/y/b.yaml": ks("b", "w/b"),
-		}, "eu [eu]; us [us]", 0},
+		}, "eu [eu]; us [us]", 1},
 		"Flux in environments of a region": {Files{
 			"clusters/eu/prod/a.yaml": ks("a-prod", "w/a"), "clusters/eu/stage/a.yaml": ks("a-stage", "w/copy"),
 		}, "clusters/eu/prod [clusters/eu/prod]; clusters/eu/stage [clusters/eu/stage]", 0},

@@ -212,7 +212,7 @@ func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
 		}
 		holdsKustomization = holdsKustomization || isFluxKustomization(resource.object)
 	}
-	isWritten := slices.ContainsFunc(r.starts, func(s *start) bool { return s.liesInItsPath() && s.applies == dir })
+	isWritten := slices.ContainsFunc(r.starts, func(s *start) bool { return s.liesInItsPath() && s.applies != "." && isBelow(dir, s.applies) })
 	if isWritten || !holdsKustomization || !convention.Clusters.In(path.Dir(dir)) {
 		return nil
 	}
