@@ -32,6 +32,7 @@ func all() []check {
 		deletions,
 		resourceChanges,
 		selfUpdates,
+		lostSources,
 		stepRefusals,
 		narrowedSelectors,
 		emptyVolumes,

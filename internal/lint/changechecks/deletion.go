@@ -37,19 +37,19 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 	at, why := explain(ctx, c, n, d)
 	f := loss(n, why, "to keep it, first deploy "+d.Keep)
 	if d.Trigger.AppliesItself() {
-		f.Remedy = "keep that resource among the manifests that it applies, or first deploy " + d.Trigger.KeepSetting()
+		f.Remedy = keepRoot(d.Trigger, n)
 	}
 	if d.Trigger.Stage == compare.InstallOnly {
 		f.Remedy = "to keep it, " + annotateByHand(d.Trigger)
 	}
 	if h, moves := compare.HandoverOf(d.Trigger); moves {
-		f.Remedy = "to move it, first deploy " + cmp.Or(d.Trigger.KeepSetting(), d.Keep) + " in a commit of its own"
+		f.Remedy = "to move it, first deploy " + cmp.Or(d.Trigger.KeepSetting(), d.Keep) + " in a commit of its own" + letTakeOver(h.Receiver)
 		if obstacle := h.Obstacle(); obstacle != "" {
 			f.Message += "; " + obstacle
 		}
 	}
 	if !d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
-		f.Remedy = k.remedy(n, d.Keep, f.Remedy)
+		f.Remedy = k.remedy(n, d.Keep, f.Remedy+syncOfHeir(n, d))
 	}
 	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)), d.Race)}
 }

@@ -112,6 +112,8 @@ func inputName(s *compare.Step, input *compare.Node) string {
 // safeOrder says which part of the change to commit first. It is empty if the other order destroys the object too.
 func safeOrder(ctx context.Context, s *compare.Step, n *compare.Node, what string) string {
 	switch {
+	case s.Applier.Counterpart == nil && goesWith(n, s.Applier):
+		return ""
 	case s.Applier.Counterpart == nil:
 		return "remove " + s.Applier.String() + " in a commit of its own, and change its files in a later one"
 	case s.Applier.NeverUpdated():

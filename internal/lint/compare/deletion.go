@@ -65,7 +65,7 @@ func (n *Node) cascade() *Deletion {
 	if direct && d.orphans && n.OwnedBy(argocd.KindApplicationSet) {
 		return nil
 	}
-	if direct || d.Keep == "" {
+	if direct || d.Keep == "" || n.Owner.keptWithOtherFiles() {
 		d.Keep = n.KeepSetting()
 	}
 	if rule.CascadeRaces {
@@ -123,7 +123,7 @@ func (n *Node) staysWith(next *Node) bool {
 	if n.Counterpart == nil {
 		return false
 	}
-	return n.Counterpart.Owner == next || !n.ToolKnown()
+	return n.Counterpart.Owner == next || !n.ToolKnown() || n.stillBuiltBy(next)
 }
 
 // suspension returns a condition for a resource of Flux that applies nothing for now. The node may be nil.

@@ -91,7 +91,7 @@ func (n *Node) Chain() iter.Seq[*Node] {
 // Known reports whether the other revision certainly has, or certainly lacks, the object.
 func (n *Node) Known() bool {
 	for at := range n.Chain() {
-		if at.unknown {
+		if goesOn := at != n && at.goesOnUnchanged(); at.unknown && !goesOn {
 			return false
 		}
 	}
