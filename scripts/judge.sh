@@ -42,6 +42,8 @@ cluster "${up[@]}" >/dev/null
 use_cluster
 build_command "$own"
 export PORTCULLIS=$root/bin/portcullis
+# These seeds have been run, so that a new disagreement is a regression.
+export JUDGE_FIRST_SEED=${JUDGE_FIRST_SEED:-1000}
 case $part in
 flux) JUDGE_KUBECONFIG=$KUBECONFIG go test -tags bridge,e2e -count=1 -timeout 3h -v ./test/judge -run '^TestFlux$' ;;
 argocd) JUDGE_KUBECONFIG=$KUBECONFIG go test -tags bridge,e2e -count=1 -timeout 3h -v ./test/judge -run '^TestArgoCD$' ;;

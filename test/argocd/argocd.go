@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/tools/clientcmd"
 )
 
 // ErrNotIsolated is returned outside a network namespace with nothing but loopback. No flag binds the metrics of the
@@ -78,12 +79,26 @@ func (i Installation) Start(ctx context.Context) (func(), error) {
 	if err := i.install(ctx); err != nil {
 		return nil, err
 	}
+	config, err := clientcmd.BuildConfigFromFlags("", i.Kubeconfig)
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", i.Kubeconfig, err)
+	}
+	proxy, err := Proxy(config)
+	if err != nil {
+		return nil, err
+	}
 	var running []*exec.Cmd
 	stop := func() {
+		defer func() { _ = proxy.Config.Close() }()
 		for _, cmd := range running {
 			_ = cmd.Process.Kill()
 			_ = cmd.Wait()
 		}
+	}
+	i.Kubeconfig = filepath.Join(i.Folder, "kubeconfig")
+	if err := writeKubeconfig(i.Kubeconfig, proxy); err != nil {
+		stop()
+		return nil, fmt.Errorf("start Argo CD: %w", err)
 	}
 	for _, s := range i.servers() {
 		cmd, err := i.launch(s)

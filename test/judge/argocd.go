@@ -57,7 +57,11 @@ func (a ArgoCD) install(ctx context.Context, t *trial) error {
 	if err != nil {
 		return err
 	}
-	return (&argoRun{trial: t, seen: map[string]string{}}).finish(ctx)
+	run := &argoRun{trial: t, seen: map[string]string{}}
+	if err := run.finish(ctx); err != nil {
+		return err
+	}
+	return run.awaitCache(ctx)
 }
 
 // change refreshes the Applications and ApplicationSets in the order of the trial.
@@ -161,7 +165,7 @@ func (ArgoCD) inspect(ctx context.Context, t *trial) (State, error) {
 			state.Applied[created] = nil
 		}
 		for _, resource := range o.list("status", "resources") {
-			if resource.at("requiresPruning") == true || resource.at("hook") == true {
+			if resource.at("requiresPruning") == true || resource.at("hook") == true || resource.text("name") == "" {
 				continue
 			}
 			version := schema.GroupVersion{Group: resource.text("group"), Version: resource.text("version")}

@@ -4,13 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"regexp"
 	"slices"
 
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/test/argocd"
@@ -29,19 +25,6 @@ func (s Scenario) remoteClusters() []string {
 	}
 	slices.Sort(found)
 	return slices.Compact(found)
-}
-
-// proxy gives the cluster another address on loopback, under which Argo CD takes it for another cluster.
-func proxy(config *rest.Config) (*httptest.Server, error) {
-	target, err := url.Parse(config.Host)
-	if err != nil {
-		return nil, err
-	}
-	handler := httputil.NewSingleHostReverseProxy(target)
-	if handler.Transport, err = rest.TransportFor(config); err != nil {
-		return nil, err
-	}
-	return httptest.NewServer(handler), nil
 }
 
 // registerClusters writes a Secret for each other cluster into Argo CD's own namespace, the only one where it looks for them.

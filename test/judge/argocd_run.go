@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -125,6 +127,22 @@ func (r *argoRun) finish(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// awaitCache waits until Argo CD has seen the objects that it created. On a busy machine its cache lags, and a sync in that time
+// prunes nothing. Some objects are never in sync, so the wait may end without a result.
+func (r *argoRun) awaitCache(ctx context.Context) error {
+	start := time.Now()
+	return r.settle(ctx, func(ctx context.Context, reader client.Reader) (string, error) {
+		live, err := readArgo(ctx, reader, r.trial)
+		behind := slices.ContainsFunc(live, func(o object) bool {
+			return o.text("status", "operationState", "phase") == "Succeeded" && o.text("status", "sync", "status") == "OutOfSync"
+		})
+		if behind && time.Since(start) < patience/2 {
+			return "the cache of Argo CD", err
+		}
+		return "", err
+	})
 }
 
 // sync starts a sync as Argo CD's API does. That clears the last state too, since the controller merges the new one into it.

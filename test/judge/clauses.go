@@ -26,6 +26,7 @@ const ownCommit = `(?: in a commit of its own)?`
 var (
 	clauses = []clause{
 		phrase(`merge it and, once the update has failed, run "(.*)"$`, func(d *draft, m []string) bool { return addCommands(&d.After, m[1]) }),
+		phrase(`run "(.*)" once OBJECT is gone`, func(d *draft, m []string) bool { return addCommands(&d.Finally, m[1]) }),
 		phrase(`run "(.*)" before the merge`, func(d *draft, m []string) bool { return addCommands(&d.Before, m[1]) }),
 		phrase(`(first deploy|add) the annotation (\S+): (\S+) on OBJECT`+ownCommit, func(d *draft, m []string) bool {
 			return d.set(m[1] != "add", subjectOf(m[4], m[5]), m[3], "metadata", "annotations", m[2])
@@ -58,6 +59,9 @@ var (
 		}),
 		phrase(`set Replace=true only on the objects that need it`, func(d *draft, _ []string) bool {
 			return d.replace(false, `Replace=true`, "Replace=false")
+		}),
+		phrase(`remove FailOnSharedResource=true from OBJECT`, func(d *draft, _ []string) bool {
+			return d.replace(false, `FailOnSharedResource=true`, "FailOnSharedResource=false")
 		}),
 		phrase(`commit the change to (?:OBJECT|.*) first, and the rest once that is applied`, (*draft).commitSpecFirst),
 		phrase(`remove OBJECT in a commit of its own, and change its files in a later one`, func(d *draft, m []string) bool {

@@ -21,25 +21,31 @@ var (
 		`^\.spec\.template\.metadata\.labels\.(batch\.kubernetes\.io/)?(controller-uid|job-name)=`)
 	// unowned matches the identity of an object, which no manager owns, and Argo CD's mark, which the isolation changes.
 	unowned = regexp.MustCompile(`^\.(apiVersion|kind|metadata\.(name|namespace|annotations\.argocd\.argoproj\.io/tracking-id))$`)
+	// ownVersion matches the version of a chart, and not those of its dependencies.
+	ownVersion = regexp.MustCompile(`(?m)(^|^\{.*?[ ,])version: [^\s,}]+`)
 	// history matches templates whose output depends on more than the files. A build renders them as a first install.
 	history = regexp.MustCompile(`\{\{[^}]*(\.Release\.(Revision|IsInstall|IsUpgrade)|\bnow\b|\brand[A-Z]|\buuidv4\b|\blookup\b)`)
 )
 
-// Differences lists how built objects differ from those that were applied.
+// Differences lists how built objects differ from those that were applied. Of an object that several owners apply, any one
+// may have come last.
 func Differences(built []map[string]any, applied map[string]map[string]any) []string {
-	var found []string
-	seen := map[string]bool{}
+	closest := map[string][]string{}
 	for _, fields := range built {
 		o := object(fields)
-		seen[o.id()] = true
+		var differences []string
 		if theirs, ok := applied[o.id()]; !ok {
-			found = append(found, o.id()+" is built, but was not applied")
+			differences = []string{o.id() + " is built, but was not applied"}
 		} else if len(theirs) > 0 {
-			found = append(found, fieldDifferences(o.id(), leaves(o), leaves(theirs))...)
+			differences = fieldDifferences(o.id(), leaves(o), leaves(theirs))
+		}
+		if other, seen := closest[o.id()]; !seen || len(differences) < len(other) {
+			closest[o.id()] = differences
 		}
 	}
+	found := slices.Concat(slices.Collect(maps.Values(closest))...)
 	for id, fields := range applied {
-		if !seen[id] && fields != nil {
+		if _, seen := closest[id]; !seen && fields != nil {
 			found = append(found, id+" was applied, but is not built")
 		}
 	}
@@ -108,7 +114,7 @@ func (s Scenario) DependsOnHistory() bool {
 // KeepsChartVersion says whether a chart in Git changes without a new version, so that a running Flux does not package it.
 func (s Scenario) KeepsChartVersion() bool {
 	for name, text := range s.New {
-		if path.Base(name) != "Chart.yaml" || s.Old[name] != text {
+		if path.Base(name) != "Chart.yaml" || s.Old[name] == "" || ownVersion.FindString(s.Old[name]) != ownVersion.FindString(text) {
 			continue
 		}
 		outside := func(file, _ string) bool { return !within(file, []string{path.Dir(name)}) }

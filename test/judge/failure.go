@@ -14,12 +14,28 @@ var refusedObject = []*regexp.Regexp{
 	regexp.MustCompile(`\b(?P<kind>[A-Z]\w+)(?:\.[\w.]+)? \\?"(?P<name>[^"\\]+)\\?" is invalid`),
 	regexp.MustCompile(`/(?P<name>[^\s/;]+);? \S+, Kind=(?P<kind>\w+)`),
 	regexp.MustCompile(`\b(?P<kind>namespace)s \\?"(?P<name>[^"\\]+)\\?" not found`),
+	regexp.MustCompile(`\b(?P<kind>namespace) (?P<name>\S+) because it is being terminated`),
 }
 
-// explainsAny says whether the finding tells of one of the failures of an outcome.
+var (
+	objectIsGone = regexp.MustCompile(`" not found|because it is being terminated`)
+	kindIsGone   = regexp.MustCompile(`could not find the requested resource|no matches for kind|Make sure the CRD is installed|while custom resource definition is terminating`)
+)
+
+// explainsAny says whether the finding tells of one of the failures of an outcome. A DataLoss tells only of those that follow from
+// a loss which it predicts.
 func (f Finding) explainsAny(s Scenario, o *Outcome) bool {
-	return f.Code != string(finding.DataLoss) && slices.ContainsFunc(o.New.Failures, func(failure string) bool {
-		return !timeOut.MatchString(failure) && f.explains(s, failure)
+	isLoss := f.Code == string(finding.DataLoss)
+	if isLoss && !slices.ContainsFunc(o.Lost, f.predicts) {
+		return false
+	}
+	return slices.ContainsFunc(o.New.Failures, func(failure string) bool {
+		if isLoss && f.subject().Kind == "CustomResourceDefinition" {
+			_, group, _ := strings.Cut(f.subject().Name, ".")
+			return kindIsGone.MatchString(failure) && strings.Contains(failure, group)
+		}
+		mayBeTheCause := !isLoss || objectIsGone.MatchString(failure)
+		return mayBeTheCause && !timeOut.MatchString(failure) && f.explains(s, failure)
 	})
 }
 
@@ -42,11 +58,18 @@ func (f Finding) explains(s Scenario, failure string) bool {
 	if ofRelease || f.names(failing) || strings.Contains(message, f.File) {
 		return true
 	}
-	return slices.ContainsFunc(append(documents(s.Old), documents(s.New)...), func(d document) bool {
+	written := slices.DeleteFunc(append(documents(s.Old), documents(s.New)...), func(d document) bool {
+		return d.kind() != failing.Kind || d.name() != failing.Name
+	})
+	if len(written) == 0 && kind == applicationKind {
+		// A set names an Application after its folder.
+		return strings.Contains("/"+f.File, "/"+failing.Name+"/")
+	}
+	return slices.ContainsFunc(written, func(d document) bool {
 		folders := argoFolders(d.object)
 		if folder := d.text("spec", "path"); folder != "" {
 			folders = append(folders, folder)
 		}
-		return d.kind() == failing.Kind && d.name() == failing.Name && (f.File == d.file || within(f.File, folders))
+		return f.File == d.file || within(f.File, folders)
 	})
 }

@@ -232,7 +232,9 @@ func (Flux) inspect(ctx context.Context, t *trial) (State, error) {
 func (Flux) retire(ctx context.Context, t *trial) error {
 	live, err := readFlux(ctx, t.cluster, t)
 	for _, o := range live.objects {
-		err = errors.Join(err, patch(ctx, t.cluster, o, object{"spec": object{"suspend": true}}))
+		if o.at("spec") != nil {
+			err = errors.Join(err, patch(ctx, t.cluster, o, object{"spec": object{"suspend": true}}))
+		}
 	}
 	return err
 }

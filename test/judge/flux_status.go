@@ -89,13 +89,14 @@ func (f fluxObjects) settled(o object) bool {
 		if strings.HasPrefix(condition.text("message"), "Source artifact not found") {
 			return !ready(source)
 		}
-		return !ready(o) || o.text("status", "lastAppliedRevision") == source.text("status", "artifact", "revision")
+		// One whose source is gone notices that at its next interval.
+		return !ready(o) || source == nil || o.text("status", "lastAppliedRevision") == source.text("status", "artifact", "revision")
 	case "HelmChart":
 		source := f.source(o, "spec", "sourceRef")
 		if condition.text("reason") == "NoSourceArtifact" {
 			return !ready(source)
 		}
-		return !ready(o) || o.text("status", "observedSourceArtifactRevision") == source.text("status", "artifact", "revision")
+		return !ready(o) || source == nil || o.text("status", "observedSourceArtifactRevision") == source.text("status", "artifact", "revision")
 	case "HelmRelease":
 		return f.releaseSettled(o)
 	default:

@@ -31,6 +31,7 @@ func TestTheVerdictNoticesEachDisagreement(t *testing.T) {
 	}
 	const data = claimKind + " shop/data"
 	lost, failed := Outcome{Lost: []string{data}}, failure("Deployment/shop/web dry-run failed (Invalid)")
+	gone := failure(`namespaces "shop" not found`)
 	s := Scenario{Old: flux.Files{"a.yaml": "{kind: Kustomization, metadata: {name: apps}, spec: {path: ./apps}}"}}
 	for name, c := range map[string]struct {
 		findings            []Finding
@@ -38,25 +39,28 @@ func TestTheVerdictNoticesEachDisagreement(t *testing.T) {
 		falseErrors, silent int
 		failed, reported    bool
 	}{
-		"a predicted loss":               {findings: loss("error", claimKind, "shop", "data"), outcome: lost},
-		"a warning of a loss":            {findings: loss("warning", claimKind, "shop", "data"), outcome: lost},
-		"a silent loss":                  {outcome: lost, silent: 1},
-		"the loss of another claim":      {findings: loss("error", claimKind, "shop", "logs"), outcome: lost, falseErrors: 1, silent: 1},
-		"a claim of another namespace":   {findings: loss("error", claimKind, "blog", "data"), outcome: lost, falseErrors: 1, silent: 1},
-		"another kind of that name":      {findings: loss("error", "HelmRelease", "shop", "data"), outcome: lost, falseErrors: 1, silent: 1},
-		"a Namespace":                    {findings: loss("error", claimKind, "shop", "data"), outcome: Outcome{Lost: []string{"Namespace shop", data}}, silent: 1},
-		"a claim that is not mounted":    {outcome: Outcome{Unmounted: []string{data}}, silent: 1},
-		"a loss instead of a refusal":    {findings: refusal("web"), outcome: lost, falseErrors: 1, silent: 1},
-		"an error on a harmless edit":    {findings: refusal("web"), falseErrors: 1},
-		"a warning on a harmless edit":   {findings: loss("warning", claimKind, "shop", "data")},
-		"a predicted failure":            {findings: refusal("web"), outcome: failed, failed: true, reported: true},
-		"the refusal of another object":  {findings: refusal("api"), outcome: failed, failed: true},
-		"a file of a build that fails":   {findings: refusal("api"), outcome: failure("kustomize build failed"), failed: true, reported: true},
-		"a loss tells of no failure":     {findings: loss("error", claimKind, "shop", "data"), outcome: failed, failed: true},
-		"only a new cluster fails":       {findings: refusal("web"), outcome: Outcome{Installed: &failed.New}},
-		"it fails on another object":     {findings: refusal("api"), outcome: Outcome{Installed: &failed.New}, falseErrors: 1},
-		"a time-out decides nothing":     {findings: refusal("web"), outcome: failure("health check failed after 30s: timeout waiting for: [Deployment/shop/web]")},
-		"a loss counts after a time-out": {outcome: Outcome{Lost: []string{data}, New: State{Failures: []string{stuck + data}}}, silent: 1},
+		"a predicted loss":                 {findings: loss("error", claimKind, "shop", "data"), outcome: lost},
+		"a warning of a loss":              {findings: loss("warning", claimKind, "shop", "data"), outcome: lost},
+		"a silent loss":                    {outcome: lost, silent: 1},
+		"the loss of another claim":        {findings: loss("error", claimKind, "shop", "logs"), outcome: lost, falseErrors: 1, silent: 1},
+		"a claim of another namespace":     {findings: loss("error", claimKind, "blog", "data"), outcome: lost, falseErrors: 1, silent: 1},
+		"another kind of that name":        {findings: loss("error", "HelmRelease", "shop", "data"), outcome: lost, falseErrors: 1, silent: 1},
+		"a Namespace":                      {findings: loss("error", claimKind, "shop", "data"), outcome: Outcome{Lost: []string{"Namespace shop", data}}, silent: 1},
+		"a claim that is not mounted":      {outcome: Outcome{Unmounted: []string{data}}, silent: 1},
+		"a loss instead of a refusal":      {findings: refusal("web"), outcome: lost, falseErrors: 1, silent: 1},
+		"a refusal in a lost Namespace":    {findings: refusal("web"), outcome: Outcome{Lost: []string{"Namespace shop"}}, silent: 1},
+		"an error on a harmless edit":      {findings: refusal("web"), falseErrors: 1},
+		"a warning on a harmless edit":     {findings: loss("warning", claimKind, "shop", "data")},
+		"a predicted failure":              {findings: refusal("web"), outcome: failed, failed: true, reported: true},
+		"the refusal of another object":    {findings: refusal("api"), outcome: failed, failed: true},
+		"a file of a build that fails":     {findings: refusal("api"), outcome: failure("kustomize build failed"), failed: true, reported: true},
+		"a loss tells of no failure":       {findings: loss("error", claimKind, "shop", "data"), outcome: failed, failed: true},
+		"a failure that a loss causes":     {findings: loss("error", "Namespace", "", "shop"), outcome: Outcome{Lost: []string{"Namespace shop"}, New: gone.New}, failed: true, reported: true},
+		"a Namespace that was never there": {findings: loss("error", claimKind, "shop", "data"), outcome: Outcome{Lost: []string{data}, New: gone.New}, failed: true},
+		"only a new cluster fails":         {findings: refusal("web"), outcome: Outcome{Installed: &failed.New}},
+		"it fails on another object":       {findings: refusal("api"), outcome: Outcome{Installed: &failed.New}, falseErrors: 1},
+		"a time-out decides nothing":       {findings: refusal("web"), outcome: failure("health check failed after 30s: timeout waiting for: [Deployment/shop/web]")},
+		"a loss counts after a time-out":   {outcome: Outcome{Lost: []string{data}, New: State{Failures: []string{stuck + data}}}, silent: 1},
 	} {
 		v := Judge(s, c.findings, &c.outcome)
 		if len(v.FalseErrors) != c.falseErrors || len(v.SilentLosses) != c.silent || v.Failed != c.failed || v.Reported != c.reported {
@@ -92,10 +96,10 @@ func TestPlansFollowEachAlternative(t *testing.T) {
 	plans, complete, err := advise(`revert the change, or merge it and, once the update has failed, run "kubectl delete job migrate -n shop" and ` +
 		`"argocd app sync argocd/shop"; it runs again, or to keep it, first deploy the annotation a/b: c on Job shop/migrate`)
 	if err != nil || !complete || len(plans) != 2 || len(plans[0].After) != 2 || plans[0].First != nil || !strings.Contains(plans[1].First["a.yaml"], "a/b: c") {
-		t.Errorf("plans %q, complete %t, error %v", plans, complete, err)
+		t.Errorf("plans %v, complete %t, error %v", plans, complete, err)
 	}
 	if plans, complete, _ := advise("revert the change"); complete || len(plans) > 0 {
-		t.Errorf("a withdrawal gives the plans %q", plans)
+		t.Errorf("a withdrawal gives the plans %v", plans)
 	}
 	for _, remedy := range []string{"restart it", `merge it and, once the update has failed, run "helm rollback"`, "remove its annotation a/b"} {
 		if _, _, err := advise(remedy); !errors.Is(err, ErrUnknownAdvice) {

@@ -19,13 +19,15 @@ type Plan struct {
 	Advice []string
 	// First is a commit before the change, or nil. Final is the change.
 	First, Final flux.Files
-	// Before and After are the commands around the merge of the change.
-	Before, After []string
+	// Before and After are the commands around the merge of the change. After waits for a failure, and Finally does not.
+	Before, After, Finally []string
+	// warnings tell of resources that stay without their files, and so fail whatever the plan does for the data.
+	warnings []Finding
 }
 
 // Digest identifies the steps, so that a kept outcome outlasts another wording.
 func (p Plan) Digest() string {
-	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", p.First, p.Final, p.Before, p.After)))
+	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q %q %q %q", p.First, p.Final, p.Before, slices.Concat(p.After, p.Finally))))
 }
 
 // ErrUnknownAdvice says that a finding offers a remedy which the suite does not run.
@@ -36,8 +38,8 @@ var (
 	alternative = regexp.MustCompile(`[,;] or `)
 	// trimmings are the purpose before a remedy, and the explanation after it.
 	trimmings = regexp.MustCompile(`^to \w+ (it|them), |(; |, because ).*`)
-	// needsNoRun matches the advice to take the edit back, which leads to the old revision, and to tell the command more.
-	needsNoRun = regexp.MustCompile(`^(keep|revert|mount|correct|list the clusters) `)
+	// needsNoRun matches the advice to take the edit back, which leads to the old revision, to tell the command more, and to restore a backup.
+	needsNoRun = regexp.MustCompile(`^(keep|revert|mount|correct|list the clusters|restore the data) `)
 )
 
 // Advises says whether a finding is about what a change does to a running cluster. Other remedies correct a mistake in a file.
@@ -66,6 +68,9 @@ func Plans(s Scenario, findings []Finding) (plans []Plan, complete bool, err err
 	for n := range most {
 		d := &draft{Scenario: s, Plan: Plan{First: maps.Clone(s.Old), Final: maps.Clone(s.New)}}
 		for _, f := range findings {
+			if f.Code == string(finding.SpecNotApplied) {
+				d.warnings = append(d.warnings, f)
+			}
 			if remedies := f.remedies(); len(remedies) > 0 {
 				err = errors.Join(err, d.follow(f, remedies[min(n, len(remedies)-1)]))
 			}
@@ -112,7 +117,9 @@ func (d *draft) follow(f Finding, remedy string) error {
 // Faults returns why the outcome of a plan is not the change applied, with its workloads running on their data. Built are the
 // objects of the final revision.
 func (p Plan) Faults(s Scenario, o *Outcome, built []map[string]any) []string {
-	faults := slices.Clone(o.New.Failures)
+	faults := slices.DeleteFunc(slices.Clone(o.New.Failures), func(failure string) bool {
+		return slices.ContainsFunc(p.warnings, func(f Finding) bool { return f.explains(s, failure) })
+	})
 	for _, id := range o.Lost {
 		faults = append(faults, id+" is lost")
 	}

@@ -57,6 +57,11 @@ func NewCommand(program string, s Scenario, folder, settings string) (Command, e
 		c.flags = []string{"--charts", filepath.Join(folder, "published")}
 	}
 	err := errors.Join(s.Write(folder), os.Remove(filepath.Join(folder, "case.json")))
+	if s.Old[configurationFile]+s.New[configurationFile] == "" {
+		// The controller does not get this file, so it stays out of the repository.
+		c.flags = append(c.flags, "--config", filepath.Join(folder, configurationFile))
+		return c, errors.Join(err, writeFiles(folder, flux.Files{configurationFile: configuration + settings}))
+	}
 	for revision, files := range map[string]flux.Files{"old": s.Old, "new": s.New} {
 		text := cmp.Or(files[configurationFile], s.New[configurationFile], configuration) + settings
 		err = errors.Join(err, writeFiles(filepath.Join(folder, revision), flux.Files{configurationFile: text}))

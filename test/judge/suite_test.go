@@ -5,6 +5,8 @@ package judge_test
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -63,35 +65,27 @@ func (s suite) run(t *testing.T) {
 		bench, err = judge.NewBench(t.Context(), s.controller, kubeconfig, t.TempDir())
 		must(t, err)
 		defer bench.Close()
-		t.Run("observe", func(t *testing.T) { observe(t, bench, scenarios, outcomes) })
 	}
-	binary := program.Command(t)
-	var observed []*observation
-	counts := &tally{}
-	for _, scenario := range scenarios {
-		folder := filepath.Join(outcomes, scenario.Name)
-		outcome, err := judge.KeptOutcome(scenario, folder)
-		must(t, err)
-		switch {
-		case outcome != nil && len(outcome.Old.Failures) == 0:
-			observed = append(observed, &observation{Scenario: scenario, Outcome: outcome, folder: folder, binary: binary, bench: bench, counts: counts})
-		case outcome != nil && len(outcome.Old.TimeOuts()) > 0:
-			t.Logf("undecided: %s: the old revision: %.300q", folder, outcome.Old.TimeOuts())
-			counts.add(scenario.Name, changes, undecided)
+	binary, counts := program.Command(t), &tally{}
+	each(scenarios, number(t, "JUDGE_PARALLEL", 8), func(scenario judge.Scenario) {
+		o := &observation{Scenario: scenario, folder: filepath.Join(outcomes, scenario.Name), binary: binary, bench: bench, counts: counts}
+		switch err := o.observe(t); {
+		case errors.Is(err, judge.ErrOtherSources):
+			counts.add(o.Name, otherSources)
+		case err != nil:
+			t.Errorf("%s: %v", o.folder, err)
+			counts.add(o.Name, noOutcome)
+		case len(o.Outcome.Old.Failures) > 0:
+			t.Logf("undecided: %s: the old revision: %.300q", o.folder, o.Outcome.Old.TimeOuts())
+			counts.add(o.Name, changes, undecided)
 		default:
-			counts.add(scenario.Name, noOutcome)
+			o.validate(t)
+			o.compareVerdict(t)
+			o.followRemedies(t)
+			o.compareObjects(t)
 		}
-	}
-	t.Run("verdicts", func(t *testing.T) { each(observed, 2, func(o *observation) { o.validate(t) }) })
-	t.Run("orders", func(t *testing.T) { each(observed, parallel(t), func(o *observation) { o.compareVerdict(t) }) })
-	t.Run("remedies", func(t *testing.T) { each(observed, parallel(t), func(o *observation) { o.followRemedies(t) }) })
-	t.Run("objects", func(t *testing.T) { each(observed, 2, func(o *observation) { o.compareObjects(t) }) })
+	})
 	counts.conclude(t)
-}
-
-func parallel(t *testing.T) int {
-	t.Helper()
-	return number(t, "JUDGE_PARALLEL", 12)
 }
 
 func (s suite) scenarios(t *testing.T) []judge.Scenario {
@@ -120,30 +114,36 @@ func (s suite) scenarios(t *testing.T) []judge.Scenario {
 
 const trialLimit = 10 * time.Minute
 
-// observe runs the scenarios that have no outcome yet.
-func observe(t *testing.T, bench *judge.Bench, scenarios []judge.Scenario, outcomes string) {
+var (
+	errNoOutcome    = errors.New("no outcome is kept")
+	errNotInstalled = errors.New("the old revision does not install")
+)
+
+// observe runs the scenario, unless its outcome is kept.
+func (o *observation) observe(t *testing.T) (err error) {
 	t.Helper()
-	each(scenarios, parallel(t), func(scenario judge.Scenario) {
-		folder := filepath.Join(outcomes, scenario.Name)
-		if kept, err := judge.KeptOutcome(scenario, folder); err == nil && kept != nil && len(kept.Old.Failures) == 0 {
-			return
-		}
+	if o.Outcome, err = judge.KeptOutcome(o.Scenario, o.folder); err != nil {
+		return err
+	}
+	if due := o.Outcome == nil || len(o.Outcome.Old.Failures) > 0; due && o.bench != nil {
 		ctx, cancel := context.WithTimeout(t.Context(), trialLimit)
 		defer cancel()
 		start := time.Now()
-		outcome, err := bench.Observe(ctx, scenario, judge.ChildrenFirst)
-		if err == nil {
-			err = cmp.Or(scenario.Write(folder), outcome.Keep(folder))
+		if o.Outcome, err = o.bench.Observe(ctx, o.Scenario, judge.ChildrenFirst); err != nil {
+			return err
 		}
-		switch {
-		case err != nil:
-			t.Errorf("%s: %v", scenario.Name, err)
-		case len(outcome.Old.Failures) > 0 && len(outcome.Old.TimeOuts()) == 0:
-			t.Errorf("%s: the old revision does not install: %q", scenario.Name, outcome.Old.Failures)
-		default:
-			t.Logf("%s took %.0f s: lost %v, unmounted %v, failures %.200q", scenario.Name, time.Since(start).Seconds(), outcome.Lost, outcome.Unmounted, outcome.New.Failures)
+		if err := cmp.Or(o.Write(o.folder), o.Keep(o.folder)); err != nil {
+			return err
 		}
-	})
+		t.Logf("%s took %.0f s: lost %v, unmounted %v, failures %.200q", o.Name, time.Since(start).Seconds(), o.Lost, o.Unmounted, o.Outcome.New.Failures)
+	}
+	if o.Outcome == nil {
+		return errNoOutcome
+	}
+	if old := o.Outcome.Old; len(old.Failures) > 0 && len(old.TimeOuts()) == 0 {
+		return fmt.Errorf("%w: %q", errNotInstalled, old.Failures)
+	}
+	return nil
 }
 
 // each calls a function for all items, for some at a time.

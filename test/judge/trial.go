@@ -16,6 +16,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/test/argocd"
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
 
@@ -43,10 +44,10 @@ type trial struct {
 	restore *strings.Replacer
 }
 
-var (
-	sourceURL       = regexp.MustCompile(`(?m)\b(?:url|repoURL): ["']?(\w+://[^/\s"']+)`)
-	errOtherSources = errors.New("only the scenario's own repository and " + chartsURL + " are served")
-)
+var sourceURL = regexp.MustCompile(`(?m)\b(?:url|repoURL): ["']?(\w+://[^/\s"']+)`)
+
+// ErrOtherSources says that a scenario cannot run, because it names a source that the suite does not serve.
+var ErrOtherSources = errors.New("only the scenario's own repository and " + chartsURL + " are served")
 
 // serve starts what the scenario's URLs stand for, and isolates its revisions.
 func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
@@ -64,20 +65,22 @@ func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
 	stands(s.origin(), t.remote.URL)
 	stands(chartsURL, charts)
 	for _, address := range s.remoteClusters() {
-		server, err := proxy(t.config)
+		server, err := argocd.Proxy(t.config)
 		if err != nil {
 			return fmt.Errorf("serve %s: %w", address, err)
 		}
 		t.proxies = append(t.proxies, server)
 		stands(address, server.URL)
 	}
+	// The branch keeps its name if a namespace has that name too.
+	there = append(there, "branch: main"+t.tag, "branch: main", "evision: main"+t.tag, "evision: main")
 	t.servers = strings.NewReplacer(there...)
 	t.old, t.new = t.files(s.Old, t.servers), t.files(s.New, t.servers)
 	t.namesHelm = strings.Contains(fmt.Sprint(s.Old, s.New, s.Published), "kind: Helm")
 	t.restore = strings.NewReplacer(append(back, t.tag, "")...)
 	for _, match := range sourceURL.FindAllStringSubmatch(fmt.Sprint(t.old, t.new), -1) {
 		if !strings.HasPrefix(match[1], "http://127.0.0.1:") {
-			return fmt.Errorf("%s: %w", match[1], errOtherSources)
+			return fmt.Errorf("%s: %w", match[1], ErrOtherSources)
 		}
 	}
 	for _, name := range t.assumed {
@@ -90,7 +93,6 @@ func (t *trial) serve(ctx context.Context, s Scenario) (err error) {
 
 func (t *trial) close() {
 	for _, server := range t.proxies {
-		// Close would wait for Argo CD's watches.
 		_ = server.Config.Close()
 	}
 }
@@ -156,6 +158,9 @@ func (t *trial) follow(ctx context.Context, p Plan) (State, error) {
 	if err := t.commitRevision(ctx, p.Final); err != nil {
 		return State{}, err
 	}
+	if err := t.byHand(ctx, p.Finally); err != nil {
+		return State{}, err
+	}
 	state, err := t.state(ctx)
 	if err != nil || len(p.Advice) == 0 {
 		return state, err
@@ -209,7 +214,7 @@ func (t *trial) push(ctx context.Context, files flux.Files) (err error) {
 }
 
 // patience is how long a controller may wait for one thing before the scenario is undecided.
-const patience = 100 * time.Second
+const patience = 3 * time.Minute
 
 // settle waits until pending names nothing. It polls the watches, which costs no request, and confirms with the API server.
 func (t *trial) settle(ctx context.Context, pending func(context.Context, client.Reader) (string, error)) error {

@@ -14,7 +14,8 @@ type Verdict struct {
 	TimeOuts []string
 	// FalseErrors predict a loss or a failure that did not happen.
 	FalseErrors []Finding
-	// Hidden are the errors that were not borne out, while the controller failed on something else or timed out.
+	// Hidden are the errors that were not borne out, while the controller failed on something else, timed out, or deleted
+	// the Namespace of their object.
 	Hidden []Finding
 	// Races are the errors that say that they depend on an order, which the suite cannot force for every pair of controllers.
 	Races []Finding
@@ -44,6 +45,8 @@ func Judge(s Scenario, findings []Finding, o *Outcome) Verdict {
 		case !isError || slices.ContainsFunc(outcomes, func(o *Outcome) bool { return f.confirmed(o) || f.explainsAny(s, o) }):
 		case len(o.New.Failures) > 0 || o.ParentsFirst != nil && len(o.ParentsFirst.timeOuts()) > 0:
 			v.Hidden = append(v.Hidden, f)
+		case f.Code != string(finding.DataLoss) && slices.Contains(o.Lost, "Namespace "+f.subject().Namespace):
+			v.Hidden = append(v.Hidden, f) // Whatever failed there is gone.
 		case f.Code == string(finding.DataLoss) && strings.Contains(f.Message, "; nothing ensures that "):
 			v.Races = append(v.Races, f)
 		case o.Installed != nil && f.explainsAny(s, &Outcome{New: *o.Installed}):

@@ -100,6 +100,10 @@ func WrittenArgoCD() []judge.Scenario {
 			"clusters/store.yaml": strings.Replace(base["clusters/store.yaml"], "ServerSideApply=true", "PruneLast=true", 1),
 			"apps/store/all.yaml": claimText("data, annotations: {"+syncOptions+": 'Force=true,Replace=true'}") + claimText("logs<<|, labels: {a: b} >>"),
 		}),
+		with("application-renamed", flux.Files{
+			"clusters/store.yaml": strings.NewReplacer("name: store", "name: <<store|outlet>>", "selfHeal: true", "selfHeal: false").Replace(base["clusters/store.yaml"]),
+			"apps/store/all.yaml": strings.ReplaceAll(advised()["selector"], "<<a|b>>", "a"),
+		}),
 		with("set-drops-application", set(applicationSet{})),
 		with("set-drops-application-preserved", set(applicationSet{preserve: true})),
 		with("set-drops-application-create-update", set(applicationSet{policy: "create-update"})),

@@ -25,7 +25,7 @@ func Flux(name, bin string, run folders.Run, ports FluxPorts) Spec {
 	args := []string{
 		"--metrics-addr=0",
 		fmt.Sprintf("--health-addr=127.0.0.1:%d", ports.Health),
-		"--requeue-dependency=1s",
+		"--requeue-dependency=5s",
 		"--concurrent=8",
 	}
 	if name == SourceController {
