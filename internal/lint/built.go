@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -30,13 +32,18 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		objects = map[string][]Applied{}
 		known   = map[string]bool{}
 		related = map[*Entry]bool{}
+		loose   []string
 	)
 	options.Checks = []Check{func(_ context.Context, c *Cluster) error {
-		applied := c.Applied()
+		applied := slices.DeleteFunc(c.Applied(), func(a Applied) bool { return c.isLooseRelease(a.Source.Entry) })
 		lock.Lock()
 		defer lock.Unlock()
 		objects[c.Name] = applied
 		for _, e := range c.Entries {
+			if c.isLooseRelease(e) {
+				loose = append(loose, e.Document.File)
+				continue
+			}
 			for _, name := range c.Destinations(e) {
 				// Where a part that was not built would go is not known.
 				known[name], related[e] = true, related[e] || wanted(name) || e.Document.Problem != nil
@@ -57,8 +64,11 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	}
 	delete(known, "") // It counts only if it gets objects.
 	built := &Built{Result: fleet.Result()}
+	const listed = 5
+	if len(destinations) == 0 && len(loose) > 0 {
+		built.Result.Notes = append(built.Result.Notes, "HelmReleases left out because nothing applies their files: "+finding.List(slices.Compact(loose), listed))
+	}
 	if len(destinations) == 0 && len(leftovers) > 0 {
-		const listed = 5
 		built.Result.Notes = append(built.Result.Notes,
 			fmt.Sprintf("overlays and Flux Kustomizations left out because nothing applies them: %d (%s); print one with --cluster", len(leftovers), finding.List(leftovers, listed)))
 	}
@@ -80,6 +90,13 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		e.onlyGaps()
 	}
 	return built, nil
+}
+
+// isLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies, beside others that something does.
+func (c *Cluster) isLooseRelease(e *Entry) bool {
+	d := e.Document
+	isPlainFile := c.Name == "" && d.Built == nil && d.AppliedBy() == nil
+	return c.Layout.Managed && isPlainFile && deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
 }
 
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.

@@ -55,6 +55,14 @@ func TestAnOverlayThatNothingAppliesIsNoCluster(t *testing.T) {
 	}
 }
 
+func TestBuildLeavesOutAReleaseThatNothingApplies(t *testing.T) {
+	files := Flux(ConfigMap(""), "").With(Files{"old/store.yaml": HelmRelease("store", "")})
+	out := runOnNew(t, files, nil, "build", ".")
+	if strings.Contains(out, "name: store") || !strings.Contains(out, "name: settings") || !strings.Contains(out, "nothing applies their files: old/store.yaml") {
+		t.Errorf("want the release named and left out, got\n%s", out)
+	}
+}
+
 func TestAnIgnoreMayNameAClusterByAFolderOfIt(t *testing.T) {
 	files := Files{"root.yaml": Application("root", "argo", prune), "argo/apps.yaml": Application("a", "w/a", prune) + Application("b", "w/b", prune)}
 	for _, name := range []string{"a", "b"} {
