@@ -51,9 +51,10 @@ func expectOfChanges(t *testing.T, cases map[string]expectation) {
 }
 
 const (
-	prune     = "syncPolicy: {automated: {prune: true}}"
-	finalizer = ", finalizers: [resources-finalizer.argocd.argoproj.io]"
-	keep      = ", annotations: {helm.sh/resource-policy: keep}"
+	prune      = "syncPolicy: {automated: {prune: true}}"
+	finalizer  = ", finalizers: [resources-finalizer.argocd.argoproj.io]"
+	keep       = ", annotations: {helm.sh/resource-policy: keep}"
+	createOnly = ", annotations: {kustomize.toolkit.fluxcd.io/ssa: IfNotPresent}"
 )
 
 func plain(manifest, spec string) Files {

@@ -47,7 +47,10 @@ func TestWhenHelmRunsAHookAgain(t *testing.T) {
 		"a kept claim becomes a hook":   {Flux("<<"+dataClaim(keep)+"|"+hook(always, "")+">>", ""), lost, "every upgrade"},
 		"installed by another resource": {Flux(hook("pre-install", ""), "").With(Files{"apps/web.yaml": HelmRelease("<<web|shop>>", "")}), lost, "installs the release"},
 		"a random name at install":      {Flux(Claim("'data-{{ randNumeric 9 }}'"+annotations("helm.sh/hook: pre-install"), "1Gi", ""), renamed), "", ""},
-		"deleted after an install":      {Flux("<<"+dataClaim(keep)+"|"+hook("pre-install", ", helm.sh/hook-delete-policy: hook-succeeded")+">>", renamed), lost, "installs the release"},
+		"the base does not render": {Flux(removed(`{{ fail "no" }}`)+hook(always, ""), "").With(Files{
+			"apps/data.yaml": removed(dataClaim(annotations("kustomize.toolkit.fluxcd.io/prune: disabled"))),
+		}), "", "NotCompared"},
+		"deleted after an install": {Flux("<<"+dataClaim(keep)+"|"+hook("pre-install", ", helm.sh/hook-delete-policy: hook-succeeded")+">>", renamed), lost, "installs the release"},
 	})
 }
 
@@ -60,4 +63,21 @@ func TestACommitDoesNotUpgradeAChartFromElsewhere(t *testing.T) {
 	if out, _ := Run(t, files.Write(t), "validate", "--charts", "new/vendor"); strings.Contains(out, "DataLoss") || !strings.Contains(out, "1 unchanged") {
 		t.Errorf("want the release unchanged:\n%s", out)
 	}
+}
+
+func TestWhichObjectASyncRecreates(t *testing.T) {
+	hook, other := dataClaim(HelmHook("pre-install,pre-upgrade", "0")), ConfigMap("a: <<b|c>>")
+	// Two roots have a claim of one name, and only the live object of the second has the options.
+	namesakes := Files{
+		"a.yaml": Application("a", "a", prune), "a/all.yaml": dataClaim("") + filler("a"),
+		"b.yaml": Application("b", "b", prune), "b/all.yaml": dataClaim(removed(SyncOptions("Force=true,Replace=true"))) + other,
+	}
+	runStepCases(t, map[string]outcome{
+		"only a hook changes": {Argo(hook+Job("j"+HelmHook("pre-upgrade", "0"), ""), "web", prune), "", ""},
+		"a generated name":    {Argo(strings.Replace(hook, "{name: data", "{generateName: data-", 1)+other, "web", prune), "", ""},
+		"a new Application": {Argo(hook+other, "web", prune).With(Files{
+			"apps/web.yaml": filler("root") + removed(dataClaim(SyncOptions("Prune=false"))) + added(Application("web", "charts/web", prune)),
+		}), lost, "a hook that Argo CD deletes"},
+		"one of two namesakes": {namesakes, lost, "b/all.yaml:.*Force=true with Replace=true"},
+	})
 }

@@ -110,6 +110,8 @@ func TestRefusedTakeovers(t *testing.T) {
 	runStepCases(t, map[string]outcome{
 		"another selector":    {layers("", removed(release)+added(workload("plain")), ""), "error UpdateRefused", "keep spec.selector as HelmRelease web/web has it"},
 		"the same selector":   {layers("", removed(release)+added(workload("chart")), ""), "", ""},
+		"another image":       {layers("", removed(release)+added(Workload("Deployment", "web, namespace: web", "chart", "a:2", "")), ""), "", ""},
+		"only created":        {layers("", removed(release)+added(Workload("Deployment", "web, namespace: web"+createOnly, "plain", "a:1", "")), ""), "", ""},
 		"forced":              {layers("force: true", removed(release)+added(workload("plain")), ""), "", ""},
 		"in a sibling":        {layers("", removed(release), added(workload("plain"))), "", ""},
 		"in a dependency":     {layers("dependsOn: [{name: b}]", removed(release), added(workload("plain"))), "error UpdateRefused", ""},

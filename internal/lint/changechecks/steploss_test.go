@@ -148,3 +148,22 @@ func TestValuesThatMoveBetweenOwners(t *testing.T) {
 		"variable, waiting":    {variables(afterB), "", ""},
 	})
 }
+
+func TestHowAStepDestroys(t *testing.T) {
+	class := func(force, metadata, final string) Files {
+		return fluxApps("prune: true, force: "+force+", postBuild: {substitute: {A: b"+added(", CLASS: "+final)+"}}",
+			Claim("data, namespace: web"+metadata, "1Gi", "storageClassName: '<<fast|${CLASS:=slow}>>'"))
+	}
+	const pruneOff = "prune: <<true|false>>"
+	patched := Kustomization("apps", "./apps", "prune: true"+added(", patches: [{target: {kind: HelmRelease}, patch: '- {op: add, path: /spec/values, value: {data: true}}'}]"))
+	runStepCases(t, map[string]outcome{
+		"without force":         {class("false", "", "fast"), "", ""},
+		"force goes too late":   {class("<<true|false>>", "", "fast"), lost, "replaces it by force"},
+		"only created":          {class("true", createOnly, "fast"), "", ""},
+		"forced in the end too": {class("true", "", "other"), lost, "the force setting then deletes it"},
+		"the claim itself":      {fluxApps(pruneOff, removed(dataClaim(""))), lost, ", and deletes it;"},
+		"its release":           {fluxApps(pruneOff, removed("---\n"+HelmRelease("web", ""))).With(Chart(dataClaim(""))), lost, ", and deletes HelmRelease web/web;"},
+		"values in a patch":     {Flux(filler("web")+onlyIf(".Values.data", dataClaim("")), removed("values: {data: true}")).With(Files{"clusters/prod/apps.yaml": patched}), lost, "spec.patches"},
+		"handed over first":     {Layers("dependsOn: [{name: b}]"+added(", commonMetadata: {labels: {a: b}}"), "", removed(dataClaim("")), added(dataClaim(""))), "", ""},
+	})
+}

@@ -50,3 +50,22 @@ func TestSyncs(t *testing.T) {
 		"child with a skipped claim":  {Argo(claim(annotations("argocd.argoproj.io/hook: Skip")), "web"+finalizer+forced, prune).With(Files{"apps/other.yaml": other}), "", ""},
 	})
 }
+
+func TestWhenASyncDeletesAClaim(t *testing.T) {
+	other, forced, hook := ConfigMap("a: <<b|c>>"), SyncOptions("Force=true,Replace=true"), annotations("argocd.argoproj.io/hook: Sync")
+	options := func(o string) string { return "syncPolicy: {automated: {prune: true}, syncOptions: [" + o + "]}" }
+	onlyChanged, getsReplace := options("ApplyOutOfSyncOnly=true"), options(added("Replace=true"))
+	random := func(metadata string) string { return Claim("'data-{{ randNumeric 9 }}'"+metadata, "1Gi", "") + other }
+	onDeletion := annotations("argocd.argoproj.io/hook: PostDelete, argocd.argoproj.io/sync-options: 'Force=true,Replace=true'")
+	runStepCases(t, map[string]outcome{
+		"out of sync itself":        {Argo(dataClaim(forced+added(", labels: {a: b}")), "web", onlyChanged), lost, "Force=true with Replace=true"},
+		"no longer a hook":          {Argo(dataClaim("<<"+hook+"|"+forced+">>"), "web", onlyChanged), lost, "Force=true with Replace=true"},
+		"a hook that no sync runs":  {Argo(dataClaim("<<"+SyncOptions("Prune=false")+"|"+onDeletion+">>")+other, "web", prune), "", ""},
+		"Replace comes with it":     {Argo(dataClaim(SyncOptions("Force=true"))+other, "web", getsReplace), atRisk, "before it gets Replace=true"},
+		"a hook needs no Replace":   {Argo(dataClaim(hook)+other, "web", getsReplace), lost, "it is a hook"},
+		"of a renamed Application":  {Argo(dataClaim(forced)+other, "<<web|shop>>", prune), lost, "Force=true with Replace=true"},
+		"random name":               {Argo(random(""), "web", prune), lost, "differs in every render"},
+		"random name, never pruned": {Argo(random(SyncOptions("Prune=false")), "web", prune), "", ""},
+		"random name of a hook":     {Argo(random(hook), "web", prune), "", ""},
+	})
+}

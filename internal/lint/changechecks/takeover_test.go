@@ -27,6 +27,8 @@ func TestWhatATakeoverKeeps(t *testing.T) {
 		"marked":           {handedOver(keep, ""), "", ""},
 		"suspended":        {handedOver("", "suspend: true"), "", ""},
 		"unknown values":   {handedOver("", "valuesFrom: [{kind: Secret, name: more}]"), atRisk, "Secret more"},
+		"a hook of the new release": {handedOver("", "").With(Chart(onlyIf(".Values.claim", Claim("data", "1Gi", "")) +
+			onlyIf("not .Values.claim", Claim("data"+HelmHook("pre-rollback", "0"), "1Gi", "")))), lost, "replaces that release"},
 		"of a file that nothing applies": {Flux(onlyIf(".Values.claim", Claim("data", "1Gi", "")), "").With(Files{
 			"apps/web.yaml": filler("a"), "old/web.yaml": HelmRelease("web", "values: {claim: true}"), "old/next.yaml": added(HelmRelease("next", "releaseName: web")),
 		}), "", ""},

@@ -21,9 +21,12 @@ func TestImmutableFields(t *testing.T) {
 		"CRD of an unchanged release": {Flux(CRD("example.com", ""), "").With(Files{
 			"apps/disk.yaml": Object("example.com/v1", "Disk", "d, namespace: web", "spec: {zone: <<a|b>>}"),
 		}), refused, "zone is immutable"},
-		"Argo Replace": {Argo(Job("j"+SyncOptions("Replace=true"), ""), "web", prune), refused, "Force=true"},
-		"Argo Force":   {Argo(Job("j"+SyncOptions("Force=true,Replace=true"), ""), "web", prune), "", ""},
-		"Argo hook":    {Argo(Job("j, annotations: {argocd.argoproj.io/hook: PreSync}", ""), "web", prune), "", ""},
+		"Argo Replace":          {Argo(Job("j"+SyncOptions("Replace=true"), ""), "web", prune), refused, "Force=true"},
+		"Argo Force":            {Argo(Job("j"+SyncOptions("Force=true,Replace=true"), ""), "web", prune), "", ""},
+		"Argo hook":             {Argo(Job("j, annotations: {argocd.argoproj.io/hook: PreSync}", ""), "web", prune), "", ""},
+		"Argo hook that stays":  {Argo(Job("j"+annotations("argocd.argoproj.io/hook: Sync, argocd.argoproj.io/hook-delete-policy: HookFailed"), "")+ConfigMap("a: <<b|c>>"), "web", prune), refused, ""},
+		"Argo Force, no resize": {Argo(Claim("data"+SyncOptions("Force=true,Replace=true"), "<<1|2>>Gi", "storageClassName: ''"), "web", prune), loss, "in every sync"},
+		"Job of a new release":  {Flux(Job("j", ""), added("releaseName: shop")), "", ""},
 		"Argo ignores the field": {Argo(Database("a", "pg", "<<1|2>>Gi", ""), "web", "syncPolicy: {syncOptions: [RespectIgnoreDifferences=true]}, "+
 			"ignoreDifferences: [{group: apps, kind: StatefulSet, jsonPointers: [/spec/volumeClaimTemplates]}]"), "", ""},
 	})
@@ -34,9 +37,10 @@ func TestForceAnnotation(t *testing.T) {
 		return fluxApps("prune: true", Claim("data, namespace: web"+metadata, "1Gi", "storageClassName: <<a|b>>"))
 	}
 	runStepCases(t, map[string]outcome{
-		"enabled":  {changed(", annotations: {kustomize.toolkit.fluxcd.io/force: enabled}"), lost, "the force setting then deletes it"},
-		"disabled": {changed(", annotations: {kustomize.toolkit.fluxcd.io/force: disabled}"), "error UpdateRefused", ""},
-		"Argo CD":  {changed(SyncOptions("Force=true,Replace=true")), "error UpdateRefused", ""},
+		"enabled":      {changed(", annotations: {kustomize.toolkit.fluxcd.io/force: enabled}"), lost, "the force setting then deletes it with"},
+		"disabled":     {changed(", annotations: {kustomize.toolkit.fluxcd.io/force: disabled}"), "error UpdateRefused", ""},
+		"Argo CD":      {changed(SyncOptions("Force=true,Replace=true")), "error UpdateRefused", ""},
+		"only created": {changed(", annotations: {kustomize.toolkit.fluxcd.io/force: enabled, kustomize.toolkit.fluxcd.io/ssa: IfNotPresent}"), "", ""},
 	})
 }
 
@@ -63,4 +67,25 @@ func TestUpdates(t *testing.T) {
 		"CRD under force":         {plain(scope, "prune: true, force: true"), "error DataLoss", "spec.scope"},
 		"stored version in chart": {Argo(strings.Replace(CRD("example.com", ""), "name: v1,", "name: <<v1|v2>>,", 1), "web", prune), "error UpdateRefused", "v1"},
 	})
+}
+
+func TestForceDeletesWhatIsInvalid(t *testing.T) {
+	release := func(force, template, spec string) Files {
+		return Flux(dataClaim("")+template, spec).With(Files{"clusters/prod/apps.yaml": Kustomization("apps", "./apps", "prune: true, force: "+force)})
+	}
+	const badField, badLabel, broken = "<<|driftDetection: {mode: sometimes}>>", ", labels: {a: 'b c'}", "values: {broken: <<false|true>>}"
+	runStepCases(t, map[string]outcome{
+		"a field":            {release("true", "", badField), atRisk, "deletes it, and so PersistentVolumeClaim web/data"},
+		"without force":      {release("false", "", badField), "", "FieldInvalid"},
+		"a rule":             {release("true", "", added("upgrade: {strategy: {name: RemediateOnFailure, retryInterval: 1m}}")), atRisk, "RuleViolated"},
+		"a label":            {fluxApps("prune: true, force: true", dataClaim(added(badLabel))), atRisk, "FieldInvalid"},
+		"a label in a chart": {Argo(dataClaim(SyncOptions("Force=true")+added(badLabel)), "web", prune), atRisk, "ObjectInvalid"},
+		"refused as well":    {fluxApps("prune: true, force: true", Claim("data, namespace: web"+added(badLabel), "1Gi", "storageClassName: <<a|b>>")), lost, "FieldInvalid"},
+		"a rendered object":  {release("true", onlyIf(".Values.broken", InWeb("ConfigMap", "a"+badLabel, "")), broken), "", "ObjectInvalid"},
+		"a failed render":    {release("true", onlyIf(".Values.broken", `{{ fail "no" }}`), broken), "", "RenderFailed"},
+	})
+}
+
+func TestHelmHasNoForceAnnotation(t *testing.T) {
+	verdict{Flux(Job("j", ""), ""), 1, "UpdateRefused", "add the annotation  on"}.check(t)
 }
