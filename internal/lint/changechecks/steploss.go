@@ -79,8 +79,13 @@ func (l *stepLoss) outweighs(end *compare.Deletion) bool {
 func (l *stepLoss) finding(ctx context.Context, c *compare.Comparison, k keeper, n *compare.Node) Finding {
 	s := l.step
 	at, what := changeOfSpec(ctx, c, s)
-	remedy := cmp.Or(safeOrder(ctx, s, n, what), "to keep it, first deploy "+cmp.Or(l.keep, "a commit that turns the force setting off"))
-	remedy = k.remedy(n, cmp.Or(l.keep, n.KeepSetting()), remedy)
+	order, kept := safeOrder(ctx, s, n, what), n
+	// A removed applier may stay in the cluster, so its workloads go on as the step leaves them.
+	if inStep := s.Find(n); order == "" && s.Applier.Counterpart == nil && inStep != nil {
+		k.workloads, kept = continuedWorkloads(s.Change), inStep
+	}
+	remedy := cmp.Or(order, "to keep it, first deploy "+cmp.Or(l.keep, "a commit that turns the force setting off"))
+	remedy = k.remedy(kept, cmp.Or(l.keep, n.KeepSetting()), remedy)
 	unless := cmp.Or(l.unless, retained(n), doubt(s.Change, s.Find(l.trigger), nil))
 	return racingLoss(n, at, loss(n, describe(s, what)+", and "+l.effect, remedy), unless, l.race)
 }
