@@ -187,17 +187,24 @@ func Drops(before, after *unstructured.Unstructured) (Dropped, bool) {
 // RetainedByClass reports whether all volumes of an object have one of some StorageClasses that retains them.
 func RetainedByClass(u *unstructured.Unstructured, classes []*unstructured.Unstructured) bool {
 	retaining := slices.DeleteFunc(slices.Clone(classes), func(class *unstructured.Unstructured) bool { return class.Object["reclaimPolicy"] != "Retain" })
+	isRetaining := func(name string) bool {
+		return slices.ContainsFunc(retaining, func(class *unstructured.Unstructured) bool { return class.GetName() == name })
+	}
+	if name := values.StringAt(u.Object, "metadata", "annotations", "volume.beta.kubernetes.io/storage-class"); name != "" {
+		return isRetaining(name) // It wins over the field.
+	}
 	named := false
 	for at, name := range values.All[string](u.Object["spec"], nil) {
 		if len(at) == 0 || !isStorageClassKey(at[len(at)-1]) {
 			continue
 		}
-		if named = true; !slices.ContainsFunc(retaining, func(class *unstructured.Unstructured) bool { return class.GetName() == name }) {
+		if named = true; !isRetaining(name) {
 			return false
 		}
 	}
 	getsDefault := !is(u, "CustomResourceDefinition.apiextensions.k8s.io") && asksForStorage(u.Object["spec"], false)
-	return named || (getsDefault && slices.ContainsFunc(retaining, isDefaultClass))
+	otherDefault := slices.ContainsFunc(classes, func(class *unstructured.Unstructured) bool { return isDefaultClass(class) && !isRetaining(class.GetName()) })
+	return named || (getsDefault && !otherDefault && slices.ContainsFunc(retaining, isDefaultClass))
 }
 
 func isDefaultClass(class *unstructured.Unstructured) bool {

@@ -97,7 +97,7 @@ func retained(n *compare.Node) string {
 	}
 	var classes []*unstructured.Unstructured
 	for _, class := range n.Side.Nodes {
-		if class.Kind == kindStorageClass && class.Cluster() == n.Cluster() {
+		if class.Kind == kindStorageClass && together(class, n) {
 			classes = append(classes, class.Unstructured)
 		}
 	}

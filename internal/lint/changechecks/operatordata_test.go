@@ -50,8 +50,12 @@ func TestTheFilesTellWhetherAVolumeIsRetained(t *testing.T) {
 		"nothing can delete it": {claim("volumeName: a", volume("Delete", "nfs: {server: a, path: /b}")), atRisk, ""},
 		"default class retains": {claim("", storageClass("a"+isDefault, "Retain")), atRisk, ""},
 		"default class deletes": {claim("", storageClass("a"+isDefault, "Delete")+storageClass("b", "Retain")), lost, ""},
-		"own class deletes":     {claim("storageClassName: b", storageClass("a"+isDefault, "Retain")+storageClass("b", "Delete")), lost, ""},
-		"a namespace":           {fluxApps("prune: true", storageClass("a"+isDefault, "Retain")+removed(Object("v1", "Namespace", "a", ""))), lost, ""},
+		"two default classes":   {claim("", storageClass("a"+isDefault, "Retain")+storageClass("b"+isDefault, "Delete")), lost, ""},
+		"class by annotation": {
+			fluxApps("prune: true", storageClass("a"+isDefault, "Retain")+removed(dataClaim(annotations("volume.beta.kubernetes.io/storage-class: b")))), lost, "",
+		},
+		"own class deletes": {claim("storageClassName: b", storageClass("a"+isDefault, "Retain")+storageClass("b", "Delete")), lost, ""},
+		"a namespace":       {fluxApps("prune: true", storageClass("a"+isDefault, "Retain")+removed(Object("v1", "Namespace", "a", ""))), lost, ""},
 	})
 }
 
