@@ -121,6 +121,11 @@ func TestARootThatNoFileHas(t *testing.T) {
 				With(Files{"apps/web/a.yaml": ConfigMap(""), "argo/root.yaml": Application("root", "argo", prune)}),
 			0, `charts whose Applications are not followed.*: 1 \(charts/web\)`, anyFinding,
 		},
+		"the Application of a chart goes, and the chart stays": {
+			db.With(Chart(Application("db"+finalizer, "apps/db", prune))).
+				With(Files{"argo/all.yaml": Application("root", "argo", prune) + "<<" + Application("apps"+finalizer, "charts/web", prune) + "|>>"}),
+			1, `argo/all.yaml:.*error: .*web/pg is deleted.*argocd/apps is removed`, "",
+		},
 		"a copied Application is taken for another cluster": {
 			db.With(Files{"apps/db/a.yaml": ConfigMap(""), "a/app.yaml": Application("a", "apps/db", prune), "b/app.yaml": "<<|" + Application("b", "apps/db", prune) + ">>"}),
 			0, `taken for different clusters.*: a, b;`, "",

@@ -104,7 +104,7 @@ func explain(ctx context.Context, c *compare.Comparison, n *compare.Node, d *com
 	if t.Counterpart != nil {
 		return t.Counterpart.Whole(), subject + " moves out of " + t.Owner.String() + ", which prunes it"
 	}
-	if next := t.Successor(); next != nil {
+	if next := t.Successor(); next != nil && !next.Entry.Guessed() {
 		return next.Whole(), subject + " is replaced by " + next.String()
 	}
 	return t.Whole(), subject + " is removed"

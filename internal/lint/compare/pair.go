@@ -147,13 +147,18 @@ func (s *Side) markUnknown() {
 		case n.Counterpart != nil && !lostOwner:
 		case n.Release != nil && n.Release.Counterpart != nil:
 			n.unknown = n.Release.Counterpart.Rendered == nil
-		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved():
+		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved() && !n.Owner.uninstalled():
 			n.unknown = true
 		case n.Release == nil:
 			adopted := n.Owner == nil && n.adopted(builds, inputs)
 			n.unknown = adopted || slices.ContainsFunc(problems, n.hiddenBy)
 		}
 	}
+}
+
+// uninstalled reports whether a resource of the base is rendered in the new revision only because its chart is checked by itself.
+func (n *Node) uninstalled() bool {
+	return n.Side.IsBase && !n.Entry.Guessed() && n.Counterpart.Entry.Guessed()
 }
 
 // unresolved reports whether a resource may apply objects that this run does not have.
