@@ -203,7 +203,9 @@ func RetainedByClass(u *unstructured.Unstructured, classes []*unstructured.Unstr
 		}
 	}
 	getsDefault := !is(u, "CustomResourceDefinition.apiextensions.k8s.io") && asksForStorage(u.Object["spec"], false)
-	otherDefault := slices.ContainsFunc(classes, func(class *unstructured.Unstructured) bool { return isDefaultClass(class) && !isRetaining(class.GetName()) })
+	otherDefault := slices.ContainsFunc(classes, func(class *unstructured.Unstructured) bool {
+		return isDefaultClass(class) && !isRetaining(class.GetName())
+	})
 	return named || (getsDefault && !otherDefault && slices.ContainsFunc(retaining, isDefaultClass))
 }
 
