@@ -30,7 +30,8 @@ func (r *Snapshot) inspect(built *build.Result) {
 			d.Cluster = file.Cluster
 		}
 		withoutVersion := d.GetAPIVersion() == "" && d.GetKind() != "" && d.AppliedBy() != nil
-		if d.Problem != nil || d.Object["metadata"] == nil || (d.Object["spec"] == nil && !withoutVersion) {
+		mayBeResource := d.Object["spec"] != nil || withoutVersion
+		if d.Problem != nil || d.Object["metadata"] == nil || !mayBeResource {
 			continue
 		}
 		f := mistakenType(d.GetAPIVersion(), d.GetKind())

@@ -26,7 +26,7 @@ func (s *Side) failedOwners(problems []*repo.Document) map[*Node]bool {
 }
 
 // RemovedVariables returns a ConfigMap or Secret that the change removes, and without which the Kustomization of an object does not
-// build. The object then has the defaults of its variables only here. It is nil if there is none.
+// build, or nil. Flux fails in that case, although our build goes on with the default values of the variables.
 func (n *Node) RemovedVariables() *Node {
 	if !n.OwnedBy(flux.KindKustomization) || n.Owner.Counterpart == nil {
 		return nil

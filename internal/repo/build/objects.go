@@ -98,7 +98,7 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 	for _, reference := range k.Spec.PostBuild.SubstituteFrom {
 		key := objectKey{cluster, reference.Kind, k.Metadata.Namespace, reference.Name}
 		source := o.find(key)
-		// One of several files may not be the one that this cluster gets, so what it lacks proves nothing.
+		// Several files define this source and the cluster may get another one, so a missing variable is not reported.
 		if o.known[key] == nil && o.disputed[objectKey{"", key.kind, key.namespace, key.name}] {
 			v.open = true
 		}
