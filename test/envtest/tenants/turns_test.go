@@ -133,6 +133,9 @@ var _ = Describe("Slow work of one namespace", func() {
 		const count = 12
 		hostile, neighbour := newTenant(ctx, "gitlabcores"), newTenant(ctx, "gitlabcores")
 		slower := hostile.storeSlowTemplates(ctx, count)
+		DeferCleanup(func(ctx SpecContext) { // The templates that still wait would keep a processor busy during the next specs.
+			Expect(hostile.DeleteAllOf(ctx, &v2alpha1.GitLabCore{}, client.InNamespace(hostile.namespace))).To(Succeed())
+		})
 		Expect(slower(0)).To(Succeed())
 		Eventually(hostile.judged, patience, poll).WithArguments(ctx).Should(BeNumerically(">", 0), "the attack is under way")
 		Expect(neighbour.create(ctx, neighbour.instance("gitlab", "{}"))).To(Succeed())
