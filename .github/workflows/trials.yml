@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [envtest, race]
+        stage: [envtest, e2e, race]
     env:
       STAGE: ${{ matrix.stage }}
       ALL_TRIALS: "1"

@@ -173,7 +173,8 @@ var _ = Describe("Killing the manager during a first reconcile", func() {
 		kill(running)
 		Expect(want).NotTo(BeEmpty())
 
-		for _, after := range []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second, 4 * time.Second, took / 2, took * 3 / 4} {
+		moments := []time.Duration{300 * time.Millisecond, time.Second, 2 * time.Second, 4 * time.Second, took / 2, took * 3 / 4}
+		for _, after := range spec.Sample(moments, 3) {
 			By(fmt.Sprintf("killing it %s after the resource was applied", after.Round(time.Millisecond)))
 			ns := namespace(ctx)
 			running := manager()

@@ -6,10 +6,13 @@ import (
 	"github.com/onsi/ginkgo/v2"
 )
 
+// AllTrials reports whether ALL_TRIALS is set, which asks for every trial of a long series.
+func AllTrials() bool { return os.Getenv("ALL_TRIALS") != "" }
+
 // Sample returns every nth input, or all of them if ALL_TRIALS is set. Ginkgo's seed chooses the first one, so successive runs
 // try different inputs and -ginkgo.seed repeats a run.
 func Sample[T any](inputs []T, n int) []T {
-	if os.Getenv("ALL_TRIALS") != "" {
+	if AllTrials() {
 		return inputs
 	}
 	return everyNth(inputs, n, uint64(ginkgo.GinkgoRandomSeed()))

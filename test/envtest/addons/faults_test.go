@@ -72,7 +72,7 @@ var _ = Describe("An API server that fails each call once", Label("slow"), func(
 		It("never leads to a lost object, nor to one left behind: "+kind.name, func(ctx context.Context) {
 			whole, first := firstPass(ctx, kind.name, kind.start, world.Fault{})
 			Expect(len(whole)).To(BeNumerically(">", 8))
-			spec.SideBySide(spec.Sample(first.Faults(), 5), func(fault world.Fault) {
+			spec.SideBySide(spec.Sample(first.Faults(), 11), func(fault world.Fault) {
 				got, calls := firstPass(ctx, kind.name, kind.start, fault)
 				Expect(calls.Total()).To(BeNumerically(">=", fault.Call), "no call was lost")
 				Expect(got).To(Equal(whole))

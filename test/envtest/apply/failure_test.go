@@ -148,6 +148,7 @@ var _ = Describe("an API server that fails each call once", func() {
 			calls := lifetime(ctx, world.Fault{})
 			Expect(calls.Total()).To(BeNumerically(">", 30), "the scenario makes too few calls to show anything")
 			faults := slices.DeleteFunc(calls.Faults(), func(f world.Fault) bool { return f.After != after })
+			faults = spec.Sample(faults, 5)
 			spec.SideBySide(faults, func(fault world.Fault) {
 				fault.Err = err
 				lifetime(ctx, fault)

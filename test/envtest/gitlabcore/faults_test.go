@@ -58,7 +58,7 @@ var _ = Describe("An API server that fails each call once", Label("slow"), func(
 
 	It("never leads to a lost or wrongly pruned object", func(ctx context.Context) {
 		whole, pruned, first, second := reference(ctx, shellOff)
-		spec.SideBySide(spec.Sample(first.Faults(), 5), func(fault world.Fault) {
+		spec.SideBySide(spec.Sample(first.Faults(), 11), func(fault world.Fault) {
 			namespace := stored(ctx)
 			settle(ctx, world.Failing(w.Live, fault), namespace)
 			Expect(inventory(ctx, namespace, kindsOf(ctx, namespace))).To(Equal(whole))
@@ -67,7 +67,7 @@ var _ = Describe("An API server that fails each call once", Label("slow"), func(
 		for n := int64(1); n <= second.Total(); n++ {
 			pruning = append(pruning, world.Fault{Call: n, After: n%2 == 0})
 		}
-		spec.SideBySide(spec.Sample(pruning, 5), func(fault world.Fault) {
+		spec.SideBySide(spec.Sample(pruning, 11), func(fault world.Fault) {
 			namespace := stored(ctx)
 			settle(ctx, w.Live, namespace)
 			change(ctx, namespace, shellOff)

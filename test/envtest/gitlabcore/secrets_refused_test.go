@@ -115,7 +115,7 @@ var _ = Describe("A GitLabCore with a GitLabSecrets and an API server that fails
 		calm.secretsReady(ctx)
 		settle(ctx, w.Live, calm.namespace)
 		whole := inventory(ctx, calm.namespace, kindsOf(ctx, calm.namespace))
-		spec.SideBySide(spec.Sample(calls.Faults(), 5), func(fault world.Fault) {
+		spec.SideBySide(spec.Sample(calls.Faults(), 11), func(fault world.Fault) {
 			i := create(ctx, withoutHook)
 			settle(ctx, world.Failing(w.Live, fault), i.namespace)
 			core := i.read(ctx)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -164,7 +165,11 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 		i := old(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
 		jobs, whole, step := map[types.UID]string{}, i.client, ""
-		for life, calls := 0, 1; ; life, calls = life+1, calls+3 {
+		stride := 11 // Each process gets this many calls further than the one before.
+		if spec.AllTrials() {
+			stride = 3
+		}
+		for life, calls := 0, 1; ; life, calls = life+1, calls+stride {
 			Expect(life).To(BeNumerically("<", 400))
 			core := i.read(ctx)
 			if core.Status.Version == "10.4.1" {

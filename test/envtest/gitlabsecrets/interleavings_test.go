@@ -41,8 +41,8 @@ var _ = Describe("A value that is present", Label("slow"), func() {
 		for n := range uint64(interleavings) {
 			seeds = append(seeds, n+1)
 		}
-		// Seven shares no factor with the numbers that choose a scenario, so each sample has every scenario.
-		seeds = spec.Sample(seeds, 7)
+		// Nineteen shares no factor with the numbers that choose a scenario, so each sample has every scenario.
+		seeds = spec.Sample(seeds, 19)
 		spec.SideBySide(seeds, func(seed uint64) {
 			play := newPlay(ctx, seed)
 			play.run(ctx)

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )
 
@@ -134,12 +135,13 @@ var _ = BeforeEach(func() {
 })
 
 var _ = ReportAfterSuite("hack/harbor-openapi.yaml describes no call that we do not make", func(report Report) {
-	if !report.SuiteSucceeded || report.PreRunStats.SpecsThatWillRun < report.PreRunStats.TotalSpecs || os.Getenv("HARBOR_URL") != "" {
+	whole := spec.AllTrials() && report.PreRunStats.SpecsThatWillRun == report.PreRunStats.TotalSpecs
+	if !report.SuiteSucceeded || !whole || os.Getenv("HARBOR_URL") != "" {
 		return // Only the whole suite makes every call.
 	}
 	var called, unused []string
-	for _, spec := range report.SpecReports.WithLeafNodeType(types.NodeTypeIt) {
-		for _, entry := range spec.ReportEntries {
+	for _, ran := range report.SpecReports.WithLeafNodeType(types.NodeTypeIt) {
+		for _, entry := range ran.ReportEntries {
 			if entry.Name == calledOperations {
 				called = append(called, strings.Split(entry.StringRepresentation(), "\n")...)
 			}

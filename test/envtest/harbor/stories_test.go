@@ -18,31 +18,42 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/lifecycle"
 	"github.com/portcullis-operator/portcullis/internal/harbor/wake"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
 var _ = Describe("Every kind", func() {
+	type story struct {
+		text string
+		run  func(context.Context, *stage, sample)
+	}
+	stories := []story{
+		{"leaves alone what got its ids after Harbor was restored", idsReused},
+		{"leaves alone what got its ids and names after Harbor was restored", idsAndNamesReused},
+		{"reports a conflict with what it did not create, and adopts it without changing it", adoptsUnchanged},
+		{"finds its object again after the cluster was restored", clusterRestored},
+		{"keeps an object whose status has no ownership or project id", statusMigrated},
+		{"does not take the answer of an ingress for absence", ingressAnswers},
+		{"is woken by each Secret that it reads", secretsFollowed},
+		{"cleans up when its namespace loses the Secrets first", namespaceDeleted},
+		{"reports what it cannot clean up, and lets the namespace go", namespaceDeletedAfterRestart},
+		{"asks nothing of Harbor while it is suspended", suspended},
+	}
+	type trial struct {
+		story
+
+		kind string
+	}
+	trials := make([]trial, 0, len(names())*len(stories))
 	for _, name := range names() {
-		Describe(name, func() {
-			for _, story := range []struct {
-				text string
-				run  func(context.Context, *stage, sample)
-			}{
-				{"leaves alone what got its ids after Harbor was restored", idsReused},
-				{"leaves alone what got its ids and names after Harbor was restored", idsAndNamesReused},
-				{"reports a conflict with what it did not create, and adopts it without changing it", adoptsUnchanged},
-				{"finds its object again after the cluster was restored", clusterRestored},
-				{"keeps an object whose status has no ownership or project id", statusMigrated},
-				{"does not take the answer of an ingress for absence", ingressAnswers},
-				{"is woken by each Secret that it reads", secretsFollowed},
-				{"cleans up when its namespace loses the Secrets first", namespaceDeleted},
-				{"reports what it cannot clean up, and lets the namespace go", namespaceDeletedAfterRestart},
-				{"asks nothing of Harbor while it is suspended", suspended},
-			} {
-				It(story.text, func(ctx context.Context) {
-					s := open(ctx)
-					story.run(ctx, s, s.samples()[name])
-				})
-			}
+		for _, story := range stories {
+			trials = append(trials, trial{story, name})
+		}
+	}
+	// Three shares no factor with the number of stories, so each sample has every story and every kind.
+	for _, t := range spec.Sample(trials, 3) {
+		It(t.kind+" "+t.text, func(ctx context.Context) {
+			s := open(ctx)
+			t.run(ctx, s, s.samples()[t.kind])
 		})
 	}
 })

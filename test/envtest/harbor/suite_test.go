@@ -50,8 +50,11 @@ func TestHarbor(t *testing.T) {
 	outside = fakeharbor.Outside(t)
 	RegisterFailHandler(Fail)
 	suite, reporter := GinkgoConfiguration()
-	if os.Getenv("HARBOR_URL") != "" && len(suite.FocusStrings) == 0 {
-		suite.FocusStrings = append(suite.FocusStrings, "Every kind", "On any Harbor")
+	if os.Getenv("HARBOR_URL") != "" {
+		t.Setenv("ALL_TRIALS", "1") // A real Harbor is tried too seldom for samples to add up.
+		if len(suite.FocusStrings) == 0 {
+			suite.FocusStrings = append(suite.FocusStrings, "Every kind", "On any Harbor")
+		}
 	}
 	spec.Run(t, "Harbor resources against a real API server", suite, reporter)
 }

@@ -132,7 +132,7 @@ var _ = Describe("A run that loses a call to the API server", func() {
 			Expect(want).To(Equal([]string{"Job breaking second", "Secret generated first"}))
 			Expect(smooth.Total()).To(BeNumerically(">", 20))
 
-			spec.SideBySide(smooth.Faults(), func(fault world.Fault) {
+			spec.SideBySide(spec.Sample(smooth.Faults(), 3), func(fault world.Fault) {
 				w, created := s.prepared(ctx), made{}
 				w.client = world.Failing(created.counted(live), fault)
 				Expect(s.live(ctx, w)).To(Equal(want))
