@@ -119,4 +119,3 @@ nav:
       - project/architecture.md
       - Decisions: [project/adr/README.md]
       - project/measurements.md
-      - project/judge.md

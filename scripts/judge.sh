@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the differential suite against real Flux or real Argo CD, or the GitLab journey under Argo CD. docs/project/judge.md has the settings.
+# Runs the differential suite against real Flux or real Argo CD, or the GitLab journey under Argo CD. test/judge/README.md has the settings.
 # The cluster and the controllers get a network namespace with nothing but loopback, so this needs Linux.
 set -euo pipefail
 part=${1:-}

@@ -1,5 +1,5 @@
 // Package judge is the differential suite: it pushes two revisions of a repository to real Flux or real Argo CD, records what
-// happens, and compares that with what the command predicts. docs/project/judge.md describes the method.
+// happens, and compares that with what the command predicts. README.md describes the method.
 package judge
 
 import (

@@ -41,7 +41,7 @@ func TestArgoCD(t *testing.T) {
 	suite{"argocd", judge.ArgoCD{}, seeded.WrittenArgoCD(), seeded.ArgoCD, 100}.run(t)
 }
 
-// suite is the scenarios of one controller. docs/project/judge.md lists its settings.
+// suite is the scenarios of one controller. README.md lists its settings.
 type suite struct {
 	name       string
 	controller judge.Controller
