@@ -67,9 +67,10 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
 	before := len(e.Findings)
 	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
-		ignored := c.Severity[f.Code] == Off
+		former := formerCode(f.Code)
+		ignored := cmp.Or(c.Severity[f.Code], c.Severity[former]) == Off
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
-			if (r.code == "" || r.code == f.Code) && (r.matches == nil || r.matches(e, f)) {
+			if slices.Contains([]finding.Code{"", f.Code, former}, r.code) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
 			}
 		}
@@ -89,6 +90,14 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 		}
 	}
 	return before - len(e.Findings)
+}
+
+// formerCode returns the code that earlier releases gave a finding, which still ignores it.
+func formerCode(code finding.Code) finding.Code {
+	if code == finding.ValuesFileUnread {
+		return finding.ReferenceMissing
+	}
+	return code
 }
 
 func (c *Config) rules(at repo.Location, scope Scope) []*rule {
