@@ -85,10 +85,19 @@ func (r *run) malformed(b kustomized) (Position, string) {
 					key, reason := badKey(found)
 					return Position{source.label, key.Line, key.Column}, reason
 				}
+				if lacksName(root) && strings.Contains(b.err.Error(), "missing metadata.name") {
+					return Position{source.label, root.Line, root.Column}, text(root, "kind") + " has no metadata.name, which Kustomize needs"
+				}
 			}
 		}
 	}
 	return Position{}, ""
+}
+
+// lacksName reports whether a document is an object without a name. A list needs none.
+func lacksName(root *nodes.Node) bool {
+	kind := text(root, "kind")
+	return kind != "" && !strings.HasSuffix(kind, "List") && text(root, "metadata", "name") == ""
 }
 
 // lineOfError returns where a kustomization file has invalid YAML or an unknown field.
