@@ -163,7 +163,8 @@ func TestTheCacheNeverChangesTheOutput(t *testing.T) {
 			}
 		}
 		for id, f := range changed {
-			if full[id] != f && !slices.Contains([]string{"DataLoss", "UpdateRefused", "NotCompared"}, f.Code) {
+			isRemoval := f.Code == "ReferenceMissing" && f.File == name && files[name] == "" // A Secret that is merely absent is no finding.
+			if full[id] != f && !isRemoval && !slices.Contains([]string{"DataLoss", "UpdateRefused", "NotCompared"}, f.Code) {
 				t.Errorf("step %d edits %s; only --base reports %v", step, name, f)
 			}
 		}

@@ -1,8 +1,6 @@
 package references_test
 
 import (
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/test/changes"
@@ -30,18 +28,13 @@ func TestWhatComesFromOutsideTheFilesIsNoMistake(t *testing.T) {
 		want  string
 	}{
 		"values from the Secret of an operator": {files: database("db")},
-		"values from that of another database":  {database("shop"), "ReferenceMissing"},
+		"values from that of another database":  {files: database("shop")},
 		"a Service of an unknown operator":      {files: model("llm-gpu")},
 		"a slip beside an unrelated resource":   {model("speech"), "ReferenceMissing"},
 		"variables that several files define":   {files: substituting.With(changes.Files{"local/a/vars.yaml": variables("ZONE: a")})},
 		"variables that one file defines":       {substituting, "ManifestInvalid"},
 	} {
-		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{"."})
-		codes := make([]string, len(got.Results))
-		for i, f := range got.Results {
-			codes[i] = f.Code
-		}
-		if strings.Join(codes, " ") != c.want {
+		if codes, got := codesOf(t, c.files); codes != c.want {
 			t.Errorf("%s: want %q, got %+v", name, c.want, got)
 		}
 	}

@@ -28,7 +28,7 @@ func TestASimilarNameCountsOnlyWhereTheChangeWritesTheReference(t *testing.T) {
 }
 
 func TestMissingValuesAreReportedOnlyWhereAClusterGetsTheRelease(t *testing.T) {
-	release := "<<|" + changes.HelmRelease("other", "valuesFrom: [{kind: Secret, name: settings}]") + ">>"
+	release := "<<|" + changes.HelmRelease("other", "valuesFrom: [{kind: ConfigMap, name: settings}]") + ">>"
 	for folder, want := range map[string]bool{"apps/other": true, "unused/other": false} {
 		files := changes.Flux("", "").With(changes.Files{
 			folder + "/release.yaml": release, folder + "/kustomization.yaml": "<<|resources: [release.yaml]>>",

@@ -93,6 +93,8 @@ func TestCheck(t *testing.T) {
 		"removed":          {manifest("batch/v1beta1", "CronJob", ""), target{}, "error apiVersion batch/v1beta1 was removed in Kubernetes 1.25; use batch/v1$"},
 		"perhaps removed":  {manifest("policy/v1beta1", "PodSecurityPolicy", ""), target{VersionAssumed: true}, "warning apiVersion"},
 		"deprecated":       {manifest("autoscaling/v2beta2", "HorizontalPodAutoscaler", ""), target{KubeVersion: "v1.24.1-eks"}, "warning apiVersion autoscaling/v2beta2 is deprecated, and is removed in Kubernetes 1.26; use autoscaling/v2$"},
+		"no successor yet": {manifest("batch/v1beta1", "CronJob", ""), target{KubeVersion: "1.23.0", VersionAssumed: true}, ""},
+		"old successor":    {manifest("batch/v1beta1", "CronJob", ""), target{KubeVersion: "1.24.0", VersionAssumed: true}, "warning apiVersion batch/v1beta1 is deprecated"},
 		"too new":          {manifest("policy/v1", "PodDisruptionBudget", ""), target{KubeVersion: "1.20.0"}, "error apiVersion policy/v1 needs Kubernetes 1.21"},
 		"wrong group":      {manifest("v1", "deployment", ""), target{}, `error apiVersion "v1" has no kind deployment; use apiVersion apps/v1 and kind Deployment`},
 		"namesake":         {manifest("serving.knative.dev/v1", "Service", "spec: 5"), target{}, ""},

@@ -29,9 +29,10 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		return t.neverServed(gvk)
 	case life.Removed > 0 && minor >= life.Removed:
 		p.Rule = fmt.Sprintf("%s was removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
-	case t.VersionAssumed && minor == life.Deprecated: // Most clusters are older, and may not have the successor yet.
-		return nil
 	case life.Removed > 0 && minor >= life.Deprecated:
+		if t.mayLackSuccessor(gvk, life) {
+			return nil
+		}
 		p.Severity, p.Code = finding.Warning, finding.APIDeprecated
 		p.Rule = fmt.Sprintf("%s is deprecated, and is removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
 	case minor < life.Introduced:
@@ -47,6 +48,21 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		p = p.Warn("give the cluster's version with --kube-version")
 	}
 	return []Problem{p}
+}
+
+// mayLackSuccessor reports whether the cluster may be too old for the stable version of a deprecated kind. Most clusters are older than
+// the assumed version, by as many minor versions as Kubernetes supports.
+func (t Target) mayLackSuccessor(gvk schema.GroupVersionKind, life apiserver.Lifecycle) bool {
+	const supported = 3
+	oldest, since := t.minor(), life.Deprecated
+	if t.VersionAssumed {
+		oldest -= supported
+	}
+	if current, ok := apiserver.Current(gvk.GroupKind()); ok {
+		successor, _ := apiserver.LifecycleOf(current)
+		since = successor.Introduced
+	}
+	return oldest < since
 }
 
 // neverServed reports a mistyped apiVersion or kind, where no CRD can be meant.

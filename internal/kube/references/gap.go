@@ -98,3 +98,6 @@ func (gaps Gaps) Hiding(id object.ID, against Evidence) *Gap {
 	}
 	return gaps.First(func(g *Gap) bool { return g.MayProvide(id) })
 }
+
+// LiveCluster returns the gap of what is created outside the files.
+func LiveCluster() *Gap { return &Gap{Owner: "the live cluster"} }

@@ -17,7 +17,7 @@ import (
 func All() []lint.Check {
 	return []lint.Check{
 		keysWithPurpose,
-		valuesOfOperators,
+		valuesFromElsewhere,
 		sharedKeys,
 		misreadNumbers,
 		secretFormats,

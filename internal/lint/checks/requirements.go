@@ -75,7 +75,7 @@ func (f *requirementFinder) need(at *lint.APIServer, by lint.Object, id object.I
 	r := requirement{index: f.cluster.IndexAt(at), id: id, by: by, path: path, what: id.String()}
 	for _, p := range r.index.Find(id) {
 		switch creator := f.starts[p.By]; {
-		case p.By == nil, p.Name == "*": // A name that could be any shows no order.
+		case p.By == nil, p.Pattern(): // What only may have that name shows no order.
 			r.providers = append(r.providers, nil)
 		case creator != nil && id == references.Namespace(id.Name): // An owner creates its namespace when it starts.
 			if f.cluster.APIServerOfOwned(creator.owner) == at {

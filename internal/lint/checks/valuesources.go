@@ -12,8 +12,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// valuesOfOperators drops the warning that no file has an object of valuesFrom, if an operator or a chart of the cluster makes it.
-func valuesOfOperators(_ context.Context, c *lint.Cluster) error {
+// valuesFromElsewhere drops the warning that no file has an object of valuesFrom, if an operator or a chart of the cluster makes it.
+// Secrets are also made outside the files, so a missing one needs an object that shows what was meant.
+func valuesFromElsewhere(_ context.Context, c *lint.Cluster) error {
 	for _, e := range c.Releases() {
 		at := c.APIServerOfDocument(e)
 		if at == nil || deploy.KindOf(e.Object) != flux.KindHelmRelease {
@@ -25,7 +26,15 @@ func valuesOfOperators(_ context.Context, c *lint.Cluster) error {
 				return false
 			}
 			ref, _ := values.Nearest(e.Object.Object, path)
-			return c.IndexAt(at).Has(references.IDOfKind(values.StringAt(ref, "kind"), e.Object.GetNamespace(), values.StringAt(ref, "name")))
+			index, id := c.IndexAt(at), references.IDOfKind(values.StringAt(ref, "kind"), e.Object.GetNamespace(), values.StringAt(ref, "name"))
+			if index.Has(id) {
+				return true
+			}
+			if _, isMistake := index.Meant(id, references.Exact); isMistake || id.Kind != "Secret" {
+				return false
+			}
+			c.Assume(references.LiveCluster(), id.String())
+			return true
 		})
 	}
 	return nil
