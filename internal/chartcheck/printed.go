@@ -33,7 +33,8 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 	var out []finding.Fault
 	var reported values.Path
 	searched := 0
-	for _, w := range writtenValues(r.Effective) {
+	written := writtenValues(r.Effective)
+	for _, w := range written {
 		among, shown := texts, "[…]"
 		if _, isMap := w.value.(map[string]any); isMap {
 			among, shown = withMaps, "map[…]"
@@ -52,6 +53,9 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 		if i < 0 || values.AnyString(r.Effective.Values(), func(text string) bool { return strings.Contains(text, forms[0]) }) {
 			continue
 		}
+		if isOfTwin(among[i], w, written) {
+			continue
+		}
 		const remedy = "write a string"
 		reported = w.path
 		out = append(out, r.FaultOf(among[i].object, objectcheck.Problem{
@@ -60,6 +64,17 @@ func (r Release) printedCollections(ctx context.Context, rendered render.Result)
 		}, rendered).At(r.Effective.Origin(w.path)))
 	}
 	return out
+}
+
+// isOfTwin reports whether a text shows an equal value under its key, and not the given one under its own.
+func isOfTwin(t renderedText, w writtenValue, written []writtenValue) bool {
+	form := printedForms(w.value)[0]
+	before, _, _ := strings.Cut(t.text, strings.TrimSuffix(form, "]"))
+	label := t.path[len(t.path)-1] + " " + before[strings.LastIndex(before, "\n")+1:]
+	isLabelled := func(v writtenValue) bool { return strings.Contains(label, v.path[len(v.path)-1]) }
+	return !isLabelled(w) && slices.ContainsFunc(written, func(other writtenValue) bool {
+		return isLabelled(other) && slices.Contains(printedForms(other.value), form)
+	})
 }
 
 // printedForms returns the texts that a printed collection leaves. A map may have got further keys from the chart's defaults.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -39,8 +40,11 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 			covered.add(entries[i])
 		}
 	}
-	read := valuesFiles(slices.Concat(r.entries...))
+	read, given := valuesFiles(slices.Concat(r.entries...)), valuesFiles(slices.Concat(r.entries[:first]...))
 	for i, d := range charts {
+		for _, e := range entries[i] { // A values file that a release gives to another chart has the keys of that chart.
+			e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool { return f.Code == finding.UnknownValue && given[f.reported.Source.Name] })
+		}
 		if entries[i] != nil && !r.nameUnread(entries[i][0], read) && covered[d.ChartFolder] {
 			entries[i] = nil
 		}

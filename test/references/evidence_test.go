@@ -137,3 +137,23 @@ func TestAnObjectWithoutANameIsReportedAtItsLine(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestAValuesFileThatAnotherChartGetsHasNoUnusedKeysOfItsFolder(t *testing.T) {
+	for helm, want := range map[string]string{"{valueFiles: [/pin/values.yaml]}": "", "{}": "UnknownValue"} {
+		files := changes.Chart(changes.ConfigMap("a: '{{ .Values.replicas }}'")).With(changes.Files{
+			"root.yaml": changes.Application("web", "charts/web, helm: "+helm, ""), "pin/values.yaml": "replicas: 2\n",
+			"pin/Chart.yaml": "apiVersion: v2\nname: pin\nversion: 1.0.0\ndependencies: [{name: web, version: 1.0.0, repository: 'file://../charts/web'}]\n",
+		})
+		if codes, got := codesOf(t, files); codes != want {
+			t.Errorf("%s: want %q, got %+v", helm, want, got)
+		}
+	}
+}
+
+func TestAPrintedMapIsNotBlamedOnAnEqualOne(t *testing.T) {
+	template := changes.ConfigMap("ini: 'guests = {{ .Values.guests }}', b: '{{ .Values.ingress.enabled }}'")
+	codes, got := codesOf(t, changes.ChartInCluster(template, "values:\n    guests: {enabled: false}\n    ingress: {enabled: false}"))
+	if codes != "ValueMisread" || got.Results[0].Line != 8 {
+		t.Errorf("got %+v", got)
+	}
+}
