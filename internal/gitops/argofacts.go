@@ -11,6 +11,8 @@ import (
 type ArgoCDFacts interface {
 	// ArgoCDController returns what the ApplicationSets of a namespace are expanded with.
 	ArgoCDController(namespace string) applicationset.Controller
+	// Expansions returns the cache that the builds have filled. It may be nil.
+	Expansions() *applicationset.Cache
 	// DeclaredClusters returns all clusters of Argo CD if the user has listed them, and nil otherwise.
 	DeclaredClusters() []applicationset.Cluster
 	// ArgoCDHasHelm3 reports whether Argo CD is known to render charts with Helm 3.
@@ -32,11 +34,13 @@ type unknownArgoCD struct{}
 func (unknownArgoCD) ArgoCDController(string) applicationset.Controller {
 	return applicationset.Controller{}
 }
+func (unknownArgoCD) Expansions() *applicationset.Cache                             { return nil }
 func (unknownArgoCD) DeclaredClusters() []applicationset.Cluster                    { return nil }
 func (unknownArgoCD) ArgoCDHasHelm3() bool                                          { return false }
 func (unknownArgoCD) ObjectsAfter(map[string]any, int) []*unstructured.Unstructured { return nil }
 
 // Generated returns the Applications of an ApplicationSet.
 func Generated(set *unstructured.Unstructured, facts Facts) applicationset.Expansion {
-	return applicationset.Expand(set.Object, facts.Repository, ArgoCDOf(facts).ArgoCDController(values.StringAt(set.Object, "metadata", "namespace")))
+	argoCD := ArgoCDOf(facts)
+	return argoCD.Expansions().Expand(set.Object, facts.Repository, argoCD.ArgoCDController(values.StringAt(set.Object, "metadata", "namespace")))
 }

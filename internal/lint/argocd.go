@@ -23,6 +23,10 @@ func (f renderedFacts) ArgoCDController(namespace string) applicationset.Control
 	return gitops.ArgoCDOf(f.Facts).ArgoCDController(namespace)
 }
 
+func (f renderedFacts) Expansions() *applicationset.Cache {
+	return gitops.ArgoCDOf(f.Facts).Expansions()
+}
+
 func (f renderedFacts) DeclaredClusters() []applicationset.Cluster {
 	return gitops.ArgoCDOf(f.Facts).DeclaredClusters()
 }

@@ -112,6 +112,14 @@ func (c *Cluster) ArgoCDController(namespace string) applicationset.Controller {
 	return c.snapshot.controller(c.name, namespace)
 }
 
+// Expansions returns the cache of ApplicationSets that the builds have filled. It may be nil.
+func (c *Cluster) Expansions() *applicationset.Cache {
+	if cache := c.snapshot.options.Cache; cache != nil {
+		return &cache.Expansions
+	}
+	return nil
+}
+
 // DeclaredClusters returns all clusters of Argo CD if the user has listed them, and nil otherwise.
 func (c *Cluster) DeclaredClusters() []applicationset.Cluster {
 	return c.snapshot.options.ArgoCD.Clusters

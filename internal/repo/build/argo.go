@@ -25,7 +25,7 @@ func (r *run) buildApplicationSet(set *Resource) {
 	if r.options.ArgoCD != nil {
 		controller = r.options.ArgoCD(set.Cluster, values.StringAt(set.Object, "metadata", "namespace"))
 	}
-	expanded := applicationset.Expand(set.Object, r.options.Repositories.Open, controller)
+	expanded := r.repository.cache.Expansions.Expand(set.Object, r.options.Repositories.Open, controller)
 	for i, object := range expanded.Applications {
 		r.buildApplication(&Resource{
 			Object: object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,

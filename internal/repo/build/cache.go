@@ -9,6 +9,7 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
@@ -16,6 +17,8 @@ import (
 type Cache struct {
 	// Memo keeps results for later runs. It may be nil.
 	Memo *memo.Cache
+	// Expansions serve the checks too.
+	Expansions applicationset.Cache
 
 	// runs counts the builds that Kustomize has made.
 	runs atomic.Int64
