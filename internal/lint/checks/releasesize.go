@@ -7,9 +7,12 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"sync"
+
+	fastgzip "github.com/klauspost/compress/gzip"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -90,8 +93,13 @@ func encoded(files []chart.File, length int) []byte {
 
 func gzipped(data []byte, level int) int {
 	var out bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&out, level) // The level is valid, and a buffer does not fail.
-	_, _ = w.Write(data)
+	var w io.WriteCloser
+	if level == gzip.BestSpeed {
+		w, _ = fastgzip.NewWriterLevel(&out, level) // This only has to show that a release fits, so it need not be Helm's library.
+	} else {
+		w, _ = gzip.NewWriterLevel(&out, level)
+	}
+	_, _ = w.Write(data) // The level is valid, and a buffer does not fail.
 	_ = w.Close()
 	return out.Len()
 }
