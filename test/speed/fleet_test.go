@@ -54,6 +54,15 @@ func standIns(tb testing.TB, count int) string {
 	return dir
 }
 
+// indexEntry is a chart as "helm repo index" lists it.
+const indexEntry = `  %[1]s:
+  - apiVersion: v2
+    digest: "%[3]x"
+    name: %[1]s
+    urls:
+    - %[1]s.tgz
+    version: %[2]q`
+
 // serve starts a chart repository on loopback and returns its URL.
 func serve(tb testing.TB, releases []release) string {
 	tb.Helper()
@@ -63,8 +72,7 @@ func serve(tb testing.TB, releases []release) string {
 			seen[r.archive] = true
 			archive := read(tb, r.archive)
 			write(tb, filepath.Join(dir, r.chart.Name+".tgz"), archive)
-			index = append(index, fmt.Sprintf(`  %[1]s: [{apiVersion: v2, name: %[1]s, version: %[2]q, urls: [%[1]s.tgz], digest: "%[3]x"}]`,
-				r.chart.Name, r.chart.Version, sha256.Sum256([]byte(archive))))
+			index = append(index, fmt.Sprintf(indexEntry, r.chart.Name, r.chart.Version, sha256.Sum256([]byte(archive))))
 		}
 	}
 	write(tb, filepath.Join(dir, "index.yaml"), strings.Join(index, "\n"))
