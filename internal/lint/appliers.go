@@ -92,4 +92,4 @@ func NamespaceOf(u *unstructured.Unstructured, fallback string) string {
 }
 
 // remote names the other API server that a resource applies to, and is empty for its own.
-func remote(owner *unstructured.Unstructured) string { return tools.Of(owner).Destination().APIServer }
+func remote(owner *unstructured.Unstructured) string { return tools.APIServerOf(owner) }

@@ -20,7 +20,7 @@ import (
 
 // standsAlone reports whether no build reads the paths, and they hold a user of each of their ConfigMaps, Secrets and sources that has any.
 func (f *Focus) standsAlone() bool {
-	files, unused := map[string]bool{}, f.referable("")
+	files, unused := map[string]bool{}, f.selectedNames("", f.referable())
 	environment := f.repeatsOtherFiles()
 	for d, selected := range f.documents {
 		if !selected {
@@ -52,20 +52,18 @@ func (f *Focus) repeatsOtherFiles() bool {
 	})
 }
 
-// referable returns the names of the selected ConfigMaps, Secrets and sources that the resources of a cluster can mean. Those of
-// another cluster count only if they are shared, and if this one has none of that name.
-func (f *Focus) referable(cluster string) map[string]bool {
+// selectedNames returns the names of the selected ConfigMaps, Secrets and sources that the resources of a cluster can mean.
+// Those of another cluster count only if they are shared, and if this one has none of that name.
+func (f *Focus) selectedNames(cluster string, referable []*repo.Document) map[string]bool {
 	names, shared, own := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	for _, d := range f.snapshot.Documents {
-		isSource := repo.GroupOf(d.GetAPIVersion()) == flux.GroupSource
+	for _, d := range referable {
 		switch name := d.GetName(); {
-		case d.Data == nil && !isSource:
 		case d.Cluster == cluster:
 			own[name] = true
 			if f.documents[d] {
 				names[name] = true
 			}
-		case f.documents[d] && (isSource || d.Cluster == "" || cluster == ""):
+		case f.documents[d] && (isSource(d) || d.Cluster == "" || cluster == ""):
 			shared[name] = true
 		}
 	}
@@ -73,6 +71,13 @@ func (f *Focus) referable(cluster string) map[string]bool {
 	maps.Copy(names, shared)
 	return names
 }
+
+// referable returns all ConfigMaps, Secrets and sources.
+func (f *Focus) referable() []*repo.Document {
+	return slices.DeleteFunc(slices.Clone(f.snapshot.Documents), func(d *repo.Document) bool { return d.Data == nil && !isSource(d) })
+}
+
+func isSource(d *repo.Document) bool { return repo.GroupOf(d.GetAPIVersion()) == flux.GroupSource }
 
 func refersTo(d *repo.Document, names map[string]bool) bool {
 	return len(names) > 0 && values.Any(d.Object["spec"], nil, func(at values.Path, leaf any) bool {
@@ -102,9 +107,10 @@ func generatesFrom(d *repo.Document, names []string) bool {
 // addDependents adds what refers to a selected document or reads a path, and what a selected resource applies.
 func (f *Focus) addDependents() {
 	names, appliers := map[string]map[string]bool{}, map[object.Ref][]*repo.Document{}
+	referable := f.referable()
 	for _, d := range f.snapshot.Documents {
 		if names[d.Cluster] == nil {
-			names[d.Cluster] = f.referable(d.Cluster)
+			names[d.Cluster] = f.selectedNames(d.Cluster, referable)
 		}
 	}
 	clusters := slices.ContainsFunc(f.snapshot.Documents, func(d *repo.Document) bool { return f.documents[d] && argoinstall.IsClusterSecret(d.Object) })

@@ -200,6 +200,9 @@ func evidenceOfKey(last, before string) evidence {
 
 // wordsOf splits a key at what is no letter and before capitals, and returns its words in lower case.
 func wordsOf(key string) []string {
+	if key != "" && !strings.ContainsFunc(key, func(r rune) bool { return r < 'a' || r > 'z' }) { // Most keys are one word.
+		return []string{key}
+	}
 	var b strings.Builder
 	b.Grow(len(key) + 4)
 	lower := false

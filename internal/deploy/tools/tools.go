@@ -2,6 +2,7 @@
 package tools
 
 import (
+	"bytes"
 	"regexp"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -43,6 +44,14 @@ func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
 // Of returns the tool of an owner, for a question that depends on no version or setting.
 func Of(owner *unstructured.Unstructured) deploy.Tool { return Installed{}.Of(owner) }
 
+// APIServerOf returns the APIServer of an owner's Destination. It is asked for every object, so it does not make the rest of that.
+func APIServerOf(owner *unstructured.Unstructured) string {
+	if deploy.KindOf(owner) == argocd.KindApplication {
+		return argocd.DestinationOf(owner).APIServer()
+	}
+	return Of(owner).Destination().APIServer
+}
+
 // IsOwner reports whether a kind is one of Flux or Argo CD that applies objects.
 func IsOwner(kind deploy.Kind) bool { return flux.IsOwner(kind) || argocd.IsOwner(kind) }
 
@@ -55,7 +64,10 @@ func IsResource(u *unstructured.Unstructured) bool {
 var releaseKind = regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
 
 // IsTemplateOfRelease reports whether a template holds an Application, an ApplicationSet or a HelmRelease.
-func IsTemplateOfRelease(text []byte) bool { return releaseKind.Match(text) }
+func IsTemplateOfRelease(text []byte) bool {
+	namesOne := bytes.Contains(text, []byte("Application")) || bytes.Contains(text, []byte("HelmRelease")) // The pattern is slow on large texts.
+	return namesOne && releaseKind.Match(text)
+}
 
 // APIs returns the kinds of both tools that decide what a cluster gets.
 func APIs() []deploy.API { return append(flux.APIs(), argocd.API()) }

@@ -10,10 +10,11 @@ import (
 // MajorsAhead is how far the major of GitLab is ahead of its chart's: chart 10.2 deploys GitLab 19.2.
 const MajorsAhead = 9
 
+var tagNumbers = regexp.MustCompile(`^\d+\.\d+\.\d+`)
+
 // OfTag returns the GitLab version of an image tag such as v19.3.0-ee or v19.3.0@sha256:..., nil for one such as master.
 func OfTag(tag string) *semver.Version {
-	numbers := regexp.MustCompile(`^\d+\.\d+\.\d+`)
-	v, err := semver.NewVersion(numbers.FindString(strings.TrimPrefix(strings.TrimSpace(tag), "v")))
+	v, err := semver.NewVersion(tagNumbers.FindString(strings.TrimPrefix(strings.TrimSpace(tag), "v")))
 	if err != nil {
 		return nil
 	}

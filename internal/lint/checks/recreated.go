@@ -22,12 +22,12 @@ import (
 // error comes from the comparison of a later change. For our own kinds it is an error now, since no webhook can refuse it then.
 func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 	for o := range c.Objects() {
-		own, data := repo.IsOperatorResource(o.Unstructured), hazard.Data(o.Unstructured)
-		if !own && data == "" || o.GetName() == "" {
+		p, recreated := recreation(o)
+		if !recreated || o.GetName() == "" {
 			continue
 		}
-		p, recreated := recreation(o)
-		if !recreated {
+		own, data := repo.IsOperatorResource(o.Unstructured), hazard.Data(o.Unstructured)
+		if !own && data == "" {
 			continue
 		}
 		p.Code = finding.RecreatedOnSync

@@ -91,7 +91,10 @@ func (n *Node) Chain() iter.Seq[*Node] {
 // Known reports whether the other revision certainly has, or certainly lacks, the object.
 func (n *Node) Known() bool {
 	for at := range n.Chain() {
-		if goesOn := at != n && at.goesOnUnchanged(); at.unknown && !goesOn {
+		if !at.unknown {
+			continue
+		}
+		if at == n || !at.goesOnUnchanged() {
 			return false
 		}
 	}
@@ -139,8 +142,11 @@ func (n *Node) Beside(other *Node) bool { return n.APIServer() == other.APIServe
 // Destination is the cluster that Argo CD applies the object to, or empty for its own.
 func (n *Node) Destination() string {
 	for at := range n.Owner.Chain() {
-		if at.Kind == argocd.KindApplication && at.Target() != "" {
-			return at.Target()
+		if at.Kind != argocd.KindApplication {
+			continue
+		}
+		if target := at.Target(); target != "" {
+			return target
 		}
 	}
 	return ""
@@ -148,7 +154,7 @@ func (n *Node) Destination() string {
 
 // Target is the API server that a resource deploys to, or empty for its own.
 func (n *Node) Target() string {
-	name := tools.Of(n.Unstructured).Destination().APIServer
+	name := tools.APIServerOf(n.Unstructured)
 	if name == "" {
 		return ""
 	}

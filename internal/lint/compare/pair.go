@@ -1,11 +1,11 @@
 package compare
 
 import (
-	"fmt"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
@@ -78,32 +78,39 @@ func markSame(base, head *Side) {
 		func(r *ReleaseNode) string { return r.signature.String() })
 }
 
-// The keys of an object, from the least to the most specific. Owner and file only tell apart objects with one identity.
+// key identifies an object in both revisions.
 func (n *Node) key() string {
 	role := n.Role
 	if role == deploy.Ignored { // It stays the same object in the cluster. One that becomes a hook counts as removed and added.
 		role = deploy.Regular
 	}
-	return fmt.Sprintf("%q %q %q %q %d", n.Scope(), n.Destination(), n.Kind, n.ID, role)
+	return strings.Join([]string{n.Scope(), n.Destination(), string(n.Kind), n.ID.Namespace, n.ID.Name, strconv.Itoa(int(role)), ""}, "\x00")
 }
 
-func (n *Node) keyWithOwner() string {
+// specificKeys tell apart objects with one key. They keep that of each owner, which many objects share.
+type specificKeys map[*Node]string
+
+func (k specificKeys) withOwner(n *Node) string {
 	if n.Owner == nil {
 		return n.key()
 	}
-	return n.key() + n.Owner.keyWithOwner()
+	if k[n.Owner] == "" {
+		k[n.Owner] = k.withOwner(n.Owner)
+	}
+	return n.key() + k[n.Owner]
 }
 
-func (n *Node) keyWithFile() string {
+func (k specificKeys) withFile(n *Node) string {
 	if built := n.Entry.Document.Built; built != nil {
-		return n.keyWithOwner() + n.Cluster() + built.BuiltBy
+		return k.withOwner(n) + n.Cluster() + built.BuiltBy
 	}
-	return n.keyWithOwner() + n.Entry.Document.File
+	return k.withOwner(n) + n.Entry.Document.File
 }
 
 // pair finds the counterpart of each object and release.
 func pair(base, head *Side) {
-	match(base.Nodes, head.Nodes, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, (*Node).keyWithFile, (*Node).keyWithOwner, (*Node).key)
+	keys := specificKeys{}
+	match(base.Nodes, head.Nodes, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, keys.withFile, keys.withOwner, (*Node).key)
 	changed := func(n *Node) []*ReleaseNode {
 		return slices.DeleteFunc(slices.Clone(n.Installs), func(r *ReleaseNode) bool { return r.Same })
 	}

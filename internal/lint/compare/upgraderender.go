@@ -40,13 +40,14 @@ type HelmUpgrade struct {
 // it has installed. Argo CD and Kustomize always render an install.
 func renderChanged(ctx context.Context, base, head *Side) {
 	var upgrades []*Upgrade
+	keys := specificKeys{}
 	match(base.changedFluxReleases(), head.changedFluxReleases(), func(before, after *ReleaseNode) {
 		if pairChanged(before, after); upgradedByFlux(before, after) {
 			upgrades = append(upgrades, &Upgrade{Before: before, After: after})
 		}
 	},
-		func(r *ReleaseNode) string { return r.Resource.keyWithFile() },
-		func(r *ReleaseNode) string { return r.Resource.keyWithOwner() },
+		func(r *ReleaseNode) string { return keys.withFile(r.Resource) },
+		func(r *ReleaseNode) string { return keys.withOwner(r.Resource) },
 		func(r *ReleaseNode) string { return r.Resource.key() })
 	each(ctx, upgrades, func(u *Upgrade) {
 		moment := chartcheck.Moment{Revision: 2, Live: u.Before.LiveObjects()}

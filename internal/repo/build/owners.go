@@ -44,7 +44,7 @@ func (r *Resource) Folder() string { return r.dir }
 // APIServer names the one that an owner sends its objects to. It is empty for that of the root, and for nil.
 func (r *Resource) APIServer() string {
 	for at := r; at != nil; at = at.AppliedBy {
-		if name := tools.Of(at.Unstructured()).Destination().APIServer; name != "" {
+		if name := tools.APIServerOf(at.Unstructured()); name != "" {
 			return name
 		}
 	}
