@@ -40,7 +40,7 @@ func (e *UnreadError) Error() string { return e.Reason }
 
 // Unchecked says why there is no chart to check the values against, and then what is wrong with them whatever the chart is. Only a chart that
 // cannot be used, or that certainly does not exist, is an error.
-func (r Release) Unchecked(err error) []finding.Fault {
+func (r Release) Unchecked(err error, withoutChart Values) []finding.Fault {
 	why := finding.Fault{
 		Severity: finding.Warning, Code: finding.ChartPending, Field: r.Fields.Chart, Unchecked: finding.ChartUnavailable,
 		Message: "the values are not checked: " + finding.WithoutCredentials(err.Error()),
@@ -61,7 +61,7 @@ func (r Release) Unchecked(err error) []finding.Fault {
 	if errors.Is(err, chart.ErrUnavailable) {
 		why = chartcheck.Fault(finding.Error, finding.ChartNotFound, r.Fields.Chart, err.Error())
 	}
-	return append([]finding.Fault{why}, r.Values(nil).Faults...)
+	return append([]finding.Fault{why}, withoutChart.Faults...)
 }
 
 func unread(format string, args ...any) error {

@@ -248,7 +248,7 @@ func TestAChartFolderGetsTheSubchartsBesideIt(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s was opened", folder)
 		}
-		faults := release.Unchecked(err)
+		faults := release.Unchecked(err, release.Values(nil))
 		if len(faults) != 2 || faults[0].Severity != finding.Warning || faults[0].Code != finding.ChartPending || faults[1].Code != finding.ReferenceMissing {
 			t.Errorf("%s: %+v", folder, faults)
 		}

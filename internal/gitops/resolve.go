@@ -48,7 +48,7 @@ func (r Release) Resolve(ctx context.Context, cache *Cache, charts Charts, req R
 	opened, err := charts.Open(ctx, r.Chart)
 	if err != nil {
 		out.Values = r.Values(nil)
-		out.Faults = r.Unchecked(err)
+		out.Faults = r.Unchecked(err, out.Values)
 		return out
 	}
 	req.Chart = opened

@@ -101,3 +101,18 @@ func TestKindsAreToldApartByTheirGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestAPIServerOfIsThatOfTheDestination(t *testing.T) {
+	const application = "apiVersion: argoproj.io/v1alpha1, kind: Application"
+	for text, remote := range map[string]bool{
+		application + ", spec: {destination: {name: eu}}":                                                              true,
+		application + ", spec: {destination: {server: 'https://kubernetes.default.svc'}}":                              false,
+		"apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, spec: {kubeConfig: {secretRef: {name: eu}}}": true,
+		"apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease":                                                     false,
+	} {
+		owner := manifest.Of(t, text)
+		if got, want := APIServerOf(owner), Of(owner).Destination().APIServer; got != want || (got != "") != remote {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}
