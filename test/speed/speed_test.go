@@ -5,6 +5,7 @@ package speed_test
 
 import (
 	"cmp"
+	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -44,15 +45,21 @@ func run(tb testing.TB, dir, cache, program string, args ...string) cost {
 // runAccepting fails if the exit code is above a limit.
 func runAccepting(tb testing.TB, highest int, dir, cache, program string, args ...string) cost {
 	tb.Helper()
-	cmd := exec.CommandContext(tb.Context(), program, args...)
+	spent, err := runUntil(tb.Context(), highest, dir, cache, program, args...)
+	must(tb, err)
+	return spent
+}
+
+func runUntil(ctx context.Context, highest int, dir, cache, program string, args ...string) (cost, error) {
+	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), "XDG_CACHE_HOME="+cache)
 	start := time.Now()
 	out, err := cmd.CombinedOutput()
 	if code := cmd.ProcessState.ExitCode(); code < 0 || code > highest {
-		tb.Fatalf("%s: %v\n%s", cmd, err, out[max(0, len(out)-4000):])
+		return cost{}, fmt.Errorf("%s: %w\n%s", cmd, err, out[max(0, len(out)-4000):])
 	}
 	usage, _ := cmd.ProcessState.SysUsage().(*syscall.Rusage)
-	return cost{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), time.Since(start), float64(usage.Maxrss) / 1024, string(out)}
+	return cost{cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), time.Since(start), float64(usage.Maxrss) / 1024, string(out)}, nil
 }
 
 func median(count int, measure func() cost) cost {
@@ -74,7 +81,17 @@ func flateTest(tb testing.TB, dir, cache string, flags ...string) cost {
 	if *flate == "" {
 		return cost{}
 	}
-	return run(tb, dir, cache, *flate, append([]string{"test", "all", "--path", "."}, flags...)...)
+	for tries := 1; ; tries++ { // A run of flate can spin without end.
+		ctx, cancel := context.WithTimeout(tb.Context(), time.Minute)
+		spent, err := runUntil(ctx, 0, dir, cache, *flate, append([]string{"test", "all", "--path", "."}, flags...)...)
+		timedOut := ctx.Err() != nil
+		cancel()
+		if !timedOut || tries == 3 {
+			must(tb, err)
+			return spent
+		}
+		tb.Log("flate did not end within a minute, and is run again")
+	}
 }
 
 // row prints a cost with its ratio to each other one that was measured.
@@ -115,8 +132,9 @@ func BenchmarkFleet(b *testing.B) {
 		b.Fatalf("the run with --base does not report %s:\n%s", want, changed.output)
 	}
 	row(b, "one line changed", changed, map[string]cost{"helm": templated, "flate": theirs})
+	theirs = median(5, func() cost { changeOneLine(b, dir); return flateTest(b, dir, cache) })
 	changed = median(5, func() cost { changeOneLine(b, dir); return validate(b, dir, cache) })
-	row(b, "one line changed, no base", changed, map[string]cost{"helm": templated})
+	row(b, "one line changed, no base", changed, map[string]cost{"helm": templated, "flate": theirs})
 	row(b, "three clusters", median(1, func() cost { return validate(b, three, b.TempDir()) }), map[string]cost{"one": first})
 }
 
