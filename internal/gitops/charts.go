@@ -129,7 +129,7 @@ func (c Charts) inFiles(files fs.FS, name string) (*chart.Chart, error) {
 // named returns a chart of a chart repository: from the Catalogue, from the repository or its cache, or from those Nearby.
 func (c Charts) named(ctx context.Context, q chart.Query, unresolved string) (*chart.Chart, error) {
 	found, available := inCatalogue(c.Catalogue, q)
-	if found != nil && !isNamesake(found, q) {
+	if found != nil {
 		return found, nil
 	}
 	if unresolved == "" && undecided(q.Repository+q.String()+q.TagFilter, true) {
@@ -144,8 +144,6 @@ func (c Charts) named(ctx context.Context, q chart.Query, unresolved string) (*c
 		found, available = inCatalogue(c.Nearby(), q)
 	}
 	switch {
-	case isNamesake(found, q):
-		return nil, notHere("the local chart %s names another publisher than %s, so it stands in only for its exact version", found.Ref, q.Repository)
 	case found != nil:
 		return found, nil
 	case unresolved != "":

@@ -17,14 +17,13 @@ func (c *Cluster) leaveOutWarnings(e *Entry) {
 		return
 	}
 	sample, inBase := c.sampleFolder(e), e.Document.IsOfUnappliedBase() && !isArgoOwner(e.Document)
-	isLeftover := c.Layout.leftovers[c.Name]
 	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
 		switch {
 		case f.Severity != finding.Warning, f.Unchecked != "", f.Code == finding.RenderFailed:
 			return false
 		case sample != "":
 			c.leftOut = append(c.leftOut, sample)
-		case inBase && isAboutPlaceholder(f.Code), isLeftover && isAboutPlaceholder(f.Code), isLeftover && needsACluster(f.Code):
+		case inBase && isAboutPlaceholder(f.Code), c.Layout.leftovers[c.Name] && needsACluster(f.Code):
 			c.leftOut = append(c.leftOut, c.Name)
 		default:
 			return false

@@ -20,35 +20,6 @@ func codesOf(t *testing.T, files changes.Files, args ...string) (string, report)
 	return strings.Join(codes, " "), got
 }
 
-func TestAChartOfAnotherPublisherStandsInOnlyForItsExactVersion(t *testing.T) {
-	const checked, unchecked, upstream = "UnknownValue", "ChartPending", "sources: ['https://github.com/Acme/charts']"
-	for name, c := range map[string]struct{ repository, version, about, want string }{
-		"another account of a registry": {"oci://ghcr.io/other/charts", ">=0.1.0", upstream, unchecked},
-		"another account of pages":      {"https://other.gitlab.io/charts", "1.x", upstream, unchecked},
-		"an account with a longer name": {"https://acme-labs.github.io/charts", "", upstream, unchecked},
-		"the exact version":             {"oci://ghcr.io/other/charts", "1.2.0", upstream, checked},
-		"the same account":              {"https://acme.github.io/charts", "1.x", upstream, checked},
-		"a mirror":                      {"oci://registry.example.com/other", "1.x", upstream, checked},
-		"a project of GitLab":           {"https://gitlab.com/api/v4/projects/1/packages/helm/stable", "1.x", upstream, checked},
-		"a chart that names nobody":     {"oci://ghcr.io/other/charts", "1.x", "", checked},
-	} {
-		kind := "default"
-		if strings.HasPrefix(c.repository, "oci:") {
-			kind = "oci"
-		}
-		files := changes.Files{
-			"mirror/web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.2.0\n" + c.about, "mirror/web/values.yaml": "replicas: 1\n",
-			"mirror/web/templates/all.yaml": changes.ConfigMap("a: '{{ .Values.replicas }}'"),
-			"web.yaml": changes.Object("source.toolkit.fluxcd.io/v1", "HelmRepository", "charts, namespace: web", "spec: {interval: 1h, type: "+kind+", url: '"+c.repository+"'}") +
-				changes.Object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web, namespace: web", "spec: {interval: 1h, values: {replica: 2}, "+
-					"chart: {spec: {chart: web, version: '"+c.version+"', sourceRef: {kind: HelmRepository, name: charts}}}}"),
-		}
-		if codes, got := codesOf(t, files, "--charts", "mirror"); codes != c.want || (got.exit == 2) != (c.want == unchecked) {
-			t.Errorf("%s: want %s, got %+v", name, c.want, got)
-		}
-	}
-}
-
 func TestAValuesFileThatIsNotReadIsCountedAsNotChecked(t *testing.T) {
 	files := changes.Chart("").With(changes.Files{"root.yaml": changes.Application("web", "charts/web, helm: {valueFiles: ['https://example.com/a.yaml']}", "")})
 	if codes, got := codesOf(t, files); codes != "ValuesFileUnread" || got.exit != 2 || len(got.Summary.NotChecked) != 1 {
@@ -61,13 +32,17 @@ func TestAValuesFileThatIsNotReadIsCountedAsNotChecked(t *testing.T) {
 			t.Errorf("%s: got %+v", setting, got)
 		}
 	}
+	raised := files.With(changes.Files{".portcullis.yaml": "version: 1\nseverity: {ReferenceMissing: error}"})
+	if _, got := codesOf(t, raised, "--allow-unchecked"); got.exit != 1 {
+		t.Errorf("as an error of its former code: got %+v", got)
+	}
 }
 
 func TestAnUnusedKeyNeedsAValueThatIsMeantForTheChart(t *testing.T) {
 	const template = "name: '{{ .Values.name }}', hosts: '{{ join \",\" .Values.hosts }}'"
 	for written, want := range map[string]string{
 		"volumes: []": "", "volumes: {}": "", "volumes: [a]": "UnknownValue", "host: []": "UnknownValue",
-		"contact: team": "", "contacts: team": "UnknownValue", "policy: Always": "UnknownValue",
+		"contact: team": "UnknownValue", "policy: Always": "UnknownValue",
 	} {
 		files := changes.ChartInCluster(changes.ConfigMap(template), "values: {"+written+"}").With(changes.Files{
 			"charts/web/values.yaml": "{name: web, hosts: [a], contact: '', policy: Never}",
@@ -105,23 +80,15 @@ func TestAMissingSecretOfValuesNeedsEvidence(t *testing.T) {
 
 func TestWhatOnlyMayProvideAnObjectShowsNoOrder(t *testing.T) {
 	user := changes.PodOf("Deployment", "web, namespace: web", "volumes: [{name: a, secret: {secretName: db-login}}]")
+	operated := changes.Object("rabbitmq.com/v1beta1", "RabbitmqCluster", "db, namespace: web", "spec: {}")
 	for provider, want := range map[string]string{
-		changes.InWeb("Secret", "db-login", ""):                                                     "AppliedTooLate",
-		changes.Object("rabbitmq.com/v1beta1", "RabbitmqCluster", "db, namespace: web", "spec: {}"): "",
+		changes.InWeb("Secret", "db-login", ""): "AppliedTooLate",
+		operated:                                "",
+		operated + changes.InWeb("Secret", "db-login", ""): "AppliedTooLate",
 	} {
 		if codes, got := codesOf(t, changes.Layers("wait: true", "dependsOn: [{name: a}]", user, provider)); codes != want {
 			t.Errorf("%s: want %q, got %+v", provider, want, got)
 		}
-	}
-}
-
-func TestAnInvalidValueOfALeftoverOverlayIsOnlyCounted(t *testing.T) {
-	codes, got := codesOf(t, changes.Files{
-		"clusters/eu/sync.yaml": changes.Cluster("eu"), "old/kustomization.yaml": "resources: [all.yaml]\n",
-		"old/all.yaml": changes.InWeb("Service", "old", "spec: {type: Unset, ports: [{port: 80}]}"),
-	})
-	if codes != "" || !strings.Contains(strings.Join(got.Summary.Notes, "\n"), "nothing applies: 1 (old)") {
-		t.Errorf("got %+v", got)
 	}
 }
 

@@ -43,7 +43,7 @@ func (c *Cluster) service(n *node) []Problem {
 			p.Remedy = choose(target, names, "name a port of the container, or use its number")
 			out = append(out, p)
 		case numeric && !slices.Contains(numbers, target):
-			if free, unreachable := c.meantPorts(n, pods, target, target == port.text("port")); len(free) > 0 {
+			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
 				p.Unreachable = unreachable
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
 				p.Remedy = "if the program listens there, declare it as containerPort; otherwise set targetPort to " +
@@ -78,9 +78,8 @@ func containerPorts(pods []*node) (names, numbers []string) {
 }
 
 // meantPorts returns the declared ports of some pods that a Service was probably meant to send traffic to, and whether no Service reaches
-// them at all. A container may listen on a port without declaring it, so that alone is no mistake. It takes a slip of one digit, or a
-// target that only repeats the port of the Service, as the default does.
-func (c *Cluster) meantPorts(service *node, pods []*node, target string, repeatsPort bool) (meant []string, unreachable bool) {
+// them at all. A container may listen on a port without declaring it, so that alone is no mistake.
+func (c *Cluster) meantPorts(service *node, pods []*node, target string) (meant []string, unreachable bool) {
 	if service.at("spec", "clusterIP") == "None" { // Clients of a headless Service choose the port themselves.
 		return nil, false
 	}
@@ -102,11 +101,8 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string, repeats
 					reached = true
 					continue
 				}
-				isSlip := references.Edits(number, target) == 1
-				if isSlip || repeatsPort {
-					free = append(free, number)
-				}
-				if isSlip && c.mentionsPort(n, number) {
+				free = append(free, number)
+				if references.Edits(number, target) == 1 && c.mentionsPort(n, number) {
 					configured = append(configured, number)
 				}
 			}

@@ -101,14 +101,22 @@ func (c *Cluster) budget(n *node) []Problem {
 			total, counted[w.id] = total+max(0, replicas-counted[w.id]), max(replicas, counted[w.id])
 		}
 	}
-	// Only minAvailable can forbid evictions by accident: maxUnavailable: 0 says so.
+	p := Problem{Code: finding.DrainBlocked, Other: workloads[0].Unstructured}
+	unavailable, limited := scaled(n.at("spec", "maxUnavailable"), total, true)
 	available, required := scaled(n.at("spec", "minAvailable"), total, true)
-	if total == 0 || !required || available < total || mayBeOperated(s, in) {
+	switch {
+	case total == 0:
 		return nil
-	}
-	p := Problem{
-		Code: finding.DrainBlocked, Path: values.Path{"spec", "minAvailable"}, Remedy: "add a replica, or set maxUnavailable: 1 instead",
-		Other: workloads[0].Unstructured, Gap: c.releaseNamedBy(s, n.id.Namespace),
+	case limited && unavailable == 0:
+		// It names no workload, so that a repository which does this everywhere gets one finding.
+		p.Path, p.Rule = values.Path{"spec", "maxUnavailable"}, "never allows evicting a pod, so node drains hang"
+		p.Remedy = "allow at least 1, or add an ignore if drains are meant to wait for a person"
+		return []Problem{p}
+	case required && available >= total && !mayBeOperated(s, in):
+		p.Path, p.Remedy = values.Path{"spec", "minAvailable"}, "add a replica, or set maxUnavailable: 1 instead"
+		p.Gap = c.releaseNamedBy(s, n.id.Namespace)
+	default:
+		return nil
 	}
 	pods := "the only pod"
 	if total > 1 {

@@ -16,8 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// keysWithPurpose drops the warning about an unused key that has another purpose: it holds YAML anchors or a record, or an app of apps
-// passes it on by convention. A key that holds nothing is dropped too.
+// keysWithPurpose drops the warning about an unused key that has another purpose: it holds YAML anchors, or an app of apps passes it on
+// by convention. A key that holds nothing is dropped too.
 func keysWithPurpose(_ context.Context, c *lint.Cluster) error {
 	w, releases := purposes{Cluster: c, unused: map[*lint.Entry][]values.Path{}, children: map[*lint.Entry][]*lint.Entry{}}, c.Releases()
 	for _, e := range releases {
@@ -51,7 +51,7 @@ func (w purposes) hasPurpose(e *lint.Entry, f lint.Finding, path values.Path) bo
 	if holdsAnchor(lines, f.Column) {
 		return true
 	}
-	if path != nil && (holdsNothing(e.Release, path) || holdsRecord(e.Release, path)) {
+	if path != nil && holdsNothing(e.Release, path) {
 		return true
 	}
 	if len(path) == 1 && e.Parent == nil && len(w.children[e]) > 0 && e.Release.Applier == chartcheck.Helm {
@@ -87,15 +87,6 @@ func holdsNothing(r *lint.Release, path values.Path) bool {
 	defaults, _ := values.At(r.Tools.Schemas.Known(r.Chart), path[:len(path)-1]...).(map[string]any)
 	meant, _ := defaults[schema.Nearest(path[len(path)-1], slices.Sorted(maps.Keys(defaults)))].([]any)
 	return len(list) == 0 && len(meant) == 0
-}
-
-// holdsRecord reports whether a key is a blank text in the defaults of a chart in Git, such as the contact of a tenant. The authors
-// of such a chart often read its values files with other tools too.
-func holdsRecord(r *lint.Release, path values.Path) bool {
-	if r.GitOps == nil || r.GitOps.Chart.Files == nil || r.Chart == nil || r.Tools.Schemas == nil {
-		return false
-	}
-	return values.At(r.Tools.Schemas.Known(r.Chart), path...) == ""
 }
 
 // topKeys returns the top-level keys of the chart's defaults.

@@ -73,9 +73,11 @@ func addRequirements(c *lint.Cluster, s *startup) {
 // need returns the requirement of an object for another one at an API server. A nil provider stands for something that is there from the start.
 func (f *requirementFinder) need(at *lint.APIServer, by lint.Object, id object.ID, path values.Path) requirement {
 	r := requirement{index: f.cluster.IndexAt(at), id: id, by: by, path: path, what: id.String()}
-	for _, p := range r.index.Find(id) {
+	providers := r.index.Find(id)
+	isKnown := slices.ContainsFunc(providers, func(p references.Provided) bool { return !p.Pattern() })
+	for _, p := range providers {
 		switch creator := f.starts[p.By]; {
-		case p.By == nil, p.Pattern(): // What only may have that name shows no order.
+		case p.By == nil, p.Name == "*", !isKnown: // What only may have that name shows no order.
 			r.providers = append(r.providers, nil)
 		case creator != nil && id == references.Namespace(id.Name): // An owner creates its namespace when it starts.
 			if f.cluster.APIServerOfOwned(creator.owner) == at {
