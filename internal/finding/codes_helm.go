@@ -4,8 +4,6 @@ package finding
 const (
 	// ChartNotFound is a chart folder, chart or version that certainly does not exist.
 	ChartNotFound Code = "ChartNotFound"
-	// ValuesFileUnread is a values file of a release that is not available, so that the release was checked without it.
-	ValuesFileUnread Code = "ValuesFileUnread"
 	// ValueMisread is a value whose YAML type changes its meaning: the string "false", which is true, or the number 4.10, which is 4.1.
 	ValueMisread Code = "ValueMisread"
 	// KubeVersionAssumed is a chart that refuses the default Kubernetes version and was checked with another one.

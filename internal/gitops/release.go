@@ -141,7 +141,7 @@ func (l *layers) invalidFile(field, file string, err error) {
 func (l *layers) unreadFile(field, file, reason, remedy string) {
 	l.lacks("file " + file)
 	l.faults = append(l.faults, finding.Fault{
-		Severity: finding.Warning, Code: finding.ValuesFileUnread, Field: field, Unchecked: "values file not available", Remedy: remedy,
+		Severity: finding.Warning, Code: finding.ReferenceMissing, Field: field, Unchecked: "values file not available", Remedy: remedy,
 		Message: fmt.Sprintf("file %q is not checked: %s", file, reason),
 	})
 }

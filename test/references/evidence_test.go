@@ -22,19 +22,8 @@ func codesOf(t *testing.T, files changes.Files, args ...string) (string, report)
 
 func TestAValuesFileThatIsNotReadIsCountedAsNotChecked(t *testing.T) {
 	files := changes.Chart("").With(changes.Files{"root.yaml": changes.Application("web", "charts/web, helm: {valueFiles: ['https://example.com/a.yaml']}", "")})
-	if codes, got := codesOf(t, files); codes != "ValuesFileUnread" || got.exit != 2 || len(got.Summary.NotChecked) != 1 {
+	if codes, got := codesOf(t, files); codes != "ReferenceMissing" || got.exit != 2 || len(got.Summary.NotChecked) != 1 {
 		t.Errorf("got %+v", got)
-	}
-	for _, setting := range []string{
-		"ignores: [{code: ValuesFileUnread, reason: known}]", "ignores: [{code: ReferenceMissing, reason: known}]", "severity: {ReferenceMissing: 'off'}",
-	} {
-		if codes, got := codesOf(t, files.With(changes.Files{".portcullis.yaml": "version: 1\n" + setting})); codes != "" || got.exit != 0 {
-			t.Errorf("%s: got %+v", setting, got)
-		}
-	}
-	raised := files.With(changes.Files{".portcullis.yaml": "version: 1\nseverity: {ReferenceMissing: error}"})
-	if _, got := codesOf(t, raised, "--allow-unchecked"); got.exit != 1 {
-		t.Errorf("as an error of its former code: got %+v", got)
 	}
 }
 

@@ -67,10 +67,9 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
 	before := len(e.Findings)
 	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
-		former := formerCode(f.Code)
-		ignored := c.severityOf(f.Code) == Off
+		ignored := c.Severity[f.Code] == Off
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
-			if slices.Contains([]finding.Code{"", f.Code, former}, r.code) && (r.matches == nil || r.matches(e, f)) {
+			if (r.code == "" || r.code == f.Code) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
 			}
 		}
@@ -85,23 +84,11 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 		return ignored
 	})
 	for i, f := range e.Findings {
-		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.severityOf(f.Code)]; set {
+		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.Severity[f.Code]]; set {
 			e.Findings[i].Severity = severity
 		}
 	}
 	return before - len(e.Findings)
-}
-
-func (c *Config) severityOf(code finding.Code) Level {
-	return cmp.Or(c.Severity[code], c.Severity[formerCode(code)])
-}
-
-// formerCode returns the code that earlier releases gave a finding, which still ignores it.
-func formerCode(code finding.Code) finding.Code {
-	if code == finding.ValuesFileUnread {
-		return finding.ReferenceMissing
-	}
-	return code
 }
 
 func (c *Config) rules(at repo.Location, scope Scope) []*rule {

@@ -75,10 +75,9 @@ func (f Line) cause() string {
 	// These name what is missing, whichever field needs it.
 	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
 		f.Field = ""
-	}
-	if f.Code == finding.ValuesFileUnread { // One unknown source hides all its values files.
-		_, reason, _ := strings.Cut(f.said, " is not checked: ")
-		f.Field, f.said = "", reason
+		if _, reason, isGap := strings.Cut(f.said, " is not checked: "); isGap {
+			f.said = reason // One unknown source hides all its values files.
+		}
 	}
 	return fmt.Sprint(f.Severity, f.Code, "\x00", f.Field, "\x00", f.said)
 }
