@@ -116,7 +116,7 @@ func (f withoutGit) list(dir string) ([]fs.DirEntry, error) {
 // find fails for a path that may not be read. It returns the entry of one that goes through no link.
 func (f withoutGit) find(name string) (fs.DirEntry, error) {
 	var entry fs.DirEntry
-	at := "."
+	at, end := ".", -1
 	for part := range strings.SplitSeq(name, "/") {
 		if entry != nil && !entry.IsDir() || part == "." || part == ".." || part == "" {
 			return nil, f.follow(name)
@@ -129,7 +129,8 @@ func (f withoutGit) find(name string) (fs.DirEntry, error) {
 		if !found {
 			return nil, fs.ErrNotExist
 		}
-		entry, at = entries[i], path.Join(at, part)
+		end += 1 + len(part)
+		entry, at = entries[i], name[:end]
 	}
 	if entry.Type()&fs.ModeSymlink != 0 {
 		return nil, f.follow(name)

@@ -35,13 +35,15 @@ type Ignore struct {
 	defaults gitignore.Matcher
 	// inDir are the patterns of the .sourceignore files in and above a directory.
 	inDir map[string][]gitignore.Pattern
+	// byDefault has the answers of ExcludesByDefault: every build that uses a file asks again.
+	byDefault map[string]bool
 }
 
 // NewIgnore combines the .sourceignore files of a repository with the filter of its source.
 func NewIgnore(files fs.FS, filter Filter) *Ignore {
 	return &Ignore{
 		files: files, filter: filter, spec: sourceignore.ReadPatterns(strings.NewReader(filter.Patterns), nil),
-		defaults: sourceignore.NewDefaultMatcher(nil, nil), inDir: map[string][]gitignore.Pattern{},
+		defaults: sourceignore.NewDefaultMatcher(nil, nil), inDir: map[string][]gitignore.Pattern{}, byDefault: map[string]bool{},
 	}
 }
 
@@ -53,7 +55,12 @@ func (i *Ignore) Excludes(file string) bool {
 
 // ExcludesByDefault reports whether a file is one of the CI files, tool files, images and archives that Flux leaves out by default.
 func (i *Ignore) ExcludesByDefault(file string) bool {
-	return i.defaults.Match(strings.Split(file, "/"), false)
+	excluded, known := i.byDefault[file]
+	if !known {
+		excluded = i.defaults.Match(strings.Split(file, "/"), false)
+		i.byDefault[file] = excluded
+	}
+	return excluded
 }
 
 // UsesDefaults reports whether the source has no pattern at all. A single one, in any directory, replaces Flux's defaults.
