@@ -28,8 +28,8 @@ const maxFacts = 200_000
 type Cache struct {
 	store Store
 	scope Digest
-	// values are those of Value, as JSON.
-	values sync.Map
+	// values are those of Value.
+	values Map[Digest, *slot]
 
 	// saved are the facts of earlier runs, in order.
 	saved func() []Digest
@@ -37,6 +37,12 @@ type Cache struct {
 	// facts are those that this run asked for and that hold. Learned says that one is not among saved.
 	facts   map[Digest]bool
 	learned bool
+}
+
+// slot holds a value as JSON. It is locked while the value is computed.
+type slot struct {
+	sync.Mutex
+	data []byte
 }
 
 // New returns a cache that lasts for this run, and for later ones if there is a store. Runs with the same scope share their facts.
@@ -72,24 +78,27 @@ func (c *Cache) Put(key Digest, value []byte) {
 }
 
 // Value returns a small result that survives a round trip through JSON. Compute reports whether it would give the same one again.
+// Callers with the same key wait for each other.
 func Value[T any](c *Cache, key Digest, compute func() (value T, repeatable bool)) T {
 	var value T
 	if c == nil {
 		value, _ = compute()
 		return value
 	}
-	known, _ := c.values.Load(key)
-	data, found := known.([]byte)
+	own := c.values.Get(key, func() *slot { return &slot{} })
+	own.Lock()
+	defer own.Unlock()
+	data, found := own.data, own.data != nil
 	if !found {
 		data, found = c.Get(key)
 	}
 	if found && json.Unmarshal(data, &value) == nil {
-		c.values.Store(key, data)
+		own.data = data
 		return value
 	}
 	value, repeatable := compute()
 	if data, err := json.Marshal(value); err == nil && repeatable {
-		c.values.Store(key, data)
+		own.data = data
 		c.Put(key, data)
 	}
 	return value

@@ -4,7 +4,10 @@ import (
 	"errors"
 	"math"
 	"reflect"
+	"runtime"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -70,5 +73,29 @@ func TestALaterRunRepeatsOnlyWhatFailedOrMayDiffer(t *testing.T) {
 		if got := strings.Join(called, " "); got != want {
 			t.Errorf("run %d computes %q, want %q", run, got, want)
 		}
+	}
+}
+
+func TestConcurrentCallersComputeAValueOnce(t *testing.T) {
+	const callers = 8
+	cache := memo.New(nil, "")
+	var started, computed atomic.Int64
+	var group sync.WaitGroup
+	for range callers {
+		group.Go(func() {
+			started.Add(1)
+			got := memo.Value(cache, memo.Sum("key"), func() (string, bool) {
+				for computed.Add(1); started.Load() < callers; {
+					runtime.Gosched()
+				}
+				return "value", true
+			})
+			if got != "value" {
+				t.Errorf("got %q", got)
+			}
+		})
+	}
+	if group.Wait(); computed.Load() != 1 {
+		t.Errorf("the value is computed %d times", computed.Load())
 	}
 }
