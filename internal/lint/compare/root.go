@@ -17,11 +17,51 @@ func (n *Node) stopsApplyingItself() bool {
 	return n.AppliesItself() && !stays
 }
 
+// isDroppedCopy reports whether a cluster of the base came from a copy of another cluster's bootstrap file, which is now gone or points
+// elsewhere. A Flux that started from the copy follows the original's folder and never sees that edit. The original's cluster shows its changes.
+func (n *Node) isDroppedCopy() bool {
+	if n.Kind != flux.KindKustomization || !n.AppliesItself() {
+		return false
+	}
+	isSameRoot := func(other *Node) bool {
+		return other.AppliesItself() && other.sourcePath() == n.sourcePath() && other.fileOfKind() == n.fileOfKind()
+	}
+	hasRoot := func(s *Side, cluster string) bool {
+		return slices.ContainsFunc(s.Named[n.ID], func(other *Node) bool { return other.Cluster() == cluster && isSameRoot(other) })
+	}
+	isOriginal := func(other *Node) bool { return isSameRoot(other) && hasRoot(n.Side.Other, other.Cluster()) }
+	return !hasRoot(n.Side.Other, n.Cluster()) && slices.ContainsFunc(n.Side.Named[n.ID], isOriginal)
+}
+
+// fileOfKind returns the file of the repository that has the manifest.
+func (n *Node) fileOfKind() string {
+	name, _ := n.Side.Snapshot.Inside(n.Entry.Document.Position("kind").File)
+	return name
+}
+
+// outsideDroppedCopies returns the objects of the base that may have a counterpart.
+func (s *Side) outsideDroppedCopies() []*Node {
+	dropped := map[*Node]bool{}
+	for _, n := range s.Nodes {
+		if n.isDroppedCopy() {
+			dropped[n] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(s.Nodes), func(n *Node) bool {
+		for at := range n.Chain() {
+			if dropped[at] {
+				return true
+			}
+		}
+		return false
+	})
+}
+
 // selfPruning returns the deletion of a root that its own build no longer has. Its old spec decides, since it never gets another.
 func (n *Node) selfPruning() *Deletion {
 	rule, early := n.Delete(), n.OldSpec()
 	dropped := n.stopsApplyingItself() || early.missesOwnFile()
-	if !dropped || !rule.Prunes || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
+	if !dropped || !rule.Prunes || n.isDroppedCopy() || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
 		return nil
 	}
 	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, n.suspension()), Manual: rule.Manual, Keep: n.KeepSetting()}

@@ -46,6 +46,20 @@ func (r *run) placeFluxRoots(roots []*start) {
 // liesInItsPath reports whether the start is a Flux Kustomization in the folder that it applies, as that of flux bootstrap is.
 func (s *start) liesInItsPath() bool { return s.applies != "" && isBelow(s.file, s.applies) }
 
+// isBootstrap reports whether the start is the Kustomization with which flux bootstrap makes a folder apply itself.
+func (s *start) isBootstrap() bool {
+	return s.liesInItsPath() && (s.flux.Metadata.Name == flux.DefaultRoot || path.Base(s.file) == "gotk-sync.yaml")
+}
+
+// pointsAtClusterOf reports whether the start applies the folder of a bootstrap Kustomization from outside. A folder further up
+// may be the rest of the same cluster, unless both Kustomizations have one name. An overlay that includes it may patch its path.
+func (s *start) pointsAtClusterOf(lead *start) bool {
+	if s.applies == "" || !lead.isBootstrap() || isBelow(s.file, lead.applies) {
+		return false
+	}
+	return isBelow(s.applies, lead.applies) || isBelow(lead.applies, s.applies) && s.flux.key() == lead.flux.key()
+}
+
 func (r *run) fluxLayout(roots []*start) fluxLayout {
 	l := fluxLayout{r, map[string][]*start{}, map[string]bool{}, map[string]bool{}, map[string]string{}}
 	take := func(entry string) {

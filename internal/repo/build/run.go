@@ -193,9 +193,11 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 	}
 	// An overlay leads to more than its bases do, so it comes before them.
 	rest := slices.SortedStableFunc(slices.Values(r.starts), func(a, b *start) int { return len(b.leads) - len(a.leads) })
+	// Only a declared cluster takes the place of a root that stands alone.
+	alone := slices.DeleteFunc(slices.Clone(roots), func(s *start) bool { return !s.standsAlone || r.includes(s) })
 	begun := map[*start]bool{}
 	for _, s := range slices.Concat(roots, rest) {
-		if begun[s] || r.includes(s) || r.isIgnored(s) {
+		if begun[s] || r.includes(s) && !slices.Contains(alone, s) || r.isIgnored(s) {
 			continue
 		}
 		begun[s] = true
@@ -203,7 +205,7 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		if err := r.drain(ctx); err != nil {
 			return err
 		}
-		r.finished[s.name()] = true
+		r.finished[s.name()] = !s.standsAlone // It stays a root when a later build leads to it.
 	}
 	return nil
 }

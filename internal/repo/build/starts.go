@@ -30,6 +30,8 @@ type start struct {
 	cluster string
 	// applies is the folder that a Flux Kustomization applies, and whole that of a cluster which is built in place of the start.
 	applies, whole string
+	// standsAlone marks the bootstrap Kustomization of a cluster whose folder another Flux Kustomization applies too.
+	standsAlone bool
 
 	// leads are the starts that its build includes, as far as the files tell.
 	leads []*start
@@ -198,6 +200,11 @@ func (r *run) outline(ctx context.Context) error {
 			}
 		}
 	}
+	for _, s := range r.starts {
+		for _, lead := range s.leads {
+			lead.standsAlone = lead.standsAlone || s.pointsAtClusterOf(lead)
+		}
+	}
 	return nil
 }
 
@@ -220,7 +227,7 @@ func (r *run) foldersOf(s *start) []*folder {
 }
 
 // roots returns the starts that no other one leads to. Of those that lead to each other, as Flux's own Kustomization and the
-// folder it is in, one remains. Resources come first, then overlays that hold some.
+// folder it is in, one remains. Resources come first, then overlays that hold some. One that stands alone is always a root.
 func (r *run) roots() []*start {
 	slices.SortStableFunc(r.starts, func(a, b *start) int { return a.rank() - b.rank() })
 	visited := map[*start]bool{}
@@ -246,7 +253,7 @@ func (r *run) roots() []*start {
 		isRoot[s] = !visited[s]
 		visit(s)
 	}
-	return slices.DeleteFunc(slices.Clone(r.starts), func(s *start) bool { return !isRoot[s] })
+	return slices.DeleteFunc(slices.Clone(r.starts), func(s *start) bool { return !isRoot[s] && !s.standsAlone })
 }
 
 func (s *start) rank() int {

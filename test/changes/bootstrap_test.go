@@ -1,0 +1,94 @@
+package changes
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// bootstrapped returns the cluster prod, which applies the folder db.
+func bootstrapped(db string) Files {
+	return Files{
+		"clusters/prod/flux-system/gotk-sync.yaml": Cluster("prod"),
+		"clusters/prod/db.yaml":                    Kustomization("db", "./db", "prune: true"),
+		"db/all.yaml":                              Object("v1", "Namespace", "web", "") + db,
+	}
+}
+
+func TestABootstrappedFolderIsAClusterWhateverPointsAtIt(t *testing.T) {
+	points := func(at string) string { return Kustomization("to-"+at, "./clusters/"+at, "prune: true") }
+	for name, c := range map[string]struct {
+		files Files
+		// want are the clusters that get the claim.
+		want string
+	}{
+		"a copy that sorts first": {Files{"clusters/dev/flux-system/gotk-sync.yaml": Cluster("prod")}, "clusters/dev, clusters/prod"},
+		"a copy with a Kustomization of the same name": {Files{
+			"clusters/stage/flux-system/gotk-sync.yaml": Cluster("prod"), "clusters/stage/flux-system/kustomization.yaml": "resources: [gotk-sync.yaml]\n",
+			"clusters/stage/db.yaml": Kustomization("db", "./other", "prune: true"), "other/a.yaml": InWeb("ConfigMap", "a", ""),
+		}, "clusters/prod"},
+		"a bootstrap of the folder above": {Files{"clusters/sync.yaml": Cluster("")}, "clusters, clusters/prod"},
+		"a cluster that applies it too":   {Files{"clusters/hub/sync.yaml": Cluster("hub") + points("prod")}, "clusters/hub, clusters/prod"},
+		"a chain of clusters": {Files{
+			"clusters/a/sync.yaml": Cluster("a") + points("b"), "clusters/b/sync.yaml": Cluster("b") + points("prod"),
+		}, "clusters/a, clusters/b, clusters/prod"},
+		"two clusters that apply each other": {Files{
+			"clusters/hub/sync.yaml": Cluster("hub") + points("prod"), "clusters/prod/hub.yaml": points("hub"),
+		}, "clusters/hub, clusters/prod"},
+		"a declared cluster is not found again": {Files{
+			"clusters/hub/sync.yaml": Cluster("hub") + points("prod"), ".portcullis.yaml": "version: 1\nclusters: [{name: live, paths: [clusters/prod]}]\n",
+		}, "clusters/hub, live"},
+		"a shared folder without a bootstrap is no cluster": {Files{
+			"clusters/prod/flux-system/gotk-sync.yaml": "", "clusters/prod/self.yaml": Kustomization("shared", "./clusters/prod", "prune: true"),
+			"clusters/hub/sync.yaml": Cluster("hub") + Kustomization("shared", "./clusters/prod", "prune: true"),
+		}, "clusters/hub"},
+		"a base whose path an overlay patches is no cluster": {Files{
+			"clusters/prod/kustomization.yaml": "resources: [flux-system/gotk-sync.yaml, db.yaml]\n",
+			"clusters/eu/kustomization.yaml": "resources: [../prod]\npatches:\n- target: {kind: Kustomization, name: flux-system}\n" +
+				"  patch: '[{op: replace, path: /spec/path, value: ./clusters/eu}]'\n",
+		}, "clusters/eu"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			out := runOnNew(t, bootstrapped(pgClaim()).With(c.files), nil, "build", ".")
+			var got []string
+			for _, found := range regexp.MustCompile(`# Cluster: (.*)\n(?:#.*\n)*apiVersion: v1\nkind: PersistentVolumeClaim`).FindAllStringSubmatch(out, -1) {
+				got = append(got, found[1])
+			}
+			if slices.Sort(got); strings.Join(got, ", ") != c.want {
+				t.Errorf("want the claim in %s, got it in %q\n%s", c.want, got, out)
+			}
+		})
+	}
+}
+
+func TestChangesOfAClusterThatAnotherPointsAt(t *testing.T) {
+	const remote = "prune: true, kubeConfig: {secretRef: {name: prod}}"
+	stage := Files{
+		"clusters/stage/flux-system/gotk-sync.yaml": Cluster("prod"),
+		"clusters/stage/db.yaml":                    Kustomization("db", "./other", "prune: true"), "other/a.yaml": InWeb("ConfigMap", "a", ""),
+	}
+	copied := Files{}
+	for name, text := range stage {
+		copied[name] = "<<|" + text + ">>"
+	}
+	removed := Files{"install/sync.yaml": "<<" + Cluster("prod") + "|>>"}
+	corrected := Files{"clusters/stage/flux-system/gotk-sync.yaml": "<<" + Cluster("prod") + "|" + Cluster("stage") + ">>"}
+	unbootstrapped := Files{"clusters/prod/flux-system/gotk-sync.yaml": "<<" + Cluster("prod") + "|>>"}
+	hub := Files{"clusters/hub/sync.yaml": Cluster("hub") + Kustomization("prod", "./clusters/prod", remote)}
+	for name, v := range map[string]verdict{
+		"the copy is added":                     {bootstrapped(pgClaim()).With(copied), 0, "", anyFinding},
+		"a claim goes beside the copy":          {bootstrapped("<<" + pgClaim() + "|>>").With(stage), 1, `error: .*web/pg is deleted`, ""},
+		"the copy is removed":                   {bootstrapped(pgClaim()).With(removed), 0, "", anyFinding},
+		"the copy is corrected":                 {bootstrapped(pgClaim()).With(corrected), 0, "", anyFinding},
+		"a claim goes with the copy":            {bootstrapped("<<" + pgClaim() + "|>>").With(removed), 1, `error: .*web/pg is deleted.*it is removed`, "prunes itself"},
+		"a claim goes as the copy is corrected": {bootstrapped("<<" + pgClaim() + "|>>").With(corrected), 1, `error: .*web/pg is deleted.*it is removed`, "prunes itself"},
+		"the original goes and the copy stays":  {bootstrapped(pgClaim()).With(stage).With(unbootstrapped), 1, `error: .*web/pg is deleted.*prunes itself`, ""},
+		"both go":                               {bootstrapped(pgClaim()).With(removed).With(unbootstrapped), 1, `error: .*web/pg is deleted.*prunes itself`, ""},
+		"a hub applies the folder":              {bootstrapped(pgClaim() + "<<|" + InWeb("ConfigMap", "a", "") + ">>").With(hub), 0, "", anyFinding},
+		"a claim goes below a hub":              {bootstrapped("<<" + pgClaim() + "|>>").With(hub), 1, `error: .*web/pg is deleted`, ""},
+	} {
+		t.Run(name, v.check)
+	}
+}
