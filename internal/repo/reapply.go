@@ -14,6 +14,9 @@ func (r *Snapshot) Reapply(ctx context.Context, resource build.Resource, held []
 	return r.reapply(ctx, resource, held, nil)
 }
 
+// HasReapplied reports whether the resource given to Reapply is among the objects that it applies.
+func (r *Snapshot) HasReapplied() bool { return r.built.HasReapplied }
+
 func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []*Document, rendered []build.Rendered) (*Snapshot, error) {
 	objects := make([]map[string]any, len(held))
 	for i, d := range held {

@@ -46,7 +46,7 @@ func TestABootstrappedFolderIsAClusterWhateverPointsAtIt(t *testing.T) {
 		"a base whose path an overlay patches is no cluster": {Files{
 			"clusters/prod/kustomization.yaml": "resources: [flux-system/gotk-sync.yaml, db.yaml]\n",
 			"clusters/eu/kustomization.yaml": "resources: [../prod]\npatches:\n- target: {kind: Kustomization, name: flux-system}\n" +
-				"  patch: '[{op: replace, path: /spec/path, value: ./clusters/eu}]'\n",
+				"  patch: '- {op: replace, path: /spec/path, value: ./clusters/eu}'\n",
 		}, "clusters/eu"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -88,6 +88,37 @@ func TestChangesOfAClusterThatAnotherPointsAt(t *testing.T) {
 		"both go":                               {bootstrapped(pgClaim()).With(removed).With(unbootstrapped), 1, `error: .*web/pg is deleted.*prunes itself`, ""},
 		"a hub applies the folder":              {bootstrapped(pgClaim() + "<<|" + InWeb("ConfigMap", "a", "") + ">>").With(hub), 0, "", anyFinding},
 		"a claim goes below a hub":              {bootstrapped("<<" + pgClaim() + "|>>").With(hub), 1, `error: .*web/pg is deleted`, ""},
+	} {
+		t.Run(name, v.check)
+	}
+}
+
+func TestARootThatMovesToAnotherFolder(t *testing.T) {
+	const sync = "clusters/prod/flux-system/gotk-sync.yaml"
+	live := func(db string) Files {
+		return Files{
+			"clusters/live/flux-system/gotk-sync.yaml": "<<|" + Cluster("live") + ">>",
+			"clusters/live/db.yaml":                    "<<|" + Kustomization("db", db, "prune: true") + ">>",
+			"other/all.yaml":                           Object("v1", "Namespace", "web", ""),
+		}
+	}
+	edited := Files{sync: "<<" + Cluster("prod") + "|" + Cluster("live") + ">>"}
+	patched := Files{"clusters/prod/flux-system/kustomization.yaml": "resources: [gotk-sync.yaml]\n<<|patches:\n" +
+		"- target: {kind: Kustomization, name: flux-system}\n  patch: '- {op: replace, path: /spec/path, value: ./clusters/live}'\n>>"}
+	renamed := Files{sync: "<<" + Cluster("prod") + "|>>", "clusters/prod/sync.yaml": "<<|" + Cluster("prod") + ">>", "install/sync.yaml": "<<" + Cluster("prod") + "|>>"}
+	swapped := Files{
+		sync: "<<" + Cluster("prod") + "|" + Cluster("live") + ">>",
+		"clusters/live/flux-system/gotk-sync.yaml": "<<" + Cluster("live") + "|" + Cluster("prod") + ">>",
+		"clusters/live/db.yaml":                    Kustomization("db", "./other", "prune: true"), "other/all.yaml": Object("v1", "Namespace", "web", ""),
+	}
+	prod := bootstrapped(pgClaim())
+	for name, v := range map[string]verdict{
+		"the old files are kept":                   {prod.With(live("./db")).With(edited), 0, "", anyFinding},
+		"the new folder lacks the claim":           {prod.With(live("./other")).With(edited), 1, `error: .*web/pg is deleted`, ""},
+		"two roots swap their folders":             {prod.With(swapped), 1, `error: .*web/pg is deleted`, ""},
+		"a patch moves it":                         {prod.With(live("./db")).With(patched), 0, "", anyFinding},
+		"a patch moves it away from the claim":     {prod.With(live("./other")).With(patched), 1, `error: .*web/pg is deleted`, ""},
+		"its file is renamed as a copy is removed": {prod.With(renamed), 0, "", anyFinding},
 	} {
 		t.Run(name, v.check)
 	}

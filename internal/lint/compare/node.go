@@ -53,6 +53,8 @@ type Node struct {
 	inGraph *lint.Owner
 	// unknown marks an object whose state in the other revision is not known.
 	unknown bool
+	// ofDroppedCopy marks an object of the base that stands for one of another cluster, where it is compared.
+	ofDroppedCopy bool
 	// Again is the object from a second render, if that differs.
 	Again map[string]any
 	// Installed is the object as an install renders it, if the node is from an upgrade and differs.

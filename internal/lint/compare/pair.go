@@ -110,7 +110,9 @@ func (k specificKeys) withFile(n *Node) string {
 // pair finds the counterpart of each object and release.
 func pair(base, head *Side) {
 	keys := specificKeys{}
-	match(base.outsideDroppedCopies(), head.Nodes, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, keys.withFile, keys.withOwner, (*Node).key)
+	base.markDroppedCopies()
+	before := slices.DeleteFunc(slices.Clone(base.Nodes), func(n *Node) bool { return n.ofDroppedCopy })
+	match(before, head.Nodes, func(a, b *Node) { a.Counterpart, b.Counterpart = b, a }, keys.withFile, keys.withOwner, (*Node).key)
 	changed := func(n *Node) []*ReleaseNode {
 		return slices.DeleteFunc(slices.Clone(n.Installs), func(r *ReleaseNode) bool { return r.Same })
 	}

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"io/fs"
 	"path"
+	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -23,45 +25,31 @@ func (n *Node) isDroppedCopy() bool {
 	if n.Kind != flux.KindKustomization || !n.AppliesItself() {
 		return false
 	}
-	isSameRoot := func(other *Node) bool {
-		return other.AppliesItself() && other.sourcePath() == n.sourcePath() && other.fileOfKind() == n.fileOfKind()
+	isSameRoot := func(other *Node) bool { return other.AppliesItself() && other.sourcePath() == n.sourcePath() }
+	keepsRoot := func(cluster string) bool {
+		return slices.ContainsFunc(n.Side.Other.Named[n.ID], func(other *Node) bool { return other.Cluster() == cluster && isSameRoot(other) })
 	}
-	hasRoot := func(s *Side, cluster string) bool {
-		return slices.ContainsFunc(s.Named[n.ID], func(other *Node) bool { return other.Cluster() == cluster && isSameRoot(other) })
-	}
-	isOriginal := func(other *Node) bool { return isSameRoot(other) && hasRoot(n.Side.Other, other.Cluster()) }
-	return !hasRoot(n.Side.Other, n.Cluster()) && slices.ContainsFunc(n.Side.Named[n.ID], isOriginal)
+	isOriginal := func(other *Node) bool { return isSameRoot(other) && keepsRoot(other.Cluster()) }
+	return !keepsRoot(n.Cluster()) && slices.ContainsFunc(n.Side.Named[n.ID], isOriginal)
 }
 
-// fileOfKind returns the file of the repository that has the manifest.
-func (n *Node) fileOfKind() string {
-	name, _ := n.Side.Snapshot.Inside(n.Entry.Document.Position("kind").File)
-	return name
-}
-
-// outsideDroppedCopies returns the objects of the base that may have a counterpart.
-func (s *Side) outsideDroppedCopies() []*Node {
-	dropped := map[*Node]bool{}
+// markDroppedCopies marks the objects of the base that only a dropped copy leads to.
+func (s *Side) markDroppedCopies() {
 	for _, n := range s.Nodes {
-		if n.isDroppedCopy() {
-			dropped[n] = true
+		n.ofDroppedCopy = n.isDroppedCopy()
+	}
+	for _, n := range s.Nodes {
+		for at := range n.Owner.Chain() {
+			n.ofDroppedCopy = n.ofDroppedCopy || at.ofDroppedCopy
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(s.Nodes), func(n *Node) bool {
-		for at := range n.Chain() {
-			if dropped[at] {
-				return true
-			}
-		}
-		return false
-	})
 }
 
 // selfPruning returns the deletion of a root that its own build no longer has. Its old spec decides, since it never gets another.
 func (n *Node) selfPruning() *Deletion {
 	rule, early := n.Delete(), n.OldSpec()
 	dropped := n.stopsApplyingItself() || early.missesOwnFile()
-	if !dropped || !rule.Prunes || n.isDroppedCopy() || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
+	if !dropped || !rule.Prunes || n.ofDroppedCopy || !n.Side.Other.hasFilesIn(n.sourcePath()) || early.fails() {
 		return nil
 	}
 	d := &Deletion{Trigger: n, Unless: cmp.Or(rule.PruneUnless, n.suspension()), Manual: rule.Manual, Keep: n.KeepSetting()}
@@ -148,7 +136,19 @@ func (s *Step) missesOwnFile() bool {
 		return false
 	}
 	step, file := s.Change.Head, s.Applier.Counterpart.Entry.Document.Position("kind").File
-	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file)
+	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file) && !s.handsOverToNewFolder()
+}
+
+// handsOverToNewFolder reports whether the old folder of a root keeps a copy of it that points at the new one, and both folders agree
+// on the resources that they share. A cluster builds one resource of a name only, so otherwise a loss could go unseen.
+func (s *Step) handsOverToNewFolder() bool {
+	step := s.Change.Head
+	differs := func(next *Node) bool {
+		return tools.IsOwner(next.Kind) && slices.ContainsFunc(step.Named[next.ID], func(old *Node) bool {
+			return !reflect.DeepEqual(old.Object["spec"], next.Object["spec"])
+		})
+	}
+	return step.Snapshot.HasReapplied() && !slices.ContainsFunc(s.Applier.Counterpart.Children(), differs)
 }
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.

@@ -36,7 +36,7 @@ func (c *Comparison) buildSteps(ctx context.Context) {
 	}
 	for _, n := range nodes {
 		matters := concerned[n] || n.AppliesItself() || n.LeftBehind()
-		if !matters || !n.Known() || n.Entry.Guessed() {
+		if !matters || n.ofDroppedCopy || !n.Known() || n.Entry.Guessed() {
 			continue
 		}
 		for _, s := range append([]*Step{oldSpecStep(n), newValuesStep(n)}, mixedSteps(n)...) {

@@ -117,14 +117,38 @@ func (r *run) selfApplied(cluster, dir string, b kustomized) *fluxKustomization 
 	return nil
 }
 
-// applied returns a Flux Kustomization as its own build changes it, which often has patches for it.
-func (r *run) applied(cluster string, k *fluxKustomization) *fluxKustomization {
-	if from, stop := r.sourceFolder(cluster, k); stop == nil {
-		if self := r.selfApplied(cluster, from.dir, r.kustomizedFlux(from, k)); self != nil && self.key() == k.key() {
-			return self
+// applied returns the Flux Kustomization of a start as its own build changes it, which often has patches for it.
+func (r *run) applied(s *start) *fluxKustomization {
+	cluster, k := s.cluster, s.flux
+	from, stop := r.sourceFolder(cluster, k)
+	if stop != nil {
+		return k
+	}
+	b := r.kustomizedFlux(from, k)
+	if self := r.selfApplied(cluster, from.dir, b); self != nil && self.key() == k.key() {
+		return self
+	}
+	if !s.liesInItsPath() {
+		return k
+	}
+	return cmp.Or(r.redirected(cluster, k, from, b), k)
+}
+
+// redirected returns a Flux Kustomization to which its own build gives the path of another folder, or nil.
+func (r *run) redirected(cluster string, k *fluxKustomization, from location, b kustomized) *fluxKustomization {
+	for _, resource := range b.resources {
+		if !isFluxKustomization(resource.object) {
+			continue
+		}
+		next, err := readFlux(&Resource{Object: resource.object, Cluster: cluster, Inputs: b.inputs, origins: resource.origins})
+		if err != nil || next.key() != k.key() {
+			continue
+		}
+		if to, stop := r.sourceFolder(cluster, next); stop == nil && to.dir != from.dir {
+			return next
 		}
 	}
-	return k
+	return nil
 }
 
 func (r *run) buildFlux(cluster string, k *fluxKustomization) {

@@ -55,6 +55,8 @@ type Cluster struct {
 type Result struct {
 	// Resources are in the order of the builds, and within a build in the order of the files.
 	Resources []Resource
+	// HasReapplied says that the build of the resource given to Reapply has a form of that resource, which Resources leaves out.
+	HasReapplied bool
 	// Consumed holds the files that went into a build that succeeded. By themselves they may be incomplete.
 	Consumed map[string]bool
 	// Ignored holds the files that Flux leaves out of its source. They are among Consumed.

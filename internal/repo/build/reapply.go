@@ -24,7 +24,9 @@ func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[stri
 	}
 	out := again.result
 	out.run = again
-	out.Resources = slices.DeleteFunc(out.Resources, func(found Resource) bool { return found.updates(&resource) })
+	isUpdate := func(found Resource) bool { return found.updates(&resource) }
+	out.HasReapplied = slices.ContainsFunc(out.Resources, isUpdate)
+	out.Resources = slices.DeleteFunc(out.Resources, isUpdate)
 	out.Resources = slices.Insert(out.Resources, 0, resource)
 	out.sort()
 	return out, nil

@@ -248,7 +248,7 @@ func (r *run) begin(s *start) {
 		r.buildOverlay(s.cluster, s.whole)
 	case s.flux != nil:
 		r.result.Files[s.file] = Resource{Cluster: s.cluster}
-		r.buildFlux(s.cluster, r.applied(s.cluster, s.flux))
+		r.buildFlux(s.cluster, r.applied(s))
 	case s.resource != nil:
 		if cluster := r.argoClusters[s.file]; cluster != "" {
 			s.resource.Cluster, r.result.Files[s.file] = cluster, Resource{Cluster: cluster}
