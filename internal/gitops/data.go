@@ -3,6 +3,7 @@ package gitops
 import (
 	"encoding/base64"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -36,6 +37,9 @@ func dataOf(resource fields, kind, key string) (string, state) {
 	decoded, err := base64.StdEncoding.DecodeString(text)
 	if err != nil {
 		return "", concealed // The API server refuses it, and says so.
+	}
+	if flux.HidesStructure(string(decoded)) {
+		return "", concealed // A secretGenerator has read an encrypted file.
 	}
 	return string(decoded), known
 }

@@ -11,6 +11,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/strvals"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -66,6 +67,10 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	if !ok {
 		return false
 	}
+	if ref.text("kind") == "Secret" && flux.HasCiphertext(text) {
+		l.lacks(source) // The value is a whole file, which Flux decrypts first.
+		return false
+	}
 	set := strvals.ParseInto
 	if ref.is("literal") {
 		escaped := strings.NewReplacer(`\`, `\\`, `,`, `\,`, `[`, `\[`, `]`, `\]`, `{`, `\{`, `}`, `\}`)
@@ -73,13 +78,25 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	} else if quoted(text) {
 		set, text = strvals.ParseIntoString, strings.Trim(text, `'"`)
 	}
-	layer, err := l.assigned(field, source, ref.text("kind") == "Secret", ref.text("targetPath")+"="+text, set)
-	if err != nil {
-		l.invalidPath(field, ref.text("targetPath"), err)
-		return false
+	path := ref.text("targetPath")
+	layer, err := l.assigned(field, source, ref.text("kind") == "Secret", path+"="+text, set)
+	switch {
+	case err == nil:
+		l.add(layer.OfObject(ref.text("kind"), ref.text("name")))
+	case l.takesValue(path, err):
+		l.fault(severityOf(err), finding.ValuesReferenceInvalid, field, fmt.Sprintf(
+			"%s: key %q cannot be set at %s, because helm --set reads its commas and braces as syntax; escape them with a backslash",
+			source, cmp.Or(ref.text("valuesKey"), "values.yaml"), path))
+		l.lacks(source)
+	default:
+		l.invalidPath(field, path, err)
 	}
-	l.add(layer.OfObject(ref.text("kind"), ref.text("name")))
-	return true
+	return err == nil
+}
+
+// takesValue reports whether an assignment that failed would work with another value.
+func (l *layers) takesValue(path string, err error) bool {
+	return !errors.Is(err, errItems) && strvals.ParseInto(path+"=x", values.Merge(l.list...).Values()) == nil
 }
 
 // assigned is the layer of one assignment of the form that helm --set takes. An index changes a list that is there already, so that
@@ -106,17 +123,21 @@ const maxItems = 10_000
 
 var errItems = fmt.Errorf("sets more than %d items of lists by their numbers", maxItems)
 
-// invalidPath reports a path that cannot be followed. One that ends in the middle is ignored since Helm 4.
+// invalidPath reports a path that cannot be followed.
 func (l *layers) invalidPath(field, path string, err error) {
-	severity := finding.Error
+	message := fmt.Sprintf("%q is not a path to a value", path)
 	if errors.Is(err, errItems) {
-		l.fault(severity, finding.ValuesReferenceInvalid, field, errItems.Error())
-		return
+		message = errItems.Error()
 	}
+	l.fault(severityOf(err), finding.ValuesReferenceInvalid, field, message)
+}
+
+// severityOf rates an assignment that failed. One that ends in the middle is ignored since Helm 4.
+func severityOf(err error) finding.Severity {
 	if errors.Is(err, io.EOF) {
-		severity = finding.Warning
+		return finding.Warning
 	}
-	l.fault(severity, finding.ValuesReferenceInvalid, field, fmt.Sprintf("%q is not a path to a value", path))
+	return finding.Error
 }
 
 // withListsOf returns a tree with its lists replaced by those at the same place of another.

@@ -16,6 +16,22 @@ const sopsValue = "ENC[AES256_GCM,"
 // HasCiphertext reports whether a text holds a value that SOPS has encrypted.
 func HasCiphertext(text string) bool { return strings.Contains(text, sopsValue) }
 
+// IsEncryptedEnv reports whether Flux takes a text for an env file that SOPS has encrypted.
+func IsEncryptedEnv(text string) bool { return strings.Contains(text, "sops_mac=ENC[") }
+
+// HidesStructure reports whether a text is a ciphertext, or an encrypted file that is another document once Flux has decrypted it: one
+// in the env, INI or binary format of SOPS.
+func HidesStructure(text string) bool {
+	if !HasCiphertext(text) {
+		return false
+	}
+	if strings.HasPrefix(text, sopsValue) || IsEncryptedEnv(text) || strings.Contains(text, "[sops]") {
+		return true
+	}
+	tree, _ := values.Decode([]byte(text))
+	return len(tree) == 2 && tree["sops"] != nil && HasCiphertext(values.StringAt(tree, "data"))
+}
+
 // Undecryptable returns the first value of an object that is plain or cut off although the object's SOPS metadata says that it is encrypted.
 // Flux skips the checksum of the file, but SOPS refuses such a value. The result is nil if there is none, or if comments decide.
 func Undecryptable(object map[string]any) values.Path {

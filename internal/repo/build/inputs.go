@@ -3,9 +3,12 @@ package build
 import (
 	"bytes"
 	"path"
+	"regexp"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/types"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 )
 
 // inputs turns all that generators read into files of the copy: each value has a mark of its own.
@@ -43,11 +46,25 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 	}
 	for j, entry := range pairs.EnvSources {
 		if source := w.input(entry, append(field, "envs", index(j))); source != nil {
-			environments = append(environments, w.store(source.text, func(m *marker) []byte { return m.environment(source, data) }))
+			text := source.text
+			if field[0] == "secretGenerator" {
+				text = withoutSOPSKeys(text)
+			}
+			environments = append(environments, w.store(text, func(m *marker) []byte { return m.environment(source.label, text, data) }))
 		}
 	}
 	pairs.FileSources, pairs.LiteralSources, pairs.EnvSources = files, nil, environments
 }
+
+// withoutSOPSKeys blanks the lines of an env file that Flux drops when it decrypts the file before the build.
+func withoutSOPSKeys(text []byte) []byte {
+	if !flux.IsEncryptedEnv(string(text)) {
+		return text
+	}
+	return sopsKey.ReplaceAll(text, nil)
+}
+
+var sopsKey = regexp.MustCompile(`(?m)^sops_.*`)
 
 // input returns a file that a generator reads, nil if it cannot be read.
 func (w *rewriter) input(name string, field []string) *file {
@@ -84,17 +101,17 @@ func (w *rewriter) storeValue(text []byte, o *origin) string {
 }
 
 // environment marks the values of a file of key=value lines.
-func (m *marker) environment(source *file, data *origin) []byte {
+func (m *marker) environment(label string, text []byte, data *origin) []byte {
 	var out bytes.Buffer
 	number := 0
-	for line := range strings.Lines(string(source.text)) {
+	for line := range strings.Lines(string(text)) {
 		number++
 		key, _, found := strings.Cut(line, "=")
 		if trimmed := strings.TrimSpace(line); !found || strings.HasPrefix(trimmed, "#") {
 			out.WriteString(line)
 			continue
 		}
-		at := place{file: source.label, line: number - 1}
+		at := place{file: label, line: number - 1}
 		out.WriteString(key + "=" + m.add(&origin{place: at, key: strings.TrimSpace(key), value: scalar(""), parent: data}) + "\n")
 	}
 	return out.Bytes()
