@@ -90,6 +90,10 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 	for _, resource := range b.resources {
 		out := common
 		out.Object, out.Inputs, out.origins = r.decrypted(resource.shared).object, b.inputs, resource.origins
+		if unknownApplier && hidesKind(resource.object) {
+			r.skip(encryptedFile(out.at().File))
+			continue
+		}
 		// A Flux Kustomization of another repository may build the folder and set its variables.
 		if len(declared.known) > 0 && unknownApplier {
 			out.Object = declared.replace(out.Object).object
@@ -189,6 +193,10 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 		out.Object, out.origins = replaced.object, b.resources[i].origins
 		if _, out.Encrypted = b.resources[i].object["sops"]; out.Encrypted {
 			out.Undecryptable = flux.Undecryptable(b.resources[i].object)
+		}
+		if hidesKind(b.resources[i].object) {
+			r.leaveEncrypted(out, k)
+			continue
 		}
 		out.Undefined = undefinedIn(written[i].object, replaced.undefined)
 		if replaced.err != nil {

@@ -56,6 +56,10 @@ func (w *rewriter) patch(patch types.Patch, field ...string) {
 		w.unparsed(full, err, field...)
 		return
 	}
+	if patch.Target == nil && slices.ContainsFunc(source.roots(), hidesTarget) {
+		w.folder.reads, w.folder.skipped = append(w.folder.reads, full), append(w.folder.skipped, encryptedFile(full))
+		return
+	}
 	patch.Path = copyPath(patchRoot, full)
 	w.add(patch.Path, source, asPatch)
 	w.folder.writtenPatches = append(slices.Clip(w.folder.writtenPatches), writtenPatch{patch.Path, func() Position { return Position{File: source.label, Line: 1} }})
