@@ -60,6 +60,11 @@ func (d *Document) OfVariable(v build.Variable) Position {
 	return Position(found)
 }
 
+// SetElsewhere reports whether another build of the file that uses an undefined variable sets it.
+func (d *Document) SetElsewhere(v build.Variable) bool {
+	return d.snapshot.built.Sets(v.Name, d.Built.PositionOf(v).File)
+}
+
 // Locate returns where the value of a finding about a document was written, which may be a file or object that it refers to.
 func (r *Snapshot) Locate(d *Document, f finding.Fault) Position {
 	if f.Source.Name != "" {

@@ -18,6 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -108,37 +109,45 @@ func (v *variableCheck) names(k *lint.Owner, holder lint.Object, field values.Pa
 // undefined reports the variables that have neither a value nor a default.
 func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
 	for _, o := range k.Objects {
-		d := o.Entry.Document
-		if o.Rendered || d.Built == nil {
+		if o.Rendered || o.Entry.Document.Built == nil {
 			continue
 		}
-		for _, variable := range d.Built.Undefined {
-			if !v.first("variable", variable.Name, variable.Field) {
-				continue
+		for _, variable := range o.Entry.Document.Built.Undefined {
+			if v.first("variable", variable.Name, variable.Field) {
+				v.reportUndefined(k, o, variable, sourcesKnown)
 			}
-			p := undefinedProblem(k, variable.Name, v.cluster.Flux)
-			if p = whenApplied(k, o, p); !sourcesKnown {
-				p = p.Warn("this holds unless the cluster has more variables than the files")
-			}
-			p.Path = variable.Field
-			f := p.Fault(&unstructured.Unstructured{})
-			f.Value = finding.Digest(variable.Name)
-			o.Entry.State = lint.Checked
-			o.Entry.AddAt(repo.Located{Position: d.OfVariable(variable), Fault: f})
 		}
 	}
 }
 
-func undefinedProblem(k *lint.Owner, name string, version flux.Version) objectcheck.Problem {
-	p := objectcheck.Problem{
-		Code: finding.ManifestInvalid, Rule: fmt.Sprintf("variable %q is not set and has no default", name),
-		Remedy: fmt.Sprintf("set it, or write $${%s} to keep the text", name),
+func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable build.Variable, sourcesKnown bool) {
+	e := o.Entry
+	faultIn := func(version flux.Version) finding.Fault {
+		p := whenApplied(k, o, undefinedProblem(k, variable.Name, version))
+		if !sourcesKnown {
+			p = p.Warn("this holds unless the cluster has more variables than the files")
+		}
+		p.Path, p.Remedy = variable.Field, fmt.Sprintf("set it, or write $${%s} to keep the text", variable.Name)
+		if e.Document.SetElsewhere(variable) {
+			p.Remedy = "set it, as another Kustomization does for this file"
+		}
+		return p.Fault(&unstructured.Unstructured{})
 	}
+	f := faultIn(v.cluster.Flux)
+	f.Value = finding.Digest(variable.Name)
+	e.State = lint.Checked
+	e.AddAt(repo.Located{Position: e.Document.OfVariable(variable), Fault: f})
+	// Clusters share the warning, whatever is known of their versions of Flux.
+	e.Findings[len(e.Findings)-1].Topic = f.Field + "\x00" + faultIn(flux.Version{}).Text()
+}
+
+func undefinedProblem(k *lint.Owner, name string, version flux.Version) objectcheck.Problem {
+	p := objectcheck.Problem{Code: finding.ManifestInvalid, Rule: fmt.Sprintf("variable %q is not set and has no default", name)}
 	switch version.StrictVariables() {
 	case flux.Yes:
 		p.Rule += fmt.Sprintf(", so %s applies nothing", k)
 	case flux.No:
-		p.Severity, p.Rule = finding.Warning, p.Rule+", so Flux replaces it with nothing"
+		p.Severity, p.Rule = finding.Warning, p.Rule+fmt.Sprintf(", so Flux replaces it with nothing; from Flux 2.9 on %s applies nothing", k)
 	case flux.Unknown:
 		p = p.Warn(fmt.Sprintf("from Flux 2.9 on %s applies nothing, and before that the variable is empty (%s)", k, flux.VersionRemedy))
 	}

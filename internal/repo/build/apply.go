@@ -184,6 +184,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	common.Settled = r.settled(cluster, k, b)
 	r.refuseUnbuildable(b, from, k)
 	r.consume(b)
+	r.result.substitutions = append(r.result.substitutions, substitution{variables, b.inputs})
 	written := make([]shared, len(b.resources))
 	for i, resource := range b.resources {
 		written[i] = r.decrypted(resource.shared)

@@ -78,6 +78,8 @@ type Result struct {
 	// Suspects holds the files that may have stopped a build, by the file and line of its entry in Skipped or Problems.
 	Suspects map[Position][]string
 
+	// substitutions are those of the Flux Kustomizations that were built.
+	substitutions []substitution
 	// run has the files and folders that were read, for Reapply.
 	run *run
 }

@@ -68,3 +68,21 @@ func (v variables) inputs(wanted func(name string) bool) []any {
 	}
 	return out
 }
+
+// substitution is the variables of a build, and the files that they are put into.
+type substitution struct {
+	variables variables
+	inputs    []string
+}
+
+// Sets reports whether some Flux Kustomization that builds a file sets a variable. The file is named as in a Position.
+func (r *Result) Sets(name, file string) bool {
+	isFile := func(input string) bool {
+		r.run.repository.files.relabel(&input)
+		return input == file
+	}
+	return slices.ContainsFunc(r.substitutions, func(s substitution) bool {
+		_, known := s.variables.known[name]
+		return (known || s.variables.unknown[name]) && slices.ContainsFunc(s.inputs, isFile)
+	})
+}
