@@ -169,6 +169,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			return err
 		}
 	}
+	c.Notes = append(c.Notes, c.gapNotes()...) // Only the rendered objects tell a name from a secret.
 	c.APIServers, c.Owners = nil, nil
 	for _, e := range c.Entries {
 		if e.Guessed() {

@@ -54,7 +54,7 @@ func (r *Fleet) guessNotes() (notes []string) {
 func (r *Fleet) notes(notes []string) []string {
 	var withoutCRD, leftOut []string
 	for _, c := range r.clusters {
-		notes, withoutCRD = slices.Concat(notes, c.Notes, c.gapNotes()), append(withoutCRD, c.WithoutCRD...)
+		notes, withoutCRD = append(notes, c.Notes...), append(withoutCRD, c.WithoutCRD...)
 		leftOut = append(leftOut, c.leftOut...)
 	}
 	slices.Sort(notes)

@@ -148,7 +148,7 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 	for _, c := range sources {
 		for text, e := range c.found {
 			if r.searches(text, e) {
-				addForms(texts, text, e != doubtful || !strings.Contains(text, " "))
+				addForms(texts, text, r.secretLines(text, e))
 			}
 		}
 	}
@@ -156,6 +156,14 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 		r.sets = append(slices.Clip(r.sets), newTextSet(texts))
 	}
 	return r
+}
+
+// secretLines returns the lines of a credential that are masked by themselves. As with a whole value of a Secret, the name of an object is not.
+func (r Redactor) secretLines(text string, e evidence) []string {
+	if e == doubtful && strings.Contains(text, " ") {
+		return nil
+	}
+	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return e == fromSecret && r.isName(strings.TrimSpace(line)) })
 }
 
 // openTexts are the names of a source, and all its names and words in one string.

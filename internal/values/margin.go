@@ -78,11 +78,11 @@ func (e Effective) nearCredentials(names []string) *textSet {
 		nearCredential(layer.root.plain(), false, func(scalar any, near bool) any {
 			text := textOf(scalar)
 			if len(text) >= minSecret && (layer.sensitive || near && !words[text]) {
-				addForms(texts, text, true)
+				addForms(texts, text, strings.Split(text, "\n"))
 			}
 			for _, s := range inMessage(text) {
 				if len(s.secret) >= minSecret && !words[s.secret] && !strings.Contains(text[max(0, s.start-maxPrinted):s.start], s.secret) {
-					addForms(texts, s.secret, true)
+					addForms(texts, s.secret, strings.Split(s.secret, "\n"))
 				}
 			}
 			return nil

@@ -152,16 +152,13 @@ func (r *textSet) shortened(text string) int {
 	return 0
 }
 
-// addForms adds a secret, and with byLine each of its lines, since a message may quote one. What else becomes of it in a text is undone
+// addForms adds a secret, and some of its lines, since a message may quote one. What else becomes of it in a text is undone
 // by the views of that text.
-func addForms(texts map[string]bool, secret string, byLine bool) {
+func addForms(texts map[string]bool, secret string, lines []string) {
 	const shortest = 3
-	forms := []string{secret}
+	forms := append([]string{secret}, lines...)
 	if len(secret) >= shortest && len(secret) < minSecret {
 		texts[secret] = true
-	}
-	if byLine {
-		forms = append(forms, strings.Split(secret, "\n")...)
 	}
 	if number, err := strconv.ParseFloat(secret, 64); err == nil && len(secret) >= minSecret {
 		forms = append(forms, strconv.FormatFloat(number, 'g', -1, 64))
