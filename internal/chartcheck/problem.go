@@ -62,11 +62,17 @@ func (r Release) problems(tools Tools, err error) []problem {
 		one.traceable = e.Kind != render.Input
 		one.shows = func(_ render.Result, err error) bool {
 			other, ok := errors.AsType[*render.Error](err)
-			return ok && other.Kind == e.Kind && other.Text == e.Text && other.Template == e.Template
+			return ok && other.Kind == e.Kind && withoutPlace(other.Text) == withoutPlace(e.Text) && other.Template == e.Template
 		}
 	}
 	return []problem{one}
 }
+
+// placeInOutput is where a fault of YAML stands in what a template renders.
+var placeInOutput = regexp.MustCompile(`^(?:document \d+ of \d+: )?invalid YAML: (?:line \d+: )?`)
+
+// withoutPlace returns what stays of a reason when an unrelated value adds or removes lines before the fault.
+func withoutPlace(text string) string { return placeInOutput.ReplaceAllString(text, "") }
 
 // CodeOf is the code of a failed render.
 func CodeOf(e *render.Error) finding.Code {
