@@ -197,7 +197,7 @@ func (r *Snapshot) logf(format string, args ...any) {
 // resolver returns one that reads the files of the snapshot, and the .git folder of no checkout.
 func (r *Snapshot) resolver() *remote.Resolver {
 	given := cmp.Or(r.options.Repositories, &remote.Resolver{})
-	out := &remote.Resolver{Own: given.Own, Others: slices.Clone(given.Others), Git: given.Git}
+	out := &remote.Resolver{Own: given.Own, Others: slices.Clone(given.Others), Git: given.Git, Uses: r.uses}
 	out.Own.Files = r.Files
 	for i, other := range out.Others {
 		out.Others[i].Files = hideGit(other.Files)

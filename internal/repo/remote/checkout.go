@@ -55,6 +55,11 @@ func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
 	return out
 }
 
+func (c *Checkout) isOf(url string) bool {
+	key := Key(url)
+	return key != "" && slices.ContainsFunc(c.URLs, func(own string) bool { return Key(own) == key })
+}
+
 // follows reports whether the work tree stands for a ref. Without a history it stands for whatever may be a branch.
 func (c *Checkout) follows(ref string) bool {
 	branch := strings.TrimPrefix(ref, BranchPrefix)

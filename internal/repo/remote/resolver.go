@@ -93,8 +93,12 @@ type Resolver struct {
 	Others []Checkout
 	// Git is nil where only work trees can be read.
 	Git Git
+	// Uses returns what the files of Own read from repositories. It is called only if Own has no remote, and may be nil.
+	Uses func() []Use
 
-	opened sync.Map
+	opened  sync.Map
+	guessed sync.Once
+	mayBe   func(key string) bool
 }
 
 // Open returns a revision of a repository. The empty URL is the checkout that is being checked, and the empty ref the default branch.
@@ -150,21 +154,32 @@ func (r *Resolver) open(url, ref string, mayGuess bool) (Tree, error) {
 	return Tree{}, fmt.Errorf("revision %q of %s %w", tree.Ref, tree.Key, err)
 }
 
-// checkout returns the checkout of a repository. One without a remote may be that of any.
+// checkout returns the checkout of a repository. For one without a remote, its files tell which repository it is.
 func (r *Resolver) checkout(url string) (found *Checkout, guessed bool) {
-	same := func(other string) bool { return Key(other) != "" && Key(other) == Key(url) }
-	if slices.ContainsFunc(r.Own.URLs, same) {
+	if r.Own.isOf(url) {
 		return &r.Own, false
 	}
+	if other := r.other(url); other != nil {
+		return other, false
+	}
+	if slices.ContainsFunc(r.Own.URLs, func(own string) bool { return Key(own) != "" }) {
+		return nil, false
+	}
+	r.guessed.Do(func() { r.mayBe = r.guess() })
+	if key := Key(url); key != "" && !r.mayBe(key) {
+		return nil, false
+	}
+	return &r.Own, true
+}
+
+// other returns the checkout that the user mapped a repository to, nil for none.
+func (r *Resolver) other(url string) *Checkout {
 	for i := range r.Others {
-		if slices.ContainsFunc(r.Others[i].URLs, same) {
-			return &r.Others[i], false
+		if r.Others[i].isOf(url) {
+			return &r.Others[i]
 		}
 	}
-	if !slices.ContainsFunc(r.Own.URLs, func(own string) bool { return Key(own) != "" }) {
-		return &r.Own, true
-	}
-	return nil, false
+	return nil
 }
 
 // Is reports whether a URL is certainly that of the checkout that is being checked.
