@@ -2,7 +2,9 @@ package argocd
 
 import (
 	"fmt"
+	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -44,6 +46,43 @@ func ReadProject(u *unstructured.Unstructured) (Project, error) {
 		return Project{}, fmt.Errorf("read AppProject %s: %w", u.GetName(), err)
 	}
 	return p, nil
+}
+
+// initialSpec returns the lists that Argo CD's server creates a project with. It creates only "default".
+func initialSpec(name string) map[string]any {
+	if name != "default" {
+		return map[string]any{}
+	}
+	return map[string]any{
+		"sourceRepos":              []any{"*"},
+		"destinations":             []any{map[string]any{"server": "*", "namespace": "*"}},
+		"clusterResourceWhitelist": []any{map[string]any{"group": "*", "kind": "*"}},
+	}
+}
+
+// ReadAppliedProject returns the restrictions that hold once an AppProject is applied over the one that Argo CD creates: the lists
+// that the manifest omits stay.
+func ReadAppliedProject(u *unstructured.Unstructured) (Project, error) {
+	spec := initialSpec(u.GetName())
+	written, _ := u.Object["spec"].(map[string]any)
+	maps.Copy(spec, written)
+	return ReadProject(&unstructured.Unstructured{Object: map[string]any{"metadata": u.Object["metadata"], "spec": spec}})
+}
+
+// DroppedLists returns the fields that ReadAppliedProject takes for kept, although applying a project over its earlier manifest deletes them.
+func DroppedLists(before, after *unstructured.Unstructured, serverSide bool) []string {
+	old, _ := before.Object["spec"].(map[string]any)
+	next, _ := after.Object["spec"].(map[string]any)
+	var out []string
+	for field, initial := range initialSpec(after.GetName()) {
+		list, had := old[field]
+		// Argo CD's server still owns a list that no server-side apply has changed.
+		if _, set := next[field]; had && !set && (!serverSide || !reflect.DeepEqual(list, initial)) {
+			out = append(out, field)
+		}
+	}
+	slices.Sort(out)
+	return out
 }
 
 // PermitsSource reports whether an Application may use a repository.

@@ -35,6 +35,7 @@ func all() []check {
 		lostSources,
 		stepRefusals,
 		narrowedSelectors,
+		droppedPermissions,
 		emptyVolumes,
 		detachedData,
 		volumeUse,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -54,7 +55,11 @@ func projectsOf(c *lint.Cluster) projects {
 			if deploy.KindOf(o.Unstructured) != argocd.KindAppProject || values.Unknown(o.Object["spec"]) {
 				continue
 			}
-			if p, err := argocd.ReadProject(o.Unstructured); err == nil { // Its schema reports the others.
+			read := argocd.ReadAppliedProject
+			if tools.Of(o.Owner).Apply(o.Deployed(), nil).Replace {
+				read = argocd.ReadProject
+			}
+			if p, err := read(o.Unstructured); err == nil { // Its schema reports the others.
 				known[o.GetName()] = append(known[o.GetName()], p)
 			}
 		}
