@@ -35,7 +35,7 @@ func (r *Fleet) unfollowed() []string {
 	})
 }
 
-// guessNotes name the Applications between which a conflict would not be found.
+// guessNotes name the Applications between which a conflict would not be found, and the failed overlays that may be unused.
 func (r *Fleet) guessNotes() (notes []string) {
 	const listed = 5
 	guesses := r.snapshot.Guesses()
@@ -45,7 +45,12 @@ func (r *Fleet) guessNotes() (notes []string) {
 	}
 	if len(guesses.Loose) > 0 {
 		notes = append(notes, fmt.Sprintf("checked apart from the app of apps, which does not apply them: %s; "+
-			"if its Argo CD reads one, add it to the paths of that cluster in .portcullis.yaml", finding.List(guesses.Loose, listed)))
+			"if its Argo CD reads one, add it to the paths of that cluster in .portcullis.yaml; if none does, delete it or list it under exclude",
+			finding.List(guesses.Loose, listed)))
+	}
+	if failed := r.snapshot.UnappliedFailures(); len(failed) > 0 {
+		notes = append(notes, fmt.Sprintf("no known Kustomization or Application applies these overlays, which do not build: %s; "+
+			"if one is not in use, delete it or list it under exclude in .portcullis.yaml", finding.List(failed, listed)))
 	}
 	return notes
 }

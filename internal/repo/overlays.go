@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"maps"
 	"path"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/kustomize/api/konfig"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -51,6 +55,43 @@ func (r *Snapshot) Gaps() []build.Gap { return r.built.Gaps }
 
 // Guesses returns the Applications that may be in one cluster, and are not taken for that.
 func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }
+
+// UnappliedFailures returns the overlays with an error that nothing applies, in a repository that applies something else. One at the
+// top is named by its kustomization file, since its folder holds everything.
+func (r *Snapshot) UnappliedFailures() []string {
+	// clusters are those whose first overlay is applied: a root of Flux that does not build has no owner.
+	clusters, managed := map[string]bool{}, false
+	for _, d := range r.Documents {
+		if by := d.AppliedBy(); by != nil {
+			managed, clusters[d.Cluster] = true, clusters[d.Cluster] || !argocd.IsOwner(deploy.KindIn(by.Object))
+		}
+	}
+	if !managed {
+		return nil
+	}
+	for _, declared := range r.options.Clusters {
+		clusters[declared.Name] = true
+	}
+	delete(clusters, "")
+	var out []string
+	for _, p := range r.built.Problems {
+		applied := func(g build.Gap) bool { return g.Name == p.Name && (g.Owner != nil || clusters[g.Cluster]) }
+		files := konfig.RecognizedKustomizationFileNames()
+		i := slices.IndexFunc(files, func(file string) bool {
+			_, err := fs.Stat(r.Files, path.Join(p.Name, file))
+			return err == nil
+		})
+		switch {
+		case i < 0 || slices.ContainsFunc(r.built.Gaps, applied):
+		case p.Name == ".":
+			out = append(out, files[i])
+		default:
+			out = append(out, p.Name)
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
 
 // withoutBuilt leaves out the files that went into a build: what the cluster gets is its result.
 func (r *Snapshot) withoutBuilt(sources []source, built *build.Result) []source {

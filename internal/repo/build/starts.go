@@ -55,7 +55,7 @@ func (r *run) find(ctx context.Context, dir string) error {
 			if name != dir && (strings.HasPrefix(entry.Name(), ".") || IsChart(r.repository.files, name)) {
 				return fs.SkipDir
 			}
-			if r.repository.kustomizationFile(name) != "" {
+			if file := r.repository.kustomizationFile(name); file != "" && !r.options.Exclude(file) {
 				r.starts = append(r.starts, &start{dir: name, cluster: r.relative(name)})
 			}
 		case isYAML(name):
