@@ -52,11 +52,12 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 	seen := map[string]int{}
 	for i, cause := range r.Locate(ctx, tools, symptoms) {
 		p := problems[i]
-		if cause == nil && !p.Unreachable && inherent()[i] {
+		written, _ := r.Effective.Lookup(cause)
+		unasked := p.Idle && (cause == nil || written == false) // It is the chart's own, and no value wants it to work.
+		if unasked || cause == nil && !p.Unreachable && inherent()[i] {
 			continue
 		}
 		if p.Unproven {
-			written, _ := r.Effective.Lookup(cause)
 			createdElsewhere := p.Missing.Kind == "Secret" && written == false // To switch a Secret off is how one says so.
 			if cause == nil || createdElsewhere {
 				continue
@@ -144,7 +145,7 @@ func (r Release) withoutNullKeys(ctx context.Context, tools Tools, problems []cr
 // mayBeSwitchedOff reports whether a missing object may be one of the chart's own. A name that the values spell out is that of an existing one.
 func (r Release) mayBeSwitchedOff(missing object.ID) bool {
 	spelled := values.Any(r.Effective.Values(), nil, func(_ values.Path, value any) bool { return value == any(missing.Name) })
-	return !spelled && missing.Namespace == r.Key.Namespace
+	return missing.Name != "" && !spelled && missing.Namespace == r.Key.Namespace
 }
 
 func (r Release) misfitSymptoms(rendered render.Result, cluster *crosscheck.Cluster, problems []crosscheck.Problem) []Symptom {

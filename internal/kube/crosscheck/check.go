@@ -31,12 +31,14 @@ type Problem struct {
 	// Key is the key that Other does not have, if that is the problem.
 	Key string
 	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own. Other then has at most
-	// a similar name.
+	// a similar name, or ports for other purposes.
 	Unproven bool
 	// Gap may have the object that resolves it. Only Input.Hidden gets such a problem.
 	Gap *references.Gap
 	// Unreachable says that no Service reaches any port that the pods declare.
 	Unreachable bool
+	// Idle says that it is about a port for a side purpose, such as metrics, which nothing is known to use.
+	Idle bool
 }
 
 // Needed names what would resolve the problem.
@@ -128,14 +130,22 @@ func quoted(names []string) string {
 
 // choose returns the remedy for a name that is not among some others.
 func choose(wrong string, names []string, otherwise string) string {
-	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	for most := 1; most <= min(references.MaxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
-		if i := slices.IndexFunc(names, func(name string) bool { return references.Edits(wrong, name) <= most }); i >= 0 {
-			return finding.DidYouMean(names[i])
-		}
+	if meant := nearest(wrong, names); meant != "" {
+		return finding.DidYouMean(meant)
 	}
 	if len(names) == 0 {
 		return otherwise
 	}
 	return "it has " + quoted(names)
+}
+
+// nearest returns the name that a wrong one is a slip of, if any.
+func nearest(wrong string, names []string) string {
+	names = slices.Sorted(slices.Values(names))
+	for most := 1; most <= min(references.MaxEdits, len(wrong)/3) && !isNumber(wrong); most++ {
+		if i := slices.IndexFunc(names, func(name string) bool { return references.Edits(wrong, name) <= most }); i >= 0 {
+			return names[i]
+		}
+	}
+	return ""
 }

@@ -82,6 +82,7 @@ func TestProblems(t *testing.T) {
 	const (
 		mounted = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]"
 		http    = "ports: [{name: http, containerPort: 8080}]"
+		metrics = "ports: [{name: http-metrics, containerPort: 8443}]"
 		once    = "accessModes: [ReadWriteOnce]"
 		remote  = "rules: [{backendRefs: [{name: api, namespace: other, port: 80}]}]"
 		small   = "resources: {requests: {cpu: 600m}}"
@@ -172,6 +173,26 @@ func TestProblems(t *testing.T) {
 			"set targetPort to 8155", web("", "volumes: [{name: v, configMap: {name: kas}}]", "ports: [{containerPort: 8150}, {containerPort: 8155}]"),
 			object("v1/ConfigMap", "kas", "data: {a: 'listen :8155'}"), service("web", "selector: {app: web}, ports: [{port: 8150}, {port: 8153}]"),
 		},
+		"only a port for metrics":  {"", web("", "", metrics), service("web", "selector: {app: web}, ports: [{port: 443, targetPort: 9443}]")},
+		"only the port of a proxy": {"", web("", "", "ports: [{containerPort: 15090}]"), service("web", "selector: {app: web}, ports: [{port: 443}]")},
+		"only another protocol": {
+			"", web("", "", "ports: [{containerPort: 514, protocol: UDP}]"), service("web", "selector: {app: web}, ports: [{port: 80}]"),
+		},
+		"moved port for metrics": {"to 8443", web("", "", metrics), service("web", "selector: {app: web}, ports: [{name: prom, port: 9090}]")},
+		"Service for metrics":    {"to 8443", web("", "", metrics), service("web-metrics", "selector: {app: web}, ports: [{port: 9090}]")},
+		"port of the Service":    {"to 8443", web("", "", metrics), service("web", "selector: {app: web}, ports: [{port: 8443, targetPort: 8433}]")},
+		"moved beside health": {
+			"set targetPort to 8080", web("", "", "ports: [{name: health, containerPort: 81}, {containerPort: 8080}]"),
+			service("web", "selector: {app: web}, ports: [{port: 80}]"),
+		},
+		"port of the leader": {
+			"SelectorUnmatched", web("", "", http), service("web", "selector: {web-leader: 'true'}, ports: [{port: 8080}]"),
+			service("web-metrics", "selector: {app: web}, ports: [{port: 9090}]"),
+		},
+		"similar name in use": {
+			`it has "http"`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: http}, {port: 443, targetPort: https}]"),
+		},
+		"slip in a named port": {`did you mean "http"?`, web("", "", http), service("web", "selector: {app: web}, ports: [{port: 80, targetPort: htp}]")},
 		"action of a load balancer": {
 			"", object("networking.k8s.io/v1/Ingress", "web", "spec: {defaultBackend: {service: {name: webs, port: {name: use-annotation}}}}"),
 			service("web", "ports: [{port: 80}]"),

@@ -31,7 +31,7 @@ func (c *Cluster) service(n *node) []Problem {
 	}
 	var out []Problem
 	for _, port := range n.items("spec", "ports") {
-		target, field := cmp.Or(port.text("targetPort"), port.text("port")), "targetPort"
+		target, field := targetOf(port), "targetPort"
 		if port.text(field) == "" {
 			field = "port"
 		}
@@ -40,19 +40,50 @@ func (c *Cluster) service(n *node) []Problem {
 		case unknown(target) || ofSidecar(target) || len(out) >= maxProblems:
 		case !numeric && !slices.Contains(names, target):
 			p.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints", target, pods[0])
-			p.Remedy = choose(target, names, "name a port of the container, or use its number")
+			p.Remedy, p.Idle = chooseName(n, target, names), c.isIdle(n, port, pods)
 			out = append(out, p)
 		case numeric && !slices.Contains(numbers, target):
 			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
-				p.Unreachable = unreachable
+				fitting := c.fittingPorts(n, port, pods, free)
+				p.Unreachable, p.Unproven = unreachable, unreachable && len(fitting) == 0
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
-				p.Remedy = "if the program listens there, declare it as containerPort; otherwise set targetPort to " +
-					strings.Repeat("one of ", min(1, len(free)-1)) + quoted(free)
+				p.Remedy = "if the program listens there, declare it as containerPort; otherwise " + retarget(fitting)
 				out = append(out, p)
 			}
 		}
 	}
 	return behind(c.releaseNamedBy(s, n.id.Namespace), out)
+}
+
+func targetOf(port item) string { return cmp.Or(port.text("targetPort"), port.text("port")) }
+
+// targetsOf returns the names and numbers that a Service sends traffic to.
+func targetsOf(service *node) []string {
+	ports := service.items("spec", "ports")
+	out := make([]string, len(ports))
+	for i, port := range ports {
+		out[i] = targetOf(port)
+	}
+	return out
+}
+
+// chooseName returns the remedy for the name of a port that the pods do not have. It suggests none that the Service uses already.
+func chooseName(service *node, wrong string, names []string) string {
+	taken := targetsOf(service)
+	if meant := nearest(wrong, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(taken, name) })); meant != "" {
+		return finding.DidYouMean(meant)
+	}
+	if len(names) == 0 {
+		return "name a port of the container, or use its number"
+	}
+	return "it has " + quoted(names)
+}
+
+func retarget(numbers []string) string {
+	if len(numbers) == 0 {
+		return "correct targetPort"
+	}
+	return "set targetPort to " + strings.Repeat("one of ", min(1, len(numbers)-1)) + quoted(numbers)
 }
 
 func onlyJobs(pods []*node) bool {
@@ -64,14 +95,20 @@ func ofSidecar(port string) bool {
 	return strings.HasPrefix(port, "linkerd-") || strings.Contains(port, "envoy") || port == "15020" || port == "15090" || port == "15021"
 }
 
-func containerPorts(pods []*node) (names, numbers []string) {
+func declaredPorts(pods []*node) []item {
+	var out []item
 	for _, n := range pods {
 		for _, container := range n.pod.Containers() {
-			for _, port := range n.items(append(container.Path, "ports")...) {
-				if numbers = append(numbers, port.text("containerPort")); port.text("name") != "" {
-					names = append(names, port.text("name"))
-				}
-			}
+			out = append(out, n.items(append(container.Path, "ports")...)...)
+		}
+	}
+	return out
+}
+
+func containerPorts(pods []*node) (names, numbers []string) {
+	for _, port := range declaredPorts(pods) {
+		if numbers = append(numbers, port.text("containerPort")); port.text("name") != "" {
+			names = append(names, port.text("name"))
 		}
 	}
 	return names, numbers
@@ -149,7 +186,7 @@ func (s *space) findTargeted() map[string]bool {
 		pods := s.pods.find(chosen)
 		for _, port := range service.items("spec", "ports") {
 			for _, n := range pods[:min(len(pods), maxListed)] {
-				out[n.id.String()+" "+cmp.Or(port.text("targetPort"), port.text("port"))] = true
+				out[n.id.String()+" "+targetOf(port)] = true
 			}
 		}
 	}

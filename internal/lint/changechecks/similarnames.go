@@ -3,6 +3,7 @@ package changechecks
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -48,27 +49,55 @@ func (p *placeChange) similarNames(ctx context.Context, c *compare.Comparison) [
 			if !similar || !slices.Contains(written.needs, problem.Missing) || p.loser(problem.Missing) != nil || p.mayBeInGap(c, n, problem.Missing) {
 				continue
 			}
-			f := harm(n, written.editOf(ctx, c, problem), finding.Fault{
-				Severity: finding.Warning, Code: problem.Code, Object: finding.Object{Field: problem.Subject}, Remedy: problem.Remedy,
-				Message: fmt.Sprintf("%s of %s %s", problem.Path, n, problem.Rule),
-			}, "")
-			f.Covers = []field{{n, problem.Path}}
-			out = append(out, f)
+			out = append(out, writtenProblem(ctx, c, written.Change, problem, problem.Missing.Name))
 		}
 	}
 	return out
 }
 
-// editOf returns where the name of a missing object is written.
-func (w writtenReference) editOf(ctx context.Context, c *compare.Comparison, problem crosscheck.Problem) compare.Edit {
-	if w.After.Release == nil {
-		return compare.EditAt(w.After.Entry.Document.At(problem.Path), false)
+// retargetedPorts reports the Services that the change points at a port which their pods do not declare, where only the change is evidence.
+func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, ch := range p.left {
+		n := ch.After
+		if n == nil || n.Kind != "Service" {
+			continue
+		}
+		old := p.before.Check(ch.Before.Unstructured)
+		for _, problem := range p.after.Check(n.Unstructured) {
+			// Pods that took traffic on one undeclared port do not declare what they listen on.
+			isOld := slices.ContainsFunc(old, func(o crosscheck.Problem) bool { return o.Subject == problem.Subject || o.Unproven && problem.Unproven })
+			target := n.Value(problem.Path...)
+			causedByPods := p.changes[problem.Other] != nil && reflect.DeepEqual(target, ch.Before.Value(problem.Path...))
+			weak := problem.Unproven || problem.Idle && n.Release != nil
+			if weak && problem.Missing.Name == "" && !isOld && !causedByPods {
+				out = append(out, writtenProblem(ctx, c, ch, problem, target))
+			}
+		}
 	}
-	edit := diff.Field{Path: problem.Path, After: problem.Missing.Name}
-	if i := slices.IndexFunc(w.Fields, func(f diff.Field) bool { return f.After == edit.After }); i >= 0 {
-		edit = w.Fields[i]
+	return out
+}
+
+// writtenProblem returns the finding of a problem that a change writes into an object as a value.
+func writtenProblem(ctx context.Context, c *compare.Comparison, ch *compare.Change, problem crosscheck.Problem, value any) Finding {
+	n := ch.After
+	f := harm(n, editOf(ctx, c, ch, diff.Field{Path: problem.Path, After: value}), finding.Fault{
+		Severity: finding.Warning, Code: problem.Code, Object: finding.Object{Field: problem.Subject}, Remedy: problem.Remedy,
+		Message: fmt.Sprintf("%s of %s %s", problem.Path, n, problem.Rule),
+	}, "")
+	f.Covers = []field{{n, problem.Path}}
+	return f
+}
+
+// editOf returns where the new value of a field is written.
+func editOf(ctx context.Context, c *compare.Comparison, ch *compare.Change, edit diff.Field) compare.Edit {
+	if ch.After.Release == nil {
+		return compare.EditAt(ch.After.Entry.Document.At(edit.Path), false)
 	}
-	return c.Causes(ctx, w.Change, &edit)[0]
+	if i := slices.IndexFunc(ch.Fields, func(f diff.Field) bool { return reflect.DeepEqual(f.After, edit.After) }); i >= 0 {
+		edit = ch.Fields[i]
+	}
+	return c.Causes(ctx, ch, &edit)[0]
 }
 
 // mayBeInGap reports whether a part of an object's cluster that is not known, and that the change leaves alone, could provide another.
