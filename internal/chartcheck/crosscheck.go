@@ -23,6 +23,9 @@ const maxMisfits = 50
 
 // AsWarning returns a problem between objects as one of the object that has it.
 func AsWarning(p crosscheck.Problem) objectcheck.Problem {
+	if p.Unless != "" {
+		p.Rule += " unless " + p.Unless
+	}
 	return objectcheck.Problem{Severity: finding.Warning, Code: p.Code, Path: p.Path, Rule: strings.TrimSuffix(p.Rule+"; "+p.Remedy, "; "), Remedy: p.Remedy}
 }
 

@@ -14,6 +14,8 @@ import (
 type Layout struct {
 	// Managed says that some document has a known applier.
 	Managed bool
+	// Terraformed is what the repository makes besides. It is only read if it is Managed.
+	Terraformed repo.Terraformed
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
 	// undefined are the dependencies that no document defines.
@@ -35,6 +37,9 @@ func layoutOf(snapshot *repo.Snapshot) Layout {
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
 			l.releases[path.Dir(d.File)] = true
 		}
+	}
+	if l.Managed {
+		l.Terraformed = snapshot.Terraformed()
 	}
 	return l
 }

@@ -90,14 +90,16 @@ func (r *Snapshot) findGroup(group string) []*Document {
 }
 
 // eachYAML visits the YAML files of the whole repository, except hidden and excluded folders and what cannot be read.
-func (r *Snapshot) eachYAML(visit func(name string, text []byte)) {
+func (r *Snapshot) eachYAML(visit func(name string, text []byte)) { r.eachFile(visit, ".yaml", ".yml") }
+
+func (r *Snapshot) eachFile(visit func(name string, text []byte), extensions ...string) {
 	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return nil //nolint:nilerr // what cannot be read holds no resource
 		case entry.IsDir() && name != "." && (strings.HasPrefix(entry.Name(), ".") || r.excludes(name)):
 			return fs.SkipDir
-		case entry.IsDir() || !slices.Contains([]string{".yaml", ".yml"}, path.Ext(name)):
+		case entry.IsDir() || !slices.Contains(extensions, path.Ext(name)):
 			return nil
 		}
 		if text, err := fs.ReadFile(r.Files, name); err == nil {

@@ -79,6 +79,11 @@ type Snapshot struct {
 	generators map[string]*Document
 	// located holds the documents of each file that a finding points into.
 	located sync.Map
+	// terraformed is read on first use.
+	terraformed struct {
+		once    sync.Once
+		objects Terraformed
+	}
 	// sources are the chart sources of all files, and appliers their Flux Kustomizations.
 	sources, appliers func() []*Document
 }

@@ -22,6 +22,8 @@ type Problem struct {
 	Path values.Path
 	// Rule says what is wrong, as a predicate of the field, and Remedy what to do.
 	Rule, Remedy string
+	// Unless is a clause that may be true of the running cluster, and would make the Rule void.
+	Unless string
 	// Subject tells it from the other problems of its object. It holds no position in a list, and no name of the object itself.
 	Subject string
 	// Other is the object that it does not fit, or the one that was probably meant. It may be nil.

@@ -38,6 +38,8 @@ type Input struct {
 	Gaps  references.Gaps
 	// Hidden, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
 	Hidden func(Problem)
+	// MadeElsewhere, unless it is nil, reports whether another tool makes an object of a kind and name, for this cluster or another.
+	MadeElsewhere func(kind, name string) bool
 	// Complete says that the Objects and Gaps are all that the files have, not just one release. Whole says also that the files describe
 	// a whole cluster.
 	Complete, Whole bool

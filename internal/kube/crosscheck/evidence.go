@@ -27,11 +27,11 @@ func (a absence) shownBy(m references.Match) bool {
 	case references.OnRequest, references.Hash:
 		return !covered
 	case references.OneLetter:
-		if a.mayBeMade() || a.belongsToOperator(m) {
+		if a.mayBeMade() || a.belongsToOperator(m) || a.isSpelledRight(m) {
 			return false
 		}
 		// Two workloads have their own credentials, settings and claims.
-		ofAnother := m.Kind == "PersistentVolumeClaim"
+		ofAnother := m.Kind == "PersistentVolumeClaim" || m.Kind == "PersistentVolume"
 		if references.IsData(m.Kind) {
 			_, used := a.needed[m.ID]
 			usedElsewhere := used && !slices.ContainsFunc(a.from.needs, func(need references.Need) bool { return need.ID == m.ID })
@@ -40,7 +40,7 @@ func (a absence) shownBy(m references.Match) bool {
 		couldBeShared := !ofAnother && !covered
 		return couldBeShared || a.unused(m)
 	case references.TwoLetters:
-		return !covered && !a.mayBeMade() && !a.belongsToOperator(m) && a.available(m)
+		return !covered && !a.mayBeMade() && !a.belongsToOperator(m) && !a.isSpelledRight(m) && a.available(m)
 	case references.OtherKind:
 		isToken := by.at("type") == "kubernetes.io/service-account-token"
 		reachable := m.Namespace == "" || m.Namespace == a.from.id.Namespace
@@ -60,6 +60,14 @@ func (a absence) shownBy(m references.Match) bool {
 		return a.unexplained() && !a.outside()[m.GroupKind] && a.unused(m) && a.couldServe(m)
 	}
 	return false
+}
+
+// isSpelledRight reports whether the missing name is known from elsewhere, so that its likeness to another one is chance.
+func (a absence) isSpelledRight(m references.Match) bool {
+	if a.input.MadeElsewhere != nil && a.input.MadeElsewhere(a.need.Kind, a.need.Name) {
+		return true
+	}
+	return a.need.Kind == "StorageClass" && references.NamesOtherStorage(a.need.Name, m.Name)
 }
 
 // unexplained reports whether nothing but a mistake or a gap is likely to explain the absence.

@@ -58,6 +58,12 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	if found {
 		p.Other, p.Remedy = meant.By, meant.Hint()
 	}
+	if found && references.ComesWithCluster(need.Kind) {
+		p.Unless = "the cluster has it already"
+		if _, used := c.needed[meant.ID]; used { // It may be for other needs.
+			p.Remedy = fmt.Sprintf("the files have %q, which is in use", meant.Name)
+		}
+	}
 	if meant.Evidence == references.Hash && c.nodes[meant.By].Group == n.Group {
 		p.Gap = nil
 	}

@@ -65,6 +65,24 @@ func PlatformClassBindsLate(name string) bool {
 	return slices.Contains([]string{"local-path", "gp2", "standard-rwo", "premium-rwo", "managed-csi"}, name)
 }
 
+// NamesOtherStorage reports whether the name of a StorageClass is right although it resembles another one: a platform comes with it, or
+// it differs in a word for a backend, a disk, an access mode or a redundancy, as ebs-sc does from efs-sc.
+func NamesOtherStorage(name, other string) bool {
+	const (
+		ofPlatforms = "default standard standard-rwx premium-rwx managed managed-premium managed-csi-premium azurefile azurefile-csi " +
+			"azurefile-premium azurefile-csi-premium hostpath do-block-storage hcloud-volumes linode-block-storage oci-bv"
+		terms = "ebs efs fsx nfs zfs xfs lvm rbd smb cifs gcs oss nas san evs sfs obs cbs cfs ssd hdd sas sata nvme rwo rwx rox rwop lrs zrs grs"
+	)
+	if PlatformClassBindsLate(name) || slices.Contains(strings.Fields(ofPlatforms), name) {
+		return true
+	}
+	words, others := NewName(name).Words, NewName(other).Words
+	// With another number of words, only a separator differs.
+	return len(words) == len(others) && slices.ContainsFunc(words, func(word string) bool {
+		return !slices.Contains(others, word) && slices.Contains(strings.Fields(terms), word)
+	})
+}
+
 // confused reports whether people write one kind for the other.
 func confused(a, b schema.GroupKind) bool {
 	if flux.IsGroup(a.Group) || flux.IsGroup(b.Group) {

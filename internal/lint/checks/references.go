@@ -90,7 +90,7 @@ func dependsOnUnknownValues(r *lint.Release, f finding.Fault) bool {
 // crossInput returns what an API server gets.
 func crossInput(c *lint.Cluster, at *lint.APIServer) crosscheck.Input {
 	index := c.IndexAt(at)
-	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true}
+	input := crosscheck.Input{Table: index.Table, Index: index.Index, Gaps: index.Gaps, Complete: true, MadeElsewhere: c.Layout.Terraformed.Has}
 	input.Hidden = func(p crosscheck.Problem) {
 		if !p.Unproven {
 			c.Assume(p.Gap, p.Needed())

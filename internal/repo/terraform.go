@@ -1,0 +1,45 @@
+package repo
+
+import (
+	"regexp"
+	"strings"
+)
+
+// Terraformed are the objects that Terraform or OpenTofu files make under a literal name, for any cluster and namespace.
+type Terraformed map[terraformObject]bool
+
+// terraformObject has its kind in lower case.
+type terraformObject struct{ kind, name string }
+
+// Has reports whether a file makes an object of a kind and name.
+func (t Terraformed) Has(kind, name string) bool {
+	return t[terraformObject{strings.ToLower(kind), name}]
+}
+
+var (
+	// A block ends at the first brace that starts a line, as terraform fmt writes it.
+	terraformResource = regexp.MustCompile(`(?ms)^resource\s+"(?:kubernetes|kubectl)_(\w+?)(?:_v\d\w*)?"(.*?)^\}`)
+	terraformKind     = regexp.MustCompile(`\bkind"?\s*[=:]\s*"?(\w+)`)
+	terraformName     = regexp.MustCompile(`(?ms)\bmetadata\b.*?[\s{,]"?name"?\s*(?:=\s*"|:\s*"?)([\w.-]*)(.?)`)
+)
+
+// Terraformed returns what the Terraform files of the whole repository make.
+func (r *Snapshot) Terraformed() Terraformed {
+	r.terraformed.once.Do(func() {
+		r.terraformed.objects = Terraformed{}
+		r.eachFile(func(_ string, text []byte) { r.terraformed.objects.add(string(text)) }, ".tf", ".tofu")
+	})
+	return r.terraformed.objects
+}
+
+func (t Terraformed) add(text string) {
+	for _, resource := range terraformResource.FindAllStringSubmatch(text, -1) {
+		kind, body := strings.ReplaceAll(resource[1], "_", ""), resource[2]
+		if written := terraformKind.FindStringSubmatch(body); kind == "manifest" && written != nil {
+			kind = strings.ToLower(written[1])
+		}
+		if name := terraformName.FindStringSubmatch(body); name != nil && name[2] != "$" {
+			t[terraformObject{kind, name[1]}] = true
+		}
+	}
+}
