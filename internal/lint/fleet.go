@@ -177,7 +177,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 		}
 		e.countUnrendered()
 		c.allowForOverlays(e)
-		c.leaveOutWarnings(e)
+		c.leaveOutWarnings(e, r.options.Overview)
 		if e.Release != nil && !r.options.Keep {
 			e.Release.Chart, e.Release.Rendered, e.Release.Check = nil, nil, chartcheck.Release{}
 		}

@@ -11,8 +11,8 @@ import (
 )
 
 // leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps their folders for the summary.
-// Errors stay, and so does what was not checked.
-func (c *Cluster) leaveOutWarnings(e *Entry) {
+// Errors stay, and so does what was not checked. An unknown field is wrong wherever a base is used later, so only an overview drops it.
+func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 	if len(e.Findings) == 0 || !c.Layout.Managed {
 		return
 	}
@@ -23,7 +23,8 @@ func (c *Cluster) leaveOutWarnings(e *Entry) {
 			return false
 		case sample != "":
 			c.leftOut = append(c.leftOut, sample)
-		case inBase && isAboutPlaceholder(f.Code), c.Layout.leftovers[c.Name] && needsACluster(f.Code):
+		case inBase && isAboutPlaceholder(f.Code), inBase && overview && f.Code == finding.FieldUnknown,
+			c.Layout.leftovers[c.Name] && needsACluster(f.Code):
 			c.leftOut = append(c.leftOut, c.Name)
 		default:
 			return false

@@ -47,3 +47,36 @@ func TestABaseThatNothingAppliesIsNotTakenForApplied(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnknownFieldOfAnUnusedBaseIsReportedOnRequest(t *testing.T) {
+	in := func(folder string) changes.Files {
+		return changes.Files{
+			folder + "/kustomization.yaml": "resources: [a.yaml]", folder + "/a.yaml": changes.InWeb("Service", "a", "spec: {ports: [{port: 80<<|, prot: TCP>>}]}"),
+			".git/HEAD": "ref: refs/heads/main\n",
+		}
+	}
+	cluster := changes.Manifests(changes.Files{"apps/a.yaml": changes.InWeb("ConfigMap", "a", "")})
+	unused := cluster.With(in("base/a"))
+	for name, c := range map[string]struct {
+		files changes.Files
+		paths string
+		left  bool
+	}{
+		"the whole repository":   {unused, ".", true},
+		"its folder":             {unused, "base/a", false},
+		"its file":               {unused, "base/a/a.yaml", false},
+		"its folder with others": {unused, "base/a apps clusters", false},
+		"an overlay":             {cluster.With(in("lab/a")), ".", false},
+		"without an applier":     {in("base/a"), ".", false},
+		"a base that is used":    {unused.With(changes.Files{"apps/kustomization.yaml": "resources: [a.yaml, ../base/a]"}), ".", false},
+	} {
+		got := run(t, filepath.Join(c.files.Write(t), "new"), strings.Fields(c.paths))
+		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "nothing applies: 1 (base/a)") })
+		if reported := slices.ContainsFunc(got.Results, func(f result) bool { return f.Code == "FieldUnknown" }); reported == c.left || noted != c.left {
+			t.Errorf("%s: want it left out: %v, got %+v", name, c.left, got)
+		}
+	}
+	if out, _ := changes.Run(t, unused.Write(t), "validate"); !strings.Contains(out, "[FieldUnknown]") {
+		t.Errorf("a change that adds the field gives:\n%s", out)
+	}
+}

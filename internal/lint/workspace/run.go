@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -29,6 +30,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if w.Progress != nil {
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
+	options.Overview = w.focus == nil && slices.Contains(w.loaded, ".")
 	result, err := lint.NewFleet(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	if err == nil {
 		w.repeatable = result.Repeatable()
