@@ -113,3 +113,24 @@ func TestAPrintedMapIsNotBlamedOnAnEqualOne(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestAThresholdIsNoTag(t *testing.T) {
+	for _, c := range []struct{ key, preset, written, image, want string }{
+		{"SA_TAG", "3.5", "2.0", "a:1", ""},
+		{"SA_TAG", "2.0", "2.0", "a:2.1", ""},
+		{"APP_TAG", "1.0", "2.0", "a:{{ .Values.APP_TAG }}", "ValueMisread"},
+		{"APP_TAG", "1.0", "2.0", "a:v{{ .Values.APP_TAG }}-slim", "ValueMisread"},
+		{"APP_TAG", "1.0", "1.10", "a:1", "ValueMisread"},
+		{"GIT_TAG", "null", "2.0", "a:1", "ValueMisread"},
+		{"IMAGE_TAG", "1.0", "2.0", "a:1", "ValueMisread"},
+		{"tag", "1.0", "1.10", "a:1", "ValueMisread"},
+		{"tag", "1.0", "2.0", "a:1", "ValueMisread"},
+		{"version", "1.0", "2.0", "a:1", "ValueMisread"},
+	} {
+		template := changes.ConfigMap("a: '{{ .Values."+c.key+" }}'") + changes.Workload("Deployment", "web", "web", c.image, "")
+		files := changes.ChartInCluster(template, "values: {"+c.key+": "+c.written+"}").With(changes.Files{"charts/web/values.yaml": c.key + ": " + c.preset})
+		if codes, got := codesOf(t, files); codes != c.want {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}

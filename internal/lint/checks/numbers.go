@@ -11,6 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -35,7 +36,7 @@ func checkNumbers(c *lint.Cluster, e *lint.Entry) {
 		at, printed := e.Locate(finding.Fault{}.At(leaf.Origin)), fmt.Sprint(number)
 		literal := numberLiteral(c.LinesFrom(at), leaf.Path[len(leaf.Path)-1], number)
 		// Templates often convert a large number, which is then right.
-		if literal == "" || literal == printed || strings.Contains(printed, "e+") && !renders(e.Release, printed) {
+		if literal == "" || literal == printed || strings.Contains(printed, "e+") && !renders(e.Release, printed) || isQuantity(e.Release, leaf.Path, literal, printed) {
 			continue
 		}
 		f := chartcheck.Fault(finding.Warning, finding.ValueMisread, "", fmt.Sprintf("%s is a number, which templates print as %s", literal, printed))
@@ -54,6 +55,24 @@ func expectsString(cache *memo.Cache, r *lint.Release, path values.Path) bool {
 		_, isString, _ := unstructured.NestedString(r.Tools.Schemas.Known(r.Chart), path...)
 		return isString, true
 	})
+}
+
+// isQuantity reports whether a variable that is named like a tag is a number after all, as SpamAssassin's SA_TAG is: it only loses ".0",
+// the chart has a number there too, and it has no part in an image.
+func isQuantity(r *lint.Release, path values.Path, literal, printed string) bool {
+	if !strings.HasSuffix(path[len(path)-1], "_TAG") || literal != printed+".0" || strings.Contains(strings.ToLower(path.String()), "image") {
+		return false
+	}
+	switch values.At(r.Tools.Schemas.Known(r.Chart), path...).(type) {
+	case float64, int64:
+		return !slices.ContainsFunc(r.Manifest().Objects, func(o lint.Staged) bool {
+			return slices.ContainsFunc(object.Images(o.Object), func(image string) bool {
+				tag, _, _ := strings.Cut(image[strings.LastIndex(image, "/")+1:], "@")
+				return slices.Contains(strings.FieldsFunc(tag, func(r rune) bool { return strings.ContainsRune(":-_v", r) }), printed)
+			})
+		})
+	}
+	return false
 }
 
 // numberLiteral returns how the first of some lines spells the number at a key, or nothing if it does not.
