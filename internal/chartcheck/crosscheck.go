@@ -56,8 +56,11 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 	for i, cause := range r.Locate(ctx, tools, symptoms) {
 		p := problems[i]
 		written, _ := r.Effective.Lookup(cause)
-		unasked := p.Idle && (cause == nil || written == false) // It is the chart's own, and no value wants it to work.
-		if unasked || cause == nil && !p.Unreachable && inherent()[i] {
+		unasked := cause == nil || written == false // It is the chart's own, and no value wants it to work.
+		if p.Idle && unasked {
+			continue
+		}
+		if cause == nil && !p.Unreachable && inherent()[i] {
 			continue
 		}
 		if p.Unproven {

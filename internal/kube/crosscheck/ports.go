@@ -88,7 +88,8 @@ func (n *node) usesPort(service *node, port item) bool {
 		return slices.ContainsFunc(n.needs, func(need references.Need) bool { return need.ID == service.id && isPort(need.Port.Value) })
 	}
 	s, known := readSelector(n.Object.Object, true, "spec", "selector")
-	return (!known || s.matches(service.labels)) && slices.ContainsFunc(n.items("spec", "endpoints"), func(endpoint item) bool {
+	maySelect := !known || s.matches(service.labels)
+	return maySelect && slices.ContainsFunc(n.items("spec", "endpoints"), func(endpoint item) bool {
 		return isPort(endpoint.text("port")) || endpoint.text("targetPort") == targetOf(port)
 	})
 }

@@ -66,7 +66,10 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 		old := p.before.Check(ch.Before.Unstructured)
 		for _, problem := range p.after.Check(n.Unstructured) {
 			// Pods that took traffic on one undeclared port do not declare what they listen on.
-			isOld := slices.ContainsFunc(old, func(o crosscheck.Problem) bool { return o.Subject == problem.Subject || o.Unproven && problem.Unproven })
+			isOld := slices.ContainsFunc(old, func(o crosscheck.Problem) bool {
+				bothUnproven := o.Unproven && problem.Unproven
+				return o.Subject == problem.Subject || bothUnproven
+			})
 			target := n.Value(problem.Path...)
 			causedByPods := p.changes[problem.Other] != nil && reflect.DeepEqual(target, ch.Before.Value(problem.Path...))
 			weak := problem.Unproven || problem.Idle && n.Release != nil

@@ -35,8 +35,12 @@ func checkNumbers(c *lint.Cluster, e *lint.Entry) {
 		}
 		at, printed := e.Locate(finding.Fault{}.At(leaf.Origin)), fmt.Sprint(number)
 		literal := numberLiteral(c.LinesFrom(at), leaf.Path[len(leaf.Path)-1], number)
+		if literal == "" || literal == printed {
+			continue
+		}
 		// Templates often convert a large number, which is then right.
-		if literal == "" || literal == printed || strings.Contains(printed, "e+") && !renders(e.Release, printed) || isQuantity(e.Release, leaf.Path, literal, printed) {
+		converted := strings.Contains(printed, "e+") && !renders(e.Release, printed)
+		if converted || isQuantity(e.Release, leaf.Path, literal, printed) {
 			continue
 		}
 		f := chartcheck.Fault(finding.Warning, finding.ValueMisread, "", fmt.Sprintf("%s is a number, which templates print as %s", literal, printed))

@@ -48,7 +48,10 @@ func (s *start) liesInItsPath() bool { return s.applies != "" && isBelow(s.file,
 
 // isBootstrap reports whether the start is the Kustomization with which flux bootstrap makes a folder apply itself.
 func (s *start) isBootstrap() bool {
-	return s.liesInItsPath() && (s.flux.Metadata.Name == flux.DefaultRoot || path.Base(s.file) == "gotk-sync.yaml")
+	if !s.liesInItsPath() {
+		return false
+	}
+	return s.flux.Metadata.Name == flux.DefaultRoot || path.Base(s.file) == "gotk-sync.yaml"
 }
 
 // pointsAtClusterOf reports whether the start applies the folder of a bootstrap Kustomization from outside. A folder further up
