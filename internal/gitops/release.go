@@ -88,6 +88,9 @@ type Source struct {
 	standalone bool
 }
 
+// Unreadable reports whether the source cannot be read here, although nothing says that it is missing in the cluster.
+func (s Source) Unreadable() bool { return s.Cause != "" }
+
 // Facts are what the resources refer to.
 type Facts interface {
 	// Resource returns a resource, nil where it is not known.

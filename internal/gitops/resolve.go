@@ -69,7 +69,7 @@ func (o Outcome) Check(ctx context.Context) (Outcome, error) {
 	if out.Checked, err = o.cache.check(ctx, r, o.request, o.Values, o.Inputs); err != nil {
 		return Outcome{}, fmt.Errorf("check the values: %w", err)
 	}
-	if r.Chart.Unresolved != "" {
+	if r.Chart.Unresolved != "" && !r.Chart.Unreadable() {
 		out.Faults = append(out.Faults, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, r.Fields.Chart, r.Chart.Unresolved))
 	}
 	return out, nil

@@ -18,6 +18,7 @@ func All() []lint.Check {
 	return []lint.Check{
 		keysWithPurpose,
 		valuesFromElsewhere,
+		standInCharts,
 		sharedKeys,
 		misreadNumbers,
 		secretFormats,
