@@ -47,8 +47,8 @@ type Options struct {
 	Logf func(format string, args ...any)
 
 	rendered []build.Rendered
-	// impliedRoots are those that the base revision has and this one no longer shows.
-	impliedRoots []*build.Resource
+	// formerRoots are those that the base revision has and this one no longer shows.
+	formerRoots []*build.Resource
 }
 
 // Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
@@ -60,8 +60,8 @@ type Snapshot struct {
 	Documents []*Document
 
 	options Options
-	// reload makes the snapshot again with other rendered resources and implied roots.
-	reload   func(ctx context.Context, rendered []build.Rendered, impliedRoots []*build.Resource) (*Snapshot, error)
+	// reload makes the snapshot again with other rendered resources and former roots.
+	reload   func(ctx context.Context, rendered []build.Rendered, formerRoots []*build.Resource) (*Snapshot, error)
 	secrets  *secrets
 	followed map[memo.Digest]bool
 	built    *build.Result
@@ -94,10 +94,10 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.hideIgnored(files)
 	var input bytes.Buffer
 	r.options.Stdin = io.TeeReader(options.Stdin, &input)
-	r.reload = func(ctx context.Context, rendered []build.Rendered, impliedRoots []*build.Resource) (*Snapshot, error) {
+	r.reload = func(ctx context.Context, rendered []build.Rendered, formerRoots []*build.Resource) (*Snapshot, error) {
 		again := options
 		again.Stdin, again.Logf = bytes.NewReader(input.Bytes()), nil
-		again.rendered, again.impliedRoots = rendered, impliedRoots
+		again.rendered, again.formerRoots = rendered, formerRoots
 		return Load(ctx, files, paths, again)
 	}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
@@ -126,7 +126,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 
 // WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts render are followed too.
 func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
-	out, err := r.reload(ctx, rendered, r.options.impliedRoots)
+	out, err := r.reload(ctx, rendered, r.options.formerRoots)
 	if err != nil {
 		return nil, err
 	}
@@ -137,10 +137,10 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 	return out, nil
 }
 
-// WithRootsOf returns the snapshot as it is if the implied roots of an earlier one still exist, since no commit deletes them.
+// WithRootsOf returns the snapshot as it is if the roots of an earlier one still read their folders, which the files alone may not tell.
 // It is nil if that changes nothing.
 func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, error) {
-	lost := r.built.LostRoots(base.built)
+	lost := r.built.FormerRoots(base.built)
 	if len(lost) == 0 {
 		return nil, nil
 	}

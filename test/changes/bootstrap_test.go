@@ -111,10 +111,29 @@ func TestARootThatMovesToAnotherFolder(t *testing.T) {
 		"clusters/live/flux-system/gotk-sync.yaml": "<<" + Cluster("live") + "|" + Cluster("prod") + ">>",
 		"clusters/live/db.yaml":                    Kustomization("db", "./other", "prune: true"), "other/all.yaml": Object("v1", "Namespace", "web", ""),
 	}
+	declared := Files{".portcullis.yaml": "version: 1\nclusters: [{name: prod, paths: [clusters/prod]}]\n"}
+	slower := Files{"clusters/live/db.yaml": "<<|" + Kustomization("db", "./db", "prune: true, timeout: 5m") + ">>"}
+	sourceless := Files{sync: "<<" + Cluster("prod") + "|" + Kustomization("flux-system", "./clusters/live", "prune: true") + ">>"}
+	named := func(claim string) Files {
+		db := func(name string) string {
+			return Object("v1", "ConfigMap", "settings, namespace: flux-system", "data: {claim: "+name+"}") +
+				Kustomization("db", "./db", "prune: true, postBuild: {substituteFrom: [{kind: ConfigMap, name: settings}]}")
+		}
+		return bootstrapped(strings.Replace(pgClaim(), "name: pg", "name: '${claim}'", 1)).With(live("./db")).With(Files{
+			"clusters/prod/db.yaml": db("pg"), "clusters/live/db.yaml": "<<|" + db(claim) + ">>",
+		})
+	}
 	prod := bootstrapped(pgClaim())
 	for name, v := range map[string]verdict{
 		"the old files are kept":                   {prod.With(live("./db")).With(edited), 0, "", anyFinding},
-		"the new folder lacks the claim":           {prod.With(live("./other")).With(edited), 1, `error: .*web/pg is deleted`, ""},
+		"the new folder lacks the claim":           {prod.With(live("./other")).With(edited), 1, `error: .*web/pg is deleted`, "prunes itself"},
+		"a declared cluster moves":                 {prod.With(live("./db")).With(edited).With(declared), 0, "", anyFinding},
+		"it moves away from the claim":             {prod.With(live("./other")).With(edited).With(declared), 1, `error: .*web/pg is deleted`, "prunes itself"},
+		"a child differs harmlessly":               {prod.With(live("./db")).With(edited).With(slower), 0, "", anyFinding},
+		"the variables are the same":               {named("pg").With(edited), 0, "", anyFinding},
+		"the variables rename the claim":           {named("other").With(edited), 1, `error: .*web/pg is deleted.*replaced by`, ""},
+		"the old folder drops the source":          {prod.With(live("./db")).With(sourceless), 1, `error: .*prunes GitRepository.*SpecNotApplied`, ""},
+		"a patch names a folder that is missing":   {prod.With(patched), 2, `"clusters/live" not found`, ""},
 		"two roots swap their folders":             {prod.With(swapped), 1, `error: .*web/pg is deleted`, ""},
 		"a patch moves it":                         {prod.With(live("./db")).With(patched), 0, "", anyFinding},
 		"a patch moves it away from the claim":     {prod.With(live("./other")).With(patched), 1, `error: .*web/pg is deleted`, ""},

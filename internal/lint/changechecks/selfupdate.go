@@ -19,6 +19,14 @@ func selfUpdates(ctx context.Context, c *compare.Comparison) []Finding {
 				Message: n.String() + " is removed from the repository and stays in the cluster, where its old spec can no longer build its source",
 			}, "it is deleted by hand"))
 		}
+		if source := s.PrunesOwnSource(); source != nil && n.Deletion() == nil {
+			at, _ := firstEdit(ctx, c, n.Counterpart)
+			out = append(out, atEdit(n.Counterpart.Entry, at, finding.Fault{
+				Severity: finding.Error, Code: finding.SpecNotApplied,
+				Message: n.String() + " first applies this commit with its old spec, which prunes " + source.String() + ", so it can read no commit after that",
+				Remedy:  "keep the old files until the new spec is applied",
+			}))
+		}
 		if s == nil || n.Counterpart == nil || !n.AppliesItself() || !n.SpecChanged() || !n.Counterpart.AppliesItself() || !s.BuildsNothing() {
 			continue
 		}

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"io/fs"
 	"path"
-	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -130,25 +128,29 @@ func (n *Node) hasInput(name string) bool {
 	return n.Entry.Document.Built != nil && slices.Contains(n.Entry.Document.Built.Inputs, name)
 }
 
-// missesOwnFile reports whether the old spec of a root builds the commit without the file that now holds the root. The step may be nil.
+// missesOwnFile reports whether the old spec of a root builds the commit without the file that now holds the root, and without
+// a copy of it. The step may be nil.
 func (s *Step) missesOwnFile() bool {
 	if s == nil {
 		return false
 	}
 	step, file := s.Change.Head, s.Applier.Counterpart.Entry.Document.Position("kind").File
-	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file) && !s.handsOverToNewFolder()
+	return len(step.Nodes[0].Children()) > 0 && !step.Snapshot.Consumed(file) && !step.Snapshot.HasReapplied()
 }
 
-// handsOverToNewFolder reports whether the old folder of a root keeps a copy of it that points at the new one, and both folders agree
-// on the resources that they share. A cluster builds one resource of a name only, so otherwise a loss could go unseen.
-func (s *Step) handsOverToNewFolder() bool {
-	step := s.Change.Head
-	differs := func(next *Node) bool {
-		return tools.IsOwner(next.Kind) && slices.ContainsFunc(step.Named[next.ID], func(old *Node) bool {
-			return !reflect.DeepEqual(old.Object["spec"], next.Object["spec"])
-		})
+// PrunesOwnSource returns the source that a root needs for its new spec and prunes with its old one, or nil. The step may be nil.
+func (s *Step) PrunesOwnSource() *Node {
+	if s == nil || s.Applier.Counterpart == nil || s.BuildsNothing() || s.fails() {
+		return nil
 	}
-	return step.Snapshot.HasReapplied() && !slices.ContainsFunc(s.Applier.Counterpart.Children(), differs)
+	next := s.Applier.Counterpart.source("sourceRef")
+	if next == nil || !s.Applier.Counterpart.AppliesItself() {
+		return nil
+	}
+	if old := next.Counterpart; old != nil && old.Owner == s.Applier && s.drops(old) && old.Delete().Prunes {
+		return old
+	}
+	return nil
 }
 
 // otherApplier returns what applies a former root in the new revision: another owner, or the Flux operator.

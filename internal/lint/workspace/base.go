@@ -87,7 +87,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
-	if err := w.keepImpliedRoots(ctx, &head, base); err != nil {
+	if err := w.keepFormerRoots(ctx, &head, base); err != nil {
 		return err
 	}
 	base.Snapshot.ComesBefore(head.Snapshot)

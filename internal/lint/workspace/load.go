@@ -47,8 +47,8 @@ func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot)
 	})
 }
 
-// keepImpliedRoots loads the new revision again if it no longer shows a root that the base implies.
-func (w *Workspace) keepImpliedRoots(ctx context.Context, head *compare.Revision, base compare.Revision) error {
+// keepFormerRoots loads the new revision again if it no longer shows where a root of the base reads.
+func (w *Workspace) keepFormerRoots(ctx context.Context, head *compare.Revision, base compare.Revision) error {
 	snapshot, err := head.Snapshot.WithRootsOf(ctx, base.Snapshot)
 	if snapshot == nil {
 		return err

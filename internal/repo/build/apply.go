@@ -63,7 +63,7 @@ func (r *run) kustomizedFlux(from location, k *fluxKustomization) kustomized {
 // buildOverlay builds a folder that nothing is known to apply, unless it holds the Flux Kustomization that does.
 func (r *run) buildOverlay(cluster, dir string) {
 	f := r.sourced(location{dir: dir})
-	if f.kustomization.Kind == types.ComponentKind {
+	if f.kustomization.Kind == types.ComponentKind || r.followMove(cluster, dir) {
 		return
 	}
 	b := r.kustomized(dir, func() *folder { return f })
@@ -148,7 +148,9 @@ func (r *run) redirected(cluster string, k *fluxKustomization, from location, b 
 		if err != nil || next.key() != k.key() {
 			continue
 		}
-		if to, stop := r.sourceFolder(cluster, next); stop == nil && to.dir != from.dir {
+		to, stop := r.sourceFolder(cluster, next)
+		missing := stop != nil && stop.cause != causeVariable && next.Spec.SourceRef == k.Spec.SourceRef
+		if missing || stop == nil && to.dir != from.dir {
 			return next
 		}
 	}

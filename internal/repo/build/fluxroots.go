@@ -221,7 +221,7 @@ func (l fluxLayout) subfoldersDepend(dir string) bool {
 
 // impliedRoot returns the Kustomization that applies the folder of a cluster and is not in the repository. It is nil for other folders.
 func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
-	holdsKustomization := slices.ContainsFunc(r.options.ImpliedRoots, func(root *Resource) bool { return root.dir == dir })
+	holdsKustomization := slices.ContainsFunc(r.options.FormerRoots, func(root *Resource) bool { return root.Implied && root.dir == dir })
 	for _, resource := range b.resources {
 		isBootstrap := isFluxKustomization(resource.object) && values.StringAt(resource.object, "metadata", "name") == flux.DefaultRoot
 		if isBootstrap || deploy.KindIn(resource.object) == flux.KindInstance {
@@ -235,21 +235,4 @@ func (r *run) impliedRoot(cluster, dir string, b kustomized) *Resource {
 	}
 	root := flux.Root("GitRepository", flux.DefaultRoot, flux.DefaultRoot, "./"+dir)
 	return &Resource{Object: root, Cluster: cluster, Inputs: b.inputs, Settled: true, Implied: true, dir: dir}
-}
-
-// LostRoots returns the implied roots of an earlier result whose folders still exist here, and that nothing applies any more.
-func (r *Result) LostRoots(base *Result) []*Resource {
-	roots := map[string]*Resource{}
-	for _, resource := range base.Resources {
-		if by := resource.AppliedBy; by != nil && by.Implied {
-			roots[by.dir] = by
-		}
-	}
-	for _, resource := range slices.Concat(r.Resources, slices.Collect(maps.Values(r.Files))) {
-		if resource.AppliedBy != nil {
-			delete(roots, resource.dir)
-		}
-	}
-	maps.DeleteFunc(roots, func(dir string, _ *Resource) bool { return !r.run.repository.isDir(dir) })
-	return slices.SortedFunc(maps.Values(roots), func(a, b *Resource) int { return cmp.Compare(a.dir, b.dir) })
 }

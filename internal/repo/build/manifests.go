@@ -36,8 +36,8 @@ type Options struct {
 	ArgoCD func(cluster, namespace string) applicationset.Controller
 	// Rendered are followed like the resources in files.
 	Rendered []Rendered
-	// ImpliedRoots apply their folders whatever those hold.
-	ImpliedRoots []*Resource
+	// FormerRoots read their folders whatever those hold.
+	FormerRoots []*Resource
 	// Cache may be nil.
 	Cache *Cache
 }

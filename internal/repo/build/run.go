@@ -153,7 +153,7 @@ func (r *run) discover(ctx context.Context, dirs []string) error {
 		}
 	}
 	r.dropPatches()
-	for _, root := range r.options.ImpliedRoots {
+	for _, root := range r.options.FormerRoots {
 		r.starts = slices.DeleteFunc(r.starts, func(s *start) bool { return s.dir == root.dir })
 		r.starts = append(r.starts, &start{dir: root.dir, cluster: root.Cluster})
 	}
