@@ -175,6 +175,7 @@ func TestProblems(t *testing.T) {
 		},
 		"only a port for metrics":  {"", web("", "", metrics), service("web", "selector: {app: web}, ports: [{port: 443, targetPort: 9443}]")},
 		"only the port of a proxy": {"", web("", "", "ports: [{containerPort: 15090}]"), service("web", "selector: {app: web}, ports: [{port: 443}]")},
+		"an unlike number":         {"", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 3000}]")},
 		"only another protocol": {
 			"", web("", "", "ports: [{containerPort: 514, protocol: UDP}]"), service("web", "selector: {app: web}, ports: [{port: 80}]"),
 		},
@@ -205,6 +206,13 @@ func TestProblems(t *testing.T) {
 		"no grant":         {"add a ReferenceGrant", route(remote), service("api, namespace: other", "ports: [{port: 80}]"), grant("third")},
 		"grant":            {"", route(remote), service("api, namespace: other", "ports: [{port: 80}]"), grant("shop")},
 		"monitor's labels": {`has no label "app"`, monitor("web", "selector: {matchLabels: {app: web}}"), service("web", "")},
+		"pods of another name": {
+			"SelectorUnmatched", web("", "", ""), object("monitoring.coreos.com/v1/PodMonitor", "queue", "spec: {selector: {matchLabels: {app: topics}}}"),
+		},
+		"pods of an operator": {
+			"", web("", "", ""), object("monitoring.coreos.com/v1/PodMonitor", "queue", "spec: {selector: {matchLabels: {app: topics}}}"),
+			object("kafka.strimzi.io/v1/Kafka", "events", "spec: {}"),
+		},
 		"monitor's namespace": {
 			`leaves out namespace "shop"`, monitor("web, namespace: other", "selector: {matchLabels: {app: web}}"), service("web, labels: {app: web}", ""),
 		},

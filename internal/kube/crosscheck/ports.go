@@ -51,6 +51,16 @@ func (c *Cluster) fittingPorts(service *node, port item, pods []*node, numbers [
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
+// wasMeant reports whether one of the fitting ports is named for the purpose of a target, or has a number that people confuse with
+// it: by a slip of one digit, or as 80 with 8080. Beside any other, the declaration is as likely to be the wrong one.
+func wasMeant(target string, pods []*node, fitting []string) bool {
+	return slices.ContainsFunc(declaredPorts(pods), func(declared item) bool {
+		number := declared.text("containerPort")
+		confused := references.Edits(number, target) == 1 || strings.Contains(number, target) || strings.Contains(target, number)
+		return slices.Contains(fitting, number) && (confused || len(sidePurposes(declared.text("name"))) > 0)
+	})
+}
+
 // targetsAfterElection returns the targets of the other Services that are named like a workload, and select a label that its pods set later.
 func (c *Cluster) targetsAfterElection(service *node, pods []*node) []string {
 	var out []string
@@ -84,7 +94,7 @@ func (c *Cluster) isIdle(service *node, port item, pods []*node) bool {
 // usesPort reports whether an object routes to a port of a Service, or scrapes it.
 func (n *node) usesPort(service *node, port item) bool {
 	isPort := func(text string) bool { return text != "" && (text == port.text("name") || text == port.text("port")) }
-	if !n.is("ServiceMonitor.monitoring.coreos.com") {
+	if !n.is("ServiceMonitor.monitoring.coreos.com") && !n.is("VMServiceScrape.operator.victoriametrics.com") {
 		return slices.ContainsFunc(n.needs, func(need references.Need) bool { return need.ID == service.id && isPort(need.Port.Value) })
 	}
 	s, known := readSelector(n.Object.Object, true, "spec", "selector")

@@ -45,7 +45,7 @@ func (c *Cluster) service(n *node) []Problem {
 		case numeric && !slices.Contains(numbers, target):
 			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
 				fitting := c.fittingPorts(n, port, pods, free)
-				p.Unreachable, p.Unproven = unreachable, unreachable && len(fitting) == 0
+				p.Unreachable, p.Unproven = unreachable, unreachable && !wasMeant(target, pods, fitting)
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
 				p.Remedy = "if the program listens there, declare it as containerPort; otherwise " + retarget(fitting)
 				out = append(out, p)

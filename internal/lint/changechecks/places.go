@@ -26,6 +26,8 @@ type placeChange struct {
 	left       []*compare.Change
 	namespaces map[string]bool
 	written    []writtenReference
+	// addedServices have no old state.
+	addedServices []*compare.Change
 	// unchangedGaps are releases that are the same in both revisions and not rendered. They cannot take over a removed object.
 	unchangedGaps references.Gaps
 	// nodes are the objects of the new revision.
@@ -56,6 +58,10 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 		if needs := newNeeds(tableOf(cmp.Or(ch.After, ch.Before)), ch); len(needs) > 0 {
 			p := placeFor(ch.After)
 			p.written, p.namespaces[ch.After.ID.Namespace] = append(p.written, writtenReference{ch, needs}), true
+		}
+		if ch.Before == nil && ch.After.Kind == "Service" && isApplied(ch.After) {
+			p := placeFor(ch.After)
+			p.addedServices, p.namespaces[ch.After.ID.Namespace] = append(p.addedServices, ch), true
 		}
 		noticed := ch.After == nil || slices.ContainsFunc(ch.Fields, mayBeReferredTo)
 		if ch.Before == nil || !noticed || !isApplied(ch.Before) {

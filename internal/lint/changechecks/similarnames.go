@@ -55,9 +55,17 @@ func (p *placeChange) similarNames(ctx context.Context, c *compare.Comparison) [
 	return out
 }
 
-// retargetedPorts reports the Services that the change points at a port which their pods do not declare, where only the change is evidence.
+// retargetedPorts reports the Services that the change adds with, or points at, a port which their pods do not declare, where only the change
+// is evidence.
 func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
+	for _, ch := range p.addedServices {
+		for _, problem := range p.after.Check(ch.After.Unstructured) {
+			if problem.Unproven && problem.Unreachable && ch.After.Release == nil {
+				out = append(out, writtenProblem(ctx, c, ch, problem, ch.After.Value(problem.Path...)))
+			}
+		}
+	}
 	for _, ch := range p.left {
 		n := ch.After
 		if n == nil || n.Kind != "Service" {
