@@ -120,11 +120,13 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 	}
 }
 
+const crdOf = "the CRD of "
+
 func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
 	at, kind := f.cluster.APIServerOf(o), o.GroupVersionKind().GroupKind()
 	if !objectcheck.BuiltIn(o.GroupVersionKind()) && !at.Preinstalled(o.Unstructured) {
 		r := f.need(at, o, references.Definition(kind), values.Path{"kind"})
-		r.what = "the CRD of " + kind.String()
+		r.what = crdOf + kind.String()
 		blocked.require(r)
 	}
 }

@@ -60,7 +60,7 @@ func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 		server *lint.APIServer
 		object.ID
 	}
-	applied, reported := map[place]lint.Object{}, map[*lint.Entry]bool{}
+	applied := map[place]lint.Object{}
 	for o := range c.Objects() {
 		if !o.Rendered && deploy.KindOf(o.Owner) == flux.KindKustomization && !sharesFields(o) {
 			applied[place{c.APIServerOfDocument(o.Entry), references.IDOf(o.Unstructured, "")}] = o
@@ -70,17 +70,30 @@ func RenderedAndApplied(_ context.Context, c *lint.Cluster) error {
 		if e.Release.Applier != chartcheck.Flux || e.Release.Rendered == nil || suspended(e) {
 			continue
 		}
+		var first, written lint.Object
+		var others []string
 		for _, u := range e.Release.Rendered.Objects {
 			id := references.IDOf(u, e.Release.Key.Namespace)
 			if namespaced, known := c.Namespaced(u, c.APIServerOfRelease(e)); known && !namespaced {
 				id = references.IDOf(u, "")
 			}
-			written, both := applied[place{c.APIServerOfRelease(e), id}]
-			if both && !reported[e] && !values.Unknown(id.String()) {
-				reported[e] = true
-				lint.Object{Unstructured: u, Entry: e, Rendered: true}.Report(sharedWith(c, written, e))
+			switch o, both := applied[place{c.APIServerOfRelease(e), id}]; {
+			case !both || values.Unknown(id.String()):
+			case first.Entry == nil:
+				first, written = lint.Object{Unstructured: u, Entry: e, Rendered: true}, o
+			default:
+				others = append(others, id.String())
 			}
 		}
+		if first.Entry == nil {
+			continue
+		}
+		p := sharedWith(c, written, e)
+		if len(others) > 0 {
+			const listed = 5
+			p.Note += "; the same goes for " + finding.List(others, listed)
+		}
+		first.Report(p)
 	}
 	return nil
 }
