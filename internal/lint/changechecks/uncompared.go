@@ -6,9 +6,13 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-const compareDeployed = "pass the last revision that was deployed to --base, or review the change by hand and pass --allow-unchecked"
+const (
+	reviewByHand    = "review the change by hand and pass --allow-unchecked"
+	compareDeployed = "pass the last revision that was deployed to --base, or " + reviewByHand
+)
 
 // uncompared names the builds and releases whose objects the base does not show, so that a deletion would go unnoticed.
 func uncompared(_ context.Context, c *compare.Comparison) []Finding {
@@ -21,6 +25,8 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 			f.Remedy = "repair it first"
 		}
 		switch r := g.Release; {
+		case g.Application != nil:
+			out = append(out, unbuiltSource(g, f))
 		case r == nil:
 			f.Unchecked, f.Message = "base not built", notCompared(g, "build")
 			out = append(out, atEdit(g.Entry, compare.EditAt(g.Entry.Document.Problem.Position, !g.Still), f))
@@ -33,6 +39,19 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 		}
 	}
 	return out
+}
+
+// unbuiltSource completes the fault for a source of Argo CD.
+func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
+	if f.Unchecked = "base not built"; g.Problem.Unchecked != remote.Cause {
+		f.Remedy = reviewByHand
+	}
+	if next := g.Application.Counterpart; next != nil {
+		f.Message = notCompared(g, "build")
+		return Finding{Fault: f, Entry: next.OwnEntry()}
+	}
+	f.Message = "what its removal deletes is not known: " + g.Problem.Message
+	return atEdit(g.Entry, g.Application.Whole(), f)
 }
 
 func notCompared(g compare.Gap, verb string) string {

@@ -84,3 +84,36 @@ func TestABaseThatDoesNotBuild(t *testing.T) {
 		t.Run(name, v.check)
 	}
 }
+
+func TestASourceOfArgoCDThatTheBaseDoesNotBuild(t *testing.T) {
+	foreign := func(manifest string) string { return strings.ReplaceAll(manifest, "fleet.git", "other.git") }
+	beside := func(manifest string) Files {
+		return Files{
+			"argo/root.yaml": Application("root", "argo", prune), "argo/web.yaml": Application("web", "web", prune), "web/all.yaml": filler("web"),
+			"argo/db.yaml": manifest, "db/all.yaml": filler("db"),
+		}
+	}
+	set := func(spec string) string {
+		return foreign(Object("argoproj.io/v1alpha1", "ApplicationSet", "db, namespace: argocd", "spec: {"+spec+
+			"generators: [{list: {elements: [{name: db}]}}], template: {metadata: {name: '{{name}}'}, spec: "+ApplicationSpec("db", prune)+"}}"))
+	}
+	const unknown = `what its removal deletes is not known.*\[NotCompared\]`
+	db := Application("db"+finalizer, "db", prune)
+	for name, v := range map[string]verdict{
+		"removed":                {beside(removed(foreign(db))), 2, unknown, ""},
+		"removed, no finalizer":  {beside(removed(foreign(Application("db", "db", prune)))), 0, "", "NotCompared"},
+		"a plugin is removed":    {beside(removed(Application("db"+finalizer, "db, plugin: {name: a}", prune))), 2, "by hand.*NotCompared", "pipe"},
+		"a set is removed":       {beside(removed(set(""))), 2, unknown, ""},
+		"a set that preserves":   {beside(removed(set("syncPolicy: {preserveResourcesOnDeletion: true}, "))), 0, "", "NotCompared"},
+		"moved into this one":    {beside(strings.Replace(db, "fleet.git", "<<other|fleet>>.git", 1)), 2, "base revision does not build.*NotCompared", ""},
+		"an edit of another one": {beside(foreign(db)).With(Files{"web/all.yaml": filler("<<a|b>>")}), 0, "", anyFinding},
+	} {
+		t.Run(name, v.check)
+	}
+}
+
+func TestAnotherURLOfTheRepositoryIsNoFailedBuild(t *testing.T) {
+	moved := func(manifest string) string { return strings.ReplaceAll(manifest, "fleet.git", "<<fleet|other>>.git") }
+	files := Files{"argo/all.yaml": moved(Application("root", "argo", prune) + Application("db", "db", prune)), "db/all.yaml": filler("db")}
+	verdict{files, 0, "", anyFinding}.check(t)
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // Step is a state between the two revisions: one resource has the spec of one revision, and reads the files of the other.
@@ -166,7 +167,10 @@ func (s *Step) BuildsNothing() bool {
 	if len(before.Nodes) < 2 || len(after.Nodes) != 1 {
 		return false
 	}
+	// The controller may well reach a repository that is not available here, such as this one under its former URL.
+	unavailable := func(f lint.Finding) bool { return f.Unchecked == remote.Cause && after.hasFilesIn(s.Spec.sourcePath()) }
 	return slices.ContainsFunc(after.Entries, func(e *lint.Entry) bool {
-		return e.Refused() || e.Document.Problem != nil || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt })
+		notBuilt := e.Document.Problem != nil || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt })
+		return e.Refused() || notBuilt && !slices.ContainsFunc(e.Findings, unavailable)
 	})
 }

@@ -23,6 +23,8 @@ type Gap struct {
 	Problem finding.Fault
 	// Release is nil for a build.
 	Release *ReleaseNode
+	// Application is the Application or ApplicationSet whose source is not built, or nil.
+	Application *Node
 	// Still says that the new revision has the same problem.
 	Still bool
 	// owners are the resources of the base that apply it.
@@ -57,7 +59,7 @@ func (c *Comparison) Gaps() []Gap {
 			out = append(out, Gap{Entry: r.Entry, Problem: r.Obstacle(), Release: r, Still: still, owners: []*Node{r.Resource}})
 		}
 	}
-	return out
+	return append(out, c.Base.sourceGaps()...)
 }
 
 // matters reports whether the change deletes, edits or repairs a release that the base does not render.

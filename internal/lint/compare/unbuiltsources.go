@@ -1,0 +1,67 @@
+package compare
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+)
+
+// sourceGaps returns the sources of Argo CD that the base does not build, and that the change deletes or replaces with one that is built.
+// A source that the new revision does not build either has its own finding.
+func (s *Side) sourceGaps() []Gap {
+	var out []Gap
+	for _, n := range s.Nodes {
+		problem, unbuilt := n.unbuiltSource()
+		if !unbuilt {
+			continue
+		}
+		if n.deletesItsObjects() || n.getsBuiltSources() {
+			out = append(out, Gap{Entry: n.OwnEntry(), Problem: problem, Application: n, owners: []*Node{n}})
+		}
+	}
+	return out
+}
+
+// unbuiltSource returns the first finding that says why a source of an Application or ApplicationSet is not built.
+func (n *Node) unbuiltSource() (finding.Fault, bool) {
+	if !argocd.IsOwner(n.Kind) {
+		return finding.Fault{}, false
+	}
+	for _, e := range n.Checks {
+		if i := slices.IndexFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt }); i >= 0 {
+			return e.Findings[i].Fault, true
+		}
+	}
+	return finding.Fault{}, false
+}
+
+func (n *Node) getsBuiltSources() bool {
+	if n.Counterpart == nil {
+		return false
+	}
+	_, unbuilt := n.Counterpart.unbuiltSource()
+	return !unbuilt
+}
+
+// deletesItsObjects reports whether the change deletes an Application or ApplicationSet together with what it has applied.
+func (n *Node) deletesItsObjects() bool {
+	d := n.Deletion()
+	if d == nil {
+		return false
+	}
+	application, state := n.Unstructured, deploy.OwnerState{}
+	if n.Kind == argocd.KindApplicationSet {
+		if d.Trigger == n && d.orphans {
+			return false
+		}
+		template, _ := n.Value("spec", "template").(map[string]any)
+		application, state.Parent = &unstructured.Unstructured{Object: template}, n.Unstructured
+	}
+	anyObject := deploy.Object{Unstructured: &unstructured.Unstructured{}}
+	return argocd.Application{Resource: application}.Delete(anyObject, state).Cascades
+}
