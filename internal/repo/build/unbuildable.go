@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -110,9 +111,18 @@ func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
 		default:
 			continue
 		}
-		r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true, inputs: []string{name}})
+		if from.known || !r.liesOutsideSource(k) {
+			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true, inputs: []string{name}})
+		}
 		return
 	}
+}
+
+// liesOutsideSource reports whether .sourceignore drops the file of a Kustomization. Whatever applies it overrides those patterns, as a
+// test does with flux create source git --ignore-paths.
+func (r *run) liesOutsideSource(k *fluxKustomization) bool {
+	file := k.position("metadata", "name").File
+	return r.repository.isFile(file) && r.leavesOut(file, remote.Filter{})
 }
 
 // Variable is the first use of a variable in a resource.
