@@ -1,6 +1,11 @@
 package cli_test
 
-import "testing"
+import (
+	"maps"
+	"path"
+	"strings"
+	"testing"
+)
 
 const encryptedKind = "apiVersion: " + ciphertext + "\nkind: " + ciphertext + "\nmetadata:\n  name: " + ciphertext +
 	"\nsops:\n  mac: " + ciphertext + "\n  unencrypted_suffix: _unencrypted\n"
@@ -35,4 +40,54 @@ func TestAnEncryptedKindHidesNoDeletionBesideIt(t *testing.T) {
 		files["old/"+name], files["new/"+name] = text, text
 	}
 	files.expect(t, "validate --base old new", 1, "data.*DataLoss")
+}
+
+func TestEncryptedInputsFailABuildThatNothingDecrypts(t *testing.T) {
+	const (
+		decrypts      = "decryption: {provider: sops}, "
+		metadata      = "sops_mac=" + ciphertext + "\nsops_version=3.9.1\n"
+		envs          = "secretGenerator: [{name: login, namespace: default, envs: [a.env, b.env]}]"
+		patch, old    = "patches: [{path: patch.yaml}]", "patchesStrategicMerge: [patch.yaml]"
+		repeated, gap = "error: .*illegally repeats the key `sops_mac`", "not checked: kind encrypted"
+		refused       = "patch.yaml:1:1: error: .*is not decrypted"
+	)
+	argo := func(source string) tree {
+		return tree{"argo/a.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: a, namespace: argocd}\nspec: {project: default, " +
+			"destination: {name: in-cluster, namespace: default}, source: {repoURL: 'https://git.example.com/fleet.git', path: apps" + source + "}}\n"}
+	}
+	sidecar := tree{"install/values.yaml": "configs: {cmp: {plugins: {sops: {discover: {fileName: '*.env'}}}}}\n"}
+	for name, c := range map[string]struct {
+		applier       tree
+		kustomization string
+		code          int
+		want          string
+	}{
+		"env files under Flux":         {appsIn("prod", ""), envs, 1, repeated},
+		"env files that it decrypts":   {appsIn("prod", decrypts), envs, 0, "!sops_mac"},
+		"env files under Argo CD":      {argo(""), envs, 1, repeated},
+		"env files of a plugin":        {argo(", plugin: {name: sops}"), envs, 2, "!sops_mac"},
+		"env files beside KSOPS":       {argo(""), envs + "\ngenerators: [ksops.yaml]", 2, "!sops_mac"},
+		"env files and a sidecar":      {argo("").with(sidecar), envs, 0, "!sops_mac"},
+		"env files without applier":    {tree{}, envs, 0, "!sops_mac"},
+		"a patch under Flux":           {appsIn("prod", ""), patch, 1, refused + ".*spec.decryption"},
+		"a patch while suspended":      {appsIn("prod", "suspend: true, "), patch, 2, gap},
+		"a patch in the old field":     {appsIn("prod", decrypts), old, 1, refused + ".*list it under patches"},
+		"a patch under Argo CD":        {argo(""), patch, 1, refused},
+		"a patch without applier":      {tree{}, patch, 2, gap},
+		"a patch of one that decrypts": {appsIn("prod", "").with(appsIn("test", decrypts)), patch, 1, gap},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.applier.with(tree{
+				"apps/kustomization.yaml": "resources: [a.yaml]\n" + c.kustomization, "apps/a.yaml": namedConfigMap("a") + "  namespace: default\n",
+				"apps/a.env": "a=" + ciphertext + "\n" + metadata, "apps/b.env": "b=" + ciphertext + "\n" + metadata,
+			}).with(inputsOf(c.kustomization)).expect(t, "validate .", c.code, c.want, `!ENC\[`)
+		})
+	}
+}
+
+// inputsOf returns the patch and the generator that a kustomization file names.
+func inputsOf(kustomization string) tree {
+	files := tree{"apps/patch.yaml": encryptedKind, "apps/ksops.yaml": "apiVersion: viaduct.ai/v1\nkind: ksops\nmetadata: {name: a}\n"}
+	maps.DeleteFunc(files, func(name, _ string) bool { return !strings.Contains(kustomization, path.Base(name)) })
+	return files
 }

@@ -179,11 +179,15 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	if !k.unpatched {
 		common.AppliedBy = k.resource
 	}
+	settled := b.err == nil && r.settled(cluster, k, b)
+	if settled {
+		b = r.decryptedByFlux(b, k)
+	}
 	if b.err != nil {
 		r.fail(b, common, k.position("spec", "path"))
 		return
 	}
-	common.Settled = r.settled(cluster, k, b)
+	common.Settled = settled
 	r.refuseUnbuildable(b, from, k)
 	r.consume(b)
 	r.result.substitutions = append(r.result.substitutions, substitution{variables, b.inputs})

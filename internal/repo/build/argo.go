@@ -145,6 +145,9 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 		r.problem(Problem{File: r.repository.files.label(file), Line: 1, Name: common.BuiltBy, Message: "the kustomization file is empty, which Kustomize refuses"})
 		return
 	}
+	if b.err == nil && !application.Assumed && !r.pluginMayDecrypt(b) {
+		b = r.undecrypted(b, common.BuiltBy, "Argo CD needs a plugin for that")
+	}
 	r.useCharts(b, common)
 	r.addOverlay(b, common, named)
 }

@@ -2,6 +2,7 @@ package build
 
 import (
 	"fmt"
+	"slices"
 
 	nodes "go.yaml.in/yaml/v3"
 
@@ -12,6 +13,8 @@ import (
 const (
 	causeEncrypted  = "kind encrypted with SOPS"
 	remedyEncrypted = "encrypt only the secret values, with encrypted_regex in .sops.yaml"
+	remedyDecrypt   = "set spec.decryption of the Kustomization"
+	notDecrypted    = "the file is encrypted with SOPS and is not decrypted, so nothing is applied; "
 )
 
 // hidesKind reports whether SOPS has encrypted what an object is. Flux builds it as it stands, and decrypts the result.
@@ -35,7 +38,7 @@ func (r *run) leaveEncrypted(resource Resource, k *fluxKustomization) {
 	var fault string
 	switch {
 	case values.At(spec, "decryption") == nil:
-		fault = "the file is encrypted with SOPS and is not decrypted, so nothing is applied; set spec.decryption of the Kustomization"
+		fault = notDecrypted + remedyDecrypt
 	case resource.Undecryptable != nil:
 		fault = fmt.Sprintf("%s is a plain or incomplete value in the encrypted part of a SOPS file, so nothing is applied; %s", resource.Undecryptable, remedyEncrypted)
 	}
@@ -44,4 +47,74 @@ func (r *run) leaveEncrypted(resource Resource, k *fluxKustomization) {
 		return
 	}
 	r.problem(Problem{File: file, Line: 1, Name: resource.BuiltBy, Message: fault})
+}
+
+// encryptedEnv is an env file as it is written, with its path in the copy.
+type encryptedEnv struct {
+	path string
+	text []byte
+}
+
+// encryptedPatch is a patch that hides its target, with the field of the kustomization file that lists it.
+type encryptedPatch struct {
+	source *file
+	field  string
+}
+
+// decryptedByFlux returns a build with the faults of the inputs that its Kustomization leaves encrypted.
+func (r *run) decryptedByFlux(b kustomized, k *fluxKustomization) kustomized {
+	switch spec := k.resource.Object["spec"]; {
+	case values.At(spec, "suspend") == true:
+		return b
+	case values.At(spec, "decryption") == nil:
+		return r.undecrypted(b, k.name(), remedyDecrypt)
+	}
+	decrypted := map[string]bool{}
+	for _, f := range b.folders {
+		for _, patch := range f.encryptedPatches {
+			decrypted[patch.source.name] = decrypted[patch.source.name] || patch.field == "patches"
+		}
+	}
+	return r.refusePatches(b, k.name(), "list it under patches, where Flux decrypts it", decrypted)
+}
+
+// pluginMayDecrypt reports whether Argo CD may build a source with more than plain Kustomize, as it does with KSOPS.
+func (r *run) pluginMayDecrypt(b kustomized) bool {
+	return r.objects.sopsPlugin || slices.ContainsFunc(b.folders, func(f *folder) bool {
+		return slices.ContainsFunc(f.skipped, func(s Skipped) bool { return s.Cause == causePlugin })
+	})
+}
+
+// undecrypted returns a build with the faults that it has if nothing decrypts its inputs.
+func (r *run) undecrypted(b kustomized, name, remedy string) kustomized {
+	b = r.refusePatches(b, name, remedy, nil)
+	if !slices.ContainsFunc(b.folders, func(f *folder) bool { return len(f.encryptedEnvs) > 0 }) {
+		return b
+	}
+	folders := make([]*folder, len(b.folders))
+	for i, f := range b.folders {
+		folders[i] = f.clone()
+		for _, env := range f.encryptedEnvs {
+			folders[i].copied[env.path] = fixed(env.text, env.text)
+		}
+	}
+	if _, err := r.repository.cache.build(folders[0], folders, asWritten); err != nil {
+		return kustomized{folders: folders, inputs: b.inputs, err: fmt.Errorf("%w; its env files are encrypted with SOPS and are not decrypted; %s", err, remedy)}
+	}
+	return b
+}
+
+// refusePatches reports the encrypted patches of a build that are not decrypted, and returns the build without their gaps.
+func (r *run) refusePatches(b kustomized, name, remedy string, decrypted map[string]bool) kustomized {
+	b.folders = slices.Clone(b.folders) // Other appliers share the build.
+	for i, f := range b.folders {
+		for _, patch := range f.encryptedPatches {
+			if file := patch.source.name; !decrypted[file] {
+				r.problem(Problem{File: file, Line: 1, Name: name, Message: notDecrypted + remedy})
+				b.folders[i] = b.folders[i].clone()
+				b.folders[i].skipped = slices.DeleteFunc(b.folders[i].skipped, func(s Skipped) bool { return s == encryptedFile(file) })
+			}
+		}
+	}
+	return b
 }

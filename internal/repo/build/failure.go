@@ -16,6 +16,7 @@ import (
 const (
 	causeBuildFailed = "build failed"
 	causeIncomplete  = "needs a part that the build leaves out"
+	causePlugin      = "Kustomize plugin"
 	causeRemoteFile  = "remote file not available"
 	causeVariable    = "variable in a path"
 

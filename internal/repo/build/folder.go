@@ -58,6 +58,9 @@ type folder struct {
 	chartFiles []string
 	// writtenPatches are its patches in order.
 	writtenPatches []writtenPatch
+	// encryptedEnvs and encryptedPatches are the inputs that the copy has as if they were decrypted, or leaves out.
+	encryptedEnvs    []encryptedEnv
+	encryptedPatches []encryptedPatch
 	// targets are those of its patches that select by name.
 	targets []namedTarget
 	// reordered says that it has patches in the deprecated fields, which Kustomize applies at other steps than the copy does.

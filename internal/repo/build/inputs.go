@@ -50,7 +50,10 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 			if field[0] == "secretGenerator" {
 				text = withoutSOPSKeys(text)
 			}
-			environments = append(environments, w.store(text, func(m *marker) []byte { return m.environment(source.label, text, data) }))
+			target := w.store(text, func(m *marker) []byte { return m.environment(source.label, text, data) })
+			if environments = append(environments, target); len(text) != len(source.text) {
+				w.folder.encryptedEnvs = append(w.folder.encryptedEnvs, encryptedEnv{target, source.text})
+			}
 		}
 	}
 	pairs.FileSources, pairs.LiteralSources, pairs.EnvSources = files, nil, environments

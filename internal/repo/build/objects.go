@@ -28,6 +28,8 @@ type objects struct {
 	disputed map[objectKey]bool
 	// injected says that a webhook adds variables to every Kustomization when it is applied.
 	injected bool
+	// sopsPlugin says that Argo CD may have a plugin with SOPS that takes sources without being named in them.
+	sopsPlugin bool
 	// declared are the variables that the user gave each cluster.
 	declared map[string]map[string]string
 	// secrets are the values that variables have taken from Secrets.

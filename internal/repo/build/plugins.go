@@ -32,7 +32,7 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 			continue
 		}
 		if err != nil || !areHarmless(roots) {
-			w.skip(Skipped{Name: name, Reason: "only built-in transformers without files of their own are run", Cause: "Kustomize plugin"}, field, index(i))
+			w.skip(Skipped{Name: name, Reason: "only built-in transformers without files of their own are run", Cause: causePlugin}, field, index(i))
 			continue
 		}
 		// Kustomize takes a text that it cannot read as a plugin for the address of a base.

@@ -96,6 +96,7 @@ func (r *run) findObjects(name string) {
 	content := UTF8(source.text)
 	has := func(word string) bool { return bytes.Contains(content, []byte(word)) }
 	r.objects.injected = r.objects.injected || has(injector)
+	r.objects.sopsPlugin = r.objects.sopsPlugin || has("discover:") && has("sops")
 	if has(".fluxcd.io/") || has(flux.GroupOperator+"/") {
 		r.fluxFiles = append(r.fluxFiles, name)
 	} else if !has("ConfigMap") && !has("Secret") && !has(argocd.Group+"/v") {
