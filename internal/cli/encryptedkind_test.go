@@ -91,3 +91,28 @@ func inputsOf(kustomization string) tree {
 	maps.DeleteFunc(files, func(name, _ string) bool { return !strings.Contains(kustomization, path.Base(name)) })
 	return files
 }
+
+func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
+	const values = "spec: {values: {password: '" + ciphertext + "'}}\n"
+	const uncertain, certain = "warning: .*encrypted patch apps/a/patch.yaml", "error: .*RenderFailed"
+	for name, c := range map[string]struct {
+		patch, folder string
+		code          int
+		want          string
+	}{
+		"its values":          {values, "a", 2, uncertain},
+		"another folder":      {values, "b", 1, certain},
+		"a Secret":            {"stringData: {a: '" + ciphertext + "'}\n", "a", 1, certain},
+		"another kind's spec": {"spec: {host: '" + ciphertext + "'}\n", "a", 1, certain},
+	} {
+		t.Run(name, func(t *testing.T) {
+			files := webChart().with(appsIn("prod", "decryption: {provider: sops}, ")).with(tree{
+				"web/templates/password.yaml": `# {{ required "a password is needed" .Values.password }}`,
+				"apps/kustomization.yaml":     "resources: [a, b]", "apps/a/patch.yaml": encryptedKind + c.patch,
+				"apps/a/kustomization.yaml": "resources: [all.yaml]\npatches: [{path: patch.yaml}]", "apps/b/kustomization.yaml": "resources: [all.yaml]",
+				"apps/a/all.yaml": namedConfigMap("a") + "  namespace: default\n", "apps/b/all.yaml": namedConfigMap("b") + "  namespace: default\n",
+			})
+			files.with(tree{"apps/" + c.folder + "/all.yaml": webRelease("")}).expect(t, "validate .", c.code, c.want)
+		})
+	}
+}

@@ -59,6 +59,17 @@ type Release struct {
 	layers func(c *chart.Chart) layers
 }
 
+// Lacking returns the release with one more source of values that is not known.
+func (r Release) Lacking(source string) Release {
+	known := r.layers
+	r.layers = func(c *chart.Chart) layers {
+		out := known(c)
+		out.lacks(source)
+		return out
+	}
+	return r
+}
+
 // Source says where a chart comes from.
 type Source struct {
 	// Repository is the address of a chart repository or registry, https://… or oci://…; empty where it is not known.

@@ -48,6 +48,9 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	}
 	found, out := make([]gitops.Outcome, len(releases)), make([]Outcome, len(releases))
 	for i, release := range releases {
+		if patch := req.valuesPatch(); patch != "" {
+			release = release.Lacking("the encrypted patch " + patch)
+		}
 		found[i] = release.Resolve(ctx, k.Cache, charts, request)
 		render := func(ctx context.Context) (Outcome, error) {
 			checked, err := found[i].Before(found[i+1:]).Check(ctx)
@@ -61,6 +64,14 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 		out[i] = Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
 	}
 	return out, nil
+}
+
+// valuesPatch returns a patch that may set values of a written resource and was not applied, or nothing.
+func (r Request) valuesPatch() string {
+	if r.entry == nil || r.entry.Parent != nil || r.entry.Document.Built == nil {
+		return ""
+	}
+	return r.entry.Document.Built.ValuesPatch
 }
 
 // checkPolicies applies the policies that cover a release. The operator's kinds apply them as their webhook does.

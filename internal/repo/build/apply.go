@@ -98,6 +98,7 @@ func (r *run) addOverlay(b kustomized, common Resource, named func() Position) {
 		if len(declared.known) > 0 && unknownApplier {
 			out.Object = declared.replace(out.Object).object
 		}
+		out.ValuesPatch = r.valuesPatch(b, out)
 		r.add(out)
 	}
 }
@@ -205,6 +206,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 			r.leaveEncrypted(out, k)
 			continue
 		}
+		out.ValuesPatch = r.valuesPatch(b, out)
 		out.Undefined = undefinedIn(written[i].object, replaced.undefined)
 		if replaced.err != nil {
 			at, _ := out.Position(nil)

@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	nodes "go.yaml.in/yaml/v3"
+	"sigs.k8s.io/kustomize/api/types"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -117,4 +120,46 @@ func (r *run) refusePatches(b kustomized, name, remedy string, decrypted map[str
 		}
 	}
 	return b
+}
+
+// valuesPatch returns an encrypted patch of a build that may set chart values of a resource, or nothing.
+func (r *run) valuesPatch(b kustomized, resource Resource) string {
+	for _, f := range b.folders {
+		for _, patch := range f.encryptedPatches {
+			setsValues := slices.ContainsFunc(patch.source.roots(), func(root *nodes.Node) bool { return maySetValues(root, resource.Object) })
+			if setsValues && r.mayPatch(f, b, resource) {
+				return patch.source.label
+			}
+		}
+	}
+	return ""
+}
+
+// maySetValues goes by the keys of a patch, which SOPS leaves plain.
+func maySetValues(patch *nodes.Node, object map[string]any) bool {
+	var keys []string
+	switch deploy.KindIn(object) {
+	case flux.KindHelmRelease:
+		keys = []string{"values", "valuesFrom"}
+	case argocd.KindApplication:
+		keys = []string{"source", "sources"}
+	default:
+		return false
+	}
+	if NodeAt(patch, "data") != nil || NodeAt(patch, "stringData") != nil {
+		return values.At(object, "spec", "valuesFrom") != nil
+	}
+	spec := NodeAt(patch, "spec")
+	return spec == nil || slices.ContainsFunc(keys, func(key string) bool { return NodeAt(spec, key) != nil })
+}
+
+// mayPatch is false for a resource that only other folders of a build bring.
+func (r *run) mayPatch(f *folder, b kustomized, resource Resource) bool {
+	if f == b.folders[0] || f.kustomization.Kind == types.ComponentKind {
+		return true
+	}
+	file := resource.at("kind").File
+	lists := func(other *folder) bool { return slices.Contains(other.entries, file) }
+	below, _ := r.closure(f) // The build has worked.
+	return slices.ContainsFunc(below, lists) || !slices.ContainsFunc(b.folders, lists)
 }

@@ -148,6 +148,8 @@ type Resource struct {
 	Encrypted bool
 	// Undecryptable is a plain value where that metadata promises an encrypted one, or nil.
 	Undecryptable values.Path
+	// ValuesPatch is an encrypted patch that the build leaves out and that may set chart values of the resource, or empty.
+	ValuesPatch string
 	// Undefined are the variables that it uses without a default, and that no source of its Flux Kustomization has.
 	Undefined []Variable
 	// MistypedLabel is the key of a label that is not a string. Flux then drops all the labels that the resource has itself.
