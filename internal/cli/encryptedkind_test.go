@@ -116,3 +116,11 @@ func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEncryptedKindInTheBaseIsReviewedByHand(t *testing.T) {
+	files := tree{"old/apps/secret.yaml": encryptedKind}
+	for name, text := range appsIn("prod", "decryption: {provider: sops}, ").with(tree{"apps/a.yaml": namedConfigMap("a") + "  namespace: default\n"}) {
+		files["old/"+name], files["new/"+name] = text, text
+	}
+	files.expect(t, "validate --base old new", 2, "by hand and pass --allow-unchecked .NotCompared", "!encrypted_regex")
+}

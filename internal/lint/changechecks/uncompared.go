@@ -6,6 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -19,9 +20,12 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, g := range c.Gaps() {
 		f := finding.Fault{Severity: finding.Warning, Code: finding.NotCompared, Unchecked: "base not rendered", Remedy: compareDeployed}
-		if g.Problem.Unchecked != "" {
+		switch {
+		case build.NeedsEdit(string(g.Problem.Unchecked)): // No edit reaches the base.
+			f.Remedy = reviewByHand
+		case g.Problem.Unchecked != "":
 			f.Remedy = g.Problem.Remedy
-		} else if g.Still {
+		case g.Still:
 			f.Remedy = "repair it first"
 		}
 		switch r := g.Release; {

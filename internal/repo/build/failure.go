@@ -15,6 +15,7 @@ import (
 
 const (
 	causeBuildFailed = "build failed"
+	causeDeprecated  = "deprecated Kustomize field"
 	causeIncomplete  = "needs a part that the build leaves out"
 	causePlugin      = "Kustomize plugin"
 	causeRemoteFile  = "remote file not available"
@@ -22,6 +23,11 @@ const (
 
 	remedyVariable = "give the cluster its variables in .portcullis.yaml"
 )
+
+// NeedsEdit reports whether the remedy for a Skipped.Cause is an edit of the files that are built.
+func NeedsEdit(cause string) bool {
+	return slices.Contains([]string{causeDeprecated, causeEncrypted, causeStrayFile}, cause)
+}
 
 // fail reports a build that failed. That is an error if Kustomize saw all the inputs that a controller does.
 // The Flux Kustomizations in its files are built as they stand there.

@@ -26,7 +26,7 @@ func (w *rewriter) rewrite() error {
 	k := &w.folder.kustomization
 	if len(k.HelmChartInflationGenerator) > 0 {
 		const field = "helmChartInflationGenerator"
-		w.skip(Skipped{Name: field, Reason: "it is deprecated", Cause: "deprecated Kustomize field", Remedy: "use helmCharts"}, field)
+		w.skip(Skipped{Name: field, Reason: "it is deprecated", Cause: causeDeprecated, Remedy: "use helmCharts"}, field)
 	}
 	k.FixKustomization()
 	resources, components := k.Resources, k.Components
