@@ -112,7 +112,7 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 	case e.Resource == nil:
 		return f.Unchecked == repo.OtherTool && len(s.EditedLines(f.File)) > 0
 	}
-	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e)
+	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e, s.isOtherRepository)
 }
 
 // wrongOrder belongs to its cluster: its finding stands at any one of the objects that wait.

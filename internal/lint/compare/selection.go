@@ -68,7 +68,7 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 			}
 		}
 		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
-		if valuesChange || f.reachUnbuilt(e) {
+		if valuesChange || f.reachUnbuilt(e, noOtherRepository) {
 			return true
 		}
 	}

@@ -128,28 +128,38 @@ func (n *Node) sourceChanged() bool {
 	otherSource := source != nil && source.Counterpart != nil && source.SpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	return n.SpecChanged() || otherVariables || otherSource || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
+	if n.SpecChanged() || otherVariables || otherSource {
+		return true
+	}
+	isForeign := source != nil && source.GetKind() == "GitRepository" && n.Side.isOtherRepository(source.Text("spec", "url"))
+	return !isForeign && slices.ContainsFunc(sourceFolders(n.Object, n.Side.isOtherRepository), n.Side.files.changedIn)
 }
 
-// sourceFolders returns the folders that a Kustomization or an Application reads.
-func sourceFolders(resource map[string]any) []string {
-	sources := values.MapsAt(resource, "spec", "sources")
-	folders := make([]string, 0, len(sources)+2)
-	for _, source := range sources {
-		folders = append(folders, values.StringAt(source, "path"))
+func (s *Side) isOtherRepository(url string) bool { return s.otherRepositories()(url) }
+
+func noOtherRepository(string) bool { return false }
+
+// sourceFolders returns the folders that a Kustomization or an Application reads, but for an Application's in other repositories.
+func sourceFolders(resource map[string]any, isOther func(url string) bool) []string {
+	folders := []string{values.StringAt(resource, "spec", "path")}
+	single, _ := values.At(resource, "spec", "source").(map[string]any)
+	for _, source := range append(values.MapsAt(resource, "spec", "sources"), single) {
+		if source != nil && !isOther(values.StringAt(source, "repoURL")) {
+			folders = append(folders, values.StringAt(source, "path"))
+		}
 	}
-	return append(folders, values.StringAt(resource, "spec", "path"), values.StringAt(resource, "spec", "source", "path"))
+	return folders
 }
 
 // reachUnbuilt reports whether a resource has a source that is not built, such as that of a plugin, and one with changed files.
-func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
+func (f *fileChanges) reachUnbuilt(e *lint.Entry, isOther func(url string) bool) bool {
 	if e.Resource == nil || !slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt }) {
 		return false
 	}
-	folders := sourceFolders(e.Object.Object)
+	folders := sourceFolders(e.Object.Object, isOther)
 	if deploy.KindOf(e.Object) == argocd.KindApplicationSet {
 		for _, application := range e.Generated().Applications {
-			folders = append(folders, sourceFolders(application)...)
+			folders = append(folders, sourceFolders(application, isOther)...)
 		}
 	}
 	return slices.ContainsFunc(withBases(f.head, folders), f.changedIn)
