@@ -61,3 +61,19 @@ func TestAnOldMissingKeyStaysOld(t *testing.T) {
 	user := strings.Replace(PodOf("Deployment", "web, namespace: web", ""), "image:", "env: [{name: A, valueFrom: {configMapKeyRef: {name: settings, key: gone}}}], image:", 1)
 	verdict{Manifests(Files{"apps/all.yaml": user + InWeb("ConfigMap", "settings", "data: {a: b<<|, c: d>>}")}), 0, "1 existing", anyFinding}.check(t)
 }
+
+func TestAWrongOrderIsNotNewBecauseTheBaseLacksAChart(t *testing.T) {
+	const late = `\[AppliedTooLate\]`
+	disk := Object("example.com/v1", "Disk", "one, namespace: web", "spec: {}")
+	bumped := func(manifests string) Files {
+		files := ChartInCluster(CRD("example.com", ""), "").With(Files{"apps/disk.yaml": manifests})
+		files["charts/web/templates/old.yaml"] = removed(`{{ if not (lookup "v1" "Secret" "web" "a") }}{{ fail "no" }}{{ end }}`)
+		return files
+	}
+	for name, v := range map[string]verdict{
+		"an old object": {bumped(disk), 2, "NotCompared", late},
+		"a new object":  {bumped(added(disk)), 2, late, ""},
+	} {
+		t.Run(name, v.check)
+	}
+}

@@ -3,6 +3,8 @@ package compare
 import (
 	"cmp"
 	"fmt"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -89,12 +91,12 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 	for of, found := range c.Head.findings() {
 		existed[of] = finding.Existing(before[of], found)
 	}
-	changed, late := c.changedEntries(), wrongOrders(before)
+	changed, late, mayBeOld := c.changedEntries(), wrongOrders(before), c.uncomparedOrders()
 	out := map[*lint.Entry][]bool{}
 	for _, e := range c.Head.Entries {
 		of := c.Head.subject(e)
 		for i, f := range e.Findings {
-			wasLate := f.Code == finding.AppliedTooLate && late[wrongOrder{of.cluster, f.Value}]
+			wasLate := f.Code == finding.AppliedTooLate && (late[wrongOrder{of.cluster, f.Value}] || mayBeOld(e, f))
 			inBase := existed[of][i] || wasLate
 			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
 			out[e] = append(out[e], inBase && !hidesChange && e.Failure == nil)
@@ -128,6 +130,43 @@ func wrongOrders(findings map[subject][]finding.Fault) map[wrongOrder]bool {
 		}
 	}
 	return out
+}
+
+// uncomparedOrders returns the test for a wrong order that the base may have had unseen: it involves a release that only the new
+// revision renders, and the change edits neither the object that waits nor a dependency. That release is reported as not compared.
+func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
+	edited, reordered := map[*lint.Entry]bool{}, map[string]bool{}
+	for _, ch := range c.Changes {
+		if n := ch.After; n != nil {
+			edited[n.Entry] = true
+			reordered[n.Cluster()] = reordered[n.Cluster()] || n.Counterpart != nil && !sameOrder(n, n.Counterpart)
+		}
+	}
+	revealed := slices.DeleteFunc(slices.Clone(c.Head.Releases), func(r *ReleaseNode) bool {
+		if r.Rendered == nil || r.Counterpart == nil {
+			return true
+		}
+		// A release that failed may be compared with an earlier commit, and then leaves no gap.
+		return r.Counterpart.Obstacle().Unchecked == "" || !r.Counterpart.matters()
+	})
+	return func(e *lint.Entry, f lint.Finding) bool {
+		return !reordered[e.Cluster] && slices.ContainsFunc(revealed, func(r *ReleaseNode) bool {
+			provides := r.Entry.Cluster == e.Cluster && !edited[e] && mentions(f.Message, r.Resource.String())
+			return r.Entry == e || provides
+		})
+	}
+}
+
+// sameOrder reports whether two revisions of a resource wait for the same things.
+func sameOrder(a, b *Node) bool {
+	differs := func(field string) bool { return !reflect.DeepEqual(a.Value("spec", field), b.Value("spec", field)) }
+	sameOwner := a.Owner == nil || a.Owner.Counterpart == b.Owner
+	return sameOwner && !slices.ContainsFunc([]string{"dependsOn", "wait", "healthChecks"}, differs)
+}
+
+// mentions reports whether a message has a name, and not only a longer one.
+func mentions(message, name string) bool {
+	return regexp.MustCompile(regexp.QuoteMeta(name) + `($|[^\w.-])`).MatchString(message)
 }
 
 // changedEntries returns the entries whose release or, without one, whose resource is edited.
