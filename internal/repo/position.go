@@ -60,8 +60,8 @@ func (d *Document) OfVariable(v build.Variable) Position {
 	return Position(found)
 }
 
-// SetElsewhere reports whether another build of the file that uses an undefined variable sets it.
-func (d *Document) SetElsewhere(v build.Variable) bool {
+// SetElsewhere reports whether another build of the file that uses an undefined variable sets it, and whether one may.
+func (d *Document) SetElsewhere(v build.Variable) (sets, maySet bool) {
 	return d.snapshot.built.Sets(v.Name, d.Built.PositionOf(v).File)
 }
 

@@ -128,8 +128,10 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 			p = p.Warn("this holds unless the cluster has more variables than the files")
 		}
 		p.Path, p.Remedy = variable.Field, fmt.Sprintf("set it, or write $${%s} to keep the text", variable.Name)
-		if e.Document.SetElsewhere(variable) {
+		if sets, maySet := e.Document.SetElsewhere(variable); sets {
 			p.Remedy = "set it, as another Kustomization does for this file"
+		} else if maySet {
+			p.Remedy = "set it; another Kustomization may set it for this file from a source outside the repository"
 		}
 		return p.Fault(&unstructured.Unstructured{})
 	}

@@ -75,14 +75,19 @@ type substitution struct {
 	inputs    []string
 }
 
-// Sets reports whether some Flux Kustomization that builds a file sets a variable. The file is named as in a Position.
-func (r *Result) Sets(name, file string) bool {
+// Sets reports whether some Flux Kustomization that builds a file sets a variable, and whether one may, from a source that the files
+// do not have. The file is named as in a Position.
+func (r *Result) Sets(name, file string) (sets, maySet bool) {
 	isFile := func(input string) bool {
 		r.run.repository.files.relabel(&input)
 		return input == file
 	}
-	return slices.ContainsFunc(r.substitutions, func(s substitution) bool {
+	for _, s := range r.substitutions {
 		_, known := s.variables.known[name]
-		return (known || s.variables.unknown[name]) && slices.ContainsFunc(s.inputs, isFile)
-	})
+		has := known || s.variables.unknown[name]
+		if (has || s.variables.open) && slices.ContainsFunc(s.inputs, isFile) {
+			sets, maySet = sets || has, true
+		}
+	}
+	return sets, maySet
 }
