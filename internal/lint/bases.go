@@ -15,7 +15,7 @@ const (
 
 // overlaidFiles returns, by cluster, the files of unapplied bases that other builds read too.
 func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
-	if !slices.ContainsFunc(documents, (*repo.Document).IsOfUnappliedBase) {
+	if !slices.ContainsFunc(documents, (*repo.Document).IsOfBareBase) {
 		return nil
 	}
 	out, ofOthers, seen := map[string]map[string]bool{}, map[string]bool{}, map[[2]string]bool{}
@@ -30,7 +30,7 @@ func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 		seen[build] = true
 		files := ofOthers
 		switch {
-		case d.IsOfUnappliedBase():
+		case d.IsOfBareBase():
 			if out[d.Cluster] == nil {
 				out[d.Cluster] = map[string]bool{}
 			}
@@ -52,7 +52,7 @@ func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 // overlay uses are reported with that overlay. An Application is left alone: one in a base is often the root that is applied by hand.
 func (c *Cluster) allowForOverlays(e *Entry) {
 	d := e.Document
-	if len(e.Findings) == 0 || e.Failure != nil || !d.IsOfUnappliedBase() || isArgoOwner(d) {
+	if len(e.Findings) == 0 || e.Failure != nil || !d.IsOfBareBase() || isArgoOwner(d) {
 		return
 	}
 	overlaid := c.Layout.overlaid[c.Name]

@@ -25,7 +25,7 @@ func (r *Snapshot) Leftovers() []string {
 	managed, listings := false, r.listingsOfFlux()
 	for _, d := range r.Documents {
 		leftovers[d.Cluster], managed = true, managed || d.AppliedBy() != nil
-		isOverlay := d.Built != nil && d.AppliedBy() == nil && !d.Built.AppliesOthers()
+		isOverlay := d.Built != nil && d.AppliedBy() == nil && !d.Built.AppliesOthers() && !r.built.MayGenerate(d.Built.BuiltBy)
 		if !clusters[d.Cluster] && !isOverlay && !r.isSwitchedOff(d, listings) {
 			clusters[d.Cluster] = true
 		}
@@ -74,9 +74,14 @@ func (r *Snapshot) isSwitchedOff(d *Document, listings map[string]string) bool {
 	return false
 }
 
-// IsOfUnappliedBase reports whether a document was built from a folder that is named like a base, only because nothing else builds that
-// folder. A base that the configuration lists as a cluster is applied.
+// IsOfUnappliedBase is IsOfBareBase without the folders that an ApplicationSet may apply.
 func (d *Document) IsOfUnappliedBase() bool {
+	return d.IsOfBareBase() && !d.snapshot.built.MayGenerate(d.Built.BuiltBy)
+}
+
+// IsOfBareBase reports whether a document was built from a folder that is named like a base, only because nothing else builds that
+// folder. A base that the configuration lists as a cluster is applied.
+func (d *Document) IsOfBareBase() bool {
 	if d.Built == nil || d.snapshot == nil || d.AppliedBy() != nil || !convention.Bases.In(d.Built.BuiltBy) {
 		return false
 	}

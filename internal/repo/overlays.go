@@ -75,7 +75,9 @@ func (r *Snapshot) UnappliedFailures() []string {
 	delete(clusters, "")
 	var out []string
 	for _, p := range r.built.Problems {
-		applied := func(g build.Gap) bool { return g.Name == p.Name && (g.Owner != nil || clusters[g.Cluster]) }
+		applied := func(g build.Gap) bool {
+			return g.Name == p.Name && (g.Owner != nil || clusters[g.Cluster] || r.built.MayGenerate(p.Name) || r.built.MayGenerate(g.Cluster))
+		}
 		files := konfig.RecognizedKustomizationFileNames()
 		i := slices.IndexFunc(files, func(file string) bool {
 			_, err := fs.Stat(r.Files, path.Join(p.Name, file))

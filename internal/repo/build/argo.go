@@ -41,6 +41,7 @@ func (r *run) buildApplication(application *Resource) {
 	cluster, destination := r.destination(application), argocd.DestinationOf(application.Unstructured())
 	r.building = Gap{Cluster: cluster, Owner: application}
 	for i, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
+		r.noteTemplatedPath(source)
 		// A plugin is not run. Most of them call Kustomize, so its result is the nearest to what the cluster gets.
 		ofPlugin := source.Tool == argosource.Plugin && source.Has(".") && application.APIServer() == ""
 		if !isBuilt(source) && !ofPlugin {
@@ -70,6 +71,24 @@ func (r *run) buildApplication(application *Resource) {
 			r.followRendered(rendered, application)
 		}
 	}
+}
+
+// noteTemplatedPath keeps a path in this repository that is partly known. One that is all placeholders says nothing about a folder.
+func (r *run) noteTemplatedPath(source argosource.Source) {
+	if !applicationset.HasMark(source.Dir) || source.Err != nil || source.Tree.Key != "" {
+		return
+	}
+	if pattern := applicationset.Pattern(source.Dir); strings.Trim(pattern, "*/") != "" && !slices.Contains(r.result.templatedPaths, pattern) {
+		r.result.templatedPaths = append(r.result.templatedPaths, pattern)
+	}
+}
+
+// MayGenerate reports whether an ApplicationSet may generate an Application for a folder, from parameters that are not known.
+func (r *Result) MayGenerate(dir string) bool {
+	return slices.ContainsFunc(r.templatedPaths, func(pattern string) bool {
+		matches, _ := path.Match(pattern, dir) // A malformed pattern matches nothing.
+		return matches
+	})
 }
 
 // isBuilt reports whether a source is one of Kustomize or a directory, and is available.

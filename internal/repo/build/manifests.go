@@ -80,6 +80,8 @@ type Result struct {
 
 	// substitutions are those of the Flux Kustomizations that were built.
 	substitutions []substitution
+	// templatedPaths are the patterns of the folders that generated Applications may apply.
+	templatedPaths []string
 	// run has the files and folders that were read, for Reapply.
 	run *run
 }
