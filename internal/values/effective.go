@@ -129,6 +129,22 @@ func (e Effective) Origin(p Path) Origin {
 	return e.originOf(at, p[:len(p)-len(tail)], tail)
 }
 
+// Origins returns where the value at a path comes from, the lowest layer first: of a map, every layer that was merged into it.
+func (e Effective) Origins(p Path) []Origin {
+	if e.root == nil {
+		return nil
+	}
+	at, tail := e.root.find(p)
+	if at == e.root {
+		return nil
+	}
+	out := make([]Origin, len(at.layers))
+	for i, layer := range at.layers {
+		out[i] = e.originOf(&node{layers: []int{layer}}, p[:len(p)-len(tail)], tail)
+	}
+	return out
+}
+
 // SetAnywhere reports whether a layer sets the value at a path to something other than null, whatever became of it.
 func (e Effective) SetAnywhere(p Path) bool {
 	for _, layer := range e.layers {

@@ -67,7 +67,8 @@ func readElsewhere(e *lint.Entry, at repo.Position, key values.Path, releases []
 		if r.GitOps.Chart.Name == e.Release.GitOps.Chart.Name || !r.Effective.SetAnywhere(key) || slices.ContainsFunc(unknown[other], covers) {
 			return false
 		}
-		origin := r.Effective.Origin(key)
-		return origin.In.Name == source && other.Locate(finding.Fault{}.At(origin)) == at
+		return slices.ContainsFunc(r.Effective.Origins(key), func(origin values.Origin) bool {
+			return origin.In.Name == source && other.Locate(finding.Fault{}.At(origin)) == at
+		})
 	})
 }

@@ -1,0 +1,3 @@
+cache: {size: large}
+queue: {size: large}
+nobody: {size: large}
