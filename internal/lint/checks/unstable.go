@@ -37,7 +37,9 @@ func unstableOutput(ctx context.Context, c *lint.Cluster) error {
 				return nil, err
 			}
 			p.Severity, p.Code = finding.Warning, finding.RenderUnstable
-			return []finding.Fault{r.Check.FaultOf(u, p, *r.Rendered)}, err
+			f := r.Check.FaultOf(u, p, *r.Rendered)
+			f.Value = finding.Digest(f.Object.Template + "\x00" + p.Rule) // The value of the field differs in every render.
+			return []finding.Fault{f}, err
 		})...)
 	})
 }
