@@ -118,12 +118,7 @@ func (r Release) Render(ctx context.Context, tools Tools) (*render.Result, []fin
 
 // objectFaults says what the rendered objects show, whichever program applies them.
 func (r Release) objectFaults(ctx context.Context, tools Tools, rendered render.Result) []finding.Fault {
-	var out []finding.Fault
-	for _, w := range rendered.Warnings {
-		if w.Reason == render.DuplicateKey {
-			out = append(out, Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template)))
-		}
-	}
+	out := r.duplicateKeys(rendered)
 	out = append(out, r.removalNotices(rendered.Notes)...)
 	out = append(out, r.scaledTwice(ctx, tools, rendered.Objects)...)
 	for _, ref := range rendered.DuplicateObjects(r.Key.Namespace) {

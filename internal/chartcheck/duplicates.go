@@ -1,0 +1,63 @@
+package chartcheck
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// keyOnLine is how a render.Warning names each key that is set twice.
+var keyOnLine = regexp.MustCompile(`(?:used:|,) key (.+?) on line \d+`)
+
+// duplicateKeys reports each key that is set twice at the first object that has it, and counts the others: one helper can reach them all.
+func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
+	var out []finding.Fault
+	var others []int
+	reportedBy := map[string]int{}
+	for _, w := range duplicatesOf(rendered) {
+		var added []string
+		repeats := map[int]bool{}
+		for _, found := range keyOnLine.FindAllStringSubmatch(w.Text, -1) {
+			if i, known := reportedBy[found[1]]; !known {
+				reportedBy[found[1]], added = len(out), append(added, found[1])
+			} else if i < len(out) {
+				repeats[i] = true
+			}
+		}
+		for i := range repeats {
+			others[i]++
+		}
+		if len(added) == 0 && len(repeats) > 0 {
+			continue
+		}
+		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template))
+		f.Value = finding.Digest(r.Chart.Ref.Name + " " + strings.Join(added, " ")) // It stays the same finding when objects come and go.
+		out, others = append(out, f), append(others, 0)
+	}
+	for i, n := range others {
+		if n > 0 {
+			out[i].Message += fmt.Sprintf(" and %d more like it", n)
+		}
+	}
+	return out
+}
+
+// duplicatesOf returns the warnings about duplicate keys. Those of hooks come last, since Flux may accept a hook and refuses the others.
+func duplicatesOf(rendered render.Result) []render.Warning {
+	var ofObjects, ofHooks []render.Warning
+	for _, w := range rendered.Warnings {
+		switch {
+		case w.Reason != render.DuplicateKey:
+		case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return object.RefOf(h.Object) == w.Object }):
+			ofHooks = append(ofHooks, w)
+		default:
+			ofObjects = append(ofObjects, w)
+		}
+	}
+	return append(ofObjects, ofHooks...)
+}

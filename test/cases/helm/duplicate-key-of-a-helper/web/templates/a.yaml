@@ -1,0 +1,7 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: a
+  labels:
+    app: web
+    {{- include "labels" . | nindent 4 }}

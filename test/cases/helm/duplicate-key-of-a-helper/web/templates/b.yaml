@@ -1,0 +1,7 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: b
+  labels:
+    app: web
+    {{- include "labels" . | nindent 4 }}
