@@ -13,10 +13,14 @@ import (
 // leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps their folders for the summary.
 // Errors stay, and so does what was not checked. An unknown field is wrong wherever a base is used later, so only an overview drops it.
 func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
-	if len(e.Findings) == 0 || !c.Layout.Managed {
+	if len(e.Findings) == 0 {
 		return
 	}
-	sample, inBase := c.sampleFolder(e), e.Document.IsOfUnappliedBase() && !isArgoOwner(e.Document)
+	sample := c.unusedPlace(e, overview)
+	if sample == "" && !c.Layout.Managed {
+		return
+	}
+	inBase := e.Document.IsOfUnappliedBase() && !isArgoOwner(e.Document)
 	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
 		switch {
 		case f.Severity != finding.Warning, f.Unchecked != "", f.Code == finding.RenderFailed:
@@ -47,20 +51,29 @@ func needsACluster(code finding.Code) bool {
 	}, code)
 }
 
-// sampleFolder returns the folder, such as archive or examples, that holds the document of an entry, if nothing applies that.
+// unusedPlace returns the folder or file that holds the document of an entry, if its place shows that no cluster gets it.
 // It is empty otherwise.
-func (c *Cluster) sampleFolder(e *Entry) string {
-	if e.Applier() != nil {
+func (c *Cluster) unusedPlace(e *Entry, overview bool) string {
+	file := firstFile(c.snapshot, e.Document)
+	switch {
+	case e.Applier() != nil:
 		return ""
+	case overview && c.Layout.unlisted[file]:
+		return file
+	case c.Layout.Managed:
+		return folderNamed(convention.Samples, file)
+	case overview && c.Layout.releasesOfItsOwn && e.Document.Built == nil:
+		return folderNamed(convention.Fixtures, file) // Where no applier is known, the name is all the evidence.
 	}
-	file, inside := c.snapshot.Inside(e.Document.File)
-	if built := e.Document.Built; built != nil && len(built.Inputs) > 0 {
-		file, inside = built.Inputs[0], true
-	}
+	return ""
+}
+
+// folderNamed returns the outermost folder above a file whose name has a meaning, empty for none.
+func folderNamed(meaning convention.Meaning, file string) string {
 	folders := strings.Split(path.Dir(file), "/")
-	sample := slices.IndexFunc(folders, convention.Samples.Is)
+	sample := slices.IndexFunc(folders, meaning.Is)
 	// A cluster may be named "tests".
-	if !inside || sample < 0 || slices.ContainsFunc(folders[:sample], convention.Clusters.Is) {
+	if sample < 0 || slices.ContainsFunc(folders[:sample], convention.Clusters.Is) {
 		return ""
 	}
 	return path.Join(folders[:sample+1]...)

@@ -1,12 +1,15 @@
 package lint
 
 import (
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
@@ -18,6 +21,10 @@ type Layout struct {
 	Terraformed repo.Terraformed
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
+	// releasesOfItsOwn says that one of those lies outside the folders of samples.
+	releasesOfItsOwn bool
+	// unlisted are the files that cannot be read, and that the applied kustomization of their folder leaves out.
+	unlisted map[string]bool
 	// undefined are the dependencies that no document defines.
 	undefined map[dependencyName]bool
 	// overlaid has, by cluster, the files of unapplied bases that other builds read too.
@@ -36,18 +43,60 @@ func layoutOf(snapshot *repo.Snapshot) Layout {
 		l.Managed = l.Managed || d.AppliedBy() != nil
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
 			l.releases[path.Dir(d.File)] = true
+			l.releasesOfItsOwn = l.releasesOfItsOwn || !isSample(firstFile(snapshot, d))
 		}
 	}
 	if l.Managed {
-		l.Terraformed = snapshot.Terraformed()
+		l.Terraformed, l.unlisted = snapshot.Terraformed(), unlistedFiles(snapshot)
 	}
 	return l
+}
+
+// firstFile returns the name of the file that a document is written in, or that its build starts from. It is empty outside the repository.
+func firstFile(snapshot *repo.Snapshot, d *repo.Document) string {
+	if d.Built != nil && len(d.Built.Inputs) > 0 {
+		return d.Built.Inputs[0]
+	}
+	if name, inside := snapshot.Inside(d.File); inside {
+		return name
+	}
+	return ""
+}
+
+// unlistedFiles returns the unreadable files that no build reads, although an applied one reads the kustomization file beside them.
+func unlistedFiles(snapshot *repo.Snapshot) map[string]bool {
+	out := map[string]bool{}
+	for _, d := range snapshot.Documents {
+		if d.Problem != nil && d.FailedBuild == "" && d.Built == nil && d.AppliedBy() == nil {
+			out[firstFile(snapshot, d)] = true
+		}
+	}
+	if len(out) == 0 {
+		return nil
+	}
+	listings := map[string]bool{}
+	var last []string
+	var lastBy *build.Resource
+	for _, d := range snapshot.Documents {
+		if d.Built == nil || d.AppliedBy() == lastBy && slices.Equal(d.Built.Inputs, last) {
+			continue
+		}
+		last, lastBy = d.Built.Inputs, d.AppliedBy()
+		for _, name := range last {
+			delete(out, name)
+			if lastBy != nil && isKustomization(name) {
+				listings[path.Dir(name)] = true
+			}
+		}
+	}
+	maps.DeleteFunc(out, func(name string, _ bool) bool { return !listings[path.Dir(name)] })
+	return out
 }
 
 // seenFrom returns the part that matters to a cluster. Only the one without a name has files that stand for themselves.
 func (l Layout) seenFrom(cluster string) Layout {
 	if cluster != "" {
-		l.releases = nil
+		l.releases, l.releasesOfItsOwn, l.unlisted = nil, false, nil
 	}
 	l.overlaid = map[string]map[string]bool{cluster: l.overlaid[cluster]}
 	l.leftovers = map[string]bool{cluster: l.leftovers[cluster]}

@@ -25,6 +25,7 @@ const (
 	Overlays
 	Environments
 	Layers
+	Fixtures
 )
 
 // Names returns the names that have the meaning.
@@ -55,6 +56,8 @@ func (m Meaning) Names() []string {
 		Environments: {"prod", "production", "prd", "preprod", "stage", "staging", "stg", "dev", "development", "test", "qa", "uat", "sandbox"},
 		// Flux's guides split what one cluster gets into such folders.
 		Layers: {"apps", "applications", "infra", "infrastructure", "platform", "core", "tenants"},
+		// These Samples hold the inputs of tests. The others, such as docs and archive, may also be the name of an application.
+		Fixtures: {"tests", "testdata", "fixtures"},
 	}[m]
 }
 

@@ -1,0 +1,1 @@
+resources: [cm.yaml, old.yaml]

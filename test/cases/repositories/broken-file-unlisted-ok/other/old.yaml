@@ -1,0 +1,7 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: old}
+data:
+  a: b
+oops
+more: x
