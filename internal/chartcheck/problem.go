@@ -22,6 +22,8 @@ type problem struct {
 	field string
 	// traceable says that a written value may be behind it.
 	traceable bool
+	// unparsable says that none can be.
+	unparsable bool
 	// paths are values that the template reads where it failed, and named those that the chart's own words name.
 	paths, named []values.Path
 	// said is what the chart itself says.
@@ -36,7 +38,9 @@ func (x problem) fault(r Release, at values.Origin) finding.Fault {
 	if x.template != "" {
 		source += ", " + x.template
 	}
-	return Fault(x.severity, x.code, "", x.text+source+")").At(at)
+	f := Fault(x.severity, x.code, "", x.text+source+")").At(at)
+	f.OfTemplate = x.unparsable
+	return f
 }
 
 // problems returns what is wrong with a render.
@@ -48,7 +52,7 @@ func (r Release) problems(tools Tools, err error) []problem {
 	if !ok {
 		return []problem{{severity: finding.Warning, code: finding.RenderSkipped, field: r.Fields.Spec, text: "not rendered, so the templates are not checked: " + err.Error()}}
 	}
-	one := problem{severity: finding.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, paths: e.Paths}
+	one := problem{severity: finding.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, paths: e.Paths, unparsable: e.Unparsable}
 	switch e.Kind {
 	case render.Failed:
 		return r.refusals(tools, one)

@@ -54,6 +54,8 @@ type Fault struct {
 	Value string
 	// Lacking marks a fault of a map that further keys may resolve, such as one of several of which one is needed.
 	Lacking bool
+	// OfTemplate marks a failed render that no values can resolve.
+	OfTemplate bool
 	// Reason is that of the API server's answer where the object is refused for this alone; empty for Invalid.
 	Reason metav1.StatusReason
 	// Transition marks a fault of the change itself, not of the object; it never becomes a warning by age.

@@ -133,17 +133,29 @@ func (r *Fleet) writtenOut(e *Entry, f Finding) bool {
 	if name == path.Join(folder, "values.yaml") && (f.Code == finding.ReferenceMissing || len(environments(r.snapshot.Files, folder)) > 0) {
 		return false
 	}
-	text, _ := fs.ReadFile(r.snapshot.Files, name)
-	lines := strings.Split(string(text), "\n")
-	if f.Position.Line < 1 || f.Position.Line > len(lines) {
+	line, found := r.lineOf(f)
+	if !found {
 		return false
 	}
-	line := strings.TrimSpace(lines[f.Position.Line-1])
 	if !Below(name, folder) || f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":") {
 		return true
 	}
 	ofChart := f.reported.Field == "" || e.Release != nil && f.reported.Field == e.Release.GitOps.Fields.Spec
-	return !ofChart && !regexp.MustCompile(`\{\{|:\s*(""|''|null|~|[|>]-?)?\s*(#.*)?$`).MatchString(line)
+	return !ofChart && !openLine.MatchString(line)
+}
+
+// openLine matches a line whose value is computed, empty or on further lines.
+var openLine = regexp.MustCompile(`\{\{|:\s*(""|''|null|~|[|>]-?)?\s*(#.*)?$`)
+
+// lineOf returns the line that a finding stands at.
+func (r *Fleet) lineOf(f Finding) (string, bool) {
+	name, _ := r.snapshot.Inside(f.File)
+	text, _ := fs.ReadFile(r.snapshot.Files, name)
+	lines := strings.Split(string(text), "\n")
+	if f.Position.Line < 1 || f.Position.Line > len(lines) {
+		return "", false
+	}
+	return strings.TrimSpace(lines[f.Position.Line-1]), true
 }
 
 // countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.

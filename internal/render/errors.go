@@ -40,6 +40,8 @@ type Error struct {
 	Paths []values.Path
 	// KubeVersions is the range that Chart.yaml demands, where the cluster's version is outside it.
 	KubeVersions string
+	// Unparsable says that a template does not parse, whatever the values are.
+	Unparsable bool
 	// AfterLookup says that the template called lookup, so it may work in a cluster. APIs are those that it looked for, the most
 	// recent last. Both are known for Helm 4 only.
 	AfterLookup bool

@@ -39,7 +39,7 @@ func explain(err error) *Error {
 		if own.kind == Failed {
 			return &Error{Kind: Failed, Template: at.file, Text: trimLines(said), Cause: err}
 		}
-		return &Error{Kind: Template, Template: at.file, Text: onLine(at.line) + plain(said), Cause: err}
+		return &Error{Kind: Template, Template: at.file, Text: onLine(at.line) + plain(said), Unparsable: strings.HasPrefix(own.prefix, "parse"), Cause: err}
 	}
 	frames, cause := splitChain(text)
 	if len(frames) == 0 {

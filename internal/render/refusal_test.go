@@ -88,7 +88,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a template that does not parse": {
 			template("a: 1\nb: {{ if }}"), nil,
-			Error{Kind: Template, Template: at, Text: "line 2, missing value for if"},
+			Error{Kind: Template, Template: at, Text: "line 2, missing value for if", Unparsable: true},
 		},
 		"a document that is no YAML": {
 			template(configMap + "  data: [\n"), nil,

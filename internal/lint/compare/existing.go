@@ -70,7 +70,7 @@ func (c *Comparison) HideExisting() {
 				broken = appendNew(broken, e.Document.FailedBuild)
 			}
 		}
-		kept := c.NewFindings(e)
+		kept := c.Head.editedFilesFirst(c.NewFindings(e))
 		c.Result.Existing += len(e.Findings) - len(kept)
 		if e.Findings = kept; e.Resource == nil && len(kept) == 0 {
 			e.State = lint.Skipped
@@ -83,6 +83,27 @@ func (c *Comparison) HideExisting() {
 	if unchecked > 0 {
 		c.Result.Notes = append(c.Result.Notes, fmt.Sprintf("not checked in the base either: %d; run without --base to list them", unchecked))
 	}
+}
+
+// editedFilesFirst moves the unread values files that the change edits to the front: the line that counts them names only the first.
+func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
+	var edited, others []lint.Finding
+	for _, f := range found {
+		if s.editsUnreadFile(f) {
+			edited = append(edited, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	return append(edited, others...)
+}
+
+func (s *Side) editsUnreadFile(f lint.Finding) bool {
+	if f.Code != finding.ValuesFileUnused {
+		return false
+	}
+	name, _ := s.Snapshot.Inside(f.File)
+	return s.files.changed(name)
 }
 
 // findOld marks the findings that the base has too. A gap in something that the change edits stays reported.
@@ -111,6 +132,8 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 	switch {
 	case e.Document.FailedBuild != "":
 		return s.editsBuild(e.Document)
+	case f.Code == finding.ValuesFileUnused:
+		return s.editsUnreadFile(f)
 	case e.Resource == nil:
 		return f.Unchecked == repo.OtherTool && len(s.EditedLines(f.File)) > 0
 	}

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 )
@@ -28,9 +29,21 @@ func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool,
 		reached[name] = true
 	}
 	for name, c := range after {
-		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c)
+		reached[name] = before[name] == nil || !sameInputs(base, head, before[name], c) || files.reach(c) || files.reachUnread(head, c)
 	}
 	return reached, nil
+}
+
+// reachUnread reports whether a values file that no release reads has changed. With .helmignore it is no input of its chart.
+func (f *fileChanges) reachUnread(head Revision, c *lint.Cluster) bool {
+	isChanged := func(found lint.Finding) bool {
+		if found.Code != finding.ValuesFileUnused {
+			return false
+		}
+		name, _ := head.Snapshot.Inside(found.File)
+		return f.changed(name)
+	}
+	return slices.ContainsFunc(c.Entries, func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, isChanged) })
 }
 
 func sameInputs(base, head Revision, before, after *lint.Cluster) bool {

@@ -30,6 +30,11 @@ type rule struct {
 	matches       func(*lint.Entry, lint.Finding) bool
 }
 
+// hasCodeOf also accepts the code that a check gave a finding, before it was restated as not checked.
+func (r *rule) hasCodeOf(f lint.Finding) bool {
+	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code
+}
+
 // Apply removes the ignored findings from a result, sets severities, and adds findings for ignores that are unused or invalid.
 func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope) {
 	rules := c.rules(snapshot.Location, scope)
@@ -69,7 +74,7 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
 		ignored := c.Severity[f.Code] == Off
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
-			if (r.code == "" || r.code == f.Code) && (r.matches == nil || r.matches(e, f)) {
+			if r.hasCodeOf(f) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
 			}
 		}

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -50,6 +51,8 @@ func Lines(entries ...*lint.Entry) []Line { return fold(entries, false) }
 type group struct {
 	lint.Finding
 	entries []*lint.Entry
+	// positions are those of all findings that it stands for, if they are about a chart whose values are not known.
+	positions []repo.Position
 }
 
 type groupKey struct {
@@ -73,10 +76,17 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 			}
 			literal := key // A release name that is also a word of the message makes the topics differ.
 			literal.topic = f.Field + "\x00" + f.Text()
+			if f.OfUnknownRoot() { // The chart is the one cause.
+				key.at, key.topic, key.resource = repo.Position{}, e.Document.ChartFolder, ""
+				literal = key
+			}
 			g := cmp.Or(index[key], index[literal])
 			if g == nil {
 				g = &group{Finding: f}
 				groups = append(groups, g)
+			}
+			if f.OfUnknownRoot() {
+				g.positions = append(g.positions, f.Position)
 			}
 			index[key], index[literal], g.entries = g, g, append(g.entries, e)
 		}
@@ -84,9 +94,29 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 	out := make([]Line, len(groups))
 	for i, g := range groups {
 		g.entries = slices.Compact(g.entries)
+		g.countPositions()
 		out[i] = g.line(releases[g.entries[0].Resource])
 	}
 	return sorted(out)
+}
+
+// countPositions adds the other findings about a chart whose values are not known to the message of the first.
+func (g *group) countPositions() {
+	if len(g.positions) < 2 {
+		return
+	}
+	if g.Code != finding.ValuesFileUnused {
+		g.Message += fmt.Sprintf(" and %d more like it", len(g.positions)-1)
+		return
+	}
+	names := make([]string, len(g.positions))
+	for i, at := range g.positions {
+		names[i] = path.Base(at.File)
+		if names[i] == "values.yaml" { // Its folder names the environment.
+			names[i] = path.Join(path.Base(path.Dir(at.File)), names[i])
+		}
+	}
+	g.Message = fmt.Sprintf("%d values files are not checked: no known release installs the chart with %s", len(names), few(names))
 }
 
 // line takes the number of releases that the resource of the first entry has.

@@ -67,9 +67,10 @@ func withRepeats(results []Line) []Line {
 	return results
 }
 
-// cause is empty for a chart that is not available, which is listed by itself, and for a loss of data, each of which needs a decision.
+// cause is empty for a chart that is not available or has unread values files, which is listed by itself, and for a loss of data, each of
+// which needs a decision.
 func (f Line) cause() string {
-	if f.Code == finding.ChartPending || f.Code == finding.DataLoss {
+	if f.Code == finding.ChartPending || f.Code == finding.ValuesFileUnused || f.Code == finding.DataLoss {
 		return ""
 	}
 	// These name what is missing, whichever field needs it.

@@ -80,21 +80,28 @@ func countWarnings(results []Line) (count int) {
 // addGaps reports whether a part of an entry was not checked, and counts it.
 func (s *Summary) addGaps(e *lint.Entry) bool {
 	var counted []int
+	unchecked := false
 	for _, f := range e.Findings {
 		if f.Unchecked == "" {
 			continue
 		}
+		unchecked = true
 		f.Remedy = cmp.Or(f.Remedy, "see: portcullis explain "+string(f.Code))
 		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == f.Remedy })
 		if i < 0 {
 			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: f.Remedy})
 		}
-		if !slices.Contains(counted, i) {
-			counted, s.NotChecked[i].Names = append(counted, i), append(s.NotChecked[i].Names, fullName(e))
+		what, known := fullName(e), slices.Contains(counted, i)
+		if f.OfUnknownRoot() { // The chart counts once, with all that it renders.
+			what = fullName(e.Root())
+			known = slices.Contains(s.NotChecked[i].Names, what)
+		}
+		if !known {
+			counted, s.NotChecked[i].Names = append(counted, i), append(s.NotChecked[i].Names, what)
 		}
 	}
 	s.Unchecked += min(len(counted), 1)
-	return len(counted) > 0
+	return unchecked
 }
 
 // fails never counts ObjectSkipped: most charts cause it whatever their values are.

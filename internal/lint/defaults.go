@@ -1,0 +1,61 @@
+package lint
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// hedge is the end of a message that says which values may resolve it.
+var hedge = regexp.MustCompile(`; this (?:may change once|follows from the default values) .*`)
+
+// restateDefaults turns what only follows from defaults that nobody deploys into the statement that their chart is not checked.
+// Each finding stays with its entry, so that a change to that entry and an ignore still find it. Reports make one line of them.
+func (r *Fleet) restateDefaults(e *Entry) {
+	for i := range e.Findings {
+		f := &e.Findings[i]
+		if !r.lacksRealValues(e, *f) || !expectsValues(r.snapshot.Files, e.Document.ChartFolder) {
+			continue
+		}
+		reason := hedge.ReplaceAllString(f.Message, "")
+		f.Code, f.Unchecked, f.Remedy = finding.RenderSkipped, rootValuesUnknown, declareRoot
+		f.Message = "not checked: no known release installs the chart, and its default values are not enough: " + reason
+	}
+}
+
+// lacksRealValues reports whether a softened finding is about a value that is left open, rather than about one that is written.
+func (r *Fleet) lacksRealValues(e *Entry, f Finding) bool {
+	failed := f.Code == finding.RenderFailed && f.Severity == finding.Warning && !f.OfTemplate
+	incomplete := f.Unchecked == rootValuesUnknown && (f.Code == finding.ReferenceMissing || f.Code == finding.FieldInvalid)
+	if !failed && !incomplete {
+		return false
+	}
+	name, _ := r.snapshot.Inside(f.File)
+	folder := e.Document.ChartFolder
+	ofChart := name == path.Join(folder, "Chart.yaml") || Below(name, path.Join(folder, "templates"))
+	if failed && ofChart && e.Release != nil && len(e.Release.Missing) > 0 {
+		return true
+	}
+	line, _ := r.lineOf(f)
+	return Below(name, folder) && openLine.MatchString(line)
+}
+
+// expectsValues reports whether a chart shows that its defaults are not what is deployed: it has the values files of environments, or
+// only empty defaults.
+func expectsValues(files fs.FS, folder string) bool {
+	if len(environments(files, folder)) > 0 {
+		return true
+	}
+	text, _ := fs.ReadFile(files, path.Join(folder, "values.yaml"))
+	defaults, _ := values.DecodeFile(text) // Where it cannot be read, the release says so.
+	isSet := func(_ values.Path, v any) bool { return values.IsScalar(v) && v != nil && v != "" }
+	return len(defaults) > 0 && !values.Any(defaults, nil, isSet)
+}
+
+// OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root of its entry are not known.
+func (f Finding) OfUnknownRoot() bool {
+	return f.Unchecked == rootValuesUnknown && (f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused)
+}

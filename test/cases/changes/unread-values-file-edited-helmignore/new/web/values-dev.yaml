@@ -1,0 +1,1 @@
+host: dev.example.com

@@ -1,0 +1,1 @@
+host: uat.example.com

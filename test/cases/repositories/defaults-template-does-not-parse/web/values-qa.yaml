@@ -1,0 +1,1 @@
+host: qa.example.com
