@@ -163,7 +163,9 @@ func (v argoValues) read(out *layers, field string, pattern filePattern) []value
 	names, label := pattern.in.match(pattern.name), pattern.tree.Label(pattern.name)
 	switch {
 	case len(names) > 0:
-	case pattern.tree.Files == nil && v.from.ByName || pattern.tree.Files != nil && remote.EmptySubmodule(pattern.tree.Files, pattern.name) != "":
+	case pattern.tree.Files == nil && v.from.ByName:
+		out.absentRepository(field, label, v.from)
+	case pattern.tree.Files != nil && remote.EmptySubmodule(pattern.tree.Files, pattern.name) != "":
 		out.unreadFile(field, label, "its repository is not checked out", remote.RemedyCheckOut)
 	case v.helm.is("ignoreMissingValueFiles"):
 	case v.inferred:
