@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -31,6 +33,17 @@ func (r Resource) String() string {
 		return r.Kind + " " + r.Name
 	}
 	return r.Kind + " " + r.Namespace + "/" + r.Name
+}
+
+// Shown returns the Resource as reports name it: a manifest without a namespace is in that of its Application.
+// The Resource keeps the default, since fingerprints and comparisons go by it.
+func (e *Entry) Shown() *Resource {
+	if e.Resource == nil || e.Resource.Namespace == "" || e.Parent != nil || e.Document.GetNamespace() != "" {
+		return e.Resource
+	}
+	shown := *e.Resource
+	shown.Namespace = cmp.Or(argocd.DestinationOf(e.Applier()).Namespace, shown.Namespace)
+	return &shown
 }
 
 // resource returns the name of a document's resource; nil if it is not a map.

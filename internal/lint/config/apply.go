@@ -131,6 +131,7 @@ func resourceNames(e *lint.Entry, f lint.Finding) []string {
 	add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
 	for ; e != nil && e.Resource != nil; e = e.Parent {
 		add(e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
+		add(e.Resource.Kind, e.Shown().Namespace, e.Resource.Name)
 		add(argocd.KindApplication.Name(), e.Resource.Namespace, e.Application())
 	}
 	return out

@@ -123,12 +123,12 @@ func (g *group) countPositions() {
 func (g *group) line(releases int) Line {
 	first := g.entries[0]
 	out := Line{
-		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Resource, Severity: g.Severity.String(),
+		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
 		Field: g.Field, Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
 	}
 	var applications, others []string
 	for _, e := range g.entries {
-		one := Affected{Cluster: e.Cluster, Resource: e.Resource, Application: e.Application()}
+		one := Affected{Cluster: e.Cluster, Resource: e.Shown(), Application: e.Application()}
 		if e.Release != nil {
 			one.Release = e.Release.Key.Name
 		}

@@ -117,7 +117,7 @@ func name(e *lint.Entry) string {
 	case e.Application() != "":
 		return "Application " + e.Application()
 	case e.Resource != nil:
-		return e.Resource.String()
+		return e.Shown().String()
 	}
 	return e.Document.FileLine()
 }
