@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -100,6 +101,19 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 	return sorted(out)
 }
 
+// field leaves out "dependencies", the field of Chart.yaml that stands for the release of a chart folder, unless the finding is about them.
+func (g *group) field() string {
+	const release = "dependencies"
+	switch {
+	case g.entries[0].Document.ChartFolder == "":
+	case g.Source.Reference == release && strings.HasSuffix(g.File, g.Source.Name):
+		return g.Source.Path
+	case g.Field == release && !strings.Contains(g.Message, "dependenc"):
+		return ""
+	}
+	return g.Field
+}
+
 // countPositions adds the other findings about a chart whose values are not known to the message of the first.
 func (g *group) countPositions() {
 	if len(g.positions) < 2 {
@@ -124,7 +138,7 @@ func (g *group) line(releases int) Line {
 	first := g.entries[0]
 	out := Line{
 		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
-		Field: g.Field, Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
+		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
 	}
 	var applications, others []string
 	for _, e := range g.entries {
