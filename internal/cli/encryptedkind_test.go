@@ -103,6 +103,7 @@ func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
 		"its values":          {values, "a", 2, uncertain},
 		"another folder":      {values, "b", 1, certain},
 		"a Secret":            {"stringData: {a: '" + ciphertext + "'}\n", "a", 1, certain},
+		"no spec":             {"imagePullSecrets: [{name: '" + ciphertext + "'}]\n", "a", 1, certain},
 		"another kind's spec": {"spec: {host: '" + ciphertext + "'}\n", "a", 1, certain},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -123,4 +124,19 @@ func TestAnEncryptedKindInTheBaseIsReviewedByHand(t *testing.T) {
 		files["old/"+name], files["new/"+name] = text, text
 	}
 	files.expect(t, "validate --base old new", 2, "by hand and pass --allow-unchecked .NotCompared", "!encrypted_regex")
+}
+
+func TestAnEncryptedPatchSoftensNoLoss(t *testing.T) {
+	files := tree{}
+	for revision, persist := range map[string]string{"old/": "true", "new/": "false"} {
+		for name, text := range webChart().with(appsIn("prod", "decryption: {provider: sops}, ")).with(tree{
+			"web/templates/claim.yaml": "{{ if .Values.persist }}\napiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}\n" +
+				"spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n{{ end }}\n",
+			"apps/kustomization.yaml": "resources: [all.yaml]\npatches: [{path: patch.yaml}]", "apps/all.yaml": webRelease("values: {persist: " + persist + "}"),
+			"apps/patch.yaml": encryptedKind + "spec: {values: {token: '" + ciphertext + "'}}\n",
+		}) {
+			files[revision+name] = text
+		}
+	}
+	files.expect(t, "validate --base old new", 1, "error: .*DataLoss")
 }

@@ -164,7 +164,7 @@ func (v argoValues) read(out *layers, field string, pattern filePattern) []value
 	switch {
 	case len(names) > 0:
 	case pattern.tree.Files == nil && v.from.ByName:
-		out.absentRepository(field, label, v.from)
+		out.unreadFile(field, label, finding.WithoutCredentials(v.from.Unresolved), v.from.Remedy)
 	case pattern.tree.Files != nil && remote.EmptySubmodule(pattern.tree.Files, pattern.name) != "":
 		out.unreadFile(field, label, "its repository is not checked out", remote.RemedyCheckOut)
 	case v.helm.is("ignoreMissingValueFiles"):

@@ -160,18 +160,6 @@ func (l *layers) unreadFile(field, file, reason, remedy string) {
 	})
 }
 
-// absentRepository notes a values file beside a chart that was taken by its name. The repository is the one cause of all such files.
-func (l *layers) absentRepository(field, file string, from Source) {
-	l.lacks("file " + file)
-	if slices.ContainsFunc(l.faults, func(f finding.Fault) bool { return f.Code == finding.ChartPending }) {
-		return
-	}
-	l.faults = append(l.faults, finding.Fault{
-		Severity: finding.Warning, Code: finding.ChartPending, Field: field, Unchecked: from.Cause, Remedy: from.Remedy,
-		Message: "the values files are not checked: " + finding.WithoutCredentials(from.Unresolved),
-	})
-}
-
 // Values merges the values of a release. The chart may be nil, where what it brings itself is not needed.
 func (r Release) Values(c *chart.Chart) Values {
 	l := r.layers(c)

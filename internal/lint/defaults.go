@@ -22,7 +22,7 @@ func (r *Fleet) restateDefaults(e *Entry) {
 		}
 		reason := hedge.ReplaceAllString(f.Message, "")
 		f.Code, f.Unchecked, f.Remedy = finding.RenderSkipped, rootValuesUnknown, declareRoot
-		f.Message = "not checked: no known release installs the chart, and its default values are not enough: " + reason
+		f.Message = "not checked: no known release installs the chart, and it fails with its default values: " + reason
 	}
 }
 

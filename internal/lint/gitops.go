@@ -48,12 +48,13 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	}
 	found, out := make([]gitops.Outcome, len(releases)), make([]Outcome, len(releases))
 	for i, release := range releases {
-		if patch := req.valuesPatch(); patch != "" {
-			release = release.Lacking("the encrypted patch " + patch)
-		}
 		found[i] = release.Resolve(ctx, k.Cache, charts, request)
 		render := func(ctx context.Context) (Outcome, error) {
 			checked, err := found[i].Before(found[i+1:]).Check(ctx)
+			// Only a failure is put down to the patch. Values that are not known would also turn every loss into a warning.
+			if patch := req.valuesPatch(); err == nil && patch != "" && checked.Rendered == nil {
+				checked, err = release.Lacking("the encrypted patch "+patch).Resolve(ctx, k.Cache, charts, request).Before(found[i+1:]).Check(ctx)
+			}
 			if err != nil {
 				return Outcome{}, err
 			}

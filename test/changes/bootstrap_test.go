@@ -112,6 +112,8 @@ func TestARootThatMovesToAnotherFolder(t *testing.T) {
 		"clusters/live/db.yaml":                    Kustomization("db", "./other", "prune: true"), "other/all.yaml": Object("v1", "Namespace", "web", ""),
 	}
 	declared := Files{".portcullis.yaml": "version: 1\nclusters: [{name: prod, paths: [clusters/prod]}]\n"}
+	invalid := Files{sync: "<<" + Cluster("prod") + "|" + strings.Replace(Cluster("live"), "prune: true", "prune: 'yes'", 1) + ">>"}
+	broken := Files{"clusters/prod/kustomization.yaml": "<<|resources: [flux-system/gotk-sync.yaml, db.yaml, gone.yaml]>>"}
 	slower := Files{"clusters/live/db.yaml": "<<|" + Kustomization("db", "./db", "prune: true, timeout: 5m") + ">>"}
 	sourceless := Files{sync: "<<" + Cluster("prod") + "|" + Kustomization("flux-system", "./clusters/live", "prune: true") + ">>"}
 	named := func(claim string) Files {
@@ -129,6 +131,8 @@ func TestARootThatMovesToAnotherFolder(t *testing.T) {
 		"the new folder lacks the claim":           {prod.With(live("./other")).With(edited), 1, `error: .*web/pg is deleted`, "prunes itself"},
 		"a declared cluster moves":                 {prod.With(live("./db")).With(edited).With(declared), 0, "", anyFinding},
 		"it moves away from the claim":             {prod.With(live("./other")).With(edited).With(declared), 1, `error: .*web/pg is deleted`, "prunes itself"},
+		"the old folder is invalid":                {prod.With(live("./db")).With(invalid), 1, `prod/flux-system/gotk-sync.yaml.*error: .*spec.prune`, ""},
+		"the old folder does not build":            {prod.With(live("./db")).With(edited).With(broken), 1, `error: .*"gone.yaml" not found`, ""},
 		"a child differs harmlessly":               {prod.With(live("./db")).With(edited).With(slower), 0, "", anyFinding},
 		"the variables are the same":               {named("pg").With(edited), 0, "", anyFinding},
 		"the variables rename the claim":           {named("other").With(edited), 1, `error: .*web/pg is deleted.*replaced by`, ""},

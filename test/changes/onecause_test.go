@@ -2,17 +2,13 @@ package changes
 
 import "testing"
 
-func TestAllKindsThatWaitForOneReleaseAreOneFinding(t *testing.T) {
-	disk, tape := Object("example.com/v1", "Disk", "one, namespace: web", "spec: {}"), Object("example.org/v1", "Disk", "two, namespace: web", "spec: {}")
-	cluster := func(manifests string) Files {
-		return ChartInCluster(CRD("example.com", "")+CRD("example.org", ""), "").With(Files{"apps/disks.yaml": manifests})
+func TestAllKindsThatWaitForOneReleaseAreOneLine(t *testing.T) {
+	var definitions, disks string
+	for _, group := range []string{"a.example.com", "b.example.com", "c.example.com", "d.example.com"} {
+		definitions, disks = definitions+CRD(group, ""), disks+Object(group+"/v1", "Disk", group+", namespace: web", "spec: {}")
 	}
-	for name, v := range map[string]verdict{
-		"both are added":     {cluster("<<|" + disk + tape + ">>"), 0, `so does the CRD of Disk.example.org.*AppliedTooLate`, `(?s)AppliedTooLate.*AppliedTooLate`},
-		"a second one waits": {cluster(disk + "<<|" + tape + ">>"), 0, "", anyFinding},
-	} {
-		t.Run(name, v.check)
-	}
+	files := ChartInCluster(definitions, "").With(Files{"apps/disks.yaml": "<<|" + disks + ">>"})
+	t.Run("four", verdict{files, 0, `4 times.*AppliedTooLate`, `(?s)AppliedTooLate.*AppliedTooLate`}.check)
 }
 
 func TestAConflictNamesEveryObjectOfItsRelease(t *testing.T) {

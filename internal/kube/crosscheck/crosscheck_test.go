@@ -176,6 +176,7 @@ func TestProblems(t *testing.T) {
 		"only a port for metrics":  {"", web("", "", metrics), service("web", "selector: {app: web}, ports: [{port: 443, targetPort: 9443}]")},
 		"only the port of a proxy": {"", web("", "", "ports: [{containerPort: 15090}]"), service("web", "selector: {app: web}, ports: [{port: 443}]")},
 		"an unlike number":         {"", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 3000}]")},
+		"a forgotten target":       {"set targetPort to 3000", web("", "", "ports: [{containerPort: 3000}]"), service("web", "selector: {app: web}, ports: [{port: 80}]")},
 		"only another protocol": {
 			"", web("", "", "ports: [{containerPort: 514, protocol: UDP}]"), service("web", "selector: {app: web}, ports: [{port: 80}]"),
 		},
@@ -212,6 +213,9 @@ func TestProblems(t *testing.T) {
 		"pods of an operator": {
 			"", web("", "", ""), object("monitoring.coreos.com/v1/PodMonitor", "queue", "spec: {selector: {matchLabels: {app: topics}}}"),
 			object("kafka.strimzi.io/v1/Kafka", "events", "spec: {}"),
+		},
+		"a Service beside an operator": {
+			"SelectorUnmatched", web("", "", ""), service("shop", "selector: {app: topics}"), object("kafka.strimzi.io/v1/Kafka", "events", "spec: {}"),
 		},
 		"monitor's namespace": {
 			`leaves out namespace "shop"`, monitor("web, namespace: other", "selector: {matchLabels: {app: web}}"), service("web, labels: {app: web}", ""),

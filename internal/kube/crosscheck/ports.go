@@ -57,7 +57,8 @@ func wasMeant(target string, pods []*node, fitting []string) bool {
 	return slices.ContainsFunc(declaredPorts(pods), func(declared item) bool {
 		number := declared.text("containerPort")
 		confused := references.Edits(number, target) == 1 || strings.Contains(number, target) || strings.Contains(target, number)
-		return slices.Contains(fitting, number) && (confused || len(sidePurposes(declared.text("name"))) > 0)
+		isDefault := target == "80" || target == "443" // It stays when targetPort is forgotten.
+		return slices.Contains(fitting, number) && (confused || isDefault || len(sidePurposes(declared.text("name"))) > 0)
 	})
 }
 

@@ -182,8 +182,10 @@ func (c *Cluster) meantFor(n *node, s selector, other *node, differing []string)
 	switch {
 	case namesake:
 		return true
-	case together: // A single label says too little where an operator makes objects that we do not see.
-		return resembles || nearly || len(differing) == 1 && len(space.operated) == 0
+	case together && !n.is("Service") && len(space.operated) > 0: // Monitors and budgets are often for what an operator makes.
+		return resembles || nearly
+	case together:
+		return resembles || len(differing) == 1
 	}
 	return nearly && resembles && other.Scope == n.Scope
 }

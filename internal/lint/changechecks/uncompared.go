@@ -51,6 +51,9 @@ func unbuiltSource(g compare.Gap, f finding.Fault) Finding {
 		f.Remedy = reviewByHand
 	}
 	if next := g.Application.Counterpart; next != nil {
+		if f.Remedy != reviewByHand { // The old source may never have existed.
+			f.Remedy += "; or " + reviewByHand
+		}
 		f.Message = notCompared(g, "build")
 		return Finding{Fault: f, Entry: next.OwnEntry()}
 	}

@@ -130,8 +130,9 @@ func TestAnEditUnderThePathOfAnotherRepository(t *testing.T) {
 		})
 	}
 	for name, v := range map[string]verdict{
-		"another name": {reading("https://git.example.com/secrets"), 0, "not checked in the base either", anyFinding},
-		"a mirror":     {reading("https://mirror.example.com/fleet"), 2, "NotBuilt", ""},
+		"another name":  {reading("https://git.example.com/secrets"), 0, "not checked in the base either", anyFinding},
+		"a former name": {reading("https://git.example.com/gitops").With(Files{"clusters/prod/apps.yaml": ""}), 2, "NotBuilt", ""},
+		"a mirror":      {reading("https://mirror.example.com/fleet"), 2, "NotBuilt", ""},
 	} {
 		t.Run(name, v.check)
 	}

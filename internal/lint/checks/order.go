@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -27,36 +26,25 @@ func order(ctx context.Context, c *lint.Cluster) error {
 	}
 	s := newStartup(c)
 	addRequirements(c, s)
-	var causes []string
-	waiting := map[string][]*requirement{}
+	type subject struct {
+		owner *lint.Owner
+		what  string
+	}
+	reported := map[subject]bool{}
 	reached := s.reached()
 	for _, r := range s.deadlocks(reached) {
-		cause := r.cause()
-		if !r.clusterIsKnown() || slices.ContainsFunc(waiting[cause], func(other *requirement) bool { return other.what == r.what }) {
+		key := subject{r.blocks.owner, r.what}
+		if reported[key] || !r.clusterIsKnown() {
 			continue
 		}
 		if gap := s.earlierGap(r, reached); gap != nil {
 			c.Assume(gap, r.what)
 			continue
 		}
-		if waiting[cause] == nil {
-			causes = append(causes, cause)
-		}
-		waiting[cause] = append(waiting[cause], r)
-	}
-	for _, cause := range causes {
-		first := waiting[cause][0]
-		reportAtCause(ctx, first.by, s.problem(first, waiting[cause][1:]), finding.Digest(cause))
+		reported[key] = true
+		reportAtCause(ctx, r.by, s.problem(r), finding.Digest(key.owner.String()+" "+key.what))
 	}
 	return nil
-}
-
-// cause is equal for the requirements that one edit meets, such as all CRDs that an owner needs from one release.
-func (r *requirement) cause() string {
-	if deploy.Kind(r.id.GroupKind.String()) == deploy.KindCRD {
-		return r.blocks.owner.String() + " the CRDs of " + r.providers[0].owner.String()
-	}
-	return r.blocks.owner.String() + " " + r.what
 }
 
 // isFoundation reports whether a CRD or a Namespace is needed. Any part of a cluster may bring one, also a second time.
@@ -124,20 +112,11 @@ func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, id
 	o.Entry.AddRendered(f)
 }
 
-// problem describes a requirement, and names the others with the same cause.
-func (s *startup) problem(r *requirement, others []*requirement) objectcheck.Problem {
+func (s *startup) problem(r *requirement) objectcheck.Problem {
 	reason, remedy := s.explain(r)
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path, Remedy: remedy,
 		Rule: fmt.Sprintf("needs %s, which comes too late: %s", r.what, reason), Note: "a cluster that has it already works, but a new cluster fails",
-	}
-	if len(others) > 0 {
-		const listed = 5
-		needed := make([]string, len(others))
-		for i, other := range others {
-			needed[i] = strings.TrimPrefix(other.what, crdOf)
-		}
-		p.Note = "so does " + crdOf + finding.List(needed, listed) + "; " + p.Note
 	}
 	if r.binds {
 		p.Rule = fmt.Sprintf("leaves %s pending until its pod comes, which is too late: %s", r.what, reason)

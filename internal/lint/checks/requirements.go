@@ -120,13 +120,11 @@ func (f *requirementFinder) addStage(steps *ownerSteps, i int) {
 	}
 }
 
-const crdOf = "the CRD of "
-
 func (f *requirementFinder) requireKind(blocked *step, o lint.Object) {
 	at, kind := f.cluster.APIServerOf(o), o.GroupVersionKind().GroupKind()
 	if !objectcheck.BuiltIn(o.GroupVersionKind()) && !at.Preinstalled(o.Unstructured) {
 		r := f.need(at, o, references.Definition(kind), values.Path{"kind"})
-		r.what = crdOf + kind.String()
+		r.what = "the CRD of " + kind.String()
 		blocked.require(r)
 	}
 }

@@ -35,6 +35,11 @@ func (r *rule) hasCodeOf(f lint.Finding) bool {
 	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code
 }
 
+// levelOf returns the severity that is set for a finding, by either of those codes.
+func (c *Config) levelOf(f lint.Finding) Level {
+	return cmp.Or(c.Severity[f.Code], c.Severity[f.Reported().Code])
+}
+
 // Apply removes the ignored findings from a result, sets severities, and adds findings for ignores that are unused or invalid.
 func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope) {
 	rules := c.rules(snapshot.Location, scope)
@@ -72,7 +77,7 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
 	before := len(e.Findings)
 	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
-		ignored := c.Severity[f.Code] == Off
+		ignored := c.levelOf(f) == Off
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
 			if r.hasCodeOf(f) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
@@ -89,7 +94,7 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 		return ignored
 	})
 	for i, f := range e.Findings {
-		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.Severity[f.Code]]; set {
+		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.levelOf(f)]; set {
 			e.Findings[i].Severity = severity
 		}
 	}

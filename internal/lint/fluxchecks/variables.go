@@ -131,7 +131,7 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 		if sets, maySet := e.Document.SetElsewhere(variable); sets {
 			p.Remedy = "set it, as another Kustomization does for this file"
 		} else if maySet {
-			p.Remedy = "set it; another Kustomization may set it for this file from a source outside the repository"
+			p.Remedy += ", unless another Kustomization sets it for this file from a source outside the repository"
 		}
 		return p.Fault(&unstructured.Unstructured{})
 	}

@@ -79,6 +79,9 @@ func (f Line) cause() string {
 		if _, reason, isGap := strings.Cut(f.said, " is not checked: "); isGap {
 			f.said = reason // One unknown source hides all its values files.
 		}
+		if _, reason, isLate := strings.Cut(f.said, " which comes too late: "); isLate {
+			f.said = reason // One edit brings all that waits for the same release.
+		}
 	}
 	return fmt.Sprint(f.Severity, f.Code, "\x00", f.Field, "\x00", f.said)
 }

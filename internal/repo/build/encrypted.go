@@ -138,7 +138,7 @@ func (r *run) valuesPatch(b kustomized, resource Resource) string {
 // maySetValues goes by the keys of a patch, which SOPS leaves plain.
 func maySetValues(patch *nodes.Node, object map[string]any) bool {
 	var keys []string
-	switch deploy.KindIn(object) {
+	switch deploy.KindIn(object) { //nolint:exhaustive // any kind may occur
 	case flux.KindHelmRelease:
 		keys = []string{"values", "valuesFrom"}
 	case argocd.KindApplication:
@@ -150,7 +150,7 @@ func maySetValues(patch *nodes.Node, object map[string]any) bool {
 		return values.At(object, "spec", "valuesFrom") != nil
 	}
 	spec := NodeAt(patch, "spec")
-	return spec == nil || slices.ContainsFunc(keys, func(key string) bool { return NodeAt(spec, key) != nil })
+	return spec != nil && slices.ContainsFunc(keys, func(key string) bool { return NodeAt(spec, key) != nil })
 }
 
 // mayPatch is false for a resource that only other folders of a build bring.

@@ -70,8 +70,7 @@ func (r *run) nextSpec(root *Resource) (*fluxKustomization, kustomized) {
 	return r.redirected(root.Cluster, k, from, b), b
 }
 
-// followMove builds the new folder of the root that has moved away from a folder, and reports whether there is such a root. The cluster
-// only passes through what the old folder holds.
+// followMove builds the new folder of the root that has moved away from a folder, and reports whether there is such a root.
 func (r *run) followMove(cluster, dir string) bool {
 	for _, root := range r.options.FormerRoots {
 		if root.Implied || root.dir != dir {
@@ -79,10 +78,23 @@ func (r *run) followMove(cluster, dir string) bool {
 		}
 		if next, old := r.nextSpec(root); next != nil {
 			r.building = Gap{Cluster: cluster, Owner: next.resource}
-			r.consume(old)
+			r.passThrough(old)
 			r.buildFlux(cluster, next)
 			return true
 		}
 	}
 	return false
+}
+
+// passThrough reports the problems of a build that a cluster applies only on its way. Its files start no builds, and are left to the
+// caller like those of one that failed.
+func (r *run) passThrough(b kustomized) {
+	for _, f := range b.folders {
+		for _, name := range f.reads {
+			r.failed[name] = true
+		}
+		for _, problem := range f.problems {
+			r.problem(problem)
+		}
+	}
 }

@@ -111,18 +111,18 @@ func (r *run) refuseIgnored(b kustomized, from location, k *fluxKustomization) {
 		default:
 			continue
 		}
-		if from.known || !r.liesOutsideSource(k) {
+		if from.known || !r.liesOutsideSource(k, name) {
 			r.stopped(k.position("spec", "path"), k.name(), obstacle{reason: reason, certain: true, inputs: []string{name}})
 		}
 		return
 	}
 }
 
-// liesOutsideSource reports whether .sourceignore drops the file of a Kustomization. Whatever applies it overrides those patterns, as a
-// test does with flux create source git --ignore-paths.
-func (r *run) liesOutsideSource(k *fluxKustomization) bool {
+// liesOutsideSource reports whether .sourceignore drops the file of a Kustomization, in one top folder with an input that it drops.
+// Whatever applies that folder overrides those patterns, as a test does with flux create source git --ignore-paths.
+func (r *run) liesOutsideSource(k *fluxKustomization, input string) bool {
 	file := k.position("metadata", "name").File
-	return r.repository.isFile(file) && r.leavesOut(file, remote.Filter{})
+	return commonFolder(file, input) != "." && r.repository.isFile(file) && r.leavesOut(file, remote.Filter{})
 }
 
 // Variable is the first use of a variable in a resource.

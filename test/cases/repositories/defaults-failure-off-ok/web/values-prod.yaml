@@ -1,0 +1,1 @@
+host: prod.example.com
