@@ -23,6 +23,8 @@ var (
 	heading        = regexp.MustCompile(`^\s*(?:=== *)?(?:CRITICAL|WARNING|NOTICE)\s*\n(?:[\w-]+:\s*\n)?`)
 	deprecatedKey  = regexp.MustCompile("([A-Za-z][\\w.\\[\\]-]*)([`'\"]?)(?: (?:value|key|option|setting|parameter|field))? " +
 		`(?:is|are|has been|have been|will be) (?:now )?(?i:deprecated|renamed|removed)`)
+	// greeting is a line that charts print right below a notice.
+	greeting      = regexp.MustCompile(`(?im)^.* has been (?:deployed|installed)(?: successfully)?[.!]$`)
 	comingRemoval = regexp.MustCompile(`will be removed|(?:planned|scheduled) for removal`)
 )
 
@@ -31,7 +33,7 @@ var (
 func (r Release) removalNotices(notes string) []finding.Fault {
 	var out []finding.Fault
 	for _, paragraph := range paragraphStart.Split(notes[:min(len(notes), maxNotes)], -1) {
-		text := strings.Join(strings.Fields(heading.ReplaceAllString(paragraph, "")), " ")
+		text := strings.Join(strings.Fields(greeting.ReplaceAllString(heading.ReplaceAllString(paragraph, ""), "")), " ")
 		origin, named := r.deprecatedValue(text)
 		if !named && heading.MatchString(paragraph) && comingRemoval.MatchString(text) {
 			origin = r.switchOf(text)

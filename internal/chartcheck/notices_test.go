@@ -1,6 +1,7 @@
 package chartcheck
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -33,5 +34,13 @@ func TestWhichNotesAreRelayed(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%q: %s", notes, diff)
 		}
+	}
+}
+
+func TestANoticeLeavesOutTheGreetingBelowIt(t *testing.T) {
+	r := Release{Chart: &chart.Chart{}, Effective: values.Merge(values.Tree(values.FreeForm, "v", map[string]any{"old": true}))}
+	found := r.removalNotices("`old` is deprecated.\nUse `new`.\nweb 1.0 has been deployed successfully!\n")
+	if len(found) != 1 || !strings.HasSuffix(found[0].Message, "is deprecated. Use `new`.") {
+		t.Errorf("want the notice with its advice, got %v", found)
 	}
 }
