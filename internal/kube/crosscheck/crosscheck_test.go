@@ -177,6 +177,11 @@ func TestProblems(t *testing.T) {
 		"only the port of a proxy": {"", web("", "", "ports: [{containerPort: 15090}]"), service("web", "selector: {app: web}, ports: [{port: 443}]")},
 		"an unlike number":         {"", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 3000}]")},
 		"a forgotten target":       {"set targetPort to 3000", web("", "", "ports: [{containerPort: 3000}]"), service("web", "selector: {app: web}, ports: [{port: 80}]")},
+		"unused metrics":           {"", web("", "", ""), service("web-metrics-service", "selector: {app: web}, ports: [{name: https, port: 8443, targetPort: https}]")},
+		"scraped metrics": {
+			`names port "https"`, web("", "", ""), monitor("web", "selector: {matchLabels: {app: web}}, endpoints: [{port: https}]"),
+			service("web-metrics-service, labels: {app: web}", "selector: {app: web}, ports: [{name: https, port: 8443, targetPort: https}]"),
+		},
 		"only another protocol": {
 			"", web("", "", "ports: [{containerPort: 514, protocol: UDP}]"), service("web", "selector: {app: web}, ports: [{port: 80}]"),
 		},

@@ -88,8 +88,20 @@ func (c *Cluster) isIdle(service *node, port item, pods []*node) bool {
 	if len(purposes) == 0 || len(declared) == 0 || slices.ContainsFunc(declared, mayBeMeant) {
 		return false
 	}
+	return !c.isUsed(service, port)
+}
+
+// isUnusedForMetrics reports whether a Service is named for metrics, nothing scrapes its port, and the pods declare none for metrics.
+// Operators bring such a Service, which stays when people remove the proxy in front of their metrics.
+func (c *Cluster) isUnusedForMetrics(service *node, port item, pods []*node) bool {
+	isForMetrics := func(declared item) bool { return slices.Contains(sidePurposes(declared.text("name")), "metrics") }
+	named := strings.HasSuffix(strings.TrimSuffix(service.id.Name, "-service"), "-metrics")
+	return named && !slices.ContainsFunc(declaredPorts(pods), isForMetrics) && !c.isUsed(service, port)
+}
+
+func (c *Cluster) isUsed(service *node, port item) bool {
 	annotated := service.at("metadata", "annotations", "prometheus.io/scrape") == "true"
-	return !annotated && !slices.ContainsFunc(c.all, func(n *node) bool { return n.usesPort(service, port) })
+	return annotated || slices.ContainsFunc(c.all, func(n *node) bool { return n.usesPort(service, port) })
 }
 
 // usesPort reports whether an object routes to a port of a Service, or scrapes it.

@@ -41,6 +41,9 @@ func (c *Cluster) service(n *node) []Problem {
 		case !numeric && !slices.Contains(names, target):
 			p.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints", target, pods[0])
 			p.Remedy, p.Idle = chooseName(n, target, names), c.isIdle(n, port, pods)
+			if c.isUnusedForMetrics(n, port, pods) {
+				p.Idle, p.Unproven = true, true
+			}
 			out = append(out, p)
 		case numeric && !slices.Contains(numbers, target):
 			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {

@@ -61,7 +61,7 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 	var out []Finding
 	for _, ch := range p.addedServices {
 		for _, problem := range p.after.Check(ch.After.Unstructured) {
-			if problem.Unproven && problem.Unreachable && ch.After.Release == nil {
+			if problem.Unproven && problem.Missing.Name == "" && ch.After.Release == nil {
 				out = append(out, writtenProblem(ctx, c, ch, problem, ch.After.Value(problem.Path...)))
 			}
 		}
