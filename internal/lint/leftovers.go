@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -29,7 +30,7 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 			c.leftOut = append(c.leftOut, sample)
 		case inBase && isAboutPlaceholder(f.Code), inBase && overview && f.Code == finding.FieldUnknown,
 			c.Layout.leftovers[c.Name] && needsACluster(f.Code):
-			c.leftOut = append(c.leftOut, c.Name)
+			c.leftOut = append(c.leftOut, cmp.Or(c.Name, path.Dir(e.Document.File)))
 		default:
 			return false
 		}

@@ -1,6 +1,9 @@
 package changes
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestAllKindsThatWaitForOneReleaseAreOneLine(t *testing.T) {
 	var definitions, disks string
@@ -28,5 +31,16 @@ func TestANewServiceForAnUndeclaredPort(t *testing.T) {
 		"an old Service":   {bootstrapped(pod + service("3000") + "<<|" + InWeb("ConfigMap", "a", "") + ">>"), 0, "", anyFinding},
 	} {
 		t.Run(name, v.check)
+	}
+}
+
+func TestOneLineIsOneFindingWhateverItsIndexInOverlays(t *testing.T) {
+	const first = "patches:\n- target: {kind: Pod}\n  patch: '- {op: add, path: /spec/containers/0, value: {name: proxy, image: proxy}}'\n"
+	files := Files{
+		"base/kustomization.yaml": "resources: [pod.yaml]\n", "a/kustomization.yaml": "resources: [../base]\n", "b/kustomization.yaml": "resources: [../base]\n" + first,
+		"base/pod.yaml": InWeb("Pod", "web", "spec: {containers: [{name: web, image: web, securityContext: {runAsUser: 0, runAsNonRoot: true}}]}"),
+	}
+	if out := runOnNew(t, files, nil, "validate", "."); strings.Count(out, "[RunsAsRoot]") != 1 {
+		t.Errorf("want one finding:\n%s", out)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -34,7 +35,7 @@ func order(ctx context.Context, c *lint.Cluster) error {
 	reached := s.reached()
 	for _, r := range s.deadlocks(reached) {
 		key := subject{r.blocks.owner, r.what}
-		if reported[key] || !r.clusterIsKnown() {
+		if reported[key] || !r.clusterIsKnown() || mayBeForArgoCD(c, r.by.Entry) {
 			continue
 		}
 		if gap := s.earlierGap(r, reached); gap != nil {
@@ -45,6 +46,12 @@ func order(ctx context.Context, c *lint.Cluster) error {
 		reportAtCause(ctx, r.by, s.problem(r), finding.Digest(key.owner.String()+" "+key.what))
 	}
 	return nil
+}
+
+// mayBeForArgoCD reports whether an entry is a chart that nothing known installs, beside Applications. Its order need not be Helm's.
+func mayBeForArgoCD(c *lint.Cluster, e *lint.Entry) bool {
+	isApplication := func(o *lint.Owner) bool { return argocd.IsOwner(o.Kind) }
+	return e.Guessed() && e.Parent == nil && slices.ContainsFunc(c.Owners.All, isApplication)
 }
 
 // isFoundation reports whether a CRD or a Namespace is needed. Any part of a cluster may bring one, also a second time.

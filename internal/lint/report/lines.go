@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -63,6 +64,9 @@ type groupKey struct {
 	topic, resource string
 }
 
+// listIndex differs between overlays that add items before the same written one.
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
 func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 	var groups []*group
 	index, releases := map[groupKey]*group{}, map[*lint.Resource]int{}
@@ -76,7 +80,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 				key.resource = fmt.Sprint(e.Resource)
 			}
 			literal := key // A release name that is also a word of the message makes the topics differ.
-			literal.topic = f.Field + "\x00" + f.Text()
+			literal.topic = listIndex.ReplaceAllString(f.Field, "") + "\x00" + f.Text()
 			if f.OfUnknownRoot() { // The chart is the one cause.
 				key.at, key.topic, key.resource = repo.Position{}, e.Document.ChartFolder, ""
 				literal = key
