@@ -117,23 +117,3 @@ func TestAnotherURLOfTheRepositoryIsNoFailedBuild(t *testing.T) {
 	files := Files{"argo/all.yaml": moved(Application("root", "argo", prune) + Application("db", "db", prune)), "db/all.yaml": filler("db")}
 	verdict{files, 0, "", anyFinding}.check(t)
 }
-
-func TestAnEditUnderThePathOfAnotherRepository(t *testing.T) {
-	source := func(name, url string) string {
-		return Object("source.toolkit.fluxcd.io/v1", "GitRepository", name+", namespace: flux-system", "spec: {interval: 1h, url: '"+url+"'}")
-	}
-	reading := func(url string) Files {
-		return fluxApps("prune: true", filler("<<a|b>>")).With(Files{
-			"clusters/prod/sync.yaml": source("flux-system", "https://git.example.com/fleet.git") + Kustomization("flux-system", "./clusters/prod", "prune: true"),
-			"clusters/prod/other.yaml": source("other", url) +
-				strings.Replace(Kustomization("other", "./apps", "prune: true"), "GitRepository, name: flux-system", "GitRepository, name: other", 1),
-		})
-	}
-	for name, v := range map[string]verdict{
-		"another name":  {reading("https://git.example.com/secrets"), 0, "not checked in the base either", anyFinding},
-		"a former name": {reading("https://git.example.com/gitops").With(Files{"clusters/prod/apps.yaml": ""}), 2, "NotBuilt", ""},
-		"a mirror":      {reading("https://mirror.example.com/fleet"), 2, "NotBuilt", ""},
-	} {
-		t.Run(name, v.check)
-	}
-}

@@ -137,7 +137,7 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 	case e.Resource == nil:
 		return f.Unchecked == repo.OtherTool && len(s.EditedLines(f.File)) > 0
 	}
-	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e, s.isOtherRepository)
+	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e)
 }
 
 // wrongOrder belongs to its cluster: its finding stands at any one of the objects that wait.

@@ -10,7 +10,7 @@ import (
 // keptWithOtherFiles reports whether a resource of the base would go on with files that the change edits, if a setting kept it in
 // the cluster although no owner has it any more. It may then fail or prune, so keeping it does not keep what it applies.
 func (n *Node) keptWithOtherFiles() bool {
-	folders := sourceFolders(n.Object, noOtherRepository)
+	folders := sourceFolders(n.Object)
 	if folder, inGit := n.ChartFolder(); inGit {
 		folders = append(folders, folder)
 	}

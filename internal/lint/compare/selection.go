@@ -81,7 +81,7 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 			}
 		}
 		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
-		if valuesChange || f.reachUnbuilt(e, noOtherRepository) {
+		if valuesChange || f.reachUnbuilt(e) {
 			return true
 		}
 	}

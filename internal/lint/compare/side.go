@@ -45,8 +45,6 @@ type Side struct {
 	below   func() map[*Node][]*Node
 	// builders are the buildersOf the nodes.
 	builders func() []builder
-	// otherRepositories is the result of Snapshot.OtherRepositories.
-	otherRepositories func() func(url string) bool
 }
 
 func newSide(revision Revision, entries []*lint.Entry) *Side {
@@ -57,7 +55,6 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 		})
 	})
 	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
-	s.otherRepositories = sync.OnceValue(s.Snapshot.OtherRepositories)
 	s.below = sync.OnceValue(func() map[*Node][]*Node {
 		out := map[*Node][]*Node{}
 		for _, n := range s.Nodes {

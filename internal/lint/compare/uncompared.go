@@ -128,46 +128,28 @@ func (n *Node) sourceChanged() bool {
 	otherSource := source != nil && source.Counterpart != nil && source.SpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	if n.SpecChanged() || otherVariables || otherSource {
-		return true
-	}
-	isForeign := source != nil && source.GetKind() == "GitRepository" && n.Side.isOtherRepository(source.Text("spec", "url"), n.sourcePath())
-	return !isForeign && slices.ContainsFunc(sourceFolders(n.Object, n.Side.isOtherRepository), n.Side.files.changedIn)
+	return n.SpecChanged() || otherVariables || otherSource || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
 }
 
-// isOtherRepository reports whether a source has another name than this repository, whose folder of that path has a use of its own.
-// Without such a use the URL may be that of a mirror, or a former name.
-func (s *Side) isOtherRepository(url, folder string) bool {
-	appliesFolder := func(n *Node) bool {
-		built := n.Entry.Document.Built
-		return n.Owner != nil && built != nil && slices.ContainsFunc(built.Inputs, func(file string) bool { return lint.Below(file, path.Clean(folder)) })
+// sourceFolders returns the folders that a Kustomization or an Application reads.
+func sourceFolders(resource map[string]any) []string {
+	sources := values.MapsAt(resource, "spec", "sources")
+	folders := make([]string, 0, len(sources)+2)
+	for _, source := range sources {
+		folders = append(folders, values.StringAt(source, "path"))
 	}
-	return s.otherRepositories()(url) && slices.ContainsFunc(s.Nodes, appliesFolder)
-}
-
-func noOtherRepository(_, _ string) bool { return false }
-
-// sourceFolders returns the folders that a Kustomization or an Application reads, but for an Application's in other repositories.
-func sourceFolders(resource map[string]any, isOther func(url, folder string) bool) []string {
-	folders := []string{values.StringAt(resource, "spec", "path")}
-	single, _ := values.At(resource, "spec", "source").(map[string]any)
-	for _, source := range append(values.MapsAt(resource, "spec", "sources"), single) {
-		if source != nil && !isOther(values.StringAt(source, "repoURL"), values.StringAt(source, "path")) {
-			folders = append(folders, values.StringAt(source, "path"))
-		}
-	}
-	return folders
+	return append(folders, values.StringAt(resource, "spec", "path"), values.StringAt(resource, "spec", "source", "path"))
 }
 
 // reachUnbuilt reports whether a resource has a source that is not built, such as that of a plugin, and one with changed files.
-func (f *fileChanges) reachUnbuilt(e *lint.Entry, isOther func(url, folder string) bool) bool {
+func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
 	if e.Resource == nil || !slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt }) {
 		return false
 	}
-	folders := sourceFolders(e.Object.Object, isOther)
+	folders := sourceFolders(e.Object.Object)
 	if deploy.KindOf(e.Object) == argocd.KindApplicationSet {
 		for _, application := range e.Generated().Applications {
-			folders = append(folders, sourceFolders(application, isOther)...)
+			folders = append(folders, sourceFolders(application)...)
 		}
 	}
 	return slices.ContainsFunc(withBases(f.head, folders), f.changedIn)
