@@ -3,6 +3,7 @@ package gitops
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -17,6 +18,8 @@ type target struct {
 	field string
 	layer values.Layer
 	files int
+	// inList says that its path leads into an item of a list, whose other content stays.
+	inList bool
 }
 
 // fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and among or above those the single values
@@ -35,7 +38,7 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 	var targets []target
 	for i, ref := range refs {
 		if field := item("spec.valuesFrom", i); ref.text("targetPath") != "" && out.addTarget(field, ref, namespace, facts) {
-			targets = append(targets, target{field, out.list[len(out.list)-1], filesBefore[i]})
+			targets = append(targets, target{field, out.list[len(out.list)-1], filesBefore[i], strings.Contains(ref.text("targetPath"), "[")})
 		}
 	}
 	if len(targets) > 0 {
@@ -61,6 +64,7 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 			_, inLaterFile := later.Lookup(leaf.Path)
 			wins = wins || (version.AtLeast(1) && changesInline(leaf.Path, inline, values.Merge(below...), i == 0))
 			switch {
+			case isInline && wins && t.inList:
 			case isInline && wins:
 				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value"+unlessOlder(version, "this one"))
 			case isInline:
