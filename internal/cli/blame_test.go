@@ -13,3 +13,8 @@ func TestInvalidYAMLIsNotBlamedOnValuesThatOnlyMoveIt(t *testing.T) {
 		files.expect(t, "validate .", 1, `spec.values.`+field+`: invalid YAML`, `!spec.values.labels`)
 	}
 }
+
+func TestATemplateIsBlamedWhereItStartsAValue(t *testing.T) {
+	files := tree{"a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  url: https://{{ .host }}/x\n  host: {{ .host }}\n"}
+	files.expect(t, "validate a.yaml", 1, `^a.yaml:6:.*starts a template`)
+}

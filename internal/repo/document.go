@@ -174,6 +174,9 @@ func (d *Document) setSyntaxError(text []byte, cause error) {
 		if isApplicationSet(text) {
 			message, remedy = `invalid YAML: a value that starts with "{{" must be in quotes`, ""
 		}
+		if atStart := regexp.MustCompile(`(?m)^(?:[^"'#\n]*[:\-,\[{])?[ \t]*\{\{`).FindIndex(text); atStart != nil { // Further on in a value it is text.
+			bare = atStart
+		}
 		line += bytes.Count(text[:bare[1]], []byte("\n"))
 		return
 	}
