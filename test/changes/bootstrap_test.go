@@ -114,6 +114,15 @@ func TestARootThatMovesToAnotherFolder(t *testing.T) {
 	declared := Files{".portcullis.yaml": "version: 1\nclusters: [{name: prod, paths: [clusters/prod]}]\n"}
 	invalid := Files{sync: "<<" + Cluster("prod") + "|" + strings.Replace(Cluster("live"), "prune: true", "prune: 'yes'", 1) + ">>"}
 	broken := Files{"clusters/prod/kustomization.yaml": "<<|resources: [flux-system/gotk-sync.yaml, db.yaml, gone.yaml]>>"}
+	release := Object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "web, namespace: default",
+		"spec: {interval: 1h, chart: {spec: {chart: ./chart, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}}")
+	const listed = "resources: [flux-system/gotk-sync.yaml, db.yaml, web.yaml]\n" +
+		"patches:\n- target: {kind: HelmRelease}\n  patch: '- {op: add, path: /spec/values, value: {host: a}}'\n"
+	completed := Files{
+		"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "chart/templates/all.yaml": `# {{ required "set host" .Values.host }}`,
+		"clusters/prod/web.yaml": release, "clusters/prod/kustomization.yaml": listed,
+		"clusters/live/web.yaml": "<<|" + release + ">>", "clusters/live/kustomization.yaml": "<<|" + listed + ">>",
+	}
 	slower := Files{"clusters/live/db.yaml": "<<|" + Kustomization("db", "./db", "prune: true, timeout: 5m") + ">>"}
 	sourceless := Files{sync: "<<" + Cluster("prod") + "|" + Kustomization("flux-system", "./clusters/live", "prune: true") + ">>"}
 	named := func(claim string) Files {
@@ -133,6 +142,7 @@ func TestARootThatMovesToAnotherFolder(t *testing.T) {
 		"it moves away from the claim":             {prod.With(live("./other")).With(edited).With(declared), 1, `error: .*web/pg is deleted`, "prunes itself"},
 		"the old folder is invalid":                {prod.With(live("./db")).With(invalid), 1, `prod/flux-system/gotk-sync.yaml.*error: .*spec.prune`, ""},
 		"the old folder does not build":            {prod.With(live("./db")).With(edited).With(broken), 1, `error: .*"gone.yaml" not found`, ""},
+		"a patch completes a release":              {prod.With(live("./db")).With(edited).With(completed), 0, "", anyFinding},
 		"a child differs harmlessly":               {prod.With(live("./db")).With(edited).With(slower), 0, "", anyFinding},
 		"the variables are the same":               {named("pg").With(edited), 0, "", anyFinding},
 		"the variables rename the claim":           {named("other").With(edited), 1, `error: .*web/pg is deleted.*replaced by`, ""},

@@ -86,12 +86,16 @@ func (r *run) followMove(cluster, dir string) bool {
 	return false
 }
 
-// passThrough reports the problems of a build that a cluster applies only on its way. Its files start no builds, and are left to the
-// caller like those of one that failed.
+// passThrough reports the problems of a build that a cluster applies only on its way. Its files start no builds. Those with Flux
+// Kustomizations are left to the caller, like the files of a build that failed: a mistake there keeps the root from moving.
 func (r *run) passThrough(b kustomized) {
 	for _, f := range b.folders {
 		for _, name := range f.reads {
-			r.failed[name] = true
+			if slices.ContainsFunc(r.inFile[name], func(s *start) bool { return s.flux != nil }) {
+				r.failed[name] = true
+			} else {
+				r.result.Consumed[name] = true
+			}
 		}
 		for _, problem := range f.problems {
 			r.problem(problem)
