@@ -178,6 +178,7 @@ func TestProblems(t *testing.T) {
 		"an unlike number":         {"", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 3000}]")},
 		"a forgotten target":       {"set targetPort to 3000", web("", "", "ports: [{containerPort: 3000}]"), service("web", "selector: {app: web}, ports: [{port: 80}]")},
 		"unused metrics":           {"", web("", "", ""), service("web-metrics-service", "selector: {app: web}, ports: [{name: https, port: 8443, targetPort: https}]")},
+		"a slip in metrics":        {`did you mean "http"`, web("", "", http), service("web-metrics", "selector: {app: web}, ports: [{port: 80, targetPort: htpp}]")},
 		"scraped metrics": {
 			`names port "https"`, web("", "", ""), monitor("web", "selector: {matchLabels: {app: web}}, endpoints: [{port: https}]"),
 			service("web-metrics-service, labels: {app: web}", "selector: {app: web}, ports: [{name: https, port: 8443, targetPort: https}]"),

@@ -91,12 +91,12 @@ func (c *Cluster) isIdle(service *node, port item, pods []*node) bool {
 	return !c.isUsed(service, port)
 }
 
-// isUnusedForMetrics reports whether a Service is named for metrics, nothing scrapes its port, and the pods declare none for metrics.
+// isUnusedForMetrics reports whether a Service is named for metrics, nothing scrapes its port, and the pods declare no port.
 // Operators bring such a Service, which stays when people remove the proxy in front of their metrics.
 func (c *Cluster) isUnusedForMetrics(service *node, port item, pods []*node) bool {
-	isForMetrics := func(declared item) bool { return slices.Contains(sidePurposes(declared.text("name")), "metrics") }
 	named := strings.HasSuffix(strings.TrimSuffix(service.id.Name, "-service"), "-metrics")
-	return named && !slices.ContainsFunc(declaredPorts(pods), isForMetrics) && !c.isUsed(service, port)
+	internal := service.at("spec", "type") == nil || service.at("spec", "type") == "ClusterIP"
+	return named && internal && len(declaredPorts(pods)) == 0 && !c.isUsed(service, port)
 }
 
 func (c *Cluster) isUsed(service *node, port item) bool {

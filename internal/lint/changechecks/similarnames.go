@@ -75,7 +75,7 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 		for _, problem := range p.after.Check(n.Unstructured) {
 			// Pods that took traffic on one undeclared port do not declare what they listen on.
 			isOld := slices.ContainsFunc(old, func(o crosscheck.Problem) bool {
-				bothUnproven := o.Unproven && problem.Unproven
+				bothUnproven := o.Unproven && problem.Unproven && !problem.Idle
 				return o.Subject == problem.Subject || bothUnproven
 			})
 			target := n.Value(problem.Path...)
