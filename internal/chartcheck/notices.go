@@ -24,7 +24,7 @@ var (
 	deprecatedKey  = regexp.MustCompile("([A-Za-z][\\w.\\[\\]-]*)([`'\"]?)(?: (?:value|key|option|setting|parameter|field))? " +
 		`(?:is|are|has been|have been|will be) (?:now )?(?i:deprecated|renamed|removed)`)
 	// greeting is a line that charts print right below a notice.
-	greeting      = regexp.MustCompile(`(?im)^.* has been (?:deployed|installed)(?: successfully)?[.!]$`)
+	greeting      = regexp.MustCompile(`(?im)^(?:\S+ ){1,3}has been (?:deployed|installed)(?: successfully)?[.!]$`)
 	comingRemoval = regexp.MustCompile(`will be removed|(?:planned|scheduled) for removal`)
 )
 

@@ -114,6 +114,8 @@ func TestAnEncryptedPatchMaySetTheValuesOfARelease(t *testing.T) {
 				"apps/a/all.yaml": namedConfigMap("a") + "  namespace: default\n", "apps/b/all.yaml": namedConfigMap("b") + "  namespace: default\n",
 			})
 			files.with(tree{"apps/" + c.folder + "/all.yaml": webRelease("")}).expect(t, "validate .", c.code, c.want)
+			unparsable := tree{"apps/" + c.folder + "/all.yaml": webRelease(""), "web/templates/password.yaml": "{{ nope }}"}
+			files.with(unparsable).expect(t, "validate .", 1, certain)
 		})
 	}
 }

@@ -52,7 +52,7 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 		render := func(ctx context.Context) (Outcome, error) {
 			checked, err := found[i].Before(found[i+1:]).Check(ctx)
 			// Only a failure is put down to the patch. Values that are not known would also turn every loss into a warning.
-			if patch := req.valuesPatch(); err == nil && patch != "" && checked.Rendered == nil {
+			if patch := req.valuesPatch(); err == nil && patch != "" && valuesMayRepair(checked) {
 				checked, err = release.Lacking("the encrypted patch "+patch).Resolve(ctx, k.Cache, charts, request).Before(found[i+1:]).Check(ctx)
 			}
 			if err != nil {
@@ -65,6 +65,11 @@ func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
 		out[i] = Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
 	}
 	return out, nil
+}
+
+// valuesMayRepair reports whether a release is not rendered although its templates parse.
+func valuesMayRepair(o gitops.Outcome) bool {
+	return o.Rendered == nil && !slices.ContainsFunc(o.Faults, func(f finding.Fault) bool { return f.OfTemplate })
 }
 
 // valuesPatch returns a patch that may set values of a written resource and was not applied, or nothing.

@@ -23,9 +23,9 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 		switch {
 		case build.NeedsEdit(string(g.Problem.Unchecked)): // No edit reaches the base.
 			f.Remedy = reviewByHand
-		case g.Problem.Unchecked != "":
+		case g.Problem.Unchecked != "" && g.Problem.Remedy != "":
 			f.Remedy = g.Problem.Remedy
-		case g.Still:
+		case g.Still && g.Problem.Unchecked == "":
 			f.Remedy = "repair it first"
 		}
 		switch r := g.Release; {

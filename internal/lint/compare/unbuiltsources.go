@@ -41,7 +41,7 @@ func (n *Node) unbuiltSource() (finding.Fault, bool) {
 }
 
 func (n *Node) getsBuiltSources() bool {
-	if n.Counterpart == nil {
+	if n.Counterpart == nil || !n.SpecChanged() {
 		return false
 	}
 	_, unbuilt := n.Counterpart.unbuiltSource()

@@ -35,9 +35,9 @@ func (r *rule) hasCodeOf(f lint.Finding) bool {
 	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code
 }
 
-// levelOf returns the severity that is set for a finding, by either of those codes.
+// levelOf returns the severity that is set for a finding, by the code that its check gave it or else by the later one.
 func (c *Config) levelOf(f lint.Finding) Level {
-	return cmp.Or(c.Severity[f.Code], c.Severity[f.Reported().Code])
+	return cmp.Or(c.Severity[f.Reported().Code], c.Severity[f.Code])
 }
 
 // Apply removes the ignored findings from a result, sets severities, and adds findings for ignores that are unused or invalid.

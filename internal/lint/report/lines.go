@@ -64,7 +64,7 @@ type groupKey struct {
 	topic, resource string
 }
 
-// listIndex differs between overlays that add items before the same written one.
+// listIndex says nothing of a cause. It also differs between overlays that add items before the same written one.
 var listIndex = regexp.MustCompile(`\[\d+\]`)
 
 func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
