@@ -12,9 +12,9 @@ import (
 // hedge is the end of a message that says which values may resolve it.
 var hedge = regexp.MustCompile(`; this (?:may change once|follows from the default values) .*`)
 
-// restateDefaults turns what only follows from defaults that nobody deploys into the statement that their chart is not checked.
+// skipUndeployedDefaults reports a chart as not checked, in place of the findings that only follow from defaults which nobody deploys.
 // Each finding stays with its entry, so that a change to that entry and an ignore still find it. Reports make one line of them.
-func (r *Fleet) restateDefaults(e *Entry) {
+func (r *Fleet) skipUndeployedDefaults(e *Entry) {
 	for i := range e.Findings {
 		f := &e.Findings[i]
 		if !r.lacksRealValues(e, *f) || !expectsValues(r.snapshot.Files, e.Document.ChartFolder) {
@@ -29,7 +29,8 @@ func (r *Fleet) restateDefaults(e *Entry) {
 // lacksRealValues reports whether a softened finding is about a value that is left open, rather than about one that is written.
 func (r *Fleet) lacksRealValues(e *Entry, f Finding) bool {
 	failed := f.Code == finding.RenderFailed && f.Severity == finding.Warning && !f.OfTemplate
-	incomplete := f.Unchecked == rootValuesUnknown && (f.Code == finding.ReferenceMissing || f.Code == finding.FieldInvalid)
+	ofOpenField := f.Code == finding.ReferenceMissing || f.Code == finding.FieldInvalid
+	incomplete := ofOpenField && f.Unchecked == rootValuesUnknown
 	if !failed && !incomplete {
 		return false
 	}
@@ -57,5 +58,6 @@ func expectsValues(files fs.FS, folder string) bool {
 
 // OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root of its entry are not known.
 func (f Finding) OfUnknownRoot() bool {
-	return f.Unchecked == rootValuesUnknown && (f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused)
+	saysNothingElse := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
+	return saysNothingElse && f.Unchecked == rootValuesUnknown
 }

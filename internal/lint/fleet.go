@@ -174,7 +174,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	for _, e := range c.Entries {
 		if e.Guessed() {
 			r.softenGuesses(e)
-			r.restateDefaults(e)
+			r.skipUndeployedDefaults(e)
 		}
 		e.countUnrendered()
 		c.allowForOverlays(e)

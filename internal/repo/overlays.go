@@ -76,7 +76,12 @@ func (r *Snapshot) UnappliedFailures() []string {
 	var out []string
 	for _, p := range r.built.Problems {
 		applied := func(g build.Gap) bool {
-			return g.Name == p.Name && (g.Owner != nil || clusters[g.Cluster] || r.built.MayGenerate(p.Name) || r.built.MayGenerate(g.Cluster))
+			if g.Name != p.Name {
+				return false
+			}
+			hasApplier := g.Owner != nil || clusters[g.Cluster]
+			mayBeGenerated := r.built.MayGenerate(p.Name) || r.built.MayGenerate(g.Cluster)
+			return hasApplier || mayBeGenerated
 		}
 		files := konfig.RecognizedKustomizationFileNames()
 		i := slices.IndexFunc(files, func(file string) bool {

@@ -57,8 +57,10 @@ func wasMeant(target string, pods []*node, fitting []string) bool {
 	return slices.ContainsFunc(declaredPorts(pods), func(declared item) bool {
 		number := declared.text("containerPort")
 		confused := references.Edits(number, target) == 1 || strings.Contains(number, target) || strings.Contains(target, number)
-		isDefault := target == "80" || target == "443" // It stays when targetPort is forgotten.
-		return slices.Contains(fitting, number) && (confused || isDefault || len(sidePurposes(declared.text("name"))) > 0)
+		isDefault := target == "80" || target == "443"             // It stays when targetPort is forgotten.
+		namedForIt := len(sidePurposes(declared.text("name"))) > 0 // A port with a purpose fits only a target with the same.
+		likely := confused || isDefault || namedForIt
+		return likely && slices.Contains(fitting, number)
 	})
 }
 

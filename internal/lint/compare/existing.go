@@ -89,21 +89,13 @@ func (c *Comparison) HideExisting() {
 func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
 	var edited, others []lint.Finding
 	for _, f := range found {
-		if s.editsUnreadFile(f) {
+		if s.files.changedUnread(s.Snapshot, f) {
 			edited = append(edited, f)
 		} else {
 			others = append(others, f)
 		}
 	}
 	return append(edited, others...)
-}
-
-func (s *Side) editsUnreadFile(f lint.Finding) bool {
-	if f.Code != finding.ValuesFileUnused {
-		return false
-	}
-	name, _ := s.Snapshot.Inside(f.File)
-	return s.files.changed(name)
 }
 
 // findOld marks the findings that the base has too. A gap in something that the change edits stays reported.
@@ -117,8 +109,10 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 	for _, e := range c.Head.Entries {
 		of := c.Head.subject(e)
 		for i, f := range e.Findings {
-			wasLate := f.Code == finding.AppliedTooLate && (late[wrongOrder{of.cluster, f.Value}] || mayBeOld(e, f))
-			inBase := existed[of][i] || wasLate
+			isLate := f.Code == finding.AppliedTooLate
+			wasLate := isLate && late[wrongOrder{of.cluster, f.Value}]
+			mayHaveBeenLate := isLate && mayBeOld(e, f)
+			inBase := existed[of][i] || wasLate || mayHaveBeenLate
 			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
 			out[e] = append(out[e], inBase && !hidesChange && e.Failure == nil)
 		}
@@ -133,7 +127,7 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 	case e.Document.FailedBuild != "":
 		return s.editsBuild(e.Document)
 	case f.Code == finding.ValuesFileUnused:
-		return s.editsUnreadFile(f)
+		return s.files.changedUnread(s.Snapshot, f)
 	case e.Resource == nil:
 		return f.Unchecked == repo.OtherTool && len(s.EditedLines(f.File)) > 0
 	}
@@ -162,7 +156,9 @@ func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
 	for _, ch := range c.Changes {
 		if n := ch.After; n != nil {
 			edited[n.Entry] = true
-			reordered[n.Cluster()] = reordered[n.Cluster()] || n.Counterpart != nil && !sameOrder(n, n.Counterpart)
+			if n.Counterpart != nil && !sameOrder(n, n.Counterpart) {
+				reordered[n.Cluster()] = true
+			}
 		}
 	}
 	revealed := slices.DeleteFunc(slices.Clone(c.Head.Releases), func(r *ReleaseNode) bool {

@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // reachedClusters returns the clusters whose checks may give another result in the new revision.
@@ -36,14 +37,17 @@ func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool,
 
 // reachUnread reports whether a values file that no release reads has changed. With .helmignore it is no input of its chart.
 func (f *fileChanges) reachUnread(head Revision, c *lint.Cluster) bool {
-	isChanged := func(found lint.Finding) bool {
-		if found.Code != finding.ValuesFileUnused {
-			return false
-		}
-		name, _ := head.Snapshot.Inside(found.File)
-		return f.changed(name)
-	}
+	isChanged := func(found lint.Finding) bool { return f.changedUnread(head.Snapshot, found) }
 	return slices.ContainsFunc(c.Entries, func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, isChanged) })
+}
+
+// changedUnread reports whether a finding is about a values file that no release reads, and that has changed.
+func (f *fileChanges) changedUnread(snapshot *repo.Snapshot, found lint.Finding) bool {
+	if found.Code != finding.ValuesFileUnused {
+		return false
+	}
+	name, _ := snapshot.Inside(found.File)
+	return f.changed(name)
 }
 
 func sameInputs(base, head Revision, before, after *lint.Cluster) bool {

@@ -30,7 +30,7 @@ type rule struct {
 	matches       func(*lint.Entry, lint.Finding) bool
 }
 
-// hasCodeOf also accepts the code that a check gave a finding, before it was restated as not checked.
+// hasCodeOf also accepts the code that a check gave a finding, before it became a RenderSkipped.
 func (r *rule) hasCodeOf(f lint.Finding) bool {
 	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code
 }
