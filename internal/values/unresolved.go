@@ -11,10 +11,21 @@ const (
 	MarkEnd   = "⟧"
 )
 
-const sopsStart, vaultStart = "ENC[", "<path:"
+const sopsStart = "ENC["
 
-// Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted and a reference of
-// argocd-vault-plugin always do, because they are replaced whatever applies them.
+// pluginReference is the start of what argocd-vault-plugin, argocd-vault-replacer or argocd-secret-replacer replaces.
+var pluginReference = regexp.MustCompile(`<(path|vault|secret):`)
+
+// pluginReferenceAt returns where the first reference of a text starts, or -1.
+func pluginReferenceAt(text string) int {
+	if at := pluginReference.FindStringIndex(text); at != nil {
+		return at[0]
+	}
+	return -1
+}
+
+// Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted and a reference for
+// a plugin of Argo CD always do, because they are replaced whatever applies them.
 type Placeholders struct {
 	// Variables says that something replaces ${name}, and Marks that the value may come from an ApplicationSet.
 	Variables, Marks bool
@@ -24,7 +35,7 @@ type Placeholders struct {
 func (p Placeholders) In(value any) bool {
 	return AnyString(value, func(text string) bool {
 		switch {
-		case strings.Contains(text, sopsStart), strings.Contains(text, vaultStart):
+		case strings.Contains(text, sopsStart), pluginReferenceAt(text) >= 0:
 			return true
 		case p.Variables && HasVariable(text):
 			return true
@@ -45,5 +56,5 @@ func HasVariable(text string) bool { return strings.Contains(text, "${") && vari
 // IsPlaceholder reports whether a whole text is unknown, not only some values of the document that it holds.
 func IsPlaceholder(text string) bool {
 	onlyVariable := strings.HasPrefix(text, "${") && strings.IndexByte(text, '}') == len(strings.TrimSpace(text))-1
-	return onlyVariable || strings.HasPrefix(text, sopsStart) || strings.HasPrefix(text, vaultStart)
+	return onlyVariable || strings.HasPrefix(text, sopsStart) || pluginReferenceAt(text) == 0
 }

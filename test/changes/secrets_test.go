@@ -102,3 +102,13 @@ func TestManySchemaChangesAreSummarized(t *testing.T) {
 		t.Error(out)
 	}
 }
+
+func TestAReferenceForAPluginIsNoInvalidValue(t *testing.T) {
+	for host, invalid := range map[string]bool{"<path:kv/web#host>": false, "a.<secret:domain>": false, "<vault:web~host>": false, "a.<domain>": true} {
+		ingress := Object("networking.k8s.io/v1", "Ingress", "web", "spec: {rules: [{host: '{{ .Values.host }}'}]}")
+		files := Argo(ingress, "web", "").With(Files{"charts/web/values.yaml": "host: " + host + "\n"})
+		if out := runOnNew(t, files, nil, "validate", "."); strings.Contains(out, "[ObjectInvalid]") != invalid {
+			t.Errorf("%s: want invalid = %v:\n%s", host, invalid, out)
+		}
+	}
+}
