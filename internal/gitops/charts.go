@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -161,12 +162,13 @@ func inCatalogue(catalogue *chart.Catalogue, q chart.Query) (*chart.Chart, []str
 	if catalogue == nil {
 		return nil, nil
 	}
-	available, _ := catalogue.Versions(q.Name)
+	name := path.Base(q.Name) // In a registry, a name may include folders.
+	available, _ := catalogue.Versions(name)
 	version, err := q.Select(available)
 	if err != nil {
 		return nil, available
 	}
-	found, _ := catalogue.Open(chart.Ref{Name: q.Name, Version: version})
+	found, _ := catalogue.Open(chart.Ref{Name: name, Version: version})
 	return found, available
 }
 
