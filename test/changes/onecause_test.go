@@ -44,3 +44,14 @@ func TestOneLineIsOneFindingWhateverItsIndexInOverlays(t *testing.T) {
 		t.Errorf("want one finding:\n%s", out)
 	}
 }
+
+func TestApplicationsThatApplyThemselvesAreOneLine(t *testing.T) {
+	files := Files{"root.yaml": Application("root", "apps, directory: {recurse: true}", "")}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		files["apps/"+name+"/application.yaml"] = Application(name, "apps/"+name, "")
+	}
+	out := runOnNew(t, files, nil, "validate", ".")
+	if Findings(out) != "warning OwnerConflict" || !strings.Contains(out, "its own manifest, and so does Application argocd/root") {
+		t.Errorf("want one finding:\n%s", out)
+	}
+}
