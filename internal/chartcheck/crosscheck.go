@@ -79,7 +79,9 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 			continue
 		}
 		seen[key] = len(out)
-		out, others = append(out, r.FaultOf(p.Object, AsWarning(p), rendered).At(origin)), append(others, 0)
+		f := r.FaultOf(p.Object, AsWarning(p), rendered).At(origin)
+		f.Minor = r.IsPublished(f.Object.Template) && isUnaskedFor(p, cause, written)
+		out, others = append(out, f), append(others, 0)
 	}
 	for i, n := range others {
 		if n > 0 {

@@ -172,6 +172,7 @@ func (r Release) objectFault(p objectProblem, cause values.Path, rendered render
 		p.Found = ""
 	}
 	p.Problem = r.withoutGuesses(p, cause != nil, copied, rendered)
+	p.Minor = cause == nil && r.isPublishersField(p)
 	f := r.FaultOf(p.object, p.Problem, rendered).At(origin)
 	indirect := !copied && p.Code != finding.FieldUnknown && values.IsScalar(written)
 	f.Lacking = !p.Local || cause == nil || value == "" || indirect

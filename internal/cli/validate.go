@@ -32,12 +32,14 @@ func (c *command) validateCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&c.Policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
 	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped")
+	cmd.Flags().BoolVar(&c.AllWarnings, "all-warnings", false, "list minor warnings also when the whole repository is checked; implied by --fail-on-warning")
 	c.addReportFlags(cmd)
 	return cmd
 }
 
 // validate prints the findings of every resource in the given paths.
 func (c *command) validate(ctx context.Context, paths []string) (int, error) {
+	c.work.AllWarnings = c.AllWarnings || c.failOnWarning // A warning that fails the run is never left out.
 	run := func(out io.Writer) (int, error) { return c.printFindings(ctx, paths, out) }
 	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin || len(c.reports) > 0 {
 		return run(c.Stdout)

@@ -60,6 +60,8 @@ type Fault struct {
 	Reason metav1.StatusReason
 	// Transition marks a fault of the change itself, not of the object; it never becomes a warning by age.
 	Transition bool
+	// Minor marks a warning that is true, but whose correction would change little or is up to a chart's publisher.
+	Minor bool
 }
 
 // Absent is the Value of a fault about something that is required and not there at all.

@@ -46,6 +46,10 @@ func (a application) specFaults() []finding.Fault {
 		if problem, remedy := IgnoredSyncOption(option, false); problem != "" {
 			out.fault(finding.Warning, finding.FieldUnknown, item(a.field+".syncPolicy.syncOptions", i), problem)
 			out.advise(remedy)
+			if meant := policyField(option); meant != nil {
+				set := values.At(values.At(a.resource.Object, "spec", "syncPolicy"), meant...)
+				out.faults[len(out.faults)-1].Minor = set != nil && set != false
+			}
 		}
 	}
 	return out.faults

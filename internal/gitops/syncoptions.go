@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // syncOption is one that Argo CD 3.5 reads.
@@ -39,6 +40,20 @@ func syncOptions() []syncOption {
 	}
 }
 
+// policyField returns the field of syncPolicy that was written as an option, or nil.
+func policyField(written string) values.Path {
+	name, _, _ := strings.Cut(written, "=")
+	switch strings.ToLower(name) {
+	case "allowempty":
+		return values.Path{"automated", "allowEmpty"}
+	case "selfheal":
+		return values.Path{"automated", "selfHeal"}
+	case "retry":
+		return values.Path{"retry"}
+	}
+	return nil
+}
+
 // IgnoredSyncOption says why Argo CD silently ignores an item of syncOptions, or of the annotation of an object, and what to do.
 // Both are empty for one that it reads.
 func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
@@ -61,6 +76,8 @@ func IgnoredSyncOption(written string, onObject bool) (problem, remedy string) {
 		return problem, "write each option as an item of its own"
 	case name == "serversidediff":
 		return problem, "it belongs in the annotation " + argocd.AnnotationCompareOptions
+	case policyField(written) != nil:
+		return problem, "remove it; that setting is the field " + policyField(written).Under("spec.syncPolicy") + " of the Application"
 	case distance(option) > typos:
 		return problem, "remove it"
 	case !slices.Contains(allowed, value):

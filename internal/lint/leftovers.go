@@ -21,6 +21,11 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 	if sample == "" && !c.Layout.Managed {
 		return
 	}
+	for i, f := range e.Findings {
+		if f.Code == finding.ManifestInvalid && e.Document.Problem != nil && e.Applier() == nil {
+			e.Findings[i].Minor = true
+		}
+	}
 	inBase := e.Document.IsOfUnappliedBase() && !isArgoOwner(e.Document)
 	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
 		switch {

@@ -113,7 +113,7 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 		if t.Normalizes && BuiltIn(u.GroupVersionKind()) && !slices.Contains([]string{"Role", "ClusterRole", "CustomResourceDefinition", "APIService"}, u.GetKind()) {
 			return p.Warn("Flux drops it")
 		}
-		return t.underServerSide(p, "the API server drops it")
+		return t.underServerSide(p, DroppedByServer)
 	case values.TypeName(value) == "a string" && containsAny(m.Expected, "quantity", "base64", "time"),
 		values.TypeName(value) == "a number" && strings.Contains(m.Expected, "integer"):
 		p.Found = printable(u, m.Path)

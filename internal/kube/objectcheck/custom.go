@@ -143,13 +143,13 @@ func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Prob
 	}
 	switch {
 	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == ClientSide:
-		return p.Warn("the API server drops it")
+		return p.Warn(DroppedByServer)
 	case p.Code == finding.FieldUnknown && s.Bundled && p.Remedy != "":
 		return p // Refused or dropped, the controller does not do what was written.
 	case p.Code == finding.FieldUnknown && s.Bundled && !t.BundleIsCurrent && !isMisplacedMetadata(p.Path):
 		return p.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")
 	case p.Code == finding.FieldUnknown:
-		return t.underServerSide(p, "the API server drops it")
+		return t.underServerSide(p, DroppedByServer)
 	case s.Bundled && strings.HasPrefix(p.Rule, "must be one of") && strings.Count(p.Rule, ",") >= longEnum:
 		return p.Warn("the cluster's CRD may be newer")
 	case s.Mutated && !p.Local:

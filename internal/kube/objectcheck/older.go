@@ -29,7 +29,7 @@ func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (api
 		} else {
 			// Flux keeps the field: its own Go types have it.
 			p.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d; %s", t.minor(), p.Remedy)
-			p = t.underServerSide(p, "the API server drops it")
+			p = t.underServerSide(p, DroppedByServer)
 		}
 		out[i] = p
 	}

@@ -33,7 +33,12 @@ type Problem struct {
 	Missing bool
 	// Unchecked is set if the check itself failed.
 	Unchecked finding.Cause
+	// Minor is that of finding.Fault.
+	Minor bool
 }
+
+// DroppedByServer is the Note of an unknown field that does not keep its object from being applied.
+const DroppedByServer = "the API server drops it"
 
 // Message returns the problem without its subject.
 func (p Problem) Message() string {
@@ -67,7 +72,10 @@ func (p Problem) Identity(u *unstructured.Unstructured) string {
 
 // Fault returns the finding at the field of the object itself.
 func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
-	return finding.Fault{Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u), Unchecked: p.Unchecked}
+	return finding.Fault{
+		Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u),
+		Unchecked: p.Unchecked, Minor: p.Minor,
+	}
 }
 
 func unchecked(cause finding.Cause, detail string) Problem {

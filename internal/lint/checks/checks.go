@@ -20,6 +20,7 @@ func All() []lint.Check {
 		valuesFromElsewhere,
 		standInCharts,
 		sharedKeys,
+		harmlessKeys,
 		misreadNumbers,
 		secretFormats,
 		manifests,

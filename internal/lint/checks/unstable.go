@@ -86,7 +86,10 @@ func lookupOutput(e *lint.Entry) (*unstructured.Unstructured, objectcheck.Proble
 	for _, u := range rendered.Objects {
 		if foreign >= 0 && slices.Contains(rendered.LookedUp, rendered.Templates[object.RefOf(u)]) && compared(e, u) {
 			key := rendered.Lookups[foreign]
-			return u, objectcheck.Problem{Rule: fmt.Sprintf("uses lookup (%s); under Argo CD lookup finds nothing", strings.TrimSpace(key.Kind+" "+key.Name))}
+			return u, objectcheck.Problem{
+				Rule:  fmt.Sprintf("uses lookup (%s); under Argo CD lookup finds nothing", strings.TrimSpace(key.Kind+" "+key.Name)),
+				Minor: e.Release.Check.IsPublished(rendered.Templates[object.RefOf(u)]),
+			}
 		}
 	}
 	return nil, objectcheck.Problem{}

@@ -19,6 +19,8 @@ type Scope struct {
 	Paths []string
 	// NotRun are the codes of checks that were off.
 	NotRun []finding.Code
+	// CountMinor says that minor warnings are counted in a note instead of being listed.
+	CountMinor bool
 }
 
 // rule is an ignore of the file or of a comment.
@@ -54,6 +56,9 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 	}
 	if slices.Sort(unrendered); len(unrendered) > 0 {
 		result.Notes = append(result.Notes, "not rendered because of an accepted error: "+strings.Join(slices.Compact(unrendered), ", "))
+	}
+	if scope.CountMinor {
+		c.countMinor(result)
 	}
 	problems := comments.invalid
 	for _, r := range slices.Concat(rules, comments.rules) {

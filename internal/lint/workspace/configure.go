@@ -107,6 +107,7 @@ func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot, co
 			scope.Paths = w.focus
 		}
 	}
+	scope.CountMinor = complete && w.isOverview() && !w.AllWarnings
 	w.config.Apply(result, snapshot, scope)
 }
 

@@ -30,7 +30,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	if w.Progress != nil {
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
-	options.Overview = w.focus == nil && slices.Contains(w.loaded, ".")
+	options.Overview = w.isOverview()
 	result, err := lint.NewFleet(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	if err == nil {
 		w.repeatable = result.Repeatable()
@@ -38,6 +38,9 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	}
 	return result, err
 }
+
+// isOverview reports whether the whole repository was loaded, rather than named paths.
+func (w *Workspace) isOverview() bool { return w.focus == nil && slices.Contains(w.loaded, ".") }
 
 // Releases checks the paths and keeps the chart, the values and the objects of each release.
 func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result, error) {

@@ -49,6 +49,7 @@ type Options struct {
 	// KubeVersion wins over the configuration if KubeVersionSet, and is the fallback otherwise.
 	KubeVersion                    string
 	KubeVersionSet, NoRender, Pull bool
+	AllWarnings                    bool
 	APIVersions, Policies, CRDs    []string
 	Shard                          lint.Shard
 }
