@@ -176,6 +176,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			r.softenGuesses(e)
 			r.skipUndeployedDefaults(e)
 		}
+		r.skipLocked(e)
 		e.countUnrendered()
 		c.allowForOverlays(e)
 		c.leaveOutWarnings(e, r.options.Overview)

@@ -1,6 +1,7 @@
 package values
 
 import (
+	"bytes"
 	"regexp"
 	"strings"
 )
@@ -23,6 +24,9 @@ func pluginReferenceAt(text string) int {
 	}
 	return -1
 }
+
+// IsLocked reports whether a file is encrypted with git-crypt.
+func IsLocked(text []byte) bool { return bytes.HasPrefix(text, []byte("\x00GITCRYPT\x00")) }
 
 // Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted and a reference for
 // a plugin of Argo CD always do, because they are replaced whatever applies them.

@@ -120,7 +120,7 @@ func (r *run) takes(name string, isLink bool, common Resource) bool {
 }
 
 func (r *run) refuse(source *file, found decoded, common Resource) {
-	if found.ignored {
+	if found.ignored && !values.IsLocked(source.text) { // Once unlocked, it may be a manifest.
 		return
 	}
 	if r.gap(source.label); r.first("refused " + source.name) {

@@ -1,0 +1,40 @@
+package changes
+
+import (
+	"strings"
+	"testing"
+)
+
+const locked = "\x00GITCRYPT\x00\x8f\xfe\x01"
+
+func TestAFileThatGitCryptLocksIsNotChecked(t *testing.T) {
+	overlay := func(kustomization, name string) Files {
+		return Files{"app.yaml": Application("web", "web", ""), "web/kustomization.yaml": kustomization, "web/" + name: locked}
+	}
+	valuesFile := Chart(ConfigMap("")).With(Files{
+		"app.yaml": Application("web", "charts/web, helm: {valueFiles: [secret.yaml]}", ""), "charts/web/secret.yaml": locked,
+	})
+	for name, files := range map[string]Files{
+		"a resource":    overlay("resources: [secret.yaml]\n", "secret.yaml"),
+		"a patch":       overlay("patches: [{path: secret.yaml}]\n", "secret.yaml"),
+		"an env file":   overlay("secretGenerator: [{name: web, envs: [secret.env]}]\n", "secret.env"),
+		"a plain file":  {"app.yaml": Application("web", "web", ""), "web/secret.yaml": locked},
+		"a values file": valuesFile,
+		"a template":    Argo(ConfigMap(""), "web", "").With(Files{"charts/web/templates/secret.yaml": locked}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			out := runOnNew(t, files, nil, "validate", ".")
+			if Findings(out) != "warning NotBuilt" || !strings.Contains(out, "is encrypted with git-crypt; run git-crypt unlock") {
+				t.Errorf("want it to be not checked:\n%s", out)
+			}
+		})
+	}
+}
+
+func TestAChangeBesideALockedFileDoesNotPass(t *testing.T) {
+	files := Manifests(Files{
+		"apps/kustomization.yaml": "resources: [secret.yaml<<, claim.yaml|>>]\n", "apps/secret.yaml": locked, "apps/claim.yaml": "<<" + pgClaim() + "|>>",
+	})
+	t.Run("a lost claim", verdict{files, 1, "DataLoss", "No changes"}.check)
+}
