@@ -3,6 +3,7 @@ package objectcheck
 import (
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -72,6 +73,23 @@ func asStored(u *unstructured.Unstructured, crd *definition.CRD) *unstructured.U
 	return &unstructured.Unstructured{Object: content}
 }
 
+// boundOutsideFormat is what the API server says of a field whose CRD has a bound that the field's format cannot hold.
+var boundOutsideFormat = regexp.MustCompile(`^(?:Maximum|Minimum) boundary value must be of type \w+ with format (\w+) in (\S+)$`)
+
+// unusableField returns the problem of setting such a field, which older API servers allow.
+func (t Target) unusableField(path values.Path, format string) []Problem {
+	const firstRefusing = 36
+	p := Problem{Code: finding.FieldInvalid, Path: path, Remedy: "upgrade the CRD"}
+	p.Rule = "cannot be set, because its CRD has a bound that does not fit the format " + format + "; " + p.Remedy
+	if t.minor() < firstRefusing {
+		return nil
+	}
+	if t.VersionAssumed {
+		p = p.Warn("Kubernetes refuses this from 1.36 on")
+	}
+	return []Problem{p}
+}
+
 func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *definition.CRD, version definition.Version, t Target) []Problem {
 	set, err := version.Compiled()
 	if err != nil {
@@ -84,7 +102,9 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 			p.Rule, p.Found = rule, printable(u, p.Path)
 		}
 		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
-		if !s.ignores(u, p, t) {
+		if bound := boundOutsideFormat.FindStringSubmatch(p.Rule); bound != nil {
+			out = append(out, t.unusableField(resolve(u.Object, bound[2]), bound[1])...)
+		} else if !s.ignores(u, p, t) {
 			out = append(out, s.severity(u, p, t))
 		}
 	}
