@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -29,7 +30,7 @@ func (r *Fleet) skipUndeployedDefaults(e *Entry) {
 // lacksRealValues reports whether a softened finding is about a value that is left open, rather than about one that is written.
 func (r *Fleet) lacksRealValues(e *Entry, f Finding) bool {
 	failed := f.Code == finding.RenderFailed && f.Severity == finding.Warning && !f.OfTemplate
-	ofOpenField := f.Code == finding.ReferenceMissing || f.Code == finding.FieldInvalid
+	ofOpenField := slices.Contains([]finding.Code{finding.ReferenceMissing, finding.FieldInvalid, finding.ObjectInvalid}, f.Code)
 	incomplete := ofOpenField && f.Unchecked == rootValuesUnknown
 	if !failed && !incomplete {
 		return false
@@ -53,7 +54,7 @@ func expectsValues(files fs.FS, folder string) bool {
 	text, _ := fs.ReadFile(files, path.Join(folder, "values.yaml"))
 	defaults, _ := values.DecodeFile(text) // Where it cannot be read, the release says so.
 	isSet := func(_ values.Path, v any) bool { return values.IsScalar(v) && v != nil && v != "" }
-	return len(defaults) > 0 && !values.Any(defaults, nil, isSet)
+	return len(text) > 0 && !values.Any(defaults, nil, isSet)
 }
 
 // OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root of its entry are not known.

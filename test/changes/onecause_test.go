@@ -55,3 +55,36 @@ func TestApplicationsThatApplyThemselvesAreOneLine(t *testing.T) {
 		t.Errorf("want one finding:\n%s", out)
 	}
 }
+
+func TestTwoKindsThatWaitForOneReleaseAreOneLine(t *testing.T) {
+	disks := Object("a.example.com/v1", "Disk", "a, namespace: web", "spec: {}") + Object("b.example.com/v1", "Disk", "b, namespace: web", "spec: {}")
+	files := ChartInCluster(CRD("a.example.com", "")+CRD("b.example.com", ""), "").With(Files{"apps/disks.yaml": "<<|" + disks + ">>"})
+	t.Run("two", verdict{files, 0, `2 times.*AppliedTooLate`, `(?s)AppliedTooLate.*AppliedTooLate`}.check)
+}
+
+func TestARootChartWithoutDefaultsIsOneLine(t *testing.T) {
+	ingress := Object("networking.k8s.io/v1", "Ingress", "web", "spec: {rules: [{host: '{{ .Values.a }}'}, {host: '{{ .Values.b }}'}]}")
+	const source = "\nspec:\n  project: default\n  destination: {name: in-cluster, namespace: web}\n  source:\n    repoURL: https://git.example.com/fleet.git\n" +
+		"    path: charts/web\n    helm:\n      valuesObject:\n        a: a.{{ .Values.domain }}\n        b: b.{{ .Values.domain }}"
+	files := Chart(ingress).With(Files{
+		"apps/Chart.yaml": "apiVersion: v2\nname: apps\nversion: 1.0.0\n", "apps/values.yaml": "# Terraform sets domain.\n",
+		"apps/templates/web.yaml": Object("argoproj.io/v1alpha1", "Application", "web, namespace: argocd", source),
+	})
+	if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != "warning RenderSkipped" {
+		t.Errorf("want one line about the chart:\n%s", out)
+	}
+}
+
+func TestABoundOutsideItsFormatIsRefusedFromKubernetes136(t *testing.T) {
+	crd := CRD("example.com", "asn: {type: integer, format: int32, maximum: 4294967295}")
+	files := Manifests(Files{"apps/all.yaml": crd + Object("example.com/v1", "Disk", "a, namespace: web", "spec: {asn: 64512}")})
+	for version, want := range map[string]string{"1.35.0": "", "1.36.0": "error FieldInvalid", "": "warning FieldInvalid"} {
+		args := []string{"validate", "."}
+		if version != "" {
+			args = append(args, "--kube-version", version)
+		}
+		if out := runOnNew(t, files, nil, args...); Findings(out) != want || want != "" && !strings.Contains(out, "spec.asn: cannot be set") {
+			t.Errorf("Kubernetes %q: want %q:\n%s", version, want, out)
+		}
+	}
+}

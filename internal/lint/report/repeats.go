@@ -14,6 +14,11 @@ const maxRepeats = 3
 // Repeats groups the items that have one cause, in the order of their first. An item without a cause, or with one that few share,
 // stays alone.
 func Repeats[T any](items []T, cause func(T) string) [][]T {
+	return repeats(items, cause, func(T) int { return maxRepeats })
+}
+
+// repeats is Repeats with a limit for each item of how many may stay alone.
+func repeats[T any](items []T, cause func(T) string, limit func(T) int) [][]T {
 	causes, byCause := make([]string, len(items)), map[string][]T{}
 	for i, item := range items {
 		causes[i] = cause(item)
@@ -22,7 +27,7 @@ func Repeats[T any](items []T, cause func(T) string) [][]T {
 	out, printed := make([][]T, 0, len(items)), map[string]bool{}
 	for i, item := range items {
 		switch same := byCause[causes[i]]; {
-		case causes[i] == "" || len(same) <= maxRepeats:
+		case causes[i] == "" || len(same) <= limit(item):
 			out = append(out, []T{item})
 		case !printed[causes[i]]:
 			out, printed[causes[i]] = append(out, same), true
@@ -38,7 +43,7 @@ func AlsoAt(positions []string) string {
 
 // byCause makes one line of a finding that says the same in many places, for the formats that people read.
 func byCause(results []Line) []Line {
-	groups := Repeats(results, Line.cause)
+	groups := repeats(results, Line.cause, Line.maxAlone)
 	out := make([]Line, len(groups))
 	for i, group := range groups {
 		if out[i] = group[0]; len(group) == 1 {
@@ -59,12 +64,20 @@ func withRepeats(results []Line) []Line {
 	for i := range results {
 		all[i] = &results[i]
 	}
-	for _, group := range Repeats(all, (*Line).cause) {
+	for _, group := range repeats(all, (*Line).cause, (*Line).maxAlone) {
 		for _, repeat := range group[1:] {
 			group[0].Count, repeat.RepeatOf = len(group), group[0].Fingerprint
 		}
 	}
 	return results
+}
+
+// maxAlone is 1 where one edit resolves all findings of a cause.
+func (f Line) maxAlone() int {
+	if f.Code == finding.AppliedTooLate {
+		return 1
+	}
+	return maxRepeats
 }
 
 // cause is empty for a chart that is not available or has unread values files, which is listed by itself, and for a loss of data, each of
