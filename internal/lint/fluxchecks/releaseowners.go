@@ -106,7 +106,7 @@ func sharesFields(o lint.Object) bool {
 func sharedWith(c *lint.Cluster, written lint.Object, release *lint.Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: object.RefOf(written.Owner).String() + " applies too",
-		Note: "they overwrite each other, and removing either can delete it; keep it in one of them",
+		Note: "they overwrite each other, and removing either can delete it; turn off the pruning of the manifest in a commit of its own, and then remove it",
 	}
 	labelled := deploy.Annotation(written.Unstructured, helm.AnnotationReleaseName) == release.Release.Key.Name
 	refuses := func(action string) bool {
