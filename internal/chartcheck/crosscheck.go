@@ -80,7 +80,7 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		}
 		seen[key] = len(out)
 		f := r.FaultOf(p.Object, AsWarning(p), rendered).At(origin)
-		f.Minor = r.IsPublished(f.Object.Template) && isUnaskedFor(p, cause, written)
+		f.Minor = r.IsPublished(f.Object.Template) && isUnaskedFor(p, f.Object.Template, cause, written)
 		out, others = append(out, f), append(others, 0)
 	}
 	for i, n := range others {

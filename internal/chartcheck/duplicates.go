@@ -36,7 +36,6 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 			continue
 		}
 		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template))
-		f.Minor = r.IsPublished(w.Template)
 		f.Value = finding.Digest(r.Chart.Ref.Name + " " + strings.Join(added, " ")) // It stays the same finding when objects come and go.
 		out, others = append(out, f), append(others, 0)
 	}

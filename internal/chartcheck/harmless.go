@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -28,6 +29,8 @@ func (k UnknownKeys) Harmless(path values.Path, hasRemedy bool) bool {
 	value, _ := k.Effective.Lookup(path)
 	part := k.partOf(path)
 	switch {
+	case isEmpty(value) && hasRemedy: // It may be meant to clear a default.
+		return false
 	case part.isSetAnyway(path, value), part.hasCRDsAnyway(path, value):
 		return true
 	case hasRemedy:
@@ -70,7 +73,7 @@ func (p chartPart) isSetAnyway(path values.Path, value any) bool {
 			return !p.isSetAnyway(append(slices.Clip(path), key), table[key])
 		})
 	}
-	if value == nil || entries(value) == 0 && !values.IsScalar(value) {
+	if isEmpty(value) {
 		return true
 	}
 	if text, _ := value.(string); strings.Contains(text, ".") && p.mentions(func(field string) bool { return strings.Contains(field, text) }) {
@@ -81,8 +84,8 @@ func (p chartPart) isSetAnyway(path values.Path, value any) bool {
 		shortest = 2 // Any feature has a key of this name.
 	}
 	longest, agree := 0, false
-	compare := func(at values.Path, other any) {
-		switch shared := sharedSuffix(path, at); {
+	compare := func(shared int, other any) {
+		switch {
 		case shared > longest:
 			longest, agree = shared, alike(value, other)
 		case shared == longest:
@@ -94,18 +97,28 @@ func (p chartPart) isSetAnyway(path values.Path, value any) bool {
 			if written, isWritten := p.Effective.Lookup(at); isWritten {
 				fallback = written
 			}
-			compare(at, fallback)
+			compare(sharedSuffix(path, at), fallback)
 		}
 		return false
 	})
 	for _, u := range p.objects {
+		if stored, ok := apiserver.Default(u); ok {
+			u = stored
+		}
+		ofItsKind := slices.ContainsFunc(path[:len(path)-1], func(key string) bool { return strings.EqualFold(key, u.GetKind()) })
 		values.Any(u.Object, nil, func(at values.Path, field any) bool {
-			compare(at, field)
+			shared := sharedSuffix(path, at)
+			if shared > 0 && ofItsKind { // The type of a Service is meant by service.type.
+				shared++
+			}
+			compare(shared, field)
 			return false
 		})
 	}
 	return longest >= shortest && agree
 }
+
+func isEmpty(value any) bool { return value == nil || entries(value) == 0 && !values.IsScalar(value) }
 
 var (
 	plainSwitch = regexp.MustCompile(`^(enabled?|create|install)$`)

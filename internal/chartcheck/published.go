@@ -38,10 +38,10 @@ func (r Release) isPublishersField(p objectProblem) bool {
 
 // isUnaskedFor reports whether a problem is about a monitor or a port of a Service that no written value asks for.
 // A switch that brings a whole component does not ask for its monitor.
-func isUnaskedFor(p crosscheck.Problem, cause values.Path, written any) bool {
+func isUnaskedFor(p crosscheck.Problem, template string, cause values.Path, written any) bool {
 	isMonitor := slices.Contains([]string{"ServiceMonitor", "PodMonitor"}, p.Object.GetKind())
 	isPort := p.Object.GetKind() == "Service" && p.Code == finding.ReferenceMissing
-	if cause == nil {
+	if cause == nil || slices.Equal(cause, render.InSubchart(template, values.Path{"enabled"})) {
 		return isMonitor || isPort
 	}
 	_, isSwitch := written.(bool)

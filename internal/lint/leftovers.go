@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
@@ -21,8 +22,8 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 	if sample == "" && !c.Layout.Managed {
 		return
 	}
-	for i, f := range e.Findings {
-		if f.Code == finding.ManifestInvalid && e.Document.Problem != nil && e.Applier() == nil {
+	if c.isLeftOver(e) {
+		for i := range e.Findings {
 			e.Findings[i].Minor = true
 		}
 	}
@@ -41,6 +42,14 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 		}
 		return true
 	})
+}
+
+// isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A loose resource of Flux or Argo CD
+// is often applied by hand.
+func (c *Cluster) isLeftOver(e *Entry) bool {
+	d := e.Document
+	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Release == nil && !tools.IsResource(&d.Unstructured)
+	return c.Layout.leftovers[c.Name] || isPlainFile && e.Applier() == nil
 }
 
 // isAboutPlaceholder reports whether a code is about what bases commonly leave to overlays: a valid value, or a namespace.

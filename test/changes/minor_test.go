@@ -68,6 +68,8 @@ func unknownKeys() map[string]bool {
 		"includeCRDs: false":                 false,
 		"tag: v1.2.3":                        true,
 		"tag: v1.2.4":                        false,
+		"revisionHistoryLimit: 10":           true, // The API server's default.
+		"revisionHistoryLimit: 3":            false,
 		"suffix: ''":                         true,
 		"suffix: a":                          false,
 	}
@@ -125,9 +127,13 @@ func TestAMistakeOfAPublisherIsMinor(t *testing.T) {
 	}
 }
 
-func TestAnUnreadableFileIsMinorIfNothingAppliesIt(t *testing.T) {
+func TestAWarningIsMinorIfNothingAppliesItsFile(t *testing.T) {
 	const broken = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a\n"
 	checkMinor(t, inRegistry(server(), "").With(Files{"notes/settings.yaml": broken}), "ManifestInvalid", true)
+	misplaced := Object("v1", "ConfigMap", "a, namespace: web", "type: Opaque")
+	leftover := Files{"old/kustomization.yaml": "resources: [a.yaml]\n", "old/a.yaml": misplaced}
+	checkMinor(t, inRegistry(server(), "").With(leftover), "FieldUnknown", true)
+	checkMinor(t, inRegistry(server(), "").With(Files{"apps/a.yaml": misplaced}), "FieldUnknown", false)
 	checkMinor(t, Files{"notes/settings.yaml": broken, "web.yaml": ConfigMap(""), "vendor/README": "none"}, "ManifestInvalid", false)
 }
 
