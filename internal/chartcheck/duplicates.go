@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -18,28 +17,31 @@ var keyOnLine = regexp.MustCompile(`(?:used:|,) key (.+?) on line \d+`)
 func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 	var out []finding.Fault
 	var others []int
-	reportedBy := map[string]int{}
+	reportedBy, occurrences := map[string]int{}, map[int][]string{}
 	for _, w := range duplicatesOf(rendered) {
-		var added []string
-		repeats := map[int]bool{}
+		adds, repeats := false, map[int]bool{}
 		for _, found := range keyOnLine.FindAllStringSubmatch(w.Text, -1) {
-			if i, known := reportedBy[found[1]]; !known {
-				reportedBy[found[1]], added = len(out), append(added, found[1])
+			i, known := reportedBy[found[1]]
+			if !known {
+				i, adds = len(out), true
+				reportedBy[found[1]] = i
 			} else if i < len(out) {
 				repeats[i] = true
 			}
+			// It names no object, so that one can be renamed or moved.
+			occurrences[i] = append(occurrences[i], finding.Digest(r.Chart.Ref.Name+" "+found[1]))
 		}
 		for i := range repeats {
 			others[i]++
 		}
-		if len(added) == 0 && len(repeats) > 0 {
+		if !adds && len(repeats) > 0 {
 			continue
 		}
 		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template))
-		f.Value = finding.Digest(r.Chart.Ref.Name + " " + strings.Join(added, " ")) // It stays the same finding when objects come and go.
 		out, others = append(out, f), append(others, 0)
 	}
 	for i, n := range others {
+		out[i].Value = finding.Occurrences(occurrences[i])
 		if n > 0 {
 			out[i].Message += fmt.Sprintf(" and %d more like it", n)
 		}

@@ -6,10 +6,14 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // Digest returns the Value of a finding about a string.
 func Digest(value string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(value))) }
+
+// Occurrences returns the Value of a FieldDuplicate that stands for several, from a digest for each of them.
+func Occurrences(digests []string) string { return strings.Join(digests, " ") }
 
 // Existing reports for each finding of after whether before has it too: the same code and severity for the same value of the same
 // field. One of before excuses one of after, that at the same list index first. Admission and --base both go by this rule.
@@ -37,7 +41,32 @@ func Existing(before, after []Fault) []bool {
 	for i, existed := range ExistingOffenders(old, next) {
 		out[indexes[i]] = existed
 	}
+	markExistingOccurrences(before, after, out)
 	return out
+}
+
+// markExistingOccurrences decides on the findings that stand for several: before must have each one, in whichever of its findings.
+func markExistingOccurrences(before, after []Fault, existed []bool) {
+	unused := map[string]int{}
+	for _, f := range before {
+		for _, digest := range f.occurrences() {
+			unused[f.Severity.String()+digest]++
+		}
+	}
+	for i, f := range after {
+		for n, digest := range f.occurrences() {
+			id := f.Severity.String() + digest
+			existed[i] = (n == 0 || existed[i]) && unused[id] > 0
+			unused[id]--
+		}
+	}
+}
+
+func (f Fault) occurrences() []string {
+	if f.Code != FieldDuplicate {
+		return nil
+	}
+	return strings.Fields(f.Value)
 }
 
 func (f Fault) identity(shifting *regexp.Regexp) string {
