@@ -27,13 +27,15 @@ import (
 var version string
 
 func main() {
-	// Helm logs values when it merges them; nothing else uses the standard logger.
+	// Helm logs values when it merges them, and Kustomize logs unused vars.
 	log.SetOutput(io.Discard)
 	tuneGC()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	env := environment()
 	env.Stdin = interruptible(ctx, env.Stdin)
+	restore := hideVarsNotice()
 	code := cli.Run(ctx, env, os.Args[1:])
+	restore()
 	stop()
 	os.Exit(code)
 }
