@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -34,6 +35,8 @@ type PostRender struct {
 	Partial bool
 	// Later are the keys named by the patches of other overlays, which are not applied here.
 	Later []string
+	// KnowsLabels says that the steps have the labels of the Kustomize build around the chart.
+	KnowsLabels bool
 	// Replaced are the objects that Argo CD takes from a later source instead.
 	Replaced Replaced
 }
@@ -47,6 +50,14 @@ type PostRenderStep struct {
 }
 
 func (p PostRender) changes() bool { return len(p.Steps) > 0 || !p.Metadata.Empty() }
+
+// MayKeepLabels reports whether the next revision may set the same labels although its steps differ: the labels of only one build are
+// known, or only one has a patch of a selector that is not applied here.
+func (p PostRender) MayKeepLabels(next PostRender) bool {
+	const selector = "matchLabels"
+	unsure := p.KnowsLabels != next.KnowsLabels || slices.Contains(p.Later, selector) != slices.Contains(next.Later, selector)
+	return unsure && !reflect.DeepEqual(p.Steps, next.Steps)
+}
 
 func fluxPostRender(release flux.HelmRelease) PostRender {
 	spec, hooks := fields(release.Resource.Object).sub("spec"), release.PostRendersHooks()
@@ -65,6 +76,11 @@ func kustomizePostRender(file, entry fields) PostRender {
 	out := PostRender{Partial: file["components"] != nil || file["patchesStrategicMerge"] != nil || file["patchesJson6902"] != nil}
 	out.SkipsHooks, out.Later = entry.is("skipHooks"), file.texts("patchedLater")
 	out.add("patches", fields{"patches": file["patches"], "images": file["images"]})
+	out.KnowsLabels = file["labelsOfBuild"] != nil
+	labelling := PostRenderStep{Field: "labels"}
+	if data, err := json.Marshal(file["labelsOfBuild"]); err == nil && json.Unmarshal(data, &labelling.Labels) == nil && len(labelling.Labels) > 0 {
+		out.Steps = append(out.Steps, labelling)
+	}
 	return out
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -147,6 +148,9 @@ func catalog(c *compare.Comparison, cluster string) *definition.Catalog {
 func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Change, r hazard.Refusal) []Finding {
 	n, apply := ch.After, ch.After.Apply()
 	fields := slices.DeleteFunc(slices.Clone(ch.Fields), func(f diff.Field) bool { return len(r.Changed) > 0 && !diff.Touches(r.Changed, f.Name) })
+	if mayKeepLabels(ch.Before.Release, n.Release) {
+		fields = slices.DeleteFunc(fields, func(f diff.Field) bool { return strings.Contains(strings.ToLower(f.Name), "labels") })
+	}
 	if applied := slices.DeleteFunc(slices.Clone(fields), compare.IgnoredDifferences(n)); len(applied) > 0 {
 		fields = applied
 	} else if len(fields) == 0 || argocd.SyncOptions(n.Owner.Unstructured).Has("RespectIgnoreDifferences=true") {
@@ -168,6 +172,14 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 		f.Remedy += ", or add the annotation " + apply.ForceAnnotation + " on " + n.String()
 	}
 	return []Finding{harm(n, at(), f, unless)}
+}
+
+// mayKeepLabels reports whether the labels of a rendered object may only move to or from a place that no render has. Either release may be nil.
+func mayKeepLabels(before, after *compare.ReleaseNode) bool {
+	if before == nil || after == nil || before.GitOps == nil || after.GitOps == nil {
+		return false
+	}
+	return before.GitOps.PostRender.MayKeepLabels(after.GitOps.PostRender)
 }
 
 // mayNotBeUpdated returns a condition under which the tool of an object sends no update.

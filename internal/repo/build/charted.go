@@ -81,15 +81,15 @@ func (r *run) addCharted() {
 		for _, use := range r.chartUses[dir] {
 			own := map[string]string{}
 			r.inheritNamespace(use.root, "", own)
-			r.addCharts(f, own[dir], use.common)
+			r.addCharts(f, own[dir], use)
 		}
 		if len(r.chartUses[dir]) == 0 {
-			r.addCharts(f, namespaces[dir], Resource{})
+			r.addCharts(f, namespaces[dir], chartUse{})
 		}
 	}
 }
 
-func (r *run) addCharts(f *folder, namespace string, common Resource) {
+func (r *run) addCharts(f *folder, namespace string, use chartUse) {
 	resource, ok := r.charted(f.file)
 	if !ok {
 		return
@@ -100,7 +100,10 @@ func (r *run) addCharts(f *folder, namespace string, common Resource) {
 	if keys := r.laterKeys(f); len(keys) > 0 {
 		resource.Object["patchedLater"] = keys
 	}
-	resource.Cluster, resource.AppliedBy, resource.Source = common.Cluster, common.AppliedBy, common.Source
+	if use.root != nil { // Otherwise it is not known which overlay labels the objects.
+		r.addChartLabels(&resource, use.root, f.dir)
+	}
+	resource.Cluster, resource.AppliedBy, resource.Source = use.common.Cluster, use.common.AppliedBy, use.common.Source
 	r.result.Resources = append(r.result.Resources, resource)
 	r.result.Consumed[f.file] = true
 }
