@@ -38,7 +38,7 @@ func dataOf(resource fields, kind, key string) (string, state) {
 	if err != nil {
 		return "", concealed // The API server refuses it, and says so.
 	}
-	if flux.HidesStructure(string(decoded)) {
+	if flux.HidesStructure(string(decoded)) || values.IsLocked(decoded) {
 		return "", concealed // A secretGenerator has read an encrypted file.
 	}
 	return string(decoded), known

@@ -36,6 +36,7 @@ func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []
 	}
 	out.Documents = out.builtDocuments(built)
 	out.addRefused(built)
+	out.skipLocked()
 	out.indexApplications()
 	out.index()
 	out.generators = r.generators

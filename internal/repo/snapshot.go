@@ -118,6 +118,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.Documents = append(r.Documents, r.builtDocuments(built)...)
 	r.inspect(built)
 	r.addRefused(built)
+	r.skipLocked()
 	r.indexApplications()
 	r.index()
 	r.keepSecrets(built.SecretVariables)

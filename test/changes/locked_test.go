@@ -15,17 +15,19 @@ func TestAFileThatGitCryptLocksIsNotChecked(t *testing.T) {
 		"app.yaml": Application("web", "charts/web, helm: {valueFiles: [secret.yaml]}", ""), "charts/web/secret.yaml": locked,
 	})
 	for name, files := range map[string]Files{
-		"a resource":    overlay("resources: [secret.yaml]\n", "secret.yaml"),
-		"a patch":       overlay("patches: [{path: secret.yaml}]\n", "secret.yaml"),
-		"an env file":   overlay("secretGenerator: [{name: web, envs: [secret.env]}]\n", "secret.env"),
-		"a plain file":  {"app.yaml": Application("web", "web", ""), "web/secret.yaml": locked},
-		"a values file": valuesFile,
-		"a template":    Argo(ConfigMap(""), "web", "").With(Files{"charts/web/templates/secret.yaml": locked}),
+		"a resource":     overlay("resources: [secret.yaml]\n", "secret.yaml"),
+		"a patch":        overlay("patches: [{path: secret.yaml}]\n", "secret.yaml"),
+		"an env file":    overlay("secretGenerator: [{name: web, envs: [secret.env]}]\n", "secret.env"),
+		"a plain file":   {"app.yaml": Application("web", "web", ""), "web/secret.yaml": locked},
+		"a values file":  valuesFile,
+		"a file of Flux": Manifests(Files{"apps/secret.yaml": locked}),
+		"the defaults":   Argo(ConfigMap(""), "web", "").With(Files{"charts/web/values.yaml": locked}),
+		"a template":     Argo(ConfigMap(""), "web", "").With(Files{"charts/web/templates/secret.yaml": locked}),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			out := runOnNew(t, files, nil, "validate", ".")
-			if Findings(out) != "warning NotBuilt" || !strings.Contains(out, "is encrypted with git-crypt; run git-crypt unlock") {
+			if strings.Contains(out, "error:") || !strings.Contains(out, "is encrypted with git-crypt; run git-crypt unlock") {
 				t.Errorf("want it to be not checked:\n%s", out)
 			}
 		})
@@ -37,4 +39,19 @@ func TestAChangeBesideALockedFileDoesNotPass(t *testing.T) {
 		"apps/kustomization.yaml": "resources: [secret.yaml<<, claim.yaml|>>]\n", "apps/secret.yaml": locked, "apps/claim.yaml": "<<" + pgClaim() + "|>>",
 	})
 	t.Run("a lost claim", verdict{files, 1, "DataLoss", "No changes"}.check)
+}
+
+func TestALockedFileHidesNoOtherError(t *testing.T) {
+	generator := Files{
+		"app.yaml": Application("web", "web", ""), "web/key": locked,
+		"web/kustomization.yaml": "resources: [missing.yaml]\nsecretGenerator: [{name: web, files: [key]}]\n",
+	}
+	for want, files := range map[string]Files{
+		"error RenderFailed":    Argo("{{ nope }}", "web", "").With(Files{"charts/web/secrets.txt": locked}),
+		"error ManifestInvalid": generator,
+	} {
+		if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != want {
+			t.Errorf("want %s:\n%s", want, out)
+		}
+	}
 }

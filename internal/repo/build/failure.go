@@ -136,24 +136,10 @@ func badKey(table *nodes.Node) (*nodes.Node, string) {
 	return nil, ""
 }
 
-// CauseLocked and RemedyLocked are for a file that git-crypt has encrypted. The cluster's checkout may be unlocked.
-const (
-	CauseLocked  = "file encrypted with git-crypt"
-	RemedyLocked = "run git-crypt unlock first"
-)
-
-func (r *run) isLocked(name string) bool {
-	source := r.repository.known[name]
-	return source != nil && values.IsLocked(source.text)
-}
-
 func (r *run) stopped(at Position, name string, by obstacle) {
 	line := Position{File: at.File, Line: at.Line}
 	r.repository.files.relabel(&line.File)
 	r.result.Suspects[line] = append(r.result.Suspects[line], by.inputs...)
-	if locked := slices.IndexFunc(by.inputs, r.isLocked); by.certain && locked >= 0 {
-		by = obstacle{reason: by.inputs[locked] + " is encrypted with git-crypt", cause: CauseLocked, remedy: RemedyLocked}
-	}
 	if by.certain {
 		r.problem(Problem{File: at.File, Line: at.Line, Name: name, Message: by.reason})
 		return

@@ -1,0 +1,40 @@
+package repo
+
+import (
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Locked returns a fault as what it is if git-crypt has encrypted the file that causes it: not checked. The cluster may have the key.
+func Locked(f finding.Fault, name string) finding.Fault {
+	f.Severity, f.Code, f.Unchecked = finding.Warning, finding.NotBuilt, "file encrypted with git-crypt"
+	f.Message, f.Remedy = "not checked: "+name+" is encrypted with git-crypt", "run git-crypt unlock first"
+	return f
+}
+
+// IsLocked reports whether git-crypt has encrypted a file of the repository.
+func (r *Snapshot) IsLocked(name string) bool {
+	text, err := fs.ReadFile(r.Files, name)
+	return err == nil && values.IsLocked(text)
+}
+
+// skipLocked applies Locked to the problems of files and builds.
+func (r *Snapshot) skipLocked() {
+	for _, d := range r.Documents {
+		if d.Problem == nil || d.Problem.Code != finding.ManifestInvalid {
+			continue
+		}
+		name, _ := r.Inside(d.Problem.File)
+		causes := []string{name}
+		if strings.Contains(d.Problem.Message, "is not UTF-8") { // Kustomize does not name an env file.
+			causes = d.Suspects
+		}
+		if i := slices.IndexFunc(causes, r.IsLocked); i >= 0 {
+			d.Problem = &Located{d.Problem.Position, Locked(d.Problem.Fault, causes[i])}
+		}
+	}
+}
