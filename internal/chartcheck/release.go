@@ -23,8 +23,8 @@ type Release struct {
 	Key object.ReleaseKey
 	// Chart is the chart.
 	Chart *chart.Chart
-	// Published says that the chart comes from a chart repository, so that the user cannot edit its templates.
-	Published bool
+	// Published says that the chart comes from a chart repository, and Patched that the user changes what it renders.
+	Published, Patched bool
 	// Effective are the values above the chart's defaults.
 	Effective values.Effective
 	// Capabilities are what the cluster serves.

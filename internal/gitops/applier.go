@@ -18,9 +18,11 @@ func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck
 	case argocd.KindApplication:
 		return objectcheck.Target{Method: objectcheck.ClientSide}.WithSyncOptions(argocd.SyncOptions(u))
 	case flux.KindHelmRelease:
-		return helmTarget(version, u)
+		target := helmTarget(version, u)
+		target.NoPlugins = true
+		return target
 	case flux.KindKustomization, flux.KindResourceSet:
-		return objectcheck.Target{Method: objectcheck.ServerSide, Normalizes: true}
+		return objectcheck.Target{Method: objectcheck.ServerSide, Normalizes: true, NoPlugins: true}
 	default:
 		return objectcheck.Target{Method: objectcheck.Undetermined}
 	}

@@ -55,7 +55,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
 		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource), PatchedLater: r.PostRender.Later,
-		Published: r.Chart.Files == nil,
+		Published: r.Chart.Files == nil, Patched: len(r.PostRender.Steps) > 0,
 	}
 	if r.Applier == chartcheck.Flux {
 		release.SkippedHooks = flux.HelmRelease{Resource: r.Resource}.SkippedHooks()
@@ -73,7 +73,8 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		return Checked{}, err
 	}
 	out.Rendered, out.Input, out.Tools = rendered, release, req.Tools
-	if variable := variables(out.Effective, r.Application != ""); len(variable) > 0 && finding.Refused(found) {
+	placeholders := values.Placeholders{Variables: true, Marks: r.Application != "", NoPlugins: release.Target.NoPlugins}
+	if variable := variables(out.Effective, placeholders); len(variable) > 0 && finding.Refused(found) {
 		release.Effective = out.Effective.Without(variable...)
 		without, _, err := r.judge(ctx, req, &release)
 		if err != nil {
@@ -148,11 +149,11 @@ func (r Release) render(ctx context.Context, req Request, release *chartcheck.Re
 	return rendered, release.AfterLookup(faults, err), err
 }
 
-// variables are the values that something else than the files decides. Those that an ApplicationSet generates may have marks.
-func variables(effective values.Effective, marked bool) []values.Path {
+// variables are the values that something else than the files decides.
+func variables(effective values.Effective, placeholders values.Placeholders) []values.Path {
 	var out []values.Path
 	for _, leaf := range effective.Leaves() {
-		if undecided(leaf.Value, marked) {
+		if placeholders.In(leaf.Value) {
 			out = append(out, leaf.Path)
 		}
 	}

@@ -68,7 +68,7 @@ func (o Outcome) policyInput() policy.Input {
 			return !written || len(o.Missing) > 0 && o.Effective.Origin(at).In.Name != ""
 		}
 	}
-	if generated := o.Release.Application != ""; generated || len(variables(o.Effective, false)) > 0 {
+	if generated := o.Release.Application != ""; generated || len(variables(o.Effective, values.Placeholders{Variables: true})) > 0 {
 		in.Placeholder = func(text string) bool { return undecided(text, generated) }
 	}
 	return in

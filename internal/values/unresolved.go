@@ -28,18 +28,19 @@ func pluginReferenceAt(text string) int {
 // IsLocked reports whether a file is encrypted with git-crypt.
 func IsLocked(text []byte) bool { return bytes.HasPrefix(text, []byte("\x00GITCRYPT\x00")) }
 
-// Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted and a reference for
-// a plugin of Argo CD always do, because they are replaced whatever applies them.
+// Placeholders says what stands for a value that the files do not tell. A value that SOPS encrypted always does.
 type Placeholders struct {
 	// Variables says that something replaces ${name}, and Marks that the value may come from an ApplicationSet.
 	Variables, Marks bool
+	// NoPlugins says that Flux applies the value, so that no plugin of Argo CD replaces anything.
+	NoPlugins bool
 }
 
 // In reports whether a key or a string of a value has a placeholder.
 func (p Placeholders) In(value any) bool {
 	return AnyString(value, func(text string) bool {
 		switch {
-		case strings.Contains(text, sopsStart), pluginReferenceAt(text) >= 0:
+		case strings.Contains(text, sopsStart), !p.NoPlugins && pluginReferenceAt(text) >= 0:
 			return true
 		case p.Variables && HasVariable(text):
 			return true

@@ -110,5 +110,9 @@ func TestAReferenceForAPluginIsNoInvalidValue(t *testing.T) {
 		if out := runOnNew(t, files, nil, "validate", "."); strings.Contains(out, "[ObjectInvalid]") != invalid {
 			t.Errorf("%s: want invalid = %v:\n%s", host, invalid, out)
 		}
+		files = Flux(ingress, "values: {host: '"+host+"'}")
+		if out := runOnNew(t, files, nil, "validate", "."); !strings.Contains(out, "[ObjectInvalid]") {
+			t.Errorf("%s: Flux has no plugin that replaces it:\n%s", host, out)
+		}
 	}
 }

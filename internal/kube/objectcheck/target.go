@@ -45,6 +45,8 @@ type Target struct {
 	Normalizes bool
 	// Literal says that nothing replaces ${variables} before the API server sees them.
 	Literal bool
+	// NoPlugins is that of values.Placeholders.
+	NoPlugins bool
 	// Fragment says that an object may be a patch, or a part of one that exists, so that nothing can be missing from it.
 	Fragment bool
 }
@@ -84,7 +86,7 @@ func (t Target) minor() int {
 }
 
 // Unresolved reports whether a value holds something that is replaced before it is applied: a variable, an encrypted value,
-// a reference of argocd-vault-plugin, or a parameter that only an ApplicationSet's controller knows.
+// a reference for a plugin of Argo CD, or a parameter that only an ApplicationSet's controller knows.
 func (t Target) Unresolved(value any) bool {
-	return values.Placeholders{Variables: !t.Literal, Marks: true}.In(value)
+	return values.Placeholders{Variables: !t.Literal, Marks: true, NoPlugins: t.NoPlugins}.In(value)
 }
