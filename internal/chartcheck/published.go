@@ -13,8 +13,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// IsPublished reports whether a template comes from a chart repository, with the chart or with a dependency of it. The user cannot edit it.
+// IsPublished reports whether what a template renders is its publisher's work alone: it comes from a chart repository, with the chart or
+// with a dependency of it, and no patch follows.
 func (r Release) IsPublished(template string) bool {
+	if r.Patched {
+		return false
+	}
 	subchart := render.InSubchart(template, nil)
 	if r.Published || len(subchart) == 0 {
 		return r.Published
@@ -40,7 +44,7 @@ func (r Release) isPublishersField(p objectProblem) bool {
 // A switch that brings a whole component does not ask for its monitor.
 func isUnaskedFor(p crosscheck.Problem, template string, cause values.Path, written any) bool {
 	isMonitor := slices.Contains([]string{"ServiceMonitor", "PodMonitor"}, p.Object.GetKind())
-	isPort := p.Object.GetKind() == "Service" && p.Code == finding.ReferenceMissing
+	isPort := p.Object.GetKind() == "Service" && p.Code == finding.ReferenceMissing && !p.Used
 	if cause == nil || slices.Equal(cause, render.InSubchart(template, values.Path{"enabled"})) {
 		return isMonitor || isPort
 	}

@@ -48,7 +48,7 @@ func (a application) specFaults() []finding.Fault {
 			out.advise(remedy)
 			if meant := policyField(option); meant != nil {
 				set := values.At(values.At(a.resource.Object, "spec", "syncPolicy"), meant...)
-				out.faults[len(out.faults)-1].Minor = set != nil && set != false
+				out.faults[len(out.faults)-1].Minor = strings.HasSuffix(option, "=true") && set != nil && set != false
 			}
 		}
 	}

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
@@ -44,12 +46,18 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 	})
 }
 
-// isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A loose resource of Flux or Argo CD
-// is often applied by hand.
+// isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A loose resource that leads to others,
+// such as an Application, is often applied by hand.
 func (c *Cluster) isLeftOver(e *Entry) bool {
 	d := e.Document
-	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Release == nil && !tools.IsResource(&d.Unstructured)
-	return c.Layout.leftovers[c.Name] || isPlainFile && e.Applier() == nil
+	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Applier() == nil
+	mayBeRoot := e.Release != nil && e.Release.GitOps == nil || tools.IsResource(&d.Unstructured) && !isLeafOfFlux(d)
+	return c.Layout.leftovers[c.Name] || isPlainFile && !mayBeRoot
+}
+
+// isLeafOfFlux reports whether a document is a release or an image automation of Flux. No bootstrap starts with one.
+func isLeafOfFlux(d *repo.Document) bool {
+	return slices.Contains([]string{flux.GroupHelm, "image." + flux.Domain}, d.GroupVersionKind().Group)
 }
 
 // isAboutPlaceholder reports whether a code is about what bases commonly leave to overlays: a valid value, or a namespace.

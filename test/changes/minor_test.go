@@ -1,7 +1,6 @@
 package changes
 
 import (
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"regexp"
@@ -20,8 +19,7 @@ func inRegistry(template, values string) Files {
 		"apps/web.yaml":                    release,
 		".portcullis.yaml":                 "version: 1\nexclude: [vendor]\n",
 		"vendor/web/Chart.yaml":            "apiVersion: v2\nname: web\nversion: 1.0.0\n",
-		"vendor/web/crds/disks.yaml":       CRD("example.com", ""),
-		"vendor/web/values.yaml":           "server: {replicas: 1, logLevel: info}\nworker: {logLevel: warn}\n",
+		"vendor/web/values.yaml":           "server: {replicas: 1, logLevel: info}\nworker: {logLevel: warn}\nsettings: {zone: a}\nbackup: {backupTarget: none}\nunread: 1\n",
 		"vendor/web/templates/server.yaml": template,
 	})
 }
@@ -35,43 +33,24 @@ func server() string {
     spec:
       containers:
       - name: web
-        image: web:v1.2.3
-        args: [{{ .Values.server.logLevel }}, {{ .Values.worker.logLevel }}, --tracing]
-        ports: [{name: http, containerPort: 80}]
-        readinessProbe: {httpGet: {path: /ready, port: 80}}
-        livenessProbe: {httpGet: {path: /live, port: 80}}`)
+        image: web
+        args: [{{ .Values.server.logLevel }}, {{ .Values.worker.logLevel }}, {{ .Values.settings.zone }}, {{ .Values.backup.backupTarget }}]
+        ports: [{name: http, containerPort: 80}]`)
 }
 
-// unknownKeys says for some keys that the chart of server does not read whether they ask for what happens anyway.
+// unknownKeys says for some keys that the chart of server does not read whether they are minor.
 func unknownKeys() map[string]bool {
 	return map[string]bool{
-		"replicas: 1": true,
-		"replicas: 2": false,
-		"readinessProbe: {httpGet: {path: /ready}}":          true,
-		"readinessProbe: {httpGet: {path: /live}}":           false,
-		"livenessProbe: {httpGet: {path: /live, port: 443}}": false,
-		"logLevel: info":                     false, // The worker's differs.
-		"notary: {enabled: false, port: 1}":  true,
-		"notary: {enabled: true}":            false,
-		"tracing: {enabled: false}":          false,
-		"enableTracing: false":               false,
-		"enableMulticast: false":             true,
-		"enableMulticast: true":              false,
-		"server: {enabled: true}":            true,
-		"server: {enabled: false}":           false,
-		"server: {replicsa: 1}":              false,
-		"server: {logLevle: ''}":             false,
-		"signer: {server: {enabled: false}}": true,
-		"resourceManager: false":             true,
-		"resourceManager: true":              false,
-		"includeCRDs: true":                  true,
-		"includeCRDs: false":                 false,
-		"tag: v1.2.3":                        true,
-		"tag: v1.2.4":                        false,
-		"revisionHistoryLimit: 10":           true, // The API server's default.
-		"revisionHistoryLimit: 3":            false,
-		"suffix: ''":                         true,
-		"suffix: a":                          false,
+		"replicas: 1":                    true, // That of server is 1.
+		"replicas: 2":                    false,
+		"logLevel: info":                 false, // That of worker differs.
+		"notary: {enabled: false}":       true,
+		"suffix: a":                      true,
+		"server: {replicsa: 1}":          false,
+		"server: {logLevle: ''}":         false,
+		"settings: {backupTarget: s3}":   false,
+		"settings: {backupTarget: none}": true,
+		"unread: 2":                      false,
 	}
 }
 
@@ -92,7 +71,7 @@ func checkMinor(t *testing.T, files Files, code string, minor bool) {
 	}
 }
 
-func TestAnUnknownKeyIsMinorIfItAsksForWhatHappensAnyway(t *testing.T) {
+func TestAnUnknownKeyIsMinorUnlessACorrectionChangesSomething(t *testing.T) {
 	for values, minor := range unknownKeys() {
 		t.Run(values, func(t *testing.T) {
 			t.Parallel()
@@ -108,13 +87,18 @@ func TestAMistakeOfAPublisherIsMinor(t *testing.T) {
 		return server() + service + "{{ if " + condition + " }}\n" + selecting + "{{ end }}"
 	}
 	port := server() + Object("v1", "Service", "web", "spec: {selector: {app: web}, ports: [{port: 80, targetPort: {{ .Values.port | default \"https\" }}}]}")
-	own := Flux(port, "values: {server: {replicas: 1, logLevel: a}, worker: {logLevel: a}}").With(Files{"vendor/README": "none"})
+	route := Object("networking.k8s.io/v1", "Ingress", "web, namespace: web", "spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}")
+	patched := inRegistry(port, "")
+	patched["apps/web.yaml"] += "  postRenderers: [{kustomize: {images: [{name: web, newTag: '2'}]}}]\n"
+	own := Flux(port, "values: {server: {replicas: 1, logLevel: a}, worker: {logLevel: a}, settings: {zone: a}, backup: {backupTarget: a}}").With(Files{"vendor/README": "none"})
 	for name, c := range map[string]struct {
 		files Files
 		code  string
 		minor bool
 	}{
 		"a port":                     {inRegistry(port, ""), "ReferenceMissing", true},
+		"a port with a route":        {inRegistry(port, "").With(Files{"apps/route.yaml": route}), "ReferenceMissing", false},
+		"a port after a patch":       {patched, "ReferenceMissing", false},
 		"a written port":             {inRegistry(port, "port: htp"), "ReferenceMissing", false},
 		"a port of one's own chart":  {own, "ReferenceMissing", false},
 		"the monitor of a component": {inRegistry(monitor(".Values.gateway"), "gateway: true"), "SelectorUnmatched", true},
@@ -134,6 +118,8 @@ func TestAWarningIsMinorIfNothingAppliesItsFile(t *testing.T) {
 	leftover := Files{"old/kustomization.yaml": "resources: [a.yaml]\n", "old/a.yaml": misplaced}
 	checkMinor(t, inRegistry(server(), "").With(leftover), "FieldUnknown", true)
 	checkMinor(t, inRegistry(server(), "").With(Files{"apps/a.yaml": misplaced}), "FieldUnknown", false)
+	policy := Object("image.toolkit.fluxcd.io/v1beta2", "ImageRepository", "a, namespace: web", "spec: {image: web, interval: 1h}")
+	checkMinor(t, inRegistry(server(), "").With(Files{"old/images.yaml": policy}), "APINotServed", true)
 	checkMinor(t, Files{"notes/settings.yaml": broken, "web.yaml": ConfigMap(""), "vendor/README": "none"}, "ManifestInvalid", false)
 }
 
@@ -146,6 +132,7 @@ func TestMinorWarningsAreListedWhereSomeoneAsks(t *testing.T) {
 	for name, c := range map[string]struct{ out, want string }{
 		"--fail-on-warning": {overview(t, files, "--fail-on-warning"), "warning UnknownValue"},
 		"a named file":      {runOnNew(t, files, nil, "validate", "apps/web.yaml", "--charts", "vendor"), "warning UnknownValue"},
+		"a file beside all": {runOnNew(t, files, nil, "validate", ".", "apps/web.yaml", "--charts", "vendor"), "warning UnknownValue"},
 		"a change":          {change, "warning UnknownValue"},
 		"a severity":        {overview(t, configured("severity: {UnknownValue: warning}\n")), "warning UnknownValue"},
 		"an error":          {overview(t, configured("severity: {UnknownValue: error}\n")), "error UnknownValue"},
@@ -161,7 +148,7 @@ func TestEveryWarningIsListedOrCounted(t *testing.T) {
 	count := regexp.MustCompile(`minor warnings are left out: (\d+)`)
 	keys := slices.Sorted(maps.Keys(unknownKeys()))
 	for seed := range uint64(12) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			byName, minor := map[string]string{}, 0
 			for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(len(keys))[:5] {
@@ -186,8 +173,13 @@ func TestEveryWarningIsListedOrCounted(t *testing.T) {
 }
 
 func TestAFieldOfTheSyncPolicyAsAnOptionIsMinorIfItIsSetToo(t *testing.T) {
-	for automated, minor := range map[string]bool{"selfHeal: true": true, "selfHeal: false": false, "": false} {
-		policy := "syncPolicy: {automated: {" + automated + "}, syncOptions: [selfHeal=true]}"
+	for settings, minor := range map[string]bool{
+		"automated: {selfHeal: true}, syncOptions: [selfHeal=true]":  true,
+		"automated: {selfHeal: true}, syncOptions: [selfHeal=false]": false,
+		"automated: {selfHeal: false}, syncOptions: [selfHeal=true]": false,
+		"syncOptions: [selfHeal=true]":                               false,
+	} {
+		policy := "syncPolicy: {" + settings + "}"
 		files := Files{"app.yaml": Application("web", "web", policy), "web/all.yaml": ConfigMap(""), "vendor/README": "none"}
 		checkMinor(t, files, "FieldUnknown", minor)
 		if out := overview(t, files, "--all-warnings"); !strings.Contains(out, "the field spec.syncPolicy.automated.selfHeal") {

@@ -2,6 +2,7 @@ package schema
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,20 +15,35 @@ import (
 // maxPlaces is how many equally likely places are named. More would be a guess.
 const maxPlaces = 3
 
-// rightPlace returns the remedy for a key that the chart knows at another depth, or "". The nearest places win.
-func (s *unknownFinder) rightPlace(path values.Path) string {
+// rightPlaces returns where the chart knows a key at another depth. The nearest places win.
+func (s *unknownFinder) rightPlaces(path values.Path) []values.Path {
 	value, _ := s.effective.Lookup(path)
 	at := path[:len(path)-1]
 	if _, known := values.Lookup(s.known.defaults, at); !known && len(at) > 1 {
-		return "" // An item of a list, or an entry of a map with names of the user's choice.
+		return nil // An item of a list, or an entry of a map with names of the user's choice.
 	}
 	for _, places := range s.candidates(path, isMap(value)) {
 		places = slices.DeleteFunc(places, func(place values.Path) bool { return slices.Equal(place, path) || !s.takes(place, value) })
 		if len(places) > 0 {
-			return placesRemedy(at, s.likeliest(places))
+			return s.likeliest(places)
 		}
 	}
-	return ""
+	return nil
+}
+
+// isSetAt reports whether the value of a key is already that of some places, as their default or because it is written there too.
+func (s *unknownFinder) isSetAt(path values.Path, places []values.Path) bool {
+	value, _ := s.effective.Lookup(path)
+	return len(places) > 0 && !values.Any(value, nil, func(below values.Path, wanted any) bool {
+		table, _ := wanted.(map[string]any)
+		return len(table) == 0 && slices.ContainsFunc(places, func(place values.Path) bool {
+			actual, isWritten := s.effective.Lookup(slices.Concat(place, below))
+			if !isWritten {
+				actual, _ = values.Lookup(s.known.defaults, slices.Concat(place, below))
+			}
+			return !reflect.DeepEqual(actual, wanted)
+		})
+	})
 }
 
 // candidates returns groups of places where a key may belong, the likeliest group first.
@@ -54,7 +70,30 @@ func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Pa
 	for i := range slices.Backward(at) {
 		groups = append(groups, s.inSubchart(path, i))
 	}
-	return append(groups, s.inGlobals(path, isTable, 0), s.inGlobals(path, isTable, 1))
+	return append(groups, s.inGlobals(path, isTable, 0), s.inGlobals(path, isTable, 1), s.movedTo(path))
+}
+
+// movedTo returns the one place at the top of a chart that has a key with a name of several words, such as backupTarget.
+// Charts move such keys between their sections. A key of a component stays there.
+func (s *unknownFinder) movedTo(path values.Path) []values.Path {
+	at, key := path[:len(path)-1], path[len(path)-1]
+	if key == strings.ToLower(key) || len(at) == 0 || s.isComponent(at) || !s.isChart(at[:len(at)-1]) {
+		return nil
+	}
+	sections := slices.DeleteFunc(s.below(at[:len(at)-1], 1), func(section values.Path) bool {
+		_, declared := values.Lookup(s.known.defaults, join(section, key))
+		return !declared
+	})
+	if len(sections) != 1 || s.isComponent(sections[0]) {
+		return nil
+	}
+	return withKeys(sections, key)
+}
+
+// isComponent reports whether a path leads to a chart, or to the settings of some pods.
+func (s *unknownFinder) isComponent(at values.Path) bool {
+	table, _ := values.At(s.known.defaults, at...).(map[string]any)
+	return s.isChart(at) || table["image"] != nil || table["resources"] != nil
 }
 
 func withKeys(places []values.Path, keys ...string) []values.Path {
@@ -86,9 +125,7 @@ func (s *unknownFinder) above(path values.Path, levels int) []values.Path {
 	at, key := path[:len(path)-1], path[len(path)-1]
 	ofPods := slices.Contains([]string{"resources", "image", "affinity", "tolerations", "securityContext"}, key) || freeFormKey(key)
 	for ; levels > 0; levels-- {
-		table, _ := values.At(s.known.defaults, at...).(map[string]any)
-		isComponent := s.isChart(at) || table["image"] != nil || table["resources"] != nil
-		if isComponent || ofPods && !isWorkload(at[len(at)-1]) {
+		if s.isComponent(at) || ofPods && !isWorkload(at[len(at)-1]) {
 			return nil
 		}
 		at = at[:len(at)-1]
@@ -172,7 +209,7 @@ func (s *unknownFinder) likeliest(places []values.Path) []values.Path {
 
 // placesRemedy names places from the map that the key was written in, or else from the top.
 func placesRemedy(at values.Path, places []values.Path) string {
-	if len(places) > maxPlaces {
+	if len(places) == 0 || len(places) > maxPlaces {
 		return ""
 	}
 	start, words := len(at), ""

@@ -232,11 +232,16 @@ func holdsAnchors(key string) bool {
 // unknown reports a key with what it could have been meant to be: one of the known names, or the same key at another depth.
 func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []string) {
 	key, message, remedy := path[len(path)-1], "unknown key", ""
+	minor := false
 	if len(s.found) < maxHints {
 		near := Nearest(key, known())
+		var places []values.Path
 		if near == "" || !misspelled(key, near) {
-			remedy = s.rightPlace(path)
+			places = s.rightPlaces(path)
 		}
+		// A key that resembles nothing is mostly left over from an older chart.
+		minor = s.isSetAt(path, places) || near == "" && len(places) == 0
+		remedy = placesRemedy(path[:len(path)-1], places)
 		if remedy = cmp.Or(remedy, finding.DidYouMean(near)); remedy == "" && s.rendered {
 			message += "; it has no effect"
 		} else if remedy == "" {
@@ -244,6 +249,7 @@ func (s *unknownFinder) unknown(path values.Path, likely bool, known func() []st
 		}
 	}
 	s.add(finding.UnknownValue, path, likely, message, remedy)
+	s.found[len(s.found)-1].Fault.Minor = minor
 }
 
 // unread reports a declared key that no template reads. The condition of a nested subchart declares its name at the top too.

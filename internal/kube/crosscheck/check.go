@@ -41,6 +41,8 @@ type Problem struct {
 	Unreachable bool
 	// Idle says that it is about a port for a side purpose, such as metrics, which nothing is known to use.
 	Idle bool
+	// Used says that it is about a port of a Service that something routes to or scrapes.
+	Used bool
 }
 
 // Needed names what would resolve the problem.

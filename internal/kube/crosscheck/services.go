@@ -41,6 +41,7 @@ func (c *Cluster) service(n *node) []Problem {
 		case !numeric && !slices.Contains(names, target):
 			p.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints", target, pods[0])
 			p.Remedy, p.Idle = chooseName(n, target, names), c.isIdle(n, port, pods)
+			p.Used = c.isUsed(n, port)
 			if c.isUnusedForMetrics(n, port, pods) {
 				p.Idle, p.Unproven = true, true
 			}
@@ -48,6 +49,7 @@ func (c *Cluster) service(n *node) []Problem {
 		case numeric && !slices.Contains(numbers, target):
 			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
 				fitting := c.fittingPorts(n, port, pods, free)
+				p.Used = c.isUsed(n, port)
 				p.Unreachable, p.Unproven = unreachable, unreachable && !wasMeant(target, pods, fitting)
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
 				p.Remedy = "if the program listens there, declare it as containerPort; otherwise " + retarget(fitting)

@@ -20,7 +20,6 @@ func All() []lint.Check {
 		valuesFromElsewhere,
 		standInCharts,
 		sharedKeys,
-		harmlessKeys,
 		misreadNumbers,
 		secretFormats,
 		manifests,

@@ -40,7 +40,7 @@ func (c *Config) countMinor(result *lint.Result) {
 			return left[at]
 		})
 	}
-	var parts []string
+	parts := make([]string, 0, len(counts))
 	for _, code := range slices.Sorted(maps.Keys(counts)) {
 		parts = append(parts, fmt.Sprintf("%d %s", counts[code], code))
 	}

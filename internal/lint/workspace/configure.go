@@ -107,7 +107,7 @@ func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot, co
 			scope.Paths = w.focus
 		}
 	}
-	scope.CountMinor = complete && w.isOverview() && !w.AllWarnings
+	scope.CountMinor = complete && w.isOverview() && len(w.loaded) == 1 && !w.AllWarnings
 	w.config.Apply(result, snapshot, scope)
 }
 
