@@ -33,7 +33,7 @@ type PostRender struct {
 	SkipsHooks, HooksForCertain bool
 	// Partial says that the applier runs other steps before these, so a step that fails here may work there.
 	Partial bool
-	// Later are the keys named by the patches of other overlays, which are not applied here.
+	// Later are the keys named by the patches of the overlays around the chart, which are not applied here.
 	Later []string
 	// KnowsLabels says that the steps have the labels of the Kustomize build around the chart.
 	KnowsLabels bool
@@ -51,12 +51,17 @@ type PostRenderStep struct {
 
 func (p PostRender) changes() bool { return len(p.Steps) > 0 || !p.Metadata.Empty() }
 
-// MayKeepLabels reports whether the next revision may set the same labels although its steps differ: the labels of only one build are
-// known, or only one has a patch of a selector that is not applied here.
-func (p PostRender) MayKeepLabels(next PostRender) bool {
+// LabelsIncomparable reports whether the steps of the next revision differ while the labels of only one of the two builds are known.
+func (p PostRender) LabelsIncomparable(next PostRender) bool {
+	return p.KnowsLabels != next.KnowsLabels && !reflect.DeepEqual(p.Steps, next.Steps)
+}
+
+// PatchMayKeepLabels reports whether the next revision may set the same labels although its steps differ: only one of the two has a patch
+// of a selector that is not applied here.
+func (p PostRender) PatchMayKeepLabels(next PostRender) bool {
 	const selector = "matchLabels"
-	unsure := p.KnowsLabels != next.KnowsLabels || slices.Contains(p.Later, selector) != slices.Contains(next.Later, selector)
-	return unsure && !reflect.DeepEqual(p.Steps, next.Steps)
+	patchedInOne := slices.Contains(p.Later, selector) != slices.Contains(next.Later, selector)
+	return patchedInOne && !reflect.DeepEqual(p.Steps, next.Steps)
 }
 
 func fluxPostRender(release flux.HelmRelease) PostRender {

@@ -62,6 +62,24 @@ func TestALabelWithAVarIsNotInvalidInAChart(t *testing.T) {
 	}
 }
 
+const unlessPatched = `warning: .*Deployment.*spec.selector.*unless a patch or transformer.*UpdateRefused`
+
+func TestAPatchWithMatchLabelsHidesNoChangedSelector(t *testing.T) {
+	const changed = "commonLabels: {env: <<prod|live>>}\n"
+	const spread = "<<|patches:\n- patch: |\n    apiVersion: apps/v1\n    kind: Deployment\n    metadata: {name: web}\n" +
+		"    spec: {template: {spec: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway,\n" +
+		"      labelSelector: {matchLabels: {app: web}}}]}}}\n>>"
+	applied := Files{"app.yaml": Application("web", "prod", "")}
+	other := applied.With(Files{"test.yaml": Application("test", "test", ""), "test/kustomization.yaml": "namespace: test\nresources: [../base]\n" + spread})
+	for name, v := range map[string]verdict{
+		"in another overlay":    {labelledChart(changed, "", "web").With(other), 0, `Deployment.*spec.selector.*UpdateRefused`, unlessPatched},
+		"in the same overlay":   {labelledChart(changed+spread, "", "web").With(applied), 0, unlessPatched, ""},
+		"with labels that stay": {labelledChart("commonLabels: {env: prod}\n"+spread, "", "web").With(applied), 0, "", anyFinding},
+	} {
+		t.Run(name, v.check)
+	}
+}
+
 func TestALabelOfAnOverlayChangesTheSelectorOfAChart(t *testing.T) {
 	const common = "commonLabels: {env: prod}\n"
 	applied := Files{"app.yaml": Application("web", "prod", "")}
@@ -75,7 +93,7 @@ func TestALabelOfAnOverlayChangesTheSelectorOfAChart(t *testing.T) {
 		"a label that moves to the overlay":   {moved.With(applied), 0, "", anyFinding},
 		"the same without an Application":     {moved, 0, "", anyFinding},
 		"a removed Application":               {labelledChart(common, "", "web").With(Files{"app.yaml": "<<" + Application("web", "prod", "") + "|>>"}), 0, "", "UpdateRefused"},
-		"a label that moves to a transformer": {transformed.With(applied), 0, "", anyFinding},
+		"a label that moves to a transformer": {transformed.With(applied), 0, unlessPatched, ""},
 	} {
 		t.Run(name, v.check)
 	}

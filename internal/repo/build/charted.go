@@ -55,12 +55,14 @@ func (r *run) charted(name string) (Resource, bool) {
 type chartUse struct {
 	common Resource
 	root   *folder
+	// folders are all those of the build.
+	folders []*folder
 }
 
 func (r *run) useCharts(b kustomized, common Resource) {
 	for _, f := range b.folders {
 		if len(f.charts) > 0 {
-			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b.folders[0]})
+			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b.folders[0], b.folders})
 		}
 	}
 }
@@ -97,7 +99,7 @@ func (r *run) addCharts(f *folder, namespace string, use chartUse) {
 	if namespace != "" {
 		resource.Object["namespace"] = namespace
 	}
-	if keys := r.laterKeys(f); len(keys) > 0 {
+	if keys := laterKeys(f, r.foldersAround(f, use)); len(keys) > 0 {
 		resource.Object["patchedLater"] = keys
 	}
 	if use.root != nil { // Otherwise it is not known which overlay labels the objects.

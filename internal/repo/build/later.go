@@ -10,9 +10,11 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// laterKeys returns the keys named by the patches that reach the charts of a folder and are not applied to them here: those of
-// overlays above it, of components and of replacements.
-func (r *run) laterKeys(own *folder) []any {
+// foldersAround returns the folders of the build that uses the charts of a folder. Without an Application, that can be any that includes it.
+func (r *run) foldersAround(own *folder, use chartUse) []*folder {
+	if use.root != nil {
+		return use.folders
+	}
 	others := map[*folder]bool{}
 	for _, b := range r.builds {
 		if slices.ContainsFunc(b.folders, func(f *folder) bool { return f.dir == own.dir }) {
@@ -21,8 +23,14 @@ func (r *run) laterKeys(own *folder) []any {
 			}
 		}
 	}
+	return slices.Collect(maps.Keys(others))
+}
+
+// laterKeys returns the keys named by the patches of some folders that reach the charts of own and are not applied to them here: those of
+// overlays above it, of components and of replacements.
+func laterKeys(own *folder, others []*folder) []any {
 	keys, pattern := map[string]bool{}, regexp.MustCompile(`([$\w-]+)"?:|[/.]([\w-]+)`)
-	for f := range others {
+	for _, f := range others {
 		for _, text := range f.changes(own) {
 			for _, found := range pattern.FindAllSubmatch(text, -1) {
 				keys[string(found[1])+string(found[2])] = true
