@@ -1,6 +1,8 @@
 package objectcheck
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -66,7 +68,7 @@ func (t Target) WithSyncOptions(options deploy.List) Target {
 	return t
 }
 
-// of returns the target as the annotations of an object change it.
+// of returns the target as an object and its annotations change it.
 func (t Target) of(u *unstructured.Unstructured) Target {
 	if t.SyncOptions {
 		t = t.WithSyncOptions(argocd.ObjectOptions(u))
@@ -74,7 +76,20 @@ func (t Target) of(u *unstructured.Unstructured) Target {
 	if !t.SyncOptions && flux.Merges(u) {
 		t.Fragment = true
 	}
+	if t.Method == ServerSide && adjustsSystemWorkload(u) {
+		t.Fragment = true
+	}
 	return t
+}
+
+// adjustsSystemWorkload reports whether an object only sets some fields of a workload that the distribution may have installed.
+// Containers anywhere in it show that it is meant to be whole.
+func adjustsSystemWorkload(u *unstructured.Unstructured) bool {
+	isWorkload := u.GroupVersionKind().Group == "apps" && slices.Contains([]string{"Deployment", "DaemonSet", "StatefulSet"}, u.GetKind())
+	if !isWorkload || u.GetNamespace() != "kube-system" || values.At(u.Object, "spec", "template") != nil {
+		return false
+	}
+	return !values.Any(u.Object, nil, func(at values.Path, _ any) bool { return slices.Contains(at, "containers") })
 }
 
 func (t Target) minor() int {

@@ -1,0 +1,32 @@
+package changes
+
+import (
+	"testing"
+)
+
+// checkAll compares the findings of whole repositories with what is expected.
+func checkAll(t *testing.T, cases map[string]expectation) {
+	t.Helper()
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.check(t, runOnNew(t, c.files, nil, "validate", "."))
+		})
+	}
+}
+
+func TestAWorkloadOfTheDistributionMayBeAppliedInPart(t *testing.T) {
+	dns := func(namespace, spec string) string {
+		return Object("apps/v1", "Deployment", "dns, namespace: "+namespace, "spec: {selector: {matchLabels: {app: dns}}, "+spec+"}")
+	}
+	applied := func(text string) Files { return Manifests(Files{"apps/dns.yaml": text}) }
+	const refused = "error FieldInvalid, error FieldInvalid"
+	checkAll(t, map[string]expectation{
+		"a part":               {applied(dns("kube-system", "replicas: 2")), "", ""},
+		"a wrong field":        {applied(dns("kube-system", "replicas: two")), "error FieldInvalid", "spec.replicas"},
+		"another namespace":    {applied(dns("web", "replicas: 2")), refused, "containers: is required"},
+		"a template":           {applied(dns("kube-system", "template: {metadata: {labels: {app: dns}}}")), "error FieldInvalid", "containers: is required"},
+		"misplaced containers": {applied(dns("kube-system", "containers: [{name: dns}]")), refused + ", warning FieldUnknown", ""},
+		"client-side apply":    {Synced(dns("kube-system", "replicas: 2"), ""), refused, ""},
+	})
+}
