@@ -30,3 +30,18 @@ func TestAWorkloadOfTheDistributionMayBeAppliedInPart(t *testing.T) {
 		"client-side apply":    {Synced(dns("kube-system", "replicas: 2"), ""), refused, ""},
 	})
 }
+
+func TestAHealthCheckNeedsNoNamespaceForAnObjectOfUnknownScope(t *testing.T) {
+	checked := func(apiVersion, kind, metadata string) Files {
+		check := "prune: true, healthChecks: [{apiVersion: " + apiVersion + ", kind: " + kind + ", name: cloud}]"
+		return Files{
+			"clusters/prod/sync.yaml": Cluster("prod") + Object("v1", "Namespace", "web", "") + Kustomization("apps", "./apps", check),
+			"apps/cloud.yaml":         Object(apiVersion, kind, metadata, ""),
+		}
+	}
+	checkAll(t, map[string]expectation{
+		"no namespace":      {checked("example.com/v1", "Plugin", "cloud"), "", ""},
+		"a namespace":       {checked("example.com/v1", "Plugin", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
+		"a namespaced kind": {checked("v1", "ConfigMap", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
+	})
+}

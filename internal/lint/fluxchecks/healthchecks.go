@@ -77,12 +77,14 @@ func missingTarget(index *lint.Index, k *lint.Owner, id object.ID, checks []refe
 	return "", 0, mustBeWritten && usesNamespace
 }
 
-// isProvided also finds a cluster-scoped object that a health check names with a namespace.
+// isProvided also finds a cluster-scoped object that a health check names with a namespace. Without a CRD, an object counts as
+// cluster-scoped if neither it nor the health check has a namespace.
 func isProvided(c *lint.Cluster, server *lint.APIServer, id object.ID) bool {
 	index := c.IndexAt(server)
 	return index.Has(id) || slices.ContainsFunc(index.Named(id.Name), func(p references.Provided) bool {
-		namespaced, _ := c.Namespaced(p.By, server)
-		return p.Itself && p.GroupKind == id.GroupKind && !namespaced
+		namespaced, known := c.Namespaced(p.By, server)
+		seemsClusterScoped := !known && id.Namespace == "" && p.By.GetNamespace() == ""
+		return p.Itself && p.GroupKind == id.GroupKind && (!namespaced || seemsClusterScoped)
 	})
 }
 
