@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -43,5 +44,23 @@ func TestAHealthCheckNeedsNoNamespaceForAnObjectOfUnknownScope(t *testing.T) {
 		"no namespace":      {checked("example.com/v1", "Plugin", "cloud"), "", ""},
 		"a namespace":       {checked("example.com/v1", "Plugin", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
 		"a namespaced kind": {checked("v1", "ConfigMap", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
+	})
+}
+
+func TestARootChartThatInstallsItselfDoesNotConflictWithItsCopy(t *testing.T) {
+	app := func(name, folder, namespace string) string {
+		spec := strings.Replace(ApplicationSpec(folder, ""), "namespace: web", "namespace: "+namespace, 1)
+		return Object("argoproj.io/v1alpha1", "Application", name+", namespace: {{ .Release.Namespace }}", "spec: "+spec)
+	}
+	root := func(more string) Files {
+		return Chart(ConfigMap("")).With(Files{
+			".git/config":              "[remote \"origin\"]\n\turl = https://git.example.com/fleet.git\n",
+			"root/Chart.yaml":          "apiVersion: v2\nname: root\nversion: 1.0.0\n",
+			"root/templates/apps.yaml": app("root", "root", "argocd") + app("web", "charts/web", "web") + more,
+		})
+	}
+	checkAll(t, map[string]expectation{
+		"a copy":              {root(""), "", ""},
+		"another Application": {root(app("shop", "charts/web", "web")), "warning OwnerConflict", "Application argocd/(web|shop) renders too"},
 	})
 }

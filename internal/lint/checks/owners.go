@@ -22,10 +22,10 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		server, scope string
 		object.ID
 	}
-	owners := map[identity]*lint.Entry{}
+	owners, superseded := map[identity]*lint.Entry{}, supersededGuesses(c)
 	for _, e := range c.Entries {
 		r := e.Release
-		if r == nil || r.Rendered == nil || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
+		if r == nil || r.Rendered == nil || superseded[e] || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
 			continue
 		}
 		at, near, reported := c.APIServerOfRelease(e), e.ConflictScope(), map[*lint.Entry]finding.Severity{}
@@ -49,6 +49,38 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 		}
 	}
 	return nil
+}
+
+// supersededGuesses returns the releases that a root chart declares in a guessed namespace, and again where it installs itself.
+func supersededGuesses(c *lint.Cluster) map[*lint.Entry]bool {
+	type declaration struct{ folder, kind, name string }
+	guesses, repeated := map[*lint.Entry]declaration{}, map[declaration]bool{}
+	for _, e := range c.Releases() {
+		if !e.Guessed() || e.Parent == nil || e.Release.Rendered == nil {
+			continue
+		}
+		d := declaration{e.Document.ChartFolder, e.Installer().GetKind(), e.Installer().GetName()}
+		if belowOwnInstall(e) {
+			repeated[d] = true
+		} else {
+			guesses[e] = d
+		}
+	}
+	out := map[*lint.Entry]bool{}
+	for e, d := range guesses {
+		out[e] = repeated[d]
+	}
+	return out
+}
+
+// belowOwnInstall reports whether an entry comes from a release by which its root chart installs itself.
+func belowOwnInstall(e *lint.Entry) bool {
+	for above := e.Parent; above != nil && above.Parent != nil; above = above.Parent {
+		if r := above.Release; r != nil && r.GitOps != nil && r.GitOps.Chart.Path == e.Document.ChartFolder {
+			return true
+		}
+	}
+	return false
 }
 
 func ownerName(e *lint.Entry) string { return object.RefOf(e.Installer()).String() }
