@@ -12,8 +12,8 @@ import (
 type mismatch struct {
 	path         values.Path
 	wrote, wants string
-	// defaults is how many keys the chart's map has.
-	defaults int
+	// defaults is the chart's map, if it has one.
+	defaults map[string]any
 }
 
 // The types of values as a person knows them.
@@ -26,6 +26,13 @@ const (
 
 // String returns the sentence without its subject.
 func (m mismatch) String() string { return "must be " + m.wants + ", not " + m.wrote }
+
+// minor returns the warning for a mismatch that the chart seems to take, with the reason.
+func (m mismatch) minor(reason string) finding.Fault {
+	f := Fault(finding.Warning, finding.TableReplaced, "", "is "+m.wrote+", but the chart's default is "+m.wants+"; "+reason)
+	f.Minor = true
+	return f
+}
 
 // mismatches compares written values with the defaults of the chart and with what its templates read, by their paths. A default
 // of null says nothing, and neither does a null that takes a default away.
@@ -42,7 +49,7 @@ func (r Release) compare(tools Tools, written, fallback any, at values.Path, out
 		wants = aMap
 	}
 	if wrote != "" && wants != "" && wrote != wants {
-		out[at.String()] = mismatch{at, wrote, wants, len(defaults)}
+		out[at.String()] = mismatch{at, wrote, wants, defaults}
 		return
 	}
 	switch v := written.(type) {
@@ -66,11 +73,16 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == origin.Field }) || tools.Schemas.AsksType(r.Chart, m.path) {
 			continue
 		}
+		replacesScalar := (m.wants == aBoolean || m.wants == aNumber) && (m.wrote == aMap || m.wrote == aList)
 		switch {
 		case r.switchesOff(tools, m.path):
-		case m.defaults > 0:
+		case r.listsAllDefaults(tools, m):
+			out = append(out, m.minor("the list names every key of that map").At(origin))
+		case len(m.defaults) > 0:
 			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+": all defaults of the chart there are lost").At(origin))
-		case (m.wants == aBoolean || m.wants == aNumber) && (m.wrote == aMap || m.wrote == aList):
+		case replacesScalar && tools.Schemas.PassesOn(r.Chart, m.path):
+			out = append(out, m.minor("the templates only pass it on").At(origin))
+		case replacesScalar:
 			out = append(out, Fault(finding.Warning, finding.TableReplaced, "", m.String()+", as the chart's default is").At(origin))
 		}
 	}
@@ -80,6 +92,23 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 		}
 	}
 	return out
+}
+
+// listsAllDefaults reports whether a list has an item named after each default that it replaces, and a template asks for the type of
+// the items. Charts that take environment variables in both forms do so.
+func (r Release) listsAllDefaults(tools Tools, m mismatch) bool {
+	value, _ := r.Effective.Lookup(m.path)
+	items, _ := value.([]any)
+	if len(items) == 0 || len(m.defaults) == 0 {
+		return false
+	}
+	for key, fallback := range m.defaults {
+		isListed := slices.ContainsFunc(items, func(item any) bool { return values.At(item, "name") == key })
+		if fallback != nil && !isListed {
+			return false
+		}
+	}
+	return tools.Schemas.AsksType(r.Chart, append(slices.Clip(m.path), "0"))
 }
 
 // switchesOff reports whether a value is empty where a template tests for that.

@@ -64,3 +64,29 @@ func TestARootChartThatInstallsItselfDoesNotConflictWithItsCopy(t *testing.T) {
 		"another Application": {root(app("shop", "charts/web", "web")), "warning OwnerConflict", "Application argocd/(web|shop) renders too"},
 	})
 }
+
+func TestAnotherTypeIsMinorIfTheChartSeemsToTakeIt(t *testing.T) {
+	const (
+		whole    = "all: {{ toYaml .Values.config | quote }}"
+		byName   = "all: '{{ if .Values.config.cache }}on{{ end }}'"
+		anyForm  = `all: '{{ range $k, $v := .Values.env }}{{ if kindIs "map" $v }}{{ $v.name }}{{ else }}{{ $k }}{{ end }}{{ end }}'`
+		onlyMaps = "all: '{{ range $k, $v := .Values.env }}{{ $k }}{{ end }}'"
+		both     = "env: [{name: ZONE, value: a}, {name: USER, value: b}]"
+	)
+	for name, c := range map[string]struct {
+		data, values string
+		minor        bool
+	}{
+		"passed on":            {whole, "config: {cache: {enabled: false}}", true},
+		"read by name":         {byName, "config: {cache: {enabled: false}}", false},
+		"all defaults listed":  {anyForm, both, true},
+		"a default is lost":    {anyForm, "env: [{name: ZONE, value: a}]", false},
+		"no sign of two forms": {onlyMaps, both, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			defaults := Files{"vendor/web/values.yaml": "config: {cache: false}\nenv: {ZONE: UTC, USER: web}\n"}
+			checkMinor(t, inRegistry(ConfigMap(" "+c.data+" "), c.values).With(defaults), "TableReplaced", c.minor)
+		})
+	}
+}

@@ -145,6 +145,12 @@ func (k *Checker) AsksType(c *chart.Chart, path values.Path) bool {
 	return err == nil && p.reads().AsksType(path)
 }
 
+// PassesOn reports whether templates use the value at a path only as a part of a map above it, as toYaml does.
+func (k *Checker) PassesOn(c *chart.Chart, path values.Path) bool {
+	p, err := k.plan(c)
+	return err == nil && p.reads().PassesOn(path)
+}
+
 // Reads reports whether a template asks for the value at a path by its name.
 func (k *Checker) Reads(c *chart.Chart, path values.Path) bool {
 	p, err := k.plan(c)

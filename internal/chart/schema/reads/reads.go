@@ -104,6 +104,12 @@ func (t *Tree) AsksType(path []string) bool {
 	return slices.ContainsFunc(places, func(p *read) bool { return p.typed })
 }
 
+// PassesOn reports whether templates use the value at a path only as a part of a map above it.
+func (t *Tree) PassesOn(path []string) bool {
+	places, whole := t.at(path)
+	return t.root != nil && whole && len(places) == 0
+}
+
 // at returns the places that a path may lead to, and whether it leads through a map that is used as a whole.
 func (t *Tree) at(path []string) (places []*read, whole bool) {
 	for i := range len(path) + 1 {
