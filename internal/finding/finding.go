@@ -26,6 +26,7 @@ const (
 	PartNotBuilt     Cause = "part of the repository not built"
 	TimedOut         Cause = "timed out"
 	NotRendered      Cause = "render not completed"
+	DependsOnCluster Cause = "render depends on what only the cluster knows"
 )
 
 // At returns the finding placed at the value that has the given origin.

@@ -82,7 +82,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		}
 		found = softened(found, without, fieldsOf(out.Effective, variable))
 	}
-	found = Provisional(found, out.Missing)
+	found = Provisional(r.awaitingTargets(found, out.Values), out.Missing)
 	if gitlab, ok := GitLabOf(req.Tools, req.Chart, out.Effective); ok {
 		found = append(found, gitlab.Check(len(out.Missing) > 0)...)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -82,6 +83,28 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 	if older {
 		l.list = slices.Concat(below, files[placed:], []values.Layer{written}, above)
 	}
+}
+
+// awaitingTargets replaces the failure of a template for lack of a value that a target path supplies from an object that is not known.
+func (r Release) awaitingTargets(faults []finding.Fault, known Values) []finding.Fault {
+	if r.Applier != chartcheck.Flux || r.Resource == nil {
+		return faults
+	}
+	for i, ref := range fields(r.Resource.Object).sub("spec").maps("valuesFrom") {
+		path, source := ref.text("targetPath"), ref.text("kind")+" "+ref.text("name")
+		_, isWritten := values.LookupField(known.Effective.Values(), path)
+		if path == "" || isWritten || ref.is("optional") || !slices.Contains(known.Missing, source) {
+			continue
+		}
+		for n, f := range faults {
+			if f.Code == finding.RenderFailed && f.Field == "spec.values."+path {
+				faults[n] = chartcheck.Fault(finding.Warning, finding.RenderSkipped, item("spec.valuesFrom", i),
+					fmt.Sprintf("not rendered: the chart needs %s, which comes from %s and is not known here", path, source))
+				faults[n].Unchecked = finding.DependsOnCluster
+			}
+		}
+	}
+	return faults
 }
 
 func unlessOlder(version flux.Version, other string) string {

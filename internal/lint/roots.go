@@ -172,7 +172,7 @@ func (e *Entry) countUnrendered() {
 		})
 	}
 	f := &e.Findings[i]
-	f.Unchecked = "render depends on what only the cluster knows"
+	f.Unchecked = finding.DependsOnCluster
 	if e.Guessed() && e.Parent == nil {
 		f.Unchecked, f.Remedy = rootValuesUnknown, declareRoot
 	}

@@ -90,3 +90,19 @@ func TestAnotherTypeIsMinorIfTheChartSeemsToTakeIt(t *testing.T) {
 		})
 	}
 }
+
+func TestARequiredValueMayComeFromAnEncryptedSecret(t *testing.T) {
+	supplied := func(path string) Files {
+		secret := InWeb("Secret", "login", "stringData: {key: 'ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]'}\nsops: {version: 3.9.0, mac: a}")
+		from := "valuesFrom: [{kind: Secret, name: login, valuesKey: key, targetPath: " + path + "}]"
+		return Flux(ConfigMap(`key: {{ required "set api.key" .Values.api.key }} `), from).With(Files{
+			"charts/web/values.yaml":  "api: {key: '', user: ''}\n",
+			"clusters/prod/apps.yaml": Object("v1", "Namespace", "web", "") + Kustomization("apps", "./apps", "prune: true, decryption: {provider: sops}"),
+			"apps/login.yaml":         secret,
+		})
+	}
+	checkAll(t, map[string]expectation{
+		"that value":    {supplied("api.key"), "warning RenderSkipped", "needs api.key, which comes from Secret login"},
+		"another value": {supplied("api.user"), "warning RenderFailed", "set api.key"},
+	})
+}
