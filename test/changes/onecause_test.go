@@ -88,3 +88,14 @@ func TestABoundOutsideItsFormatIsRefusedFromKubernetes136(t *testing.T) {
 		}
 	}
 }
+
+func TestOneMistakeInEveryItemOfAListIsOneLine(t *testing.T) {
+	ports := "values:\n    ports:\n" + strings.Repeat("    - {port: PORT, name: pPORT, target: 1}\n", 4)
+	for _, port := range []string{"1", "2", "3", "4"} {
+		ports = strings.Replace(ports, "PORT", port, 2)
+	}
+	files := Flux(Object("v1", "Service", "web", "spec: {ports: {{ toJson .Values.ports }} }"), ports)
+	if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != "warning ObjectInvalid" || !strings.Contains(out, "4 times") {
+		t.Errorf("want one line:\n%s", out)
+	}
+}

@@ -96,5 +96,5 @@ func (f Line) cause() string {
 			f.said = reason // One edit brings all that waits for the same release.
 		}
 	}
-	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", f.said)
+	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", listIndex.ReplaceAllString(f.said, ""))
 }
