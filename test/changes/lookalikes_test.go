@@ -106,3 +106,32 @@ func TestARequiredValueMayComeFromAnEncryptedSecret(t *testing.T) {
 		"another value": {supplied("api.user"), "warning RenderFailed", "set api.key"},
 	})
 }
+
+func TestARootMayWaitForAnotherRoot(t *testing.T) {
+	for dependency, want := range map[string]string{"setup": "", "steup": "warning DependencyMissing"} {
+		files := Files{
+			"clusters/a/root.yaml": Kustomization("a", "./clusters/a", "prune: true, dependsOn: [{name: "+dependency+"}]"),
+			"setup/root.yaml":      Kustomization("setup", "./infrastructure", "prune: true"), "infrastructure/all.yaml": InWeb("ConfigMap", "a", ""),
+		}
+		if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != want {
+			t.Errorf("%s: want %q:\n%s", dependency, want, out)
+		}
+	}
+}
+
+func TestAParentReplacesTheVariablesInAPatchOfItsChild(t *testing.T) {
+	const sealed = "spec: {encryptedData: {ZONE: AgB4}}"
+	for written, want := range map[string]string{"${ZONE}": "", "$${ZONE}": "warning ManifestInvalid"} {
+		patch := `patches: [{target: {kind: ConfigMap}, patch: '[{"op": "add", "path": "/data/zone", "value": "` + written + `"}]'}]`
+		files := Files{
+			"clusters/prod/sync.yaml": Cluster("prod") + Object("v1", "Namespace", "web", "") +
+				Object("bitnami.com/v1alpha1", "SealedSecret", "settings, namespace: flux-system", sealed) +
+				Kustomization("parent", "./parent", "prune: true, postBuild: {substituteFrom: [{kind: Secret, name: settings}]}"),
+			"parent/child.yaml": Kustomization("child", "./child", "prune: true, postBuild: {substitute: {a: b}}, "+patch),
+			"child/all.yaml":    InWeb("ConfigMap", "a", "data: {a: b}"),
+		}
+		if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != want {
+			t.Errorf("%s: want %q:\n%s", written, want, out)
+		}
+	}
+}

@@ -101,7 +101,10 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 		other := c.Owners.Find(o, deploy.Kind(m.GroupKind.String()), m.Namespace, m.Name)
 		return references.Exact(m) && other != nil && other != o
 	})
-	known := o.Object.Entry.Applier() != nil || c.Undefined(o, d)
+	applier := o.Object.Entry.Applier()
+	// What a root waits for cannot come from the root, so a script may apply it from any folder.
+	isBelowRoot := applier != nil && object.RefOf(applier) != object.RefOf(o.Object.Unstructured)
+	known := isBelowRoot || c.Undefined(o, d)
 	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}

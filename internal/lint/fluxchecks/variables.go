@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -113,11 +114,24 @@ func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
 			continue
 		}
 		for _, variable := range o.Entry.Document.Built.Undefined {
-			if v.first("variable", variable.Name, variable.Field) {
+			if !v.isReplacedByParent(k, o, variable) && v.first("variable", variable.Name, variable.Field) {
 				v.reportUndefined(k, o, variable, sourcesKnown)
 			}
 		}
 	}
+}
+
+// isReplacedByParent reports whether a variable stands unescaped in a patch of a Kustomization whose own variables are replaced.
+// It is left there only because its value is not known.
+func (v *variableCheck) isReplacedByParent(k *lint.Owner, o lint.Object, variable build.Variable) bool {
+	own := k.Object.Entry
+	if own == nil || own.Document.Built == nil || !own.Document.Built.Substituted {
+		return false
+	}
+	at := o.Entry.Document.OfVariable(variable)
+	lines := v.cluster.LinesFrom(at)
+	inOwnFile := at.File == own.Locate(finding.Fault{Field: "spec.patches"}).File
+	return inOwnFile && len(lines) > 0 && strings.Contains(lines[0], "${"+variable.Name) && !strings.Contains(lines[0], "$${"+variable.Name)
 }
 
 func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable build.Variable, sourcesKnown bool) {
