@@ -19,7 +19,7 @@ func inRegistry(template, values string) Files {
 		"apps/web.yaml":                    release,
 		".portcullis.yaml":                 "version: 1\nexclude: [vendor]\n",
 		"vendor/web/Chart.yaml":            "apiVersion: v2\nname: web\nversion: 1.0.0\n",
-		"vendor/web/values.yaml":           "server: {replicas: 1, logLevel: info}\nworker: {logLevel: warn}\nsettings: {zone: a}\nbackup: {backupTarget: none}\nunread: 1\n",
+		"vendor/web/values.yaml":           "server: {replicas: 1, logLevel: info}\nworker: {logLevel: warn}\nsettings: {zone: a}\nbackup: {backupTarget: none, existingClaim: a}\nunread: 1\n",
 		"vendor/web/templates/server.yaml": template,
 	})
 }
@@ -50,6 +50,7 @@ func unknownKeys() map[string]bool {
 		"server: {logLevle: ''}":         false,
 		"settings: {backupTarget: s3}":   false,
 		"settings: {backupTarget: none}": true,
+		"settings: {existingClaim: b}":   true, // That of backup is another claim.
 		"unread: 2":                      false,
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 
@@ -73,16 +74,19 @@ func (s *unknownFinder) candidates(path values.Path, isTable bool) [][]values.Pa
 	return append(groups, s.inGlobals(path, isTable, 0), s.inGlobals(path, isTable, 1), s.movedTo(path))
 }
 
-// movedTo returns the one place at the top of a chart that has a key with a name of several words, such as backupTarget.
-// Charts move such keys between their sections. A key of a component stays there.
+// movedTo returns the one section at the top of a chart that declares a key and is named after its first word, as backupStore is after
+// backupTarget. In any other section the key configures something else, and so does a class of storage or a key of a component.
 func (s *unknownFinder) movedTo(path values.Path) []values.Path {
 	at, key := path[:len(path)-1], path[len(path)-1]
-	if key == strings.ToLower(key) || len(at) == 0 || s.isComponent(at) || !s.isChart(at[:len(at)-1]) {
+	subject := key[:max(0, strings.IndexFunc(key, unicode.IsUpper))]
+	isDistinctive := len(subject) > len("tls") && subject != "storage"
+	if !isDistinctive || len(at) == 0 || s.isComponent(at) || !s.isChart(at[:len(at)-1]) {
 		return nil
 	}
 	sections := slices.DeleteFunc(s.below(at[:len(at)-1], 1), func(section values.Path) bool {
 		_, declared := values.Lookup(s.known.defaults, join(section, key))
-		return !declared
+		_, written := s.effective.Lookup(join(section, key))
+		return !declared || written || !strings.Contains(strings.ToLower(section[len(section)-1]), subject)
 	})
 	if len(sections) != 1 || s.isComponent(sections[0]) {
 		return nil
