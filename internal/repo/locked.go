@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -22,6 +23,11 @@ func (r *Snapshot) IsLocked(name string) bool {
 	return err == nil && values.IsLocked(text)
 }
 
+func (r *Snapshot) isOtherBinary(name string) bool {
+	text, _ := fs.ReadFile(r.Files, name)
+	return !utf8.Valid(text) && !values.IsLocked(text)
+}
+
 // skipLocked applies Locked to the problems of files and builds.
 func (r *Snapshot) skipLocked() {
 	for _, d := range r.Documents {
@@ -30,7 +36,7 @@ func (r *Snapshot) skipLocked() {
 		}
 		name, _ := r.Inside(d.Problem.File)
 		causes := []string{name}
-		if strings.Contains(d.Problem.Message, "is not UTF-8") { // Kustomize does not name an env file.
+		if strings.Contains(d.Problem.Message, "is not UTF-8") && !slices.ContainsFunc(d.Suspects, r.isOtherBinary) { // Kustomize names no env file.
 			causes = d.Suspects
 		}
 		if i := slices.IndexFunc(causes, r.IsLocked); i >= 0 {

@@ -44,10 +44,10 @@ func TestAChangeBesideALockedFileDoesNotPass(t *testing.T) {
 func TestALockedFileHidesNoOtherError(t *testing.T) {
 	generator := Files{
 		"app.yaml": Application("web", "web", ""), "web/key": locked,
-		"web/kustomization.yaml": "resources: [missing.yaml]\nsecretGenerator: [{name: web, files: [key]}]\n",
+		"web/kustomization.yaml": "secretGenerator: [{name: web, files: [key], envs: [latin.env]}]\n", "web/latin.env": "A=\xe4\n",
 	}
 	for want, files := range map[string]Files{
-		"error RenderFailed":    Argo("{{ nope }}", "web", "").With(Files{"charts/web/secrets.txt": locked}),
+		"error RenderFailed":    Argo("{{ nope }}", "web", "").With(Files{"charts/web/all.yaml": locked}),
 		"error ManifestInvalid": generator,
 	} {
 		if out := runOnNew(t, files, nil, "validate", "."); Findings(out) != want {
