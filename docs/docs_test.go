@@ -17,7 +17,7 @@ func TestACodeIsExplainedWithoutItsExamples(t *testing.T) {
 }
 
 func TestAnEntryHasItsExampleAndItsPage(t *testing.T) {
-	const want = `The chart does not use the key. A key that is written once and also given to another chart of the same cluster, which may use it, is not reported. Neither is an empty list or map. One that resembles no key of the chart is minor.
+	const want = `The chart does not use the key. A key that is written once and also given to another chart of the same cluster, which may use it, is not reported. Neither is an empty list or map. One that resembles no key of the chart is minor (docs/command/check.md#minor-warnings).
 
     # examples/shop/apps/shop.yaml, with:
     spec:

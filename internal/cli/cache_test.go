@@ -151,7 +151,7 @@ func TestTheCacheNeverChangesTheOutput(t *testing.T) {
 			outputs[want] = true
 		}
 		// A changed-only run reports every finding that the edit adds, and none that a full run does not have.
-		old, full, changed := store.findings(t, before, "."), store.findings(t, files, "."), store.findings(t, both, "--base ../base .")
+		old, full, changed := store.findings(t, before, "--all-warnings ."), store.findings(t, files, "--all-warnings ."), store.findings(t, both, "--base ../base .")
 		for id, f := range changed {
 			if whole := full[id]; f.Code == "ReferenceMissing" && whole.Code == f.Code && whole.Severity == f.Severity {
 				changed[id] = whole // It stands at the changed line instead of at the reference.

@@ -141,7 +141,7 @@ func TestInlineIgnores(t *testing.T) {
 		"replicas: 2 # portcullis:ignore UnknownValue why":                           "prod.yaml:1:13: .*IgnoreUnused",
 		"replicas: x # portcullis:ignore SchemaViolation why":                        "not rendered because of an accepted error: Application argocd/a",
 	} {
-		files.with(tree{"web/prod.yaml": text}).expect(t, "validate .", 0, want)
+		files.with(tree{"web/prod.yaml": text}).expect(t, "validate --all-warnings .", 0, want)
 	}
 }
 
@@ -193,7 +193,7 @@ func TestOneWrittenKeyGivesOneFinding(t *testing.T) {
 		"apps.yaml":  argoApp("a", "web", shared) + "---\n" + argoApp("b", "web", shared) + "---\n" + argoApp("c", "db", shared),
 		"shared.txt": "replicas: 2\nsize: 2\nregion: north\n",
 	})
-	files.expect(t, "validate .", 0, `^shared.txt:3:1: .*also in Application argocd/b, Application argocd/c`, "^3 passed, 0 failed, 1 warning,")
+	files.expect(t, "validate --all-warnings .", 0, `^shared.txt:3:1: .*also in Application argocd/b, Application argocd/c`, "^3 passed, 0 failed, 1 warning,")
 	files["shared.txt"] = "replicas: many"
 	files.expect(t, "validate .", 1, `\A.*also in Application argocd/b\).*\n1 passed, 2 failed`)
 	files.expect(t, "validate -o json .", 1, `(?s)SchemaViolation.*"name": "b".*SchemaViolation`)
