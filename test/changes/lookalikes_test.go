@@ -18,7 +18,7 @@ func checkAll(t *testing.T, cases map[string]expectation) {
 
 func TestAWorkloadOfTheDistributionMayBeAppliedInPart(t *testing.T) {
 	dns := func(namespace, spec string) string {
-		return Object("apps/v1", "Deployment", "dns, namespace: "+namespace, "spec: {selector: {matchLabels: {app: dns}}, "+spec+"}")
+		return Object("apps/v1", "Deployment", "coredns, namespace: "+namespace, "spec: {selector: {matchLabels: {app: dns}}, "+spec+"}")
 	}
 	applied := func(text string) Files { return Manifests(Files{"apps/dns.yaml": text}) }
 	const refused = "error FieldInvalid, error FieldInvalid"
@@ -26,6 +26,7 @@ func TestAWorkloadOfTheDistributionMayBeAppliedInPart(t *testing.T) {
 		"a part":               {applied(dns("kube-system", "replicas: 2")), "", ""},
 		"a wrong field":        {applied(dns("kube-system", "replicas: two")), "error FieldInvalid", "spec.replicas"},
 		"another namespace":    {applied(dns("web", "replicas: 2")), refused, "containers: is required"},
+		"another name":         {applied(strings.Replace(dns("kube-system", "replicas: 2"), "coredns", "agent", 1)), refused, ""},
 		"a template":           {applied(dns("kube-system", "template: {metadata: {labels: {app: dns}}}")), "error FieldInvalid", "containers: is required"},
 		"misplaced containers": {applied(dns("kube-system", "containers: [{name: dns}]")), refused + ", warning FieldUnknown", ""},
 		"client-side apply":    {Synced(dns("kube-system", "replicas: 2"), ""), refused, ""},
@@ -41,8 +42,11 @@ func TestAHealthCheckNeedsNoNamespaceForAnObjectOfUnknownScope(t *testing.T) {
 		}
 	}
 	checkAll(t, map[string]expectation{
-		"no namespace":      {checked("example.com/v1", "Plugin", "cloud"), "", ""},
-		"a namespace":       {checked("example.com/v1", "Plugin", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
+		"no namespace": {checked("example.com/v1", "Plugin", "cloud"), "", ""},
+		"a namespace":  {checked("example.com/v1", "Plugin", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
+		"one of a chart": {checked("example.com/v1", "Plugin", "cloud").With(Flux(Object("example.com/v1", "Plugin", "cloud", ""), "")).With(Files{
+			"clusters/prod/apps.yaml": "", "apps/cloud.yaml": "", "clusters/prod/sync.yaml": checked("example.com/v1", "Plugin", "cloud")["clusters/prod/sync.yaml"],
+		}), "warning DependencyMissing", "one in namespace web"},
 		"a namespaced kind": {checked("v1", "ConfigMap", "cloud, namespace: web"), "warning DependencyMissing", "one in namespace web"},
 	})
 }

@@ -85,8 +85,10 @@ func (t Target) of(u *unstructured.Unstructured) Target {
 // adjustsSystemWorkload reports whether an object only sets some fields of a workload that the distribution may have installed.
 // Containers anywhere in it show that it is meant to be whole.
 func adjustsSystemWorkload(u *unstructured.Unstructured) bool {
-	isWorkload := u.GroupVersionKind().Group == "apps" && slices.Contains([]string{"Deployment", "DaemonSet", "StatefulSet"}, u.GetKind())
-	if !isWorkload || u.GetNamespace() != "kube-system" || values.At(u.Object, "spec", "template") != nil {
+	installed := []string{"coredns", "kube-dns", "kube-proxy", "aws-node", "metrics-server", "local-path-provisioner"}
+	isWorkload := u.GroupVersionKind().Group == "apps" && slices.Contains([]string{"Deployment", "DaemonSet"}, u.GetKind())
+	isInstalled := isWorkload && u.GetNamespace() == "kube-system" && slices.Contains(installed, u.GetName())
+	if !isInstalled || values.At(u.Object, "spec", "template") != nil {
 		return false
 	}
 	return !values.Any(u.Object, nil, func(at values.Path, _ any) bool { return slices.Contains(at, "containers") })

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -102,9 +103,9 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 		return references.Exact(m) && other != nil && other != o
 	})
 	applier := o.Object.Entry.Applier()
-	// What a root waits for cannot come from the root, so a script may apply it from any folder.
-	isBelowRoot := applier != nil && object.RefOf(applier) != object.RefOf(o.Object.Unstructured)
-	known := isBelowRoot || c.Undefined(o, d)
+	// A script that applies a root, in place of a bootstrap, may apply what the root waits for from any folder.
+	isScripted := applier == nil || object.RefOf(applier) == object.RefOf(o.Object.Unstructured) && applier.GetName() != remote.Bootstrap
+	known := !isScripted || c.Undefined(o, d)
 	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}

@@ -83,7 +83,8 @@ func isProvided(c *lint.Cluster, server *lint.APIServer, id object.ID) bool {
 	index := c.IndexAt(server)
 	return index.Has(id) || slices.ContainsFunc(index.Named(id.Name), func(p references.Provided) bool {
 		namespaced, known := c.Namespaced(p.By, server)
-		seemsClusterScoped := !known && id.Namespace == "" && p.By.GetNamespace() == ""
+		isRendered := slices.ContainsFunc(index.Causes(p), func(o lint.Object) bool { return o.Rendered }) // Helm adds the namespace.
+		seemsClusterScoped := !known && !isRendered && id.Namespace == "" && p.By.GetNamespace() == ""
 		return p.Itself && p.GroupKind == id.GroupKind && (!namespaced || seemsClusterScoped)
 	})
 }

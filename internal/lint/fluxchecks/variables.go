@@ -125,7 +125,7 @@ func (v *variableCheck) undefined(k *lint.Owner, sourcesKnown bool) {
 // It is left there only because its value is not known.
 func (v *variableCheck) isReplacedByParent(k *lint.Owner, o lint.Object, variable build.Variable) bool {
 	own := k.Object.Entry
-	if own == nil || own.Document.Built == nil || !own.Document.Built.Substituted {
+	if own == nil || own.Document.Built == nil || !own.Document.Built.Substituted || !flux.Substitutes(k.Object.Unstructured) {
 		return false
 	}
 	at := o.Entry.Document.OfVariable(variable)
