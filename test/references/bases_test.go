@@ -70,7 +70,7 @@ func TestAnUnknownFieldOfAnUnusedBaseIsReportedOnRequest(t *testing.T) {
 		"without an applier":     {in("base/a"), ".", false},
 		"a base that is used":    {unused.With(changes.Files{"apps/kustomization.yaml": "resources: [a.yaml, ../base/a]"}), ".", false},
 	} {
-		got := run(t, filepath.Join(c.files.Write(t), "new"), strings.Fields(c.paths+" --all-warnings"))
+		got := run(t, filepath.Join(c.files.Write(t), "new"), strings.Fields(c.paths))
 		noted := slices.ContainsFunc(got.Summary.Notes, func(note string) bool { return strings.Contains(note, "nothing applies: 1 (base/a)") })
 		if reported := slices.ContainsFunc(got.Results, func(f result) bool { return f.Code == "FieldUnknown" }); reported == c.left || noted != c.left {
 			t.Errorf("%s: want it left out: %v, got %+v", name, c.left, got)

@@ -137,7 +137,7 @@ func run(t *testing.T, dir string, args []string) report {
 			}
 			return os.DirFS(name)
 		},
-	}, slices.Concat([]string{"validate", "--no-cache", "-o", "json"}, args))
+	}, slices.Concat([]string{"validate", "--no-cache", "--all-warnings", "-o", "json"}, args))
 	if err := json.Unmarshal([]byte(out.String()), &r); err != nil {
 		t.Fatalf("no report: %v: %s", err, errors.String())
 	}

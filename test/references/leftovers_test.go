@@ -35,7 +35,7 @@ func TestWhatNoClusterGetsIsNotJudgedAsOne(t *testing.T) {
 		"an overlay without any applier":                 {files: app},
 		"an overlay in the paths of a cluster":           {files: cluster.With(changes.Files{".portcullis.yaml": "version: 1\nclusters: [{name: eu, paths: [clusters/eu, w/old]}]"})},
 	} {
-		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{".", "--all-warnings"})
+		got := run(t, filepath.Join(c.files.Write(t), "new"), []string{"."})
 		want := []string{"FieldUnknown", "ReferenceMissing"}
 		if c.leftover != "" {
 			want = want[:1]
