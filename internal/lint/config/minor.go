@@ -22,8 +22,9 @@ func (c *Config) countMinor(result *lint.Result) {
 	placeOf := func(f lint.Finding) place { return place{f.Position, f.Code, f.Topic} }
 	listed, left := map[place]bool{}, map[place]bool{}
 	for _, e := range result.Entries {
+		ofOperator := e.Release != nil && e.Release.GitOps == nil // Its verdict is that of the webhook.
 		for _, f := range e.Findings {
-			isMinor := f.Minor && f.Severity == finding.Warning && f.Unchecked == ""
+			isMinor := f.Minor && !ofOperator && f.Severity == finding.Warning && f.Unchecked == ""
 			if !isMinor || c.levelOf(f) != "" {
 				listed[placeOf(f)] = true
 			}
