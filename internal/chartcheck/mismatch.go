@@ -73,7 +73,9 @@ func (r Release) lostDefaults(tools Tools, violations []finding.Fault) []finding
 		if slices.ContainsFunc(violations, func(f finding.Fault) bool { return f.Field == origin.Field }) || tools.Schemas.AsksType(r.Chart, m.path) {
 			continue
 		}
-		replacesScalar := (m.wants == aBoolean || m.wants == aNumber) && (m.wrote == aMap || m.wrote == aList)
+		wantsScalar := m.wants == aBoolean || m.wants == aNumber
+		wroteCollection := m.wrote == aMap || m.wrote == aList
+		replacesScalar := wantsScalar && wroteCollection
 		switch {
 		case r.switchesOff(tools, m.path):
 		case r.listsAllDefaults(tools, m):

@@ -51,11 +51,11 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 func (c *Cluster) isLeftOver(e *Entry) bool {
 	d := e.Document
 	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Applier() == nil
-	mayBeRoot := e.Release != nil && e.Release.GitOps == nil || tools.IsResource(&d.Unstructured) && !isLeafOfFlux(d)
+	mayBeRoot := tools.IsResource(&d.Unstructured) && !isLeafOfFlux(d)
 	return c.Layout.leftovers[c.Name] || isPlainFile && !mayBeRoot
 }
 
-// isLeafOfFlux reports whether a document is a release or an image automation of Flux. No bootstrap starts with one.
+// isLeafOfFlux reports whether a document is a release or an image automation of Flux. Neither leads to other files.
 func isLeafOfFlux(d *repo.Document) bool {
 	return slices.Contains([]string{flux.GroupHelm, "image." + flux.Domain}, d.GroupVersionKind().Group)
 }

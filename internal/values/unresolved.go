@@ -19,6 +19,9 @@ var pluginReference = regexp.MustCompile(`<(path|vault|secret):`)
 
 // pluginReferenceAt returns where the first reference of a text starts, or -1.
 func pluginReferenceAt(text string) int {
+	if !strings.Contains(text, "<") { // Every string of every object gets here.
+		return -1
+	}
 	if at := pluginReference.FindStringIndex(text); at != nil {
 		return at[0]
 	}

@@ -104,8 +104,10 @@ func missingDependency(c *lint.Cluster, o *lint.Owner, d lint.Dependency) object
 	})
 	applier := o.Object.Entry.Applier()
 	// A script that applies a root, in place of a bootstrap, may apply what the root waits for from any folder.
-	isScripted := applier == nil || object.RefOf(applier) == object.RefOf(o.Object.Unstructured) && applier.GetName() != remote.Bootstrap
-	known := !isScripted || c.Undefined(o, d)
+	appliesItself := applier != nil && object.RefOf(applier) == object.RefOf(o.Object.Unstructured)
+	isScriptedRoot := appliesItself && applier.GetName() != remote.Bootstrap
+	hasKnownCluster := applier != nil && !isScriptedRoot
+	known := hasKnownCluster || c.Undefined(o, d)
 	if shown := known || meant.Evidence == references.OtherNamespace; !shown || index.Hides(id, meant.Evidence) {
 		return objectcheck.Problem{}
 	}

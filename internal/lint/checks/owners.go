@@ -25,7 +25,10 @@ func ownerConflicts(_ context.Context, c *lint.Cluster) error {
 	owners, superseded := map[identity]*lint.Entry{}, supersededGuesses(c)
 	for _, e := range c.Entries {
 		r := e.Release
-		if r == nil || r.Rendered == nil || superseded[e] || (r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD) {
+		if r == nil || r.Rendered == nil || superseded[e] {
+			continue
+		}
+		if r.Applier != chartcheck.Flux && r.Applier != chartcheck.ArgoCD {
 			continue
 		}
 		at, near, reported := c.APIServerOfRelease(e), e.ConflictScope(), map[*lint.Entry]finding.Severity{}
