@@ -8,6 +8,7 @@ import (
 	. "github.com/onsi/gomega"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -121,7 +122,13 @@ var _ = Describe("A running manager", func() {
 		p.managed(ctx, false)
 		p.becomes(ctx, s, siphonName, v2alpha1.ConditionTablesResolved, metav1.ConditionUnknown, v2alpha1.ReasonTablesPending)
 		close(registry)
-		p.becomes(ctx, s, siphonName, v2alpha1.ConditionTablesResolved, metav1.ConditionTrue, v2alpha1.ReasonTablesPublished)
+		// The reason is left open: it is TablesPublished only until the next full pass, which a cache that lags can cause at once.
+		Eventually(func(g Gomega) {
+			g.Expect(w.Live.Get(ctx, key(p.namespace, siphonName), s)).To(Succeed())
+			g.Expect(apimeta.IsStatusConditionTrue(s.Status.Conditions, v2alpha1.ConditionTablesResolved)).To(BeTrue())
+			g.Expect(s.Status.TablesDigest).To(Equal("sha256:one"))
+		}, atOnce, 100*time.Millisecond).Should(Succeed())
+		Expect(p.published(ctx).Data).To(Equal(map[string]string{"a.yaml": "table: a\n"}))
 	})
 
 	It("restores at once what somebody deletes", func(ctx context.Context) {
