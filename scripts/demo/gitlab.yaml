@@ -1,3 +1,4 @@
+# For the demo's stand-in chart. For a real cluster, start from examples/gitlab.yaml.
 apiVersion: apps.gitlab.com/v2alpha1
 kind: GitLabCore
 metadata:
