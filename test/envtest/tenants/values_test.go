@@ -56,7 +56,8 @@ var _ = Describe("Values that cost more than they weigh", func() {
 		message := t.becomes(ctx, "late", v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonValuesReferenceInvalid)
 		Expect(message).To(ContainSubstring("aliases"))
 		runtime.ReadMemStats(&after) // The manager runs in this process.
-		Expect((after.Sys-before.Sys)>>20).To(BeNumerically("<", 512), "MiB the manager took from the machine")
+		// Sys can also fall, and the difference of two unsigned numbers would then wrap around.
+		Expect(after.Sys>>20).To(BeNumerically("<", before.Sys>>20+512), "MiB the manager has from the machine")
 	})
 
 	It("are left alone in a secrets.yml that takes minutes to read", func(ctx context.Context) {
