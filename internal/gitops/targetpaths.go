@@ -92,8 +92,10 @@ func (r Release) awaitingTargets(faults []finding.Fault, known Values) []finding
 	}
 	for i, ref := range fields(r.Resource.Object).sub("spec").maps("valuesFrom") {
 		path, source := ref.text("targetPath"), ref.text("kind")+" "+ref.text("name")
-		_, isWritten := values.LookupField(known.Effective.Values(), path)
-		if path == "" || isWritten || ref.is("optional") || !slices.Contains(known.Missing, source) {
+		if path == "" || ref.is("optional") || !slices.Contains(known.Missing, source) {
+			continue
+		}
+		if _, isWritten := values.LookupField(known.Effective.Values(), path); isWritten {
 			continue
 		}
 		for n, f := range faults {

@@ -54,15 +54,14 @@ func (r *run) charted(name string) (Resource, bool) {
 // chartUse is a build of an Application that includes a folder with charts.
 type chartUse struct {
 	common Resource
-	root   *folder
-	// folders are all those of the build.
+	// folders are all those of the build, its root first.
 	folders []*folder
 }
 
 func (r *run) useCharts(b kustomized, common Resource) {
 	for _, f := range b.folders {
 		if len(f.charts) > 0 {
-			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b.folders[0], b.folders})
+			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b.folders})
 		}
 	}
 }
@@ -82,7 +81,7 @@ func (r *run) addCharted() {
 		}
 		for _, use := range r.chartUses[dir] {
 			own := map[string]string{}
-			r.inheritNamespace(use.root, "", own)
+			r.inheritNamespace(use.folders[0], "", own)
 			r.addCharts(f, own[dir], use)
 		}
 		if len(r.chartUses[dir]) == 0 {
@@ -102,8 +101,8 @@ func (r *run) addCharts(f *folder, namespace string, use chartUse) {
 	if keys := laterKeys(f, r.foldersAround(f, use)); len(keys) > 0 {
 		resource.Object["patchedLater"] = keys
 	}
-	if use.root != nil { // Otherwise it is not known which overlay labels the objects.
-		r.addChartLabels(&resource, use.root, f.dir)
+	if len(use.folders) > 0 { // Otherwise it is not known which overlay labels the objects.
+		r.addChartLabels(&resource, use.folders[0], f.dir)
 	}
 	resource.Cluster, resource.AppliedBy, resource.Source = use.common.Cluster, use.common.AppliedBy, use.common.Source
 	r.result.Resources = append(r.result.Resources, resource)

@@ -12,7 +12,7 @@ import (
 
 // foldersAround returns the folders of the build that uses the charts of a folder. Without an Application, that can be any that includes it.
 func (r *run) foldersAround(own *folder, use chartUse) []*folder {
-	if use.root != nil {
+	if len(use.folders) > 0 {
 		return use.folders
 	}
 	others := map[*folder]bool{}
