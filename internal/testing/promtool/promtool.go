@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -24,10 +23,19 @@ func Installed() bool {
 	return err == nil
 }
 
-// Rules returns the path of the chart's alerts.
+// Rules returns the path of the chart's alerts, which it looks for above the folder that the test runs in.
 func Rules() string {
-	_, file, _, _ := runtime.Caller(0)
-	return filepath.Join(filepath.Dir(file), "..", "..", "..", "charts", "portcullis", "monitoring", "alerts.yaml")
+	const rules = "charts/portcullis/monitoring/alerts.yaml"
+	dir, err := os.Getwd()
+	if err != nil {
+		return rules
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, rules)); err == nil {
+			return filepath.Join(dir, rules)
+		}
+	}
+	return rules
 }
 
 // Run runs promtool. Its output is in the error.
