@@ -58,7 +58,7 @@ func (p *pass) says(o outcome.Outcome) release.Report {
 		}.From(p.upgradeable)
 		c.Message = p.Secrets.Clean(c.Message)
 		says.Conditions = append(says.Conditions, c)
-		if p.upgradeable.Stops() && !p.keepsUp() {
+		if p.upgradeable.Stops() && !p.keepsUp() && !p.newerReleaseUnavailable() {
 			says.Blocked = p.upgradeable
 		}
 	}
