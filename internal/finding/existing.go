@@ -15,21 +15,31 @@ func Digest(value string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte
 // Occurrences returns the Value of a FieldDuplicate that stands for several, from a digest for each of them.
 func Occurrences(digests []string) string { return strings.Join(digests, " ") }
 
+// shifting matches list indexes, line numbers and chart versions, which shift without making a finding new.
+var shifting = regexp.MustCompile(`\[\d+\]|(?:line |:)\d+|\d+\.\d+\.\d+`)
+
+// Identities returns for each finding a digest that it shares with those that Existing takes for the same.
+func Identities(faults []Fault) []string {
+	var out []string
+	for _, f := range faults {
+		out = append(out, Digest(f.identity()))
+	}
+	return out
+}
+
 // Existing reports for each finding of after whether before has it too: the same code and severity for the same value of the same
 // field. One of before excuses one of after, that at the same list index first. Admission and --base both go by this rule.
 func Existing(before, after []Fault) []bool {
-	// List indexes, line numbers and chart versions shift without making a finding new.
-	shifting := regexp.MustCompile(`\[\d+\]|(?:line |:)\d+|\d+\.\d+\.\d+`)
 	atField, anywhere := map[[2]string]int{}, map[string]int{}
 	for _, f := range before {
-		id := f.identity(shifting)
+		id := f.identity()
 		atField[[2]string{id, f.Field}]++
 		anywhere[id]++
 	}
 	out := make([]bool, len(after))
 	for _, moved := range []bool{false, true} {
 		for i, f := range after {
-			if id := f.identity(shifting); !out[i] && anywhere[id] > 0 && (moved || atField[[2]string{id, f.Field}] > 0) {
+			if id := f.identity(); !out[i] && anywhere[id] > 0 && (moved || atField[[2]string{id, f.Field}] > 0) {
 				out[i] = true
 				atField[[2]string{id, f.Field}]--
 				anywhere[id]--
@@ -69,7 +79,7 @@ func (f Fault) occurrences() []string {
 	return strings.Fields(f.Value)
 }
 
-func (f Fault) identity(shifting *regexp.Regexp) string {
+func (f Fault) identity() string {
 	field := cmp.Or(f.Source.Path, f.Field)
 	if f.Code == ObjectInvalid { // Its Value identifies it; the value that it is traced to can change.
 		field = ""

@@ -68,7 +68,8 @@ func TestTheReconcilerDoesNotFollowAVersionThatLosesTheRoute(t *testing.T) {
 		for parts, stops := range map[string]bool{"{}": true, ingress: false} {
 			next := core(t, "10.0.2", backups, parts)
 			next.Object["status"] = map[string]any{"version": "9.11.4"}
-			found, err := r.Plan(t.Context(), review(t, r, nil, next).Plan.Inputs)
+			in := review(t, r, nil, next).Plan.Inputs
+			found, err := r.Review(t.Context(), admit.Request{Inputs: &in})
 			if err != nil || found.Outcome(true).Stops() != stops {
 				t.Errorf("with %s: %v (%v), want a stop: %t", parts, found.Outcome(true), err, stops)
 			}

@@ -12,11 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
@@ -32,61 +30,31 @@ func (r *Reconciler) checkPath(ctx context.Context, p *pass, in plan.Inputs) out
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
-	return refusal(in.GitLabVersionFaults(history.Migrated))
+	return admit.Refusal(in.GitLabVersionFaults(history.Migrated))
 }
 
-// refusal is the outcome of the errors among the faults.
-func refusal(faults []finding.Fault) outcome.Outcome {
-	verdict := finding.Verdict{Faults: faults}
-	if !verdict.Refused() {
-		return outcome.Continue{}
+// awaitsChart returns why a GitLab version waits that was raised together with a chart that cannot be applied yet.
+func (p *pass) awaitsChart(review admit.Review) outcome.Outcome {
+	pl := &review.Plan
+	applied := !p.recovered && p.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
+	if pl.Rendered != nil && p.upgradeable.Stops() && p.hop == nil && p.Ran() && !applied &&
+		pl.PinsGitLab() && pl.Migrates() != cmp.Or(review.History.Migrated, p.OldStatus.GitLabVersion) {
+		return p.upgradeable
 	}
-	reason, message := admit.Explain(verdict)
-	if code := verdict.Errors()[0].Code; code == finding.VersionDowngrade {
-		reason = v2alpha1.ReasonDowngradeRefused
-	} else if code == finding.UpgradePathBroken {
-		reason = v2alpha1.ReasonUpgradePathBroken
-	}
-	return outcome.Refuse{Reason: reason, Message: message}
+	return outcome.Continue{}
 }
 
-// guardDatabase stops a plan that would run the wrong migrations, run on the database of another instance, or generate keys for an
-// existing database. No webhook sees a change of referenced values, or reads a Secret.
-func (r *Reconciler) guardDatabase(ctx context.Context, p *pass, pl *plan.Plan) outcome.Outcome {
+// guardKeys notes the database of a plan, and stops one that would generate keys for an existing database. No webhook reads a Secret.
+func (r *Reconciler) guardKeys(ctx context.Context, p *pass, review admit.Review) outcome.Outcome {
+	pl := &review.Plan
 	if pl.Rendered == nil {
 		return outcome.Continue{} // It is not applied.
 	}
-	history, err := plan.ReadHistory(ctx, r.Reviewer.Facts, p.core)
-	var conflicts []finding.Fault
-	if err == nil {
-		conflicts, err = pl.DatabaseFaults(ctx, r.Reviewer.Facts, history)
-	}
-	if err != nil {
-		p.Step = release.Gathering // A read that failed says nothing about the spec.
-		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
-	}
-	if o := refusal(conflicts); o.Stops() {
-		return o
-	}
-	// What an earlier operator applied goes on being repaired.
-	applied := p.Ran() && !p.recovered && p.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
-	if o := refusal(pl.GitLabVersionFaults(history.Migrated)); o.Stops() && !applied {
-		p.upgradeable = o
-		return o
-	}
-	// A GitLab version that was raised together with a chart that cannot be applied yet waits for that chart.
-	if ran := cmp.Or(history.Migrated, p.OldStatus.GitLabVersion); p.upgradeable.Stops() && p.hop == nil && p.Ran() && !applied &&
-		pl.PinsGitLab() && pl.Migrates() != ran {
-		return p.upgradeable
-	}
-	if o := r.guardBindings(ctx, p.core, pl, history); o.Stops() {
-		return o
-	}
 	p.database = &version.Database{ID: pl.DatabaseID(), Migrated: pl.Migrates(), Secrets: persistentSecrets(pl), Bindings: pl.Bindings().Places}
-	if history.Of == "" || p.stored.Status.RanVersion() != "" {
+	if review.History.Of == "" || p.stored.Status.RanVersion() != "" {
 		return outcome.Continue{}
 	}
-	return r.awaitSecrets(ctx, p, history)
+	return r.awaitSecrets(ctx, p, review.History)
 }
 
 // awaitSecrets waits for the Secrets that belong to a recorded database. Those that a later chart adds are generated as usual.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -88,14 +89,19 @@ func (p *pass) follows() bool { return p.core.Spec.Version.Type != v2alpha1.Vers
 
 // tryPlan makes a plan for a version that does not run yet, and says why it cannot be gone to.
 func (r *Reconciler) tryPlan(ctx context.Context, p *pass, in plan.Inputs) (plan.Plan, outcome.Outcome) {
-	review, err := r.Reviewer.Plan(ctx, in)
+	baseline := r.Engine.Baseline(p.Pass, r.Reviewer.Facts)
+	review, err := r.Reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
 	if err == nil {
 		p.Secrets = review.Plan.Effective.Secrets()
 		var stops []finding.Code
 		if !p.core.Status.Upgrading() { // No policy stops an upgrade under way.
 			stops = p.CheckPolicies(review.Plan)
 		}
-		switch o := review.Outcome(true, stops...).(type) {
+		o := review.Outcome(true, stops...)
+		if !o.Stops() {
+			o = review.Hold(ctx, baseline)
+		}
+		switch o := o.(type) {
 		case outcome.Wait:
 			err = errors.New(o.Message)
 		case outcome.Refuse:

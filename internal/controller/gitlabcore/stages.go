@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
@@ -121,20 +122,36 @@ func (r *Reconciler) plan(ctx context.Context, p *pass, in plan.Inputs) (plan.Pl
 	if o := r.missingInput(p, in); o.Stops() {
 		return plan.Plan{}, o
 	}
-	review, err := r.Reviewer.Plan(ctx, in)
+	baseline := r.Engine.Baseline(p.Pass, r.Reviewer.Facts)
+	review, err := r.Reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
 	if err != nil {
 		return plan.Plan{}, outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
 	}
-	// It comes before NotePlan, so that the status never has the digest of values that it refuses.
-	if o := r.guardDatabase(ctx, p, &review.Plan); o.Stops() {
+	// These come before NotePlan, so that the status never has the digest of values that are held.
+	if o := p.awaitsChart(review); o.Stops() {
 		return review.Plan, o
 	}
-	if o := holdNewSettings(p, review); o.Stops() {
+	if o := review.Hold(ctx, baseline); o.Stops() {
+		p.noteHeld(o)
 		return review.Plan, o
 	}
+	if o := r.guardKeys(ctx, p, review); o.Stops() {
+		return review.Plan, o
+	}
+	p.Checked = new(review.Checked())
 	o := review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
 	p.NoteWarnings(review.Verdict, review.Plan.Missing, o)
 	return review.Plan, o
+}
+
+// noteHeld chooses the condition that reports why a change is held.
+func (p *pass) noteHeld(o outcome.Outcome) {
+	refused, ok := o.(outcome.Refuse)
+	if !ok {
+		p.Step = release.Gathering // A read that failed says nothing about the spec.
+	} else if refused.Reason == v2alpha1.ReasonDowngradeRefused || refused.Reason == v2alpha1.ReasonUpgradePathBroken {
+		p.upgradeable = o
+	}
 }
 
 // missingInput waits for what spec.version or spec.chart.valuesFrom names and is not there yet.

@@ -79,9 +79,13 @@ func (r *Reconciler) perform(ctx context.Context, p *release.Pass, orbit *v2alph
 		}
 		return o
 	}
-	review, err := r.Reviewer.Plan(ctx, in)
+	baseline := r.Engine.Baseline(p, r.Reviewer.Facts)
+	review, err := r.Reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
+	}
+	if o = review.Hold(ctx, baseline); o.Stops() {
+		return o
 	}
 	never := append(p.NotePlan(review.Plan), finding.OptionRefused, finding.NoIndexerPool, finding.DuplicateObject)
 	o = review.Outcome(p.Ran(), never...)

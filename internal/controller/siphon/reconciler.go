@@ -94,9 +94,13 @@ func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
 	if rest, unchanged := r.Engine.Unchanged(ctx, p.Pass, in); unchanged && !p.tablesDue() {
 		return r.Engine.CheckUnchanged(ctx, p.Pass, rest)
 	}
-	review, err := r.Reviewer.Plan(ctx, in)
+	baseline := r.Engine.Baseline(p.Pass, r.Reviewer.Facts)
+	review, err := r.Reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: baseline})
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonRenderFailed, Err: err}
+	}
+	if o = review.Hold(ctx, baseline); o.Stops() {
+		return o
 	}
 	o = review.Outcome(p.Ran(), p.NotePlan(review.Plan)...)
 	if p.NoteWarnings(review.Verdict, review.Plan.Missing, o); o.Stops() {

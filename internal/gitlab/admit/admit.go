@@ -1,9 +1,7 @@
-// Package admit is the check all three doors make: definition, rules, version, values, schema and render, every fault
-// collected, in one verdict.
+// Package admit checks a resource of the GitLab kinds: definition, rules, version, values, schema, render and the change from what
+// runs, with every fault collected in one verdict. The webhook, the reconcilers and the command all run the table in checks.go.
 //
-// Pure but for the facts and the renderer it is given. The webhook answers with the verdict, the offline
-// command prints it, and the reconciler makes the same check before it acts, so that a webhook that was away changes
-// nothing about what runs.
+// It is pure but for the facts, the baseline and the renderer it is given.
 package admit
 
 import (
@@ -11,17 +9,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
@@ -58,109 +52,48 @@ type Request struct {
 	NoRender bool
 	// SkipRender, if not nil, may do so once the values are merged.
 	SkipRender func(plan.Plan) bool
+	// RenderRefused renders the chart also where its values are refused, for its objects alone.
+	RenderRefused bool
 	// Strict adds faults for structured fields the definition does not have. The API server answers those itself
 	// before it asks a webhook; an offline check has to.
 	Strict bool
+	// Inputs, if not nil, are a stored resource with facts that were gathered already. They take the place of New.
+	Inputs *plan.Inputs
+	// Baseline, if not nil, takes the place of Old. The status of the resource then says which version ran.
+	Baseline Baseline
 }
 
 // Review is a verdict and the plan it was made on.
 type Review struct {
 	Verdict finding.Verdict
 	Plan    plan.Plan
+	// History is the version record of a GitLabCore.
+	History plan.History
 
+	// errors are those of the verdict, by when they hold a running release.
+	errors map[holding][]finding.Fault
+	// unread is why a part of the check was not made.
+	unread error
 	// invalid says that the definition refuses the object, and unrenderable that its values or its templates do.
 	invalid, unrenderable bool
 }
 
 // Review checks one object against everything that can be known. The error says that the check could not be made.
 func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
-	sizes := tooLarge(req.New, req.Old)
-	if finding.Refused(sizes) {
-		return Review{Verdict: finding.Verdict{Faults: sizes}}, nil
+	var written []finding.Fault
+	if req.Inputs == nil {
+		if written = tooLarge(req.New, req.Old); finding.Refused(written) {
+			return Review{Verdict: finding.Verdict{Faults: written}}, nil
+		}
+		written = append(written, definition.Recreation(req.New.GetAnnotations())...)
 	}
-	review, err := r.reviewWithRatchet(ctx, req)
-	review.Verdict.Add(sizes...)
-	review.Verdict.Add(definition.Recreation(req.New.GetAnnotations())...)
+	s, err := r.prepare(ctx, req)
+	if err != nil {
+		return Review{}, err
+	}
+	review, err := s.run(ctx)
+	review.Verdict.Add(written...)
 	return review.listed(), err
-}
-
-// reviewWithRatchet makes the check and lets the faults pass that the stored object has as well. Those of the definition have been
-// let pass already, exactly where the API server does it, which refuses every other one in its own words.
-func (r *Reviewer) reviewWithRatchet(ctx context.Context, req Request) (Review, error) {
-	next, err := r.check(ctx, req, req.New, req.Old)
-	if err != nil {
-		return Review{}, err
-	}
-	stored := sync.OnceValues(func() (check, error) { return r.check(ctx, req, req.Old, nil) })
-	rendered := sync.OnceValues(func() (check, error) {
-		old, err := stored()
-		if err == nil {
-			old.planned = nil // What is wrong with the stored values keeps nothing from being said of their templates.
-			old.render(ctx, r.Tools)
-		}
-		return old, err
-	})
-	if req.Old != nil && finding.Refused(slices.Concat(next.ruled, next.planned)) {
-		// Where the stored object cannot be checked in time nothing is known of its age, and the refusal stands.
-		if old, err := stored(); err == nil {
-			next.ruled, next.planned = finding.Ratchet(old.ruled, next.ruled), finding.Ratchet(old.planned, next.planned)
-		}
-	}
-	next.renders = next.renders && (req.SkipRender == nil || !req.SkipRender(next.plan))
-	next.render(ctx, r.Tools)
-	if req.Old != nil && finding.Refused(next.shown) {
-		if old, err := rendered(); err == nil {
-			next.shown = finding.Ratchet(old.shown, next.shown)
-		}
-	}
-	unrenderable := finding.Refused(slices.Concat(next.planned, next.shown))
-	next.judge(ctx, r.Tools)
-	if req.Old != nil && finding.Refused(next.judged) {
-		if old, err := rendered(); err == nil {
-			old.judge(ctx, r.Tools)
-			next.judged = finding.Ratchet(old.judged, next.judged)
-		}
-	}
-	r.checkHazards(ctx, &next, rendered)
-	r.checkBindings(ctx, &next, rendered)
-	r.checkRollback(ctx, &next)
-	if err := r.checkHandOver(ctx, &next); err != nil {
-		return Review{}, err
-	}
-	next.checkPath(ctx, r.Tools, rendered)
-	if req.Old != nil {
-		known, _, _ := unstructured.NestedString(req.Old.Object, "status", "skippedObjectsDigest")
-		next.shown = plan.WithoutKnownSkipped(next.shown, known)
-	}
-	review := next.review()
-	review.invalid, review.unrenderable = finding.Refused(next.defined), unrenderable
-	return review, nil
-}
-
-// Plan checks a stored object on facts that were gathered already, for the reconciler.
-func (r *Reviewer) Plan(ctx context.Context, in plan.Inputs) (Review, error) {
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(in.Resource.Object())
-	if err != nil {
-		return Review{}, fmt.Errorf("read %s: %w", in.Resource.Release(), err)
-	}
-	u := &unstructured.Unstructured{Object: content}
-	u.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(kinds.Of(in.Resource.Object())))
-	defined, err := r.define(ctx, u, nil)
-	if err != nil {
-		return Review{}, err
-	}
-	c := check{defined: defined, renders: true, reconciling: true, object: u}
-	if err := r.evaluate(ctx, &c, in, nil); err != nil {
-		return Review{}, err
-	}
-	c.render(ctx, r.Tools)
-	c.judge(ctx, r.Tools)
-	r.checkRollback(ctx, &c)
-	if err := r.checkHandOver(ctx, &c); err != nil {
-		return Review{}, err
-	}
-	c.checkRoutes(ctx, r.Tools)
-	return c.review().listed(), nil
 }
 
 // listed puts a verdict into the form every door prints.

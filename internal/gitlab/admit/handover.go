@@ -24,27 +24,26 @@ type LiveHelmReleases interface {
 // checkHandOver refuses to adopt a release that Flux still manages. Refusing it at admission also stops a commit that
 // replaces the HelmRelease, before Flux prunes that and so uninstalls the release. A stored resource that waits is not
 // refused again: its dry run would hold back the commit that suspends the HelmRelease.
-func (r *Reviewer) checkHandOver(ctx context.Context, c *check) error {
-	cluster, live := r.Facts.(LiveHelmReleases)
-	if !live || c.plan.Resource == nil || !adopts(c.object) || adopts(c.stored) {
-		return nil
+func checkHandOver(ctx context.Context, s *subject) ([]finding.Fault, error) {
+	cluster, live := s.Facts.(LiveHelmReleases)
+	if !live || !adopts(s.object) || adopts(s.request.Old) {
+		return nil, nil
 	}
 	// A version in the status may be Helm's, recovered from the namespace. Only the kinds tell that the operator has applied something.
-	if len(c.plan.Resource.Object().GetReleaseStatus().RenderedKinds) > 0 {
-		return nil
+	if len(s.plan.Resource.Object().GetReleaseStatus().RenderedKinds) > 0 {
+		return nil, nil
 	}
 	const field = "spec.adoptHelmRelease"
-	key := c.plan.Resource.Release()
+	key := s.plan.Resource.Release()
 	found, err := cluster.HelmReleases(ctx, key.Namespace)
 	if errors.Is(err, fs.ErrPermission) {
-		c.shown = append(c.shown, finding.Fault{
+		return []finding.Fault{{
 			Severity: finding.Warning, Code: finding.NotCompared, Field: field,
 			Message: "the operator may not list HelmReleases, so it is not known whether Flux still manages the release",
-		})
-		return nil
+		}}, nil
 	}
 	if err != nil {
-		return fmt.Errorf("look for a HelmRelease of %s: %w", key, err)
+		return nil, fmt.Errorf("look for a HelmRelease of %s: %w", key, err)
 	}
 	for _, u := range found {
 		installs := gitops.KeyOfHelmRelease(&u)
@@ -53,18 +52,17 @@ func (r *Reviewer) checkHandOver(ctx context.Context, c *check) error {
 			continue
 		}
 		who := "a Flux HelmRelease"
-		if u.GetNamespace() == key.Namespace && c.plan.Audience != plan.AnyCaller {
+		if u.GetNamespace() == key.Namespace && s.plan.Audience != plan.AnyCaller {
 			who = "the Flux HelmRelease " + u.GetName()
 		}
-		c.shown = append(c.shown, finding.Fault{
+		return []finding.Fault{{
 			Severity: finding.Error, Code: finding.OwnerConflict, Field: field,
 			Message: fmt.Sprintf("%s still manages the release %s/%s and is not suspended: Flux would undo the operator's changes, "+
 				"and removing the HelmRelease would uninstall the release", who, key.Namespace, key.Name),
 			Remedy: "set spec.suspend: true on the HelmRelease in a commit of its own, and replace it once Flux has applied that",
-		})
-		break
+		}}, nil
 	}
-	return nil
+	return nil, nil
 }
 
 func adopts(u *unstructured.Unstructured) bool {

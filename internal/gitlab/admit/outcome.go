@@ -72,12 +72,13 @@ func reason(codes []finding.Code) outcome.Reason {
 	return out
 }
 
-// Outcome says whether a reviewed plan may be performed. An object that once ran is stopped only by what Helm would
+// Outcome says whether a reviewed plan that is not held may be performed. An object that once ran is stopped only by what Helm would
 // refuse too: a rule that got stricter with a new Operator must not stop a production instance. Never lists the codes
 // that stop it nevertheless, as an upgrade that loses a route does.
 func (r Review) Outcome(ran bool, never ...finding.Code) outcome.Outcome {
+	r.Verdict.Faults = slices.DeleteFunc(slices.Clone(r.Verdict.Faults), func(f finding.Fault) bool { return slices.Contains(r.errors[byAPIServer], f) })
 	forbidden := slices.ContainsFunc(r.Verdict.Errors(), func(f finding.Fault) bool {
-		return f.Code == finding.RouteRemoved || f.Code == finding.OwnerConflict || slices.Contains(never, f.Code)
+		return f.Code == finding.RouteRemoved || slices.Contains(never, f.Code)
 	})
 	if r.Plan.Rendered != nil && !forbidden && (ran || !r.Verdict.Refused()) {
 		return outcome.Continue{}

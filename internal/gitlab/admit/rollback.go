@@ -19,29 +19,26 @@ type LiveCharts interface {
 
 // checkRollback warns that a Siphon or an Orbit moves to an older chart. ADR 0020 says why that is not refused.
 // A GitLabCore is checked against its database.
-func (r *Reviewer) checkRollback(ctx context.Context, c *check) {
-	if c.plan.Release.Kind == plan.ReleaseKindGitLabCore {
-		r.checkDatabase(ctx, c)
-		return
+func checkRollback(ctx context.Context, s *subject) ([]finding.Fault, error) {
+	if s.core() != nil || s.plan.Rendered == nil {
+		return nil, nil
 	}
-	if c.plan.Rendered == nil {
-		return
-	}
-	f, to := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}, c.plan.Chart.Ref
-	ran, err := r.ranVersions(ctx, c.plan)
+	var found []finding.Fault
+	f, to := finding.Fault{Severity: finding.Warning, Code: finding.ChartDowngrade, Field: "spec.version"}, s.plan.Chart.Ref
+	ran, err := s.ranVersions(ctx, s.plan)
 	if err != nil {
 		f.Code, f.Message = finding.NotCompared, "the live objects could not be read, so the running chart version is not known"
-		c.shown = append(c.shown, f)
+		found = append(found, f)
 	}
 	target, _ := semver.NewVersion(to.Version)
 	for _, text := range ran {
 		if from, err := semver.StrictNewVersion(text); err == nil && target != nil && target.LessThan(from) {
 			f.Message = fmt.Sprintf("chart %s is downgraded from %s to %s", to.Name, from, to.Version)
 			f.Remedy = fmt.Sprintf("use %s or later, unless you mean to roll back", from)
-			c.shown = append(c.shown, f)
-			return
+			return append(found, f), nil
 		}
 	}
+	return found, nil
 }
 
 // ranVersions returns the chart versions of the status and of the Deployments: an adopted, restored or re-created resource has no status.

@@ -51,7 +51,7 @@ func TestAnInstanceThatRanIsRepairedWhateverItsSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	review, err := r.Plan(t.Context(), in)
+	review, err := r.Review(t.Context(), admit.Request{Inputs: &in})
 	if err != nil || review.Outcome(true).Stops() || !review.Outcome(false).Stops() || renders != 1 {
 		t.Errorf("after %d renders, it ran: %v; it did not: %v; %v", renders, review.Outcome(true), review.Outcome(false), err)
 	}

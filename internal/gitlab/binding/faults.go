@@ -13,6 +13,11 @@ import (
 // AnnotationAccept lists the refused changes that are meant. Each entry is KIND.DIGEST and covers one move from one place to another.
 const AnnotationAccept = "operator.gitlab.com/accept-data-change"
 
+// Entries splits the value of AnnotationAccept.
+func Entries(annotation string) []string {
+	return strings.FieldsFunc(annotation, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
+}
+
 // Context is what findings about changes need beside them.
 type Context struct {
 	// Before and After are the values of the two renders. Before is empty where only its places are known.
@@ -39,7 +44,7 @@ func Faults(changes []Change, c Context) []finding.Fault {
 	}
 	var causes []cause
 	groups := map[cause][]Change{}
-	accepted := strings.FieldsFunc(c.Accepted, func(r rune) bool { return r == ',' || r == ' ' || r == '\n' })
+	accepted := Entries(c.Accepted)
 	edited := editedValues(c.Before, c.After)
 	for _, change := range changes {
 		exact := acceptance(changes, change.Kind)

@@ -6,20 +6,20 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
-// CheckUpdate returns the errors, and the warnings about the version and the data, that the webhook gives for a GitLabCore once its previous
-// revision runs.
+// CheckUpdate returns what the webhook says about a change of a GitLabCore whose previous revision runs: its errors, and the warnings
+// that the check of one revision cannot give.
 func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) ([]finding.Fault, error) {
 	if k.FieldsOnly || after.Object.GetKind() != v2alpha1.KindGitLabCore {
 		return nil, nil
@@ -35,29 +35,26 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	status := map[string]any{"version": ran.Target, "gitlabVersion": ran.Migrates()}
 	next := after.Object.DeepCopy()
 	next.Object["status"] = status
-	review, err := reviewer.Review(ctx, admit.Request{New: next})
+	baseline := admit.Planned(sync.OnceValue(func() *plan.Plan {
+		ran.Render(ctx, reviewer.Tools) // Its findings are those of the base revision.
+		return &ran
+	}))
+	review, err := reviewer.Review(ctx, admit.Request{New: next, Baseline: baseline})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
-	if review.Plan.Resource == nil {
-		return nil, nil
-	}
-	// The stored object is not passed, since it would be read with the ConfigMaps of the new revision.
-	faults := slices.Concat(review.Verdict.Faults, review.Plan.Rules(review.Plan.Resource.Object()))
-	faults = k.withBackupOf(ctx, ran, review.Plan, faults)
-	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool {
-		return f.Severity != finding.Error && !slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken}, f.Code)
+	faults := slices.DeleteFunc(review.Verdict.Faults, func(f finding.Fault) bool {
+		// The comparison of the two revisions reports a refused update itself, for objects of any kind.
+		return f.Code == finding.UpdateRefused || f.Severity != finding.Error && !f.Transition &&
+			!slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}, f.Code)
 	})
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
-	faults = finding.Soften(faults, ", if chart "+ran.Target+" runs as the base revision suggests", func(finding.Fault) bool {
+	return finding.Soften(faults, ", if chart "+ran.Target+" runs as the base revision suggests", func(f finding.Fault) bool {
+		if f.Code == finding.DataDetached || f.Code == finding.DataLoss {
+			return ran.Incomplete()
+		}
 		return kind != string(v2alpha1.VersionStatic) || ran.Incomplete() && ran.Target == review.Plan.Target
-	})
-	if review.Plan.Rendered == nil {
-		return faults, nil
-	}
-	ran.Render(ctx, reviewer.Tools) // Its findings are those of the base revision.
-	was, is := ran.Bindings(), review.Plan.Bindings()
-	return slices.Concat(faults, ran.WithoutCertainty(review.Plan.BindingFaults(binding.Compare(was, is), &ran)), binding.NotRead(was, is, "spec")), nil
+	}), nil
 }
 
 // planOf returns the version and the values of a GitLabCore, and an empty plan for one that cannot be read.

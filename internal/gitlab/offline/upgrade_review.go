@@ -44,17 +44,24 @@ func (k *Checker) upgrade(ctx context.Context, req lint.Request, from, to string
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
 	}
+	var previous *plan.Plan
 	if running.Chart != nil {
-		if out.running, err = atHop(ctx, reviewer, running, nil); err != nil {
+		review, err := atHop(ctx, reviewer, running, nil)
+		if err != nil {
 			return nil, err
 		}
+		out.running, previous = outcome(review, reviewer.Tools), &review.Plan
 	}
-	previous := out.running
 	for _, hop := range in.Path {
-		if previous, err = atHop(ctx, reviewer, in.AtHop(hop), previous); err != nil {
+		step := in.AtHop(hop)
+		step.Resource, step.Path = plan.OfGitLabCore(core), []plan.Hop{hop}
+		review, err := atHop(ctx, reviewer, step, previous)
+		if err != nil {
 			return nil, err
 		}
-		out.hops = append(out.hops, hopReview{hop.Version, previous})
+		out.hops, previous = append(out.hops, hopReview{hop.Version, outcome(review, reviewer.Tools)}), &review.Plan
+		core = core.DeepCopy()
+		core.Status = v2alpha1.GitLabCoreStatus{ReleaseStatus: v2alpha1.ReleaseStatus{Version: hop.Version, GitLabVersion: previous.Migrates()}}
 	}
 	return out, nil
 }
@@ -85,25 +92,17 @@ func upgrading(u *unstructured.Unstructured, from, to string) (*v2alpha1.GitLabC
 	return core, nil
 }
 
-// atHop reviews a resource with one chart. A chart that refuses the values is rendered all the same, so that its objects can be compared.
-func atHop(ctx context.Context, reviewer *admit.Reviewer, in plan.Inputs, previous *lint.Outcome) (*lint.Outcome, error) {
-	review, err := reviewer.Plan(ctx, in)
+// atHop reviews a resource with one chart, as a change from the plan before it, if there is one. A chart that refuses the values
+// is rendered all the same, so that its objects can be compared.
+func atHop(ctx context.Context, reviewer *admit.Reviewer, in plan.Inputs, before *plan.Plan) (admit.Review, error) {
+	review, err := reviewer.Review(ctx, admit.Request{Inputs: &in, Baseline: admit.Planned(func() *plan.Plan { return before }), RenderRefused: true})
 	if err != nil {
-		return nil, fmt.Errorf("internal error: %w", err)
-	}
-	if review.Plan.Rendered == nil && review.Plan.RenderErr == nil {
-		review.Plan.Render(ctx, reviewer.Tools)
-	}
-	if previous != nil && previous.Release.Rendered != nil {
-		review.Verdict.Add(review.Plan.Hazards(ctx, reviewer.Tools, plan.Applied{Objects: previous.Release.Rendered.Objects})...)
-		review.Verdict.Add(review.Plan.LostRoutes(func() plan.Routes {
-			return plan.RoutesOf(previous.Release.Rendered.Objects, previous.Release.Effective)
-		})...)
+		return review, fmt.Errorf("internal error: %w", err)
 	}
 	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("interrupted: %w", err)
+		return review, fmt.Errorf("interrupted: %w", err)
 	}
-	return outcome(review, reviewer.Tools), nil
+	return review, nil
 }
 
 // upgrade is the way of a resource from one chart version to another one.

@@ -152,9 +152,11 @@ func (in Inputs) stepFaults(from *semver.Version, to image, hop Hop, resumes boo
 		return one(finding.Error, finding.UpgradePathBroken, fmt.Sprintf("the upgrade to GitLab %s has not finished, so %s cannot follow yet", from, to),
 			"wait until status.version is "+hop.Version)
 	case len(in.Path) == 0:
-		return one(finding.Warning, finding.UpgradePathBroken, fmt.Sprintf(
+		found := one(finding.Warning, finding.UpgradePathBroken, fmt.Sprintf(
 			"GitLab goes from %s to %s with the same chart, so it is applied at once, without the steps of an upgrade", from, to),
 			"raise the chart version with it")
+		found[0].Transition = true
+		return found
 	}
 	return nil
 }

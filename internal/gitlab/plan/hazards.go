@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -23,6 +24,9 @@ type Applied struct {
 	// Stored, if set, returns the render of the stored spec. A hazard that it has too is a warning, so that other edits stay possible.
 	Stored func() *render.Result
 }
+
+// acceptEmptyVolumes and the name of a StatefulSet are the entry of binding.AnnotationAccept that lets another one replace it.
+const acceptEmptyVolumes = "empty-volumes."
 
 // suspicion is a hazard before it is traced to a value.
 type suspicion struct {
@@ -125,8 +129,12 @@ func (a Applied) stored(like *unstructured.Unstructured) *unstructured.Unstructu
 
 // emptyVolumes looks for the successor of a StatefulSet that is no longer rendered. One whose claims exist has its data.
 func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []suspicion {
+	entry := acceptEmptyVolumes + old.GetName()
+	if slices.Contains(binding.Entries(p.Resource.Object().GetAnnotations()[binding.AnnotationAccept]), entry) {
+		return nil
+	}
 	for _, next := range p.Rendered.Objects {
-		if hazard.EmptyVolumes(old, next) == "" || counterpart(applied.Objects, next) != nil ||
+		if hazard.EmptyVolumes(old, next) == "" || !hazard.SameApplication(old, next) || counterpart(applied.Objects, next) != nil ||
 			slices.ContainsFunc(applied.Objects, func(claim *unstructured.Unstructured) bool { return hazard.Uses(next, claim) }) {
 			continue
 		}
@@ -134,7 +142,7 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 		f := finding.Fault{
 			Code:    finding.DataLoss,
 			Message: "StatefulSet " + old.GetName() + " is replaced by one with another name, which starts on empty volumes",
-			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, set spec.suspend: true together with the change, then resume",
+			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, add the annotation " + binding.AnnotationAccept + ": " + entry,
 		}
 		if applied.stored(next) != nil {
 			f.Severity = finding.Warning
@@ -143,6 +151,18 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 		return []suspicion{{f, chartcheck.Symptom{Object: next, Field: values.Path{"metadata", "name"}, Persists: persists}}}
 	}
 	return nil
+}
+
+// OrLive completes the objects that were applied last with those of a plan that are live already, as if these were unchanged.
+// Admission may have altered a live object, so nothing is refused because of it alone.
+func (p *Plan) OrLive(applied, live []*unstructured.Unstructured) *render.Result {
+	all := slices.Clone(applied)
+	for _, o := range p.Rendered.Objects {
+		if counterpart(applied, o) == nil && counterpart(live, o) != nil {
+			all = append(all, o)
+		}
+	}
+	return &render.Result{Objects: all}
 }
 
 // counterpart ignores namespaces: a release has only one, and its chart need not write it.

@@ -73,12 +73,10 @@ func (p *Plan) ingressTurnedOff(had []string) bool {
 
 // Running returns the plan before the upgrade: that of the stored spec, if that is for the chart that runs, or else this chart
 // with the values of the plan. Stored may be nil. Without the chart it has no render.
-func (p *Plan) Running(ctx context.Context, tools chartcheck.Tools, facts Facts, stored func() *Plan) *Plan {
+func (p *Plan) Running(ctx context.Context, tools chartcheck.Tools, facts Facts, stored *Plan) *Plan {
 	hop := Hop{Version: p.Resource.running().Version}
-	if stored != nil {
-		if old := stored(); old.Rendered != nil && old.Target == hop.Version {
-			return old
-		}
+	if stored != nil && stored.Rendered != nil && stored.Target == hop.Version {
+		return stored
 	}
 	var err error
 	if hop.Chart, hop.Err, err = open(facts, p.Resource, hop.Version); err != nil || hop.Chart == nil {

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 )
 
@@ -26,6 +27,8 @@ const lastAppliedKey = "objects.json.gz"
 type lastApplied struct {
 	Version string                       `json:"version"`
 	Objects []*unstructured.Unstructured `json:"objects"`
+	// Checked is nil where an earlier operator wrote it.
+	Checked *plan.Checked `json:"checked,omitempty"`
 }
 
 // lastAppliedDigest goes into the status, so that the right to write Secrets is not enough to have objects applied. It is keyed
@@ -58,7 +61,7 @@ func (e *Engine) saveLastApplied(ctx context.Context, p *Pass, rendering Renderi
 		return o.GetKind() == "Secret" && slices.ContainsFunc(rendering.Guarded, func(g object.Ref) bool { return g.Name == o.GetName() })
 	})
 	var err error
-	if *p.LastApplied, err = e.writeLastApplied(ctx, p, lastApplied{Version: p.Version, Objects: objects}); err != nil {
+	if *p.LastApplied, err = e.writeLastApplied(ctx, p, lastApplied{Version: p.Version, Objects: objects, Checked: p.Checked}); err != nil {
 		logf.FromContext(ctx).Error(err, "the running version cannot be repaired while a change waits")
 	}
 }
@@ -99,12 +102,17 @@ func (e *Engine) writeLastApplied(ctx context.Context, p *Pass, content lastAppl
 // LastApplied returns the objects that were applied last. There are none where the stored copy is gone, was changed, or is of
 // another version than the one that ran.
 func (e *Engine) LastApplied(ctx context.Context, p *Pass) ([]*unstructured.Unstructured, error) {
+	content, err := e.decodeLastApplied(ctx, p)
+	return content.Objects, err
+}
+
+func (e *Engine) decodeLastApplied(ctx context.Context, p *Pass) (lastApplied, error) {
 	if p.LastApplied == nil || *p.LastApplied == "" {
-		return nil, nil
+		return lastApplied{}, nil
 	}
 	_, live, err := e.readLastApplied(ctx, p.Owner.Release)
 	if err != nil || lastAppliedDigest(live) != *p.LastApplied {
-		return nil, err
+		return lastApplied{}, err
 	}
 	var content lastApplied
 	zip, err := gzip.NewReader(bytes.NewReader(live.Data[lastAppliedKey]))
@@ -112,10 +120,10 @@ func (e *Engine) LastApplied(ctx context.Context, p *Pass) ([]*unstructured.Unst
 		err = json.NewDecoder(zip).Decode(&content)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("decode Secret %s: %w", live.Name, err)
+		return lastApplied{}, fmt.Errorf("decode Secret %s: %w", live.Name, err)
 	}
 	if content.Version != p.OldStatus.RanVersion() {
-		return nil, nil
+		return lastApplied{}, nil
 	}
-	return content.Objects, nil
+	return content, nil
 }

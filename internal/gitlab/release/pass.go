@@ -69,6 +69,8 @@ type Pass struct {
 	BeforeApply func(context.Context) error
 	// LastApplied is the digest of the stored copy of what was applied last; nil for a kind that keeps none. See Repair.
 	LastApplied *string
+	// Checked is stored with that copy.
+	Checked *plan.Checked
 	// Suspended says that the pass only reports.
 	Suspended bool
 	// OnSecretChange is empty for a kind that reads no Secret.

@@ -1,6 +1,7 @@
 package release
 
 import (
+	"cmp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -16,8 +17,10 @@ import (
 
 // warnings are those of one check.
 type warnings struct {
-	// reason is the code that all have in common, and message lists them; both are empty for none.
-	reason, message string
+	// config are about the configuration, and change about the step that leads to it.
+	config, change []finding.Fault
+	// changed says that the values or the chart are not those of the last pass.
+	changed bool
 	// skipped names the rendered objects that an administrator creates. Most charts have some, so they are told of in an event
 	// alone.
 	skipped string
@@ -27,7 +30,7 @@ type warnings struct {
 // webhook was asked, and faults of a release that ran before and goes on in spite of them. The objects that are missing have a
 // condition of their own.
 func (p *Pass) NoteWarnings(verdict finding.Verdict, missing []plan.MissingObject, o outcome.Outcome) {
-	p.warnings = &warnings{}
+	p.warnings = &warnings{changed: p.OldStatus.EffectiveValuesDigest != p.NewStatus.EffectiveValuesDigest || p.OldStatus.RanVersion() != p.Version}
 	faults := verdict.Faults
 	if o.Stops() {
 		faults = verdict.Warnings()
@@ -35,33 +38,45 @@ func (p *Pass) NoteWarnings(verdict finding.Verdict, missing []plan.MissingObjec
 	faults = slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
 		return f.Code == finding.ReferenceMissing && slices.ContainsFunc(missing, func(m plan.MissingObject) bool { return m.Field == f.Field })
 	})
-	var found []string
 	for _, f := range faults {
-		if f.Code == finding.ObjectSkipped {
+		switch {
+		case f.Code == finding.ObjectSkipped:
 			p.warnings.skipped = f.Message
-			continue
-		}
-		if found = append(found, f.Field+": "+f.Text()); len(found) == 1 {
-			p.warnings.reason = string(f.Code)
-		} else if p.warnings.reason != string(f.Code) {
-			p.warnings.reason = v2alpha1.ConditionConfigWarning
+		case f.Code == finding.UpdateRefused: // The API server gives its own answer in this pass.
+		case f.Transition:
+			p.warnings.change = append(p.warnings.change, f)
+		default:
+			p.warnings.config = append(p.warnings.config, f)
 		}
 	}
-	p.warnings.message = condition.Join(found)
 	p.NewStatus.SkippedObjectsDigest = plan.SkippedDigest(p.warnings.skipped)
 }
 
-// conditions sets or removes the condition of the warnings. A pass without a check leaves it.
+// conditions sets or removes the conditions of the warnings. A pass without a check leaves them. No check finds the warnings of
+// a change once it is applied, so they stay until the next change.
 func (w *warnings) conditions(list []metav1.Condition, at condition.Pass) []metav1.Condition {
-	switch {
-	case w == nil:
+	if w == nil {
 		return list
-	case w.message == "":
-		return condition.Without(list, v2alpha1.ConditionConfigWarning)
 	}
-	return condition.Merge(list, at, metav1.Condition{
-		Type: v2alpha1.ConditionConfigWarning, Status: metav1.ConditionTrue, Reason: w.reason, Message: w.message,
-	})
+	list = withWarnings(list, at, v2alpha1.ConditionConfigWarning, w.config)
+	if w.changed || len(w.change) > 0 {
+		list = withWarnings(list, at, v2alpha1.ConditionChangeWarning, w.change)
+	}
+	return list
+}
+
+// withWarnings sets a condition that lists findings, or removes it for none. Its reason is the code that all have in common.
+func withWarnings(list []metav1.Condition, at condition.Pass, conditionType string, faults []finding.Fault) []metav1.Condition {
+	if len(faults) == 0 {
+		return condition.Without(list, conditionType)
+	}
+	reason, found := string(faults[0].Code), make([]string, len(faults))
+	for i, f := range faults {
+		if found[i] = f.Field + ": " + f.Text(); f.Code != faults[0].Code {
+			reason = conditionType
+		}
+	}
+	return condition.Merge(list, at, metav1.Condition{Type: conditionType, Status: metav1.ConditionTrue, Reason: reason, Message: condition.Join(found)})
 }
 
 // sendEvents sends the events that every kind has, each when its condition begins or says something new.
@@ -73,13 +88,14 @@ func (e *Engine) sendEvents(p *Pass, after plan.Object) {
 		{v2alpha1.ConditionInitialized, v2alpha1.ReasonHelmReleaseExists, v2alpha1.ReasonHelmReleaseExists},
 		{v2alpha1.ConditionAdopted, v2alpha1.ReasonHelmRecordRemains, v2alpha1.ReasonHelmRecordRemains},
 		{v2alpha1.ConditionConfigWarning, "", v2alpha1.EventConfigWarning},
+		{v2alpha1.ConditionChangeWarning, "", ""},
 	} {
 		was := apimeta.FindStatusCondition(p.OldStatus.Conditions, c.condition)
 		is := apimeta.FindStatusCondition(after.GetReleaseStatus().Conditions, c.condition)
 		if is == nil || c.reason != "" && is.Reason != c.reason || was != nil && was.Reason == is.Reason && was.Message == is.Message {
 			continue
 		}
-		e.Events.Eventf(after, nil, corev1.EventTypeWarning, c.event, "Reconcile", "%s", eventText(is.Message))
+		e.Events.Eventf(after, nil, corev1.EventTypeWarning, cmp.Or(c.event, is.Reason), "Reconcile", "%s", eventText(is.Message))
 	}
 	if p.warnings != nil && p.warnings.skipped != "" && p.OldStatus.SkippedObjectsDigest != p.NewStatus.SkippedObjectsDigest {
 		e.Events.Eventf(after, nil, corev1.EventTypeNormal, v2alpha1.EventObjectsSkipped, "Reconcile", "%s", eventText(p.warnings.skipped))

@@ -62,7 +62,7 @@ func severityOf(c metav1.Condition) string {
 		abnormal = false
 	case v2alpha1.ConditionStalled:
 		abnormal = holds
-	case v2alpha1.ConditionConfigWarning, v2alpha1.ConditionSuspended, v2alpha1.ConditionRestartRequired:
+	case v2alpha1.ConditionConfigWarning, v2alpha1.ConditionChangeWarning, v2alpha1.ConditionSuspended, v2alpha1.ConditionRestartRequired:
 		abnormal, severity = holds, severityWarning
 	case v2alpha1.ConditionProgressing:
 		if abnormal = !holds && c.Reason != v2alpha1.ReasonUpgradeComplete; strings.HasPrefix(c.Reason, v2alpha1.ReasonRetryingPrefix) {

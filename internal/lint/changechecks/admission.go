@@ -36,3 +36,13 @@ func refusedAdmissions(ctx context.Context, c *compare.Comparison) []Finding {
 	}
 	return out
 }
+
+// reviewedAsUpdate reports whether an object is of a GitLabCore in both revisions, so that its webhook judges the change.
+func reviewedAsUpdate(c *compare.Comparison, n *compare.Node) bool {
+	r := n.Release
+	if r == nil || r.Counterpart == nil || r.Entry.Object.GetKind() != "GitLabCore" {
+		return false
+	}
+	_, ok := c.Head.Options.Checkers.For(r.Entry.Object.GroupVersionKind()).(UpdateChecker)
+	return ok
+}

@@ -230,7 +230,7 @@ func reconcilerAgrees(ctx context.Context, e corpus.Example) {
 	reviewer := w.offline
 	in, err := plan.Gather(ctx, reviewer.Facts, resource, reviewer.Settings)
 	Expect(err).NotTo(HaveOccurred())
-	planned, err := reviewer.Plan(ctx, in)
+	planned, err := reviewer.Review(ctx, admit.Request{Inputs: &in})
 	Expect(err).NotTo(HaveOccurred())
 	review, err := reviewer.Review(ctx, admit.Request{New: fresh})
 	Expect(err).NotTo(HaveOccurred())

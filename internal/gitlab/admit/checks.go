@@ -1,0 +1,107 @@
+package admit
+
+import (
+	"context"
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// check is one row of the table that every way in runs.
+type check struct {
+	name string
+	// run returns the findings. The error says that the review cannot go on.
+	run func(context.Context, *subject) ([]finding.Fault, error)
+	// ofFields says that it judges the resource's own fields. What the chart says about the same field is then left out.
+	ofFields bool
+	// ratchets turns an error into a warning where the stored resource has it too.
+	ratchets bool
+	holds    holding
+}
+
+// holding says when an error of a check keeps the reconciler from changing a release that runs.
+type holding int
+
+const (
+	// whenNew holds an error that the release is known not to have had when it was last applied.
+	whenNew holding = iota
+	// unlessTolerated also holds it where that is not known.
+	unlessTolerated
+	// always is for a check that compares with what runs, and so finds only what a change does.
+	always
+	// byPolicyStatus leaves it to status.policies, which also knows when a policy came.
+	byPolicyStatus
+	// byAPIServer leaves it to the API server, which is asked before anything else is applied.
+	byAPIServer
+)
+
+// The checks whose findings other checks go by.
+const (
+	definitionCheck = "definition"
+	valuesCheck     = "values"
+	renderCheck     = "render"
+)
+
+// checks returns the table. The path comes last, since it may use up the time of a review.
+func checks() []check {
+	return []check{
+		{name: definitionCheck, run: checkDefinition, ofFields: true},
+		{name: "rules", run: checkRules, ofFields: true, ratchets: true},
+		{name: valuesCheck, run: checkValues, ratchets: true},
+		{name: renderCheck, run: checkRender, ratchets: true},
+		{name: "declared secrets", run: checkDeclaredSecrets, ratchets: true, holds: byAPIServer},
+		{name: "policies", run: checkPolicies, ratchets: true, holds: byPolicyStatus},
+		{name: "hazards", run: checkHazards, holds: always},
+		{name: "bindings", run: checkBindings, holds: always},
+		{name: "database", run: checkDatabase, ratchets: true, holds: always},
+		{name: "GitLab version", run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
+		{name: "rollback", run: checkRollback},
+		{name: "hand-over", run: checkHandOver, holds: always},
+		{name: "path", run: checkPath, ratchets: true},
+	}
+}
+
+// run makes every check, and puts their findings together.
+func (s *subject) run(ctx context.Context) (Review, error) {
+	var verdict, ofFields finding.Verdict
+	errors := map[holding][]finding.Fault{}
+	for _, c := range checks() {
+		if s.plan.Resource == nil && c.name != definitionCheck {
+			continue // A kind without a chart.
+		}
+		found, err := c.run(ctx, s)
+		if err != nil {
+			return Review{}, err
+		}
+		if c.ratchets && finding.Refused(found) {
+			found = s.ratchet(ctx, c, found)
+		}
+		s.found[c.name] = found
+		if c.ofFields {
+			ofFields.Add(found...)
+		} else {
+			found = withoutRepeats(ofFields, found)
+		}
+		verdict.Add(found...)
+		errors[c.holds] = append(errors[c.holds], finding.Verdict{Faults: found}.Errors()...)
+	}
+	return Review{
+		Verdict: verdict, Plan: s.plan, History: s.history, errors: errors, unread: s.unread,
+		invalid:      finding.Refused(s.found[definitionCheck]),
+		unrenderable: finding.Refused(slices.Concat(s.found[valuesCheck], s.found[renderCheck])),
+	}, nil
+}
+
+// ratchet lets the errors pass that the stored resource has as well. Where that cannot be checked in time, nothing is known of
+// their age, and they stand.
+func (s *subject) ratchet(ctx context.Context, c check, found []finding.Fault) []finding.Fault {
+	previous := s.previous(ctx)
+	if previous == nil {
+		return found
+	}
+	before, err := c.run(ctx, previous)
+	if err != nil {
+		return found
+	}
+	return finding.Ratchet(before, found)
+}

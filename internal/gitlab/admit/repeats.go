@@ -1,0 +1,42 @@
+package admit
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// withoutRepeats returns the faults of a plan that say something new. Where the definition or a rule already refuses a structured
+// field, what the chart has to say about the value derived from it is the same mistake in other words: at that field,
+// below it, or above it, where a value is derived from several fields or the field was left out as unreadable.
+func withoutRepeats(said finding.Verdict, faults []finding.Fault) []finding.Fault {
+	refused, above := map[string]bool{}, map[string]bool{}
+	for _, f := range said.Errors() {
+		refused[f.Field] = f.Field != ""
+		for field := range parents(f.Field) {
+			above[field] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(faults), func(f finding.Fault) bool {
+		if f.Field == "" || (f.Code != finding.SchemaViolation && f.Code != finding.FieldInvalid && f.Code != finding.RenderFailed) {
+			return false
+		}
+		for field := range parents(f.Field) {
+			if refused[field] {
+				return true
+			}
+		}
+		return f.Code == finding.SchemaViolation && above[f.Field]
+	})
+}
+
+// parents returns a field and those it lies in: spec.networking.gateway, spec.networking, spec.
+func parents(field string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for end := len(field); end > 0 && yield(field[:end]); {
+			end = strings.LastIndexAny(field[:end], ".[")
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package admit
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+)
+
+// subject is one object under review, with what the checks share about it. It is not safe for concurrent use.
+type subject struct {
+	*Reviewer
+	request Request
+	// object is the one that is checked, with the status that is stored.
+	object *unstructured.Unstructured
+	// before is what its transition is checked against, nil for a new instance.
+	before plan.Object
+	// unrecovered says why the version that ran is not known.
+	unrecovered []finding.Fault
+	// plan has no Resource for a kind without a chart.
+	plan plan.Plan
+	// renders says that its chart is to be rendered, and rendering are the findings of that render.
+	renders   bool
+	rendering []finding.Fault
+	// baseline is the release that it would replace.
+	baseline Baseline
+	// found has the findings of the checks so far, by their names.
+	found map[string][]finding.Fault
+	// unread is the first error of a read that a check needed. A webhook warns of it, and a reconciler tries again.
+	unread error
+
+	history     plan.History
+	historyErr  error
+	historyOnce sync.Once
+	stored      *subject
+	storedOnce  sync.Once
+}
+
+// prepare reads an object and composes its plan, short of rendering its chart.
+func (r *Reviewer) prepare(ctx context.Context, req Request) (*subject, error) {
+	s := &subject{Reviewer: r, request: req, baseline: req.Baseline, found: map[string][]finding.Fault{}}
+	if s.baseline == nil {
+		s.baseline = storedBaseline{s}
+	}
+	in, err := s.inputs(ctx)
+	if err != nil || in.Resource == nil {
+		return s, err
+	}
+	if req.Baseline != nil && s.before == nil {
+		s.before = in.Resource.Object() // Its own status says what ran.
+	}
+	if s.plan, err = plan.Compose(ctx, r.Tools, in, plan.Options{}); err != nil {
+		return nil, fmt.Errorf("check %s: %w", in.Resource.Release(), err)
+	}
+	return s, nil
+}
+
+// inputs returns those of the request, or gathers them. They have no Resource for a kind without a chart.
+func (s *subject) inputs(ctx context.Context) (plan.Inputs, error) {
+	req := s.request
+	if req.Inputs != nil {
+		typed := req.Inputs.Resource.Object()
+		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
+		if err != nil {
+			return plan.Inputs{}, fmt.Errorf("read %s: %w", req.Inputs.Resource.Release(), err)
+		}
+		s.object, s.renders = &unstructured.Unstructured{Object: content}, !req.NoRender
+		s.object.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(kinds.Of(typed)))
+		return *req.Inputs, nil
+	}
+	s.object = withStatusOf(req.Old, req.New)
+	resource, whole, err := read(s.object)
+	if err != nil || resource == nil {
+		return plan.Inputs{}, err
+	}
+	s.renders = whole && !req.NoRender
+	if req.Old != nil {
+		old, _, err := read(req.Old)
+		if err != nil {
+			return plan.Inputs{}, err
+		}
+		if old != nil { // A stored object of another group is ignored.
+			s.before = old.Object()
+		}
+	}
+	if req.Baseline == nil {
+		if err := s.recoverVersion(ctx, resource.Object()); err != nil {
+			return plan.Inputs{}, err
+		}
+	}
+	in, err := plan.Gather(ctx, s.Facts, resource, s.Settings)
+	if err != nil {
+		return plan.Inputs{}, fmt.Errorf("gather what the check needs: %w", err)
+	}
+	return in, nil
+}
+
+// withStatusOf returns an object with the status that is stored: that of the object in a review can be forged.
+func withStatusOf(stored, u *unstructured.Unstructured) *unstructured.Unstructured {
+	if stored == nil {
+		return u
+	}
+	content := maps.Clone(u.Object)
+	content["status"] = stored.Object["status"]
+	return &unstructured.Unstructured{Object: content}
+}
+
+// previous returns the stored resource as a subject of its own. It is nil where there is none, or it cannot be read in time.
+func (s *subject) previous(ctx context.Context) *subject {
+	s.storedOnce.Do(func() {
+		if s.request.Old == nil {
+			return
+		}
+		if old, err := s.prepare(ctx, Request{New: s.request.Old, NoRender: s.request.NoRender}); err == nil && old.plan.Resource != nil {
+			s.stored = old
+		}
+	})
+	return s.stored
+}
+
+// render renders the chart once, unless its values are refused already: what its templates say of those is the same in other
+// words. Nothing is found of a stored resource, so that is rendered whatever is wrong with its values.
+func (s *subject) render(ctx context.Context) []finding.Fault {
+	skip := s.request.SkipRender
+	switch {
+	case !s.renders || skip != nil && skip(s.plan):
+	case !finding.StopsRender(s.found[valuesCheck]):
+		s.rendering = s.plan.Render(ctx, s.Tools)
+	case s.request.RenderRefused:
+		s.plan.Render(ctx, s.Tools)
+	}
+	s.renders = false
+	return s.rendering
+}
+
+// core returns the resource if it is a GitLabCore, and nil otherwise.
+func (s *subject) core() *v2alpha1.GitLabCore {
+	core, _ := s.plan.Resource.Object().(*v2alpha1.GitLabCore)
+	return core
+}
+
+// record reads the version record of a GitLabCore once.
+func (s *subject) record(ctx context.Context) (plan.History, error) {
+	s.historyOnce.Do(func() { s.history, s.historyErr = plan.ReadHistory(ctx, s.Facts, s.core()) })
+	return s.history, s.historyErr
+}
+
+// notRead notes a read that failed, and returns the warning that says what is not checked because of it.
+func (s *subject) notRead(err error, message string) []finding.Fault {
+	if s.unread == nil {
+		s.unread = err
+	}
+	return []finding.Fault{{Severity: finding.Warning, Code: finding.NotCompared, Message: message}}
+}
+
+// storedSuspended lets the webhook store a change of a suspended resource that would be refused. Nothing is applied before it is
+// resumed, and the reconciler checks it then.
+func (s *subject) storedSuspended(faults []finding.Fault) []finding.Fault {
+	suspended, _, _ := unstructured.NestedBool(s.object.Object, "spec", "suspend")
+	return finding.Soften(faults, "", func(finding.Fault) bool { return suspended && s.request.Baseline == nil })
+}

@@ -1,0 +1,102 @@
+package release
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/render"
+)
+
+// Baseline is what a release was last applied as, for the check of its next plan. It compares with that and not with an earlier
+// spec, so a change counts whichever object it comes through.
+type Baseline struct {
+	engine *Engine
+	pass   *Pass
+	facts  plan.Facts
+
+	once    sync.Once
+	last    lastApplied
+	lastErr error
+}
+
+// Baseline returns that of the release of a pass.
+func (e *Engine) Baseline(p *Pass, facts plan.Facts) *Baseline {
+	return &Baseline{engine: e, pass: p, facts: facts}
+}
+
+func (b *Baseline) read(ctx context.Context) (lastApplied, error) {
+	b.once.Do(func() { b.last, b.lastErr = b.engine.decodeLastApplied(ctx, b.pass) })
+	return b.last, b.lastErr
+}
+
+// Plan is nil: the values that were applied are not kept.
+func (*Baseline) Plan(context.Context) *plan.Plan { return nil }
+
+// Applied returns the live objects, and the copy of what was applied last.
+func (b *Baseline) Applied(ctx context.Context, next *plan.Plan) (plan.Applied, error) {
+	if next.Resource.Object().GetReleaseStatus().RanVersion() == "" {
+		return plan.Applied{}, nil
+	}
+	live, err := plan.LiveOf(ctx, b.facts, next.Release)
+	return plan.Applied{Objects: live, Stored: sync.OnceValue(func() *render.Result {
+		last, _ := b.read(ctx) // Without it a loss is still held, and the API server refuses the rest itself.
+		return next.OrLive(last.Objects, live)
+	})}, err
+}
+
+// Bindings returns those of the version record. Helm or an earlier operator left none, and the live objects tell them.
+func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.History) (binding.Set, error) {
+	if record.Of == next.Release.Name && len(record.Bindings) > 0 {
+		return binding.Set{Places: record.Bindings}, nil
+	}
+	ran := next.Resource.Object().GetReleaseStatus().RanVersion()
+	if ran == "" && !b.pass.Owner.AdoptHelm || ran == next.Target && b.pass.OldStatus.EffectiveValuesDigest == next.ValuesDigest() {
+		return binding.Set{}, nil
+	}
+	live, err := b.liveCounterparts(ctx, next)
+	return binding.Of(live, next.Release.Namespace), err
+}
+
+// Tolerance returns the errors that the release was last applied with. Without a record of them, only the status can tell that the
+// values are the same.
+func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error) {
+	if !b.pass.Ran() {
+		return plan.Tolerance{}, nil
+	}
+	last, err := b.read(ctx)
+	if last.Checked == nil {
+		return plan.Tolerance{Unchanged: b.pass.OldStatus.EffectiveValuesDigest == next.ValuesDigest()}, err
+	}
+	return last.Checked.Tolerance(next), nil
+}
+
+// liveCounterparts returns the live ConfigMaps and workloads that have the name of a rendered one.
+func (b *Baseline) liveCounterparts(ctx context.Context, pl *plan.Plan) ([]*unstructured.Unstructured, error) {
+	c, err := b.engine.ClientFor(pl.Release.Namespace)
+	if err != nil {
+		return nil, err
+	}
+	var out []*unstructured.Unstructured
+	for _, rendered := range pl.Rendered.Objects {
+		if !slices.Contains([]string{"ConfigMap", "Deployment", "StatefulSet"}, rendered.GetKind()) {
+			continue
+		}
+		live := &unstructured.Unstructured{}
+		live.SetGroupVersionKind(rendered.GroupVersionKind())
+		err := c.Get(ctx, client.ObjectKey{Namespace: pl.Release.Namespace, Name: rendered.GetName()}, live)
+		if client.IgnoreNotFound(err) != nil {
+			return nil, fmt.Errorf("read %s %s to compare where its data is: %w", rendered.GetKind(), rendered.GetName(), err)
+		}
+		if err == nil {
+			out = append(out, live)
+		}
+	}
+	return out, nil
+}
