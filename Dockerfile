@@ -10,6 +10,9 @@ ARG TAGS=
 ARG VERSION=dev
 RUN CGO_ENABLED=0 go build -trimpath -tags "${TAGS}" -ldflags "-X main.version=${VERSION}" -o /out/manager ./cmd/manager && \
     mkdir -p charts
+# The GitLab kinds pull only signed charts. The key is checked against its pinned fingerprint; an empty CHART_KEYSERVER fetches none.
+ARG CHART_KEYSERVER=https://keys.openpgp.org
+RUN case ",${TAGS}," in *,bridge,*) CGO_ENABLED=0 go run -trimpath ./scripts/retrieve-charts -key-only -keyserver "${CHART_KEYSERVER}" ;; esac
 
 FROM gcr.io/distroless/static:nonroot
 ARG VERSION=dev

@@ -5,6 +5,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
+export CHART_KEYSERVER= # Pins need no signing key.
 CGO_ENABLED=0 go build -o "$work/" ./scripts/retrieve-charts
 
 list=CHART_VERSIONS

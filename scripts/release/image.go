@@ -166,5 +166,5 @@ func (r release) bundled() ([]entry, error) {
 	if len(files) == 0 {
 		_, _ = fmt.Fprintln(r.out, "no charts to bundle: task retrieve-charts gets those of CHART_VERSIONS")
 	}
-	return out, nil
+	return r.withKey(out)
 }

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/Masterminds/semver/v3"
+
+	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 )
 
 // platform is an operating system and a processor, as Go names them.
@@ -68,6 +70,9 @@ func run(ctx context.Context, args []string) error {
 	r := release{version: *version, at: at.UTC(), to: *to, charts: *charts, installers: []string{"charts/portcullis", "charts/harbor-operator"}, platforms: chosen, out: os.Stdout}
 	if *manager != "" {
 		return r.makeImageOf(ctx, *manager)
+	}
+	if err := r.checkKey(pull.GitLabFingerprint, time.Now()); err != nil {
+		return err
 	}
 	r.compile = compiler{version: *version, to: ".cache/release"}.compile
 	return r.make(ctx)

@@ -1,6 +1,6 @@
 // Command retrieve-charts downloads the chart archives a list of versions names from their repositories, each checked against
-// the digest of the repository's index and, where the list pins one, against that. It is a tool of the build; the operator
-// itself does not use it.
+// the digest of the repository's index and, where the list pins one, against that. It also gets the key that signs GitLab's
+// charts, by its pinned fingerprint. It is a tool of the build; the operator itself does not use it.
 package main
 
 import (
@@ -33,6 +33,9 @@ type retrieval struct {
 	// repository has the charts whose line names none.
 	repository, versionsFile, folder string
 	allowHTTP, onlyPinned            bool
+	// keyserver has the key with the fingerprint; empty retrieves none. onlyKey retrieves no chart.
+	keyserver, fingerprint string
+	onlyKey                bool
 	// out gets the line that would pin each chart without a pin, and log the progress.
 	out, log io.Writer
 	// indexes are those that were read, by address and chart.
@@ -50,7 +53,13 @@ func main() {
 	if v := os.Getenv("CHART_REPOSITORY"); v != "" {
 		repository = v
 	}
-	r := retrieval{out: os.Stdout, log: os.Stderr}
+	keyserver, set := os.LookupEnv("CHART_KEYSERVER")
+	if !set {
+		keyserver = defaultKeyserver
+	}
+	r := retrieval{out: os.Stdout, log: os.Stderr, fingerprint: pull.GitLabFingerprint}
+	flag.StringVar(&r.keyserver, "keyserver", keyserver, "key server with GitLab's signing key, empty for none; the variable CHART_KEYSERVER sets it too")
+	flag.BoolVar(&r.onlyKey, "key-only", false, "retrieve the signing key and no chart")
 	flag.StringVar(&r.repository, "repository", repository, "repository of the GitLab chart; the variable CHART_REPOSITORY sets it too")
 	flag.StringVar(&r.versionsFile, "versions", "CHART_VERSIONS", "file with one chart version a line, each with the digest of its archive where one is pinned")
 	flag.StringVar(&r.folder, "to", "charts", "folder the archives are written to")
@@ -68,6 +77,9 @@ func main() {
 
 // run retrieves every version and reports all that could not be.
 func (r retrieval) run(ctx context.Context) error {
+	if r.onlyKey {
+		return r.retrieveKey(ctx)
+	}
 	versions, err := readVersions(r.versionsFile)
 	if err != nil {
 		return err
@@ -86,6 +98,11 @@ func (r retrieval) run(ctx context.Context) error {
 		if err := r.retrieve(ctx, v); err != nil {
 			failed = append(failed, fmt.Errorf("chart %s %s: %w", v.name, v.version, err))
 		}
+	}
+	if err := r.retrieveKey(ctx); err != nil && r.onlyPinned {
+		failed = append(failed, err)
+	} else if err != nil {
+		r.say("warning: " + err.Error())
 	}
 	return errors.Join(failed...)
 }
