@@ -8,8 +8,12 @@ import (
 	"strconv"
 	"time"
 
+	chartpull "github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/operator"
 )
+
+// defaultCharts is where the image has its charts and their signing key.
+const defaultCharts = "/charts"
 
 // toggle reads a variable that is true or false.
 func toggle(get func(name, otherwise string) string, name, otherwise string) (bool, error) {
@@ -38,9 +42,11 @@ func (s *settings) chartPull(get func(name, otherwise string) string) []error {
 	if err != nil || ttl < 0 {
 		note(fmt.Errorf("%s must be a duration with a unit, such as 30m, or 0 to keep charts, not %q", envCacheTTL, get(envCacheTTL, "")))
 	}
+	bundledKey := filepath.Join(get(envCharts, defaultCharts), chartpull.BundledKeyring)
 	pull := operator.ChartPull{
 		Repository: get(envRepository, "https://charts.gitlab.io/"), AllowHTTP: plain, Keyring: get(envKeyring, ""), Unverified: !verify,
 		CacheFolder: get(envCacheDirectory, filepath.Join(os.TempDir(), "gitlab-operator-charts")), CacheTTL: ttl,
+		DefaultKeyring: bundledKey,
 	}
 	note(checkRepository(pull.Repository, plain))
 	if info, err := os.Stat(pull.Keyring); err == nil && info.IsDir() {

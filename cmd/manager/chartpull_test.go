@@ -21,6 +21,7 @@ func TestChartsArePulledUnlessThatIsTurnedOff(t *testing.T) {
 	}
 	want := operator.ChartPull{
 		Repository: "https://charts.gitlab.io/", CacheFolder: filepath.Join(os.TempDir(), "gitlab-operator-charts"), CacheTTL: 30 * time.Minute,
+		DefaultKeyring: filepath.Join(pairs[envCharts], "keyring.gpg"),
 	}
 	if diff := cmp.Diff(want, s.options.ChartPull); diff != "" {
 		t.Errorf("the defaults (-want +got):\n%s", diff)

@@ -137,7 +137,7 @@ func (s *settings) fromEnvironment(lookup func(string) (string, bool)) []error {
 		mistakes = append(mistakes, err)
 	}
 	s.options.Bridge = bridge
-	charts := get(envCharts, "/charts")
+	charts := get(envCharts, defaultCharts)
 	if info, err := os.Stat(charts); bridge && (err != nil || !info.IsDir()) {
 		mistakes = append(mistakes, fmt.Errorf("%s must be a directory of chart archives; %q is not a directory", envCharts, charts))
 	}

@@ -175,6 +175,7 @@ func (b *bridge) register(mgr manager.Manager) (map[string]webhooks.Reviewer, er
 	}
 	pulling := *cluster
 	pulling.Charts = b.shelf.ForReconciles()
+	pulling.Fetcher = nil // A reconcile waits for no download.
 	return reviewers, b.registerReleases(mgr, b.reviewer(facts.WithSecrets{
 		Cluster: &pulling, Secrets: mgr.GetAPIReader(), Seen: &facts.Seen{Now: b.options.Now, SecretVersions: names},
 	}), names)
@@ -190,6 +191,7 @@ func (b *bridge) cluster(mgr manager.Manager) (*facts.Cluster, error) {
 	return &facts.Cluster{
 		Objects:    facts.ObjectsOf(mgr.GetAPIReader(), mgr.GetClient()),
 		Charts:     reviewCharts{b.shelf.ForReviews(), b.shelf},
+		Fetcher:    b.shelf,
 		Rules:      facts.NewPolicies(runtime.GOMAXPROCS(0)),
 		Namespaces: b.options.Namespaces,
 		Served: &facts.Snapshot{TTL: servedTTL, Now: b.options.Now, Read: func(ctx context.Context) (plan.Capabilities, error) {

@@ -20,6 +20,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 )
 
 const (
@@ -35,6 +36,7 @@ func (b *bridge) openCharts() error {
 	b.chartsChanged, b.woken = make(chan struct{}, 1), make(chan event.GenericEvent, maxWoken)
 	options := pull.Options{
 		Folder: b.options.Charts, CacheFolder: settings.CacheFolder, CacheTTL: settings.CacheTTL, Now: b.options.Now,
+		DefaultKeyring: pull.Keyring(settings.DefaultKeyring), KeyAdvice: keyAdvice(settings.Keyring, b.options.Namespace),
 		Changed: func() {
 			select {
 			case b.chartsChanged <- struct{}{}:
@@ -56,6 +58,15 @@ func (b *bridge) openCharts() error {
 	}
 	b.shelf, b.problems = pull.NewShelf(options)
 	return nil
+}
+
+// keyAdvice is the command that makes the operator trust GitLab's key. Every installation mounts the ConfigMap as its keyring.
+func keyAdvice(keyring, namespace string) string {
+	export := fmt.Sprintf("to trust GitLab's key, run: gpg --keyserver hkps://keys.openpgp.org --recv-keys %[1]s && gpg --export %[1]s", pull.GitLabFingerprint)
+	if keyring == "" {
+		return export + " > FILE, and set DYNAMIC_CHART_KEYRING to FILE"
+	}
+	return fmt.Sprintf("%s | kubectl -n %s create configmap portcullis-chart-keys --from-file=keyring=/dev/stdin", export, namespace)
 }
 
 // warmCharts compiles the schemas of all charts, so that no request pays for it, and drops those of charts that went.
@@ -90,19 +101,27 @@ func (b *bridge) followCharts(ctx context.Context) {
 }
 
 // fetchAhead asks for the charts that instances run and go to. The replica that leads does so with each pass; the others
-// need them too, to answer reviews and to take over. With wake it also has each instance reconciled.
+// need them too, to answer reviews and to take over. The charts that they can go to next follow, so that the review of an
+// upgrade need not wait. With wake it also has each instance reconciled.
 func (b *bridge) fetchAhead(ctx context.Context, wake bool) {
 	var instances v2alpha1.GitLabCoreList
 	if err := b.resources.List(ctx, &instances); err != nil {
 		logf.FromContext(ctx).Error(err, "the GitLabCores could not be listed to fetch their charts")
 		return
 	}
+	var running []string
+	for i := range instances.Items {
+		status := &instances.Items[i].Status
+		running = append(running, status.Version, status.RanVersion())
+	}
+	running = chart.SortVersions(running)
+	b.shelf.SetRunning(running)
 	for i := range instances.Items {
 		instance := &instances.Items[i]
-		for _, version := range []string{instance.Status.RanVersion(), instance.Status.TargetVersion} {
-			if version != "" {
+		for _, wanted := range []string{instance.Status.Version, instance.Status.RanVersion(), instance.Status.TargetVersion} {
+			if wanted != "" {
 				// The answer does not matter: to ask is what has a chart pulled.
-				_, _ = b.shelf.ForReconciles().Open(chart.Ref{Name: pull.PulledChart, Version: version})
+				_, _ = b.shelf.ForReconciles().Open(chart.Ref{Name: pull.PulledChart, Version: wanted})
 			}
 		}
 		if !wake {
@@ -113,6 +132,8 @@ func (b *bridge) fetchAhead(ctx context.Context, wake bool) {
 		default:
 		}
 	}
+	released, _ := b.shelf.ForReviews().Versions(pull.PulledChart) // Without the index there is nothing to pull.
+	b.shelf.Prefetch(version.Next(running, released))
 }
 
 // setup adds a controller to a manager.
@@ -132,7 +153,7 @@ func (b *bridge) wokenByCharts(add setup) setup {
 	}
 }
 
-// reviewCharts are the charts of the webhooks. They start no pull, so they check the keyring to know that one would fail.
+// reviewCharts are the charts of the webhooks. They check the keyring to know that a pull would fail.
 type reviewCharts struct {
 	pull.Charts
 	shelf *pull.Shelf
@@ -145,7 +166,7 @@ func (c reviewCharts) Open(ref chart.Ref) (*chart.Chart, error) {
 		return opened, err
 	}
 	if cause := c.shelf.CheckKeyring(); cause != nil {
-		return nil, &plan.UnpullableError{Missing: err, Cause: fmt.Errorf("%w (chartKeys in the operator's Helm chart)", cause)}
+		return nil, &plan.UnpullableError{Missing: err, Cause: cause}
 	}
 	return nil, err
 }

@@ -98,6 +98,8 @@ type ChartPull struct {
 	CacheTTL    time.Duration
 	// Keyring is a file with the public keys that sign charts.
 	Keyring string
+	// DefaultKeyring is the file with the key that the image bundles. It counts where Keyring does not exist.
+	DefaultKeyring string
 	// Unverified uses charts without looking at their signature.
 	Unverified bool
 }

@@ -16,7 +16,7 @@ import (
 const (
 	// lookInterval is how often the folder and the cache are looked at.
 	lookInterval = 5 * time.Second
-	// pullsAtOnce is how many charts are downloaded at the same time.
+	// pullsAtOnce is how many charts are downloaded at the same time for reconciles, and how many optional ones.
 	pullsAtOnce = 2
 )
 
@@ -30,7 +30,8 @@ func (s *Shelf) Start(ctx context.Context) error {
 	if s.options.Repository != nil {
 		running.Go(func() { s.followIndex(ctx) })
 		for range pullsAtOnce {
-			running.Go(func() { s.pullWaiting(ctx) })
+			running.Go(func() { s.pullFrom(ctx, s.waiting) })
+			running.Go(func() { s.pullFrom(ctx, s.optional) })
 		}
 	}
 	for {
@@ -49,7 +50,7 @@ func (*Shelf) NeedLeaderElection() bool { return false }
 // look notices what changed on disk.
 func (s *Shelf) look(ctx context.Context) {
 	changed := s.lookAtFolder(ctx)
-	keyring := s.options.Keyring.state()
+	keyring := s.stateOfKeys()
 	s.mu.Lock()
 	now, ttl := s.options.Now(), s.options.CacheTTL
 	if s.cache.Prune(func(_ string, used time.Time) bool { return ttl > 0 && now.Sub(used) >= ttl }) {
@@ -62,6 +63,7 @@ func (s *Shelf) look(ctx context.Context) {
 		for _, a := range s.pulls {
 			a.next = time.Time{}
 		}
+		changed = true
 	}
 	s.mu.Unlock()
 	if changed {
@@ -93,12 +95,12 @@ func (s *Shelf) lookAtFolder(ctx context.Context) bool {
 	return true
 }
 
-// state changes with the content of the keyring.
-func (k *Keyring) state() string {
-	if k == nil {
+// stateOfKeys changes with the content of the keyring.
+func (s *Shelf) stateOfKeys() string {
+	if s.options.Keyring == nil {
 		return ""
 	}
-	info, err := os.Stat(string(*k))
+	info, err := os.Stat(string(s.options.Keyring.or(s.options.DefaultKeyring)))
 	if err != nil {
 		return ""
 	}
@@ -156,6 +158,7 @@ func (s *Shelf) readIndex(ctx context.Context) {
 		s.index, s.indexRead = index, now
 		s.merge()
 	}
+	s.announceProgress()
 	s.mu.Unlock()
 	if err != nil && (known == nil || known.Error() != err.Error()) {
 		logf.FromContext(ctx).WithName("charts").Info("the index of the repository cannot be read",
@@ -166,12 +169,12 @@ func (s *Shelf) readIndex(ctx context.Context) {
 	}
 }
 
-func (s *Shelf) pullWaiting(ctx context.Context) {
+func (s *Shelf) pullFrom(ctx context.Context, queue <-chan string) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case key := <-s.waiting:
+		case key := <-queue:
 			s.pull(ctx, key)
 		}
 	}
@@ -191,11 +194,12 @@ func (s *Shelf) pull(ctx context.Context, key string) {
 	}
 	s.mu.Lock()
 	if err != nil {
-		*s.pulls[key] = attempt{err: err, next: s.options.Now().Add(pullPause)}
+		*s.pulls[key] = attempt{err: err, next: s.options.Now().Add(pullPause), optional: s.pulls[key].optional}
 	} else {
 		delete(s.pulls, key)
 		s.merge()
 	}
+	s.announceProgress()
 	s.mu.Unlock()
 	log := logf.FromContext(ctx).WithName("charts").WithValues("chart", entry.Ref.String())
 	if err != nil {
@@ -210,7 +214,7 @@ func (s *Shelf) download(ctx context.Context, entry Entry) error {
 	var signature []byte
 	if s.options.Keyring != nil {
 		// Without a key or a signature no archive is worth its download.
-		if _, err := s.options.Keyring.keys(); err != nil {
+		if err := s.CheckKeyring(); err != nil {
 			return err
 		}
 		var err error

@@ -19,7 +19,7 @@ const unfinished = ".pull-"
 // descriptionSuffix names the file with the chart.Description of an archive. It changes with the meaning of that.
 const descriptionSuffix = ".v1.json"
 
-// ErrFull says that a Cache with KeepOld has no room for another chart.
+// ErrFull says that a Cache has no room for another chart, and may remove none.
 var ErrFull = errors.New("the chart cache is full")
 
 // Cache keeps downloaded charts in memory, and their archives in a folder that processes may share. It is safe for concurrent use.
@@ -30,12 +30,16 @@ type Cache struct {
 	Chart string
 	// Keyring verifies each archive when it is stored or read from the folder; nil accepts unsigned ones.
 	Keyring *Keyring
+	// DefaultKeyring takes the place of a Keyring that does not exist.
+	DefaultKeyring Keyring
 	// Limits bound one archive.
 	Limits chart.Limits
 	// MaxCharts and MaxBytes bound the cache. The least recently used charts make room, unless KeepOld refuses the new one instead.
 	MaxCharts int
 	MaxBytes  int64
 	KeepOld   bool
+	// Priority ranks the keys: the lowest makes room first, and none for a lower one. It must not call the cache, and may be nil.
+	Priority func(key string) int
 	// Describe keeps a file beside each archive whose key is its digest, so that later processes need not unpack it to know its chart.
 	Describe bool
 	// Now is the clock.
@@ -125,7 +129,7 @@ func (c *Cache) open(key string, packed []byte) (opened *chart.Chart, err error)
 		}
 	}()
 	if c.Keyring != nil {
-		if packed, err = c.Keyring.Verify(c.file(key)); err != nil {
+		if packed, err = c.Keyring.or(c.DefaultKeyring).Verify(c.file(key)); err != nil {
 			return nil, err
 		}
 	}
@@ -163,20 +167,37 @@ func (c *Cache) Add(key string, opened *chart.Chart, size int64) error {
 	defer c.lock()()
 	delete(c.held, key)
 	for {
-		oldest, total := "", size
-		for other, entry := range c.held {
-			if total += entry.size; oldest == "" || entry.used.Before(c.held[oldest].used) {
-				oldest = other
-			}
+		total := size
+		for _, entry := range c.held {
+			total += entry.size
 		}
 		if len(c.held) < c.MaxCharts && total <= c.MaxBytes {
 			c.held[key] = cached{chart: opened, size: size, used: c.Now()}
 			return nil
-		} else if c.KeepOld || oldest == "" {
+		}
+		victim := c.victimFor(key)
+		if c.KeepOld || victim == "" {
 			return ErrFull
 		}
-		c.drop(oldest)
+		c.drop(victim)
 	}
+}
+
+// victimFor returns the chart that makes room for a new one, or "" if none may.
+func (c *Cache) victimFor(key string) string {
+	priority := c.Priority
+	if priority == nil {
+		priority = func(string) int { return 0 }
+	}
+	victim, lowest := "", priority(key)
+	for other, entry := range c.held {
+		rank := priority(other)
+		if rank < lowest || rank == lowest && (victim == "" || entry.used.Before(c.held[victim].used)) {
+			victim = other
+			lowest = rank
+		}
+	}
+	return victim
 }
 
 // Charts returns the charts by key, without counting that as a use. One that Get has not read from the folder yet is nil.

@@ -19,11 +19,11 @@ const provenanceSuffix = ".prov"
 // Why the signature of a chart is not accepted.
 var (
 	// ErrNoKeyring says that there are no keys to trust.
-	ErrNoKeyring = errors.New("no trusted keys: set DYNAMIC_CHART_KEYRING to a file with the public keys that sign charts")
+	ErrNoKeyring = errors.New("no trusted keys")
 	// ErrUnsigned says that a chart has no signature.
 	ErrUnsigned = errors.New("the chart has no signature (.prov file)")
 	// ErrUntrusted says that no key of the keyring made the signature.
-	ErrUntrusted = errors.New("the chart is not signed by a key in DYNAMIC_CHART_KEYRING")
+	ErrUntrusted = errors.New("the chart is not signed by a trusted key")
 	// ErrAltered says that the archive, or what its signature says of it, was changed after it was signed.
 	ErrAltered = errors.New("the chart does not match its signature")
 	// ErrOtherChart says that the signature is good, and for another chart or version.
@@ -32,6 +32,18 @@ var (
 
 // Keyring is a file of public keys, binary or ASCII-armored. It is read with every check, so a change of it counts at once.
 type Keyring string
+
+// or returns the keyring, or the fallback where only that exists. A keyring that exists replaces the fallback even if it cannot be
+// read, so that a mistake in it never widens what is trusted.
+func (k Keyring) or(fallback Keyring) Keyring {
+	if _, err := os.Stat(string(k)); !errors.Is(err, fs.ErrNotExist) {
+		return k
+	}
+	if _, err := os.Stat(string(fallback)); err != nil {
+		return k
+	}
+	return fallback
+}
 
 // Verify checks an archive, named as Helm names it, against the .prov file beside it, and returns the bytes that were checked.
 func (k Keyring) Verify(archive string) ([]byte, error) {
@@ -80,14 +92,14 @@ func (k Keyring) keys() (openpgp.EntityList, error) {
 	}
 	text, err := os.ReadFile(string(k))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w; %s does not exist", ErrNoKeyring, string(k))
+		return nil, fmt.Errorf("%w: %s does not exist", ErrNoKeyring, string(k))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the keyring: %w", err)
 	}
 	keys, err := readKeys(text)
 	if err != nil || len(keys) == 0 {
-		return nil, fmt.Errorf("%w; %s has none that can be read: write it with gpg --export", ErrNoKeyring, string(k))
+		return nil, fmt.Errorf("%w: %s has none that can be read", ErrNoKeyring, string(k))
 	}
 	return keys, nil
 }

@@ -42,6 +42,10 @@ type Options struct {
 	CacheTTL time.Duration
 	// Keyring holds the keys that charts must be signed with; nil uses them unsigned.
 	Keyring *Keyring
+	// DefaultKeyring takes the place of a Keyring that does not exist.
+	DefaultKeyring Keyring
+	// KeyAdvice says how to add a key, for the error that there is none.
+	KeyAdvice string
 	// Changed is called when there are other charts or versions than before. It must not block, and may be nil.
 	Changed func()
 	// Now is the clock.
@@ -54,6 +58,9 @@ type Shelf struct {
 	// waiting are the versions to pull, refresh asks for the index.
 	waiting chan string
 	refresh chan struct{}
+	// optional are the versions to pull that no stored resource needs yet. They have their own workers.
+	optional   chan string
+	priorities *priorities
 
 	mu      sync.Mutex
 	bundled *chart.Catalogue
@@ -69,13 +76,19 @@ type Shelf struct {
 	pulls                 map[string]*attempt // by chart.VersionKey
 	// versions are those of PulledChart, wherever they are.
 	versions []string
+	// started are the optional pulls of the last quotaWindow.
+	started []optionalPull
+	// progress is closed and replaced when a pull or a read of the index ends.
+	progress chan struct{}
 }
 
 // attempt is what is known of the pull of a version that is not there yet.
 type attempt struct {
 	// waits says that it is to be pulled or being pulled.
 	waits bool
-	err   error
+	// optional says that no reconcile has asked for it.
+	optional bool
+	err      error
 	// next is when it may be tried again.
 	next time.Time
 }
@@ -83,12 +96,16 @@ type attempt struct {
 // NewShelf opens the charts that are on disk and returns what keeps others there from being used.
 func NewShelf(options Options) (*Shelf, []chart.Problem) {
 	s := &Shelf{options: options, waiting: make(chan string, maxWaiting), refresh: make(chan struct{}, 1), pulls: map[string]*attempt{}}
+	s.optional = make(chan string, maxWaiting)
+	s.progress = make(chan struct{})
+	s.priorities = &priorities{now: options.Now, asked: map[claim]time.Time{}}
 	s.listing, _ = listingOf(options.Folder)
-	s.keyringState = options.Keyring.state()
+	s.keyringState = s.stateOfKeys()
 	var problems []chart.Problem
 	s.bundled, problems = chart.OpenCatalogue(options.Folder, chart.DefaultLimits())
 	s.cache = &Cache{
 		Chart: PulledChart, Keyring: options.Keyring, Limits: chart.DefaultLimits(), MaxCharts: maxCached, MaxBytes: maxCachedBytes, Now: options.Now,
+		DefaultKeyring: options.DefaultKeyring, Priority: s.priorities.of,
 	}
 	if options.Repository != nil {
 		s.cache.Folder = options.CacheFolder
@@ -112,7 +129,7 @@ type Charts struct {
 // ForReconciles returns the charts for reconcilers: what they ask for is pulled.
 func (s *Shelf) ForReconciles() Charts { return Charts{shelf: s, pulls: true} }
 
-// ForReviews returns the charts for webhooks, which may be asked by anyone: they find what is there, and cause no pull.
+// ForReviews returns the charts for webhooks, which may be asked by anyone: they find what is there, and only Fetch pulls.
 func (s *Shelf) ForReviews() Charts { return Charts{shelf: s} }
 
 // Open returns a chart that is on disk. The error is a *chart.PendingError for one that the repository lists, and a
@@ -126,13 +143,11 @@ func (c Charts) Open(ref chart.Ref) (*chart.Chart, error) {
 		return opened, err
 	}
 	key, now := chart.VersionKey(ref.Version), s.options.Now()
-	for version, held := range s.cache.Charts() {
-		if chart.VersionKey(version) == key {
-			if c.pulls {
-				_, _ = s.cache.Get(version) // That counts as a use.
-			}
-			return held, nil
+	if version, held := s.cached(key); held != nil {
+		if c.pulls {
+			s.use(version, priorityNeeded)
 		}
+		return held, nil
 	}
 	if s.index != nil {
 		if _, listed := s.index.Find(ref.Version); listed {
@@ -146,12 +161,32 @@ func (c Charts) Open(ref chart.Ref) (*chart.Chart, error) {
 	missing := &chart.NotFoundError{Ref: ref, Available: chart.Nearest(s.versions, ref.Version)}
 	if key != "" && now.Sub(s.indexRead) > indexPause {
 		missing.MayExist = true
-		select {
-		case s.refresh <- struct{}{}:
-		default:
-		}
+		s.askForIndex()
 	}
 	return nil, missing
+}
+
+func (s *Shelf) askForIndex() {
+	select {
+	case s.refresh <- struct{}{}:
+	default:
+	}
+}
+
+// cached returns a pulled chart with its version as the cache has it, or nil.
+func (s *Shelf) cached(key string) (string, *chart.Chart) {
+	for version, held := range s.cache.Charts() {
+		if chart.VersionKey(version) == key {
+			return version, held
+		}
+	}
+	return "", nil
+}
+
+// use keeps a chart in the cache for a while.
+func (s *Shelf) use(version string, priority int) {
+	s.priorities.note(version, priority)
+	_, _ = s.cache.Get(version)
 }
 
 // ask has a version pulled, unless it is on its way or failed a moment ago, and returns why the last pull failed.
@@ -160,7 +195,15 @@ func (s *Shelf) ask(key string, now time.Time, pulls bool) error {
 	if a == nil {
 		a = &attempt{}
 	}
-	if !pulls || a.waits || now.Before(a.next) {
+	if !pulls {
+		return a.err
+	}
+	s.priorities.note(key, priorityNeeded)
+	if a.optional {
+		// An optional pull that failed does not make a reconcile wait for the next try.
+		*a = attempt{waits: a.waits}
+	}
+	if a.waits || now.Before(a.next) {
 		return a.err
 	}
 	select {
@@ -225,8 +268,9 @@ func (s *Shelf) CheckKeyring() error {
 	if s.options.Repository == nil || s.options.Keyring == nil {
 		return nil
 	}
-	if _, err := s.options.Keyring.keys(); err != nil {
-		return fmt.Errorf("every pull fails: %w", err)
+	_, err := s.options.Keyring.or(s.options.DefaultKeyring).keys()
+	if errors.Is(err, ErrNoKeyring) && s.options.KeyAdvice != "" {
+		return fmt.Errorf("%w; %s", err, s.options.KeyAdvice)
 	}
-	return nil
+	return err
 }

@@ -26,6 +26,8 @@ type Cluster struct {
 	Objects Objects
 	// Charts are the charts there are.
 	Charts Charts
+	// Fetcher pulls the charts that a review needs; nil pulls none.
+	Fetcher Fetcher
 	// Served is what the cluster serves.
 	Served *Snapshot
 	// Rules are the policies of the cluster; nil knows of none.
@@ -43,6 +45,12 @@ type Charts interface {
 	Versions(name string) ([]string, error)
 }
 
+// Fetcher pulls GitLab charts on request.
+type Fetcher interface {
+	// Fetch waits until the versions are on disk, or cannot be had, or ctx ends. It reports whether anything has changed.
+	Fetch(ctx context.Context, namespace string, versions []string) bool
+}
+
 // WithSecrets is plan.Facts over a live cluster, for the reconcilers.
 type WithSecrets struct {
 	*Cluster
@@ -56,6 +64,8 @@ type WithSecrets struct {
 var (
 	_ plan.Facts = (*Cluster)(nil)
 	_ plan.Facts = WithSecrets{}
+
+	_ plan.ChartFetcher = (*Cluster)(nil)
 )
 
 // Audience says that reviews may come from anyone.
@@ -71,6 +81,11 @@ func (c *Cluster) Chart(ref chart.Ref) (*chart.Chart, error) {
 		return nil, fmt.Errorf("open chart: %w", err)
 	}
 	return opened, nil
+}
+
+// FetchCharts implements plan.ChartFetcher.
+func (c *Cluster) FetchCharts(ctx context.Context, namespace string, versions []string) bool {
+	return c.Fetcher != nil && c.Fetcher.Fetch(ctx, namespace, versions)
 }
 
 // Versions returns the versions there are of a chart.

@@ -25,16 +25,9 @@ const maxReferences = 32
 func Gather(ctx context.Context, facts Facts, resource Resource, settings derive.Settings) (Inputs, error) {
 	in := Inputs{Resource: resource, Settings: settings, Audience: facts.Audience()}
 	namespace := resource.Object().GetNamespace()
-	var err error
-	if spec := resource.version(); spec.Type != v2alpha1.VersionStatic {
-		in.Target, in.VersionErr = follow(facts, resource, spec)
-	} else if in.Target, in.VersionErr, err = resolve(ctx, facts, namespace, spec); err != nil {
+	in, err := in.withFetchedTarget(ctx, facts)
+	if err != nil {
 		return Inputs{}, err
-	}
-	if in.Target != "" {
-		if in, err = in.withChart(facts, in.Target); err != nil {
-			return Inputs{}, err
-		}
 	}
 	var budget values.Budget
 	for i, ref := range resource.valuesFrom() {
@@ -66,6 +59,20 @@ func Gather(ctx context.Context, facts Facts, resource Resource, settings derive
 	}
 	in.Policies = policies.For(target(resource))
 	return in, nil
+}
+
+// withTarget resolves the version that the resource asks for, and opens the charts on the way to it.
+func (in Inputs) withTarget(ctx context.Context, facts Facts) (Inputs, error) {
+	var err error
+	if spec := in.Resource.version(); spec.Type != v2alpha1.VersionStatic {
+		in.Target, in.VersionErr = follow(facts, in.Resource, spec)
+	} else if in.Target, in.VersionErr, err = resolve(ctx, facts, in.Resource.Object().GetNamespace(), spec); err != nil {
+		return Inputs{}, err
+	}
+	if in.Target == "" {
+		return in, nil
+	}
+	return in.withChart(facts, in.Target)
 }
 
 // At returns the inputs for another chart version, with everything else as it was gathered. The reconciler keeps the

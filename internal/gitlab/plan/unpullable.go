@@ -3,6 +3,7 @@ package plan
 import (
 	"errors"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
@@ -21,12 +22,15 @@ func (e *UnpullableError) Error() string { return e.Missing.Error() + ": " + e.C
 // Unwrap returns Missing.
 func (e *UnpullableError) Unwrap() error { return e.Missing }
 
-// pullWarnings says at apply time that the target, or a chart on the way, needs a pull that cannot succeed.
+// pullWarnings says at apply time that the target, or a chart on the way, needs a pull that cannot succeed or has failed.
 func pullWarnings(in Inputs) []finding.Fault {
 	for _, hop := range append([]Hop{{Err: in.ChartErr}}, in.Path...) {
 		if e, ok := errors.AsType[*UnpullableError](hop.Err); ok {
 			return []finding.Fault{chartcheck.Fault(finding.Warning, finding.ChartPending, in.versionField(),
-				"this version needs a chart from the repository, and "+e.Cause.Error())}
+				"this version needs a chart from the repository, and every pull fails: "+e.Cause.Error())}
+		}
+		if e, ok := errors.AsType[*chart.PendingError](hop.Err); ok && e.Err != nil && in.Audience == AnyCaller {
+			return []finding.Fault{chartcheck.Fault(finding.Warning, finding.ChartPending, in.versionField(), e.Error())}
 		}
 	}
 	return nil

@@ -5,19 +5,16 @@
 package charts_test
 
 import (
-	"crypto/sha256"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/ProtonMail/go-crypto/openpgp"
-	"github.com/ProtonMail/go-crypto/openpgp/packet"
-	"helm.sh/helm/v3/pkg/provenance"
+	batchv1 "k8s.io/api/batch/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -30,63 +27,147 @@ import (
 
 func TestMain(m *testing.M) { world.Main(m) }
 
-// TestAnInstanceRunsAChartFromARepository: an instance that follows releases gets the newest one, although the image has an
-// older one only, and from then on the webhook checks values against it.
+const (
+	wrongClass = `{"global":{"ingress":{"enabled":true,"class":"NGINX"}}}`
+	noVolume   = `{"gitlab":{"gitaly":{"persistence":{"enabled":false}}}}`
+)
+
+// TestAnInstanceRunsAChartFromARepository goes through the life of an installation that bundles only chart 10.2.1, and has no
+// ConfigMap with keys. Each step builds on those before it.
 func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
-	address, keyring := repository(t, "10.5.0")
-	must(t, os.Rename(keyring, keyring+".later"))
-	installed := world.Install(t, build.Archives(t, charts.GitLab(), "10.4.1"), func(o *operator.Options) {
-		o.ChartPull = operator.ChartPull{Repository: address, AllowHTTP: true, Keyring: keyring, CacheFolder: t.TempDir(), CacheTTL: time.Hour}
+	repository := serve(t, []string{"10.3.0", "10.4.1", "10.5.0"}, []string{"10.2.4", "10.4.0"})
+	bundledKey := filepath.Join(t.TempDir(), "keyring.gpg")
+	installed := world.Install(t, build.Archives(t, charts.GitLab(), "10.2.1"), func(o *operator.Options) {
+		o.ChartPull = operator.ChartPull{
+			Repository: repository.address, AllowHTTP: true, CacheFolder: t.TempDir(), CacheTTL: time.Hour,
+			Keyring: filepath.Join(t.TempDir(), "keyring"), DefaultKeyring: bundledKey,
+		}
 	})
 	ctx := t.Context()
+	u := newUser(t, installed)
 	core := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
-		c.Namespace, c.Spec.Version = installed.Namespace(ctx, t), v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
+		c.Namespace = installed.Namespace(ctx, t)
+		c.Spec.Version.Version = "10.2.1"
 		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
 	})
-	var warnings strings.Builder
-	config := rest.CopyConfig(installed.Config)
-	config.WarningHandler, config.WarningHandlerWithContext = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{}), nil
-	warned, err := client.New(config, client.Options{Scheme: installed.Live.Scheme()})
-	must(t, err)
-	await(t, core, func() bool { // Without a signing key, the apply names the setting.
-		return warned.Create(ctx, core.DeepCopy(), client.DryRunAll) == nil && strings.Contains(warnings.String(), "set DYNAMIC_CHART_KEYRING")
-	})
-	must(t, os.Rename(keyring+".later", keyring))
-
-	await(t, core, func() bool { return installed.Live.Create(ctx, core) == nil })
-	await(t, core, func() bool {
-		return installed.Live.Get(ctx, client.ObjectKeyFromObject(core), core) == nil && core.Status.Version == "10.5.0"
-	})
-	patch := client.MergeFrom(core.DeepCopy())
-	core.Spec.Chart = &v2alpha1.Chart{Values: build.Values(`{"global":{"hosts":{"https":"perhaps"}}}`)}
-	if err := installed.Live.Patch(ctx, core, patch); err == nil || !strings.Contains(err.Error(), "spec.chart.values.global.hosts.https") {
-		t.Errorf("values that the pulled chart refuses: %v", err)
+	create := func(version, values string) string {
+		other := core.DeepCopy()
+		other.Spec.Version.Version = version
+		other.Spec.Chart.Values = build.Values(values)
+		return u.answer(u.Create(ctx, other, client.DryRunAll))
 	}
+	update := func(version, values string) string {
+		patch := fmt.Appendf(nil, `{"spec":{"version":{"version":%q},"chart":{"values":%s}}}`, version, values)
+		return u.answer(u.Patch(ctx, core.DeepCopy(), client.RawPatch(types.MergePatchType, patch), client.DryRunAll))
+	}
+
+	t.Log("without any key, the answer has the command that adds one")
+	await(t, core, func() bool {
+		return strings.Contains(create("10.3.0", build.MinimalValues), "kubectl -n portcullis-system create configmap portcullis-chart-keys")
+	})
+	must(t, os.Rename(repository.keyring, bundledKey))
+
+	t.Log("the first request for a version is checked against its chart")
+	firstAnswer(t, repository, "10.3.0", func() string { return create("10.3.0", wrongClass) }, "refused", "spec.chart.values.global.ingress.class")
+	must(t, u.Create(ctx, core))
+	awaitReady(t, installed, core, func() bool { return true })
+	firstAnswer(t, repository, "10.4.1", func() string { return update("10.4.1", noVolume) }, "refused", "gitaly.persistence.enabled")
+
+	t.Log("the version that the instance can go to is pulled before anything asks for it")
+	await(t, core, func() bool { return repository.pulled("10.2.4") })
+
+	t.Log("a newer release that cannot be pulled does not count against what runs")
+	follow := `{"spec":{"version":{"type":"Patch","minor":"10.2","version":null}}}`
+	must(t, u.Patch(ctx, core, client.RawPatch(types.MergePatchType, []byte(follow))))
+	awaitReady(t, installed, core, func() bool {
+		c := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionUpgradeable)
+		return c != nil && c.Reason == v2alpha1.ReasonChartPullFailed
+	})
+
+	t.Log("an instance that follows releases gets the newest one")
+	latest := build.GitLabCore(func(c *v2alpha1.GitLabCore) {
+		c.Namespace = installed.Namespace(ctx, t)
+		c.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 10}
+		c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
+	})
+	must(t, u.Create(ctx, latest))
+	await(t, latest, func() bool {
+		return u.Get(ctx, client.ObjectKeyFromObject(latest), latest) == nil && latest.Status.Version == "10.5.0"
+	})
 }
 
-// repository serves one signed version of the GitLab chart and returns its address and a keyring.
-func repository(t *testing.T, version string) (address, keyring string) {
+// user is a client that keeps its warnings.
+type user struct {
+	client.Client
+	warnings strings.Builder
+}
+
+func newUser(t *testing.T, installed *world.Installed) *user {
 	t.Helper()
-	key, err := openpgp.NewEntity("Charts", "", "charts@example.com", &packet.Config{Algorithm: packet.PubKeyAlgoEdDSA})
+	u := &user{}
+	config := rest.CopyConfig(installed.Config)
+	config.WarningHandler = rest.NewWarningWriter(&u.warnings, rest.WarningWriterOptions{})
+	config.WarningHandlerWithContext = nil
+	var err error
+	u.Client, err = client.New(config, client.Options{Scheme: installed.Live.Scheme()})
 	must(t, err)
-	folder := t.TempDir()
-	must(t, charts.GitLab().WriteArchives(folder, version))
-	name := "gitlab-" + version + ".tgz"
-	archive, err := os.ReadFile(filepath.Join(folder, name))
-	must(t, err)
-	signature, err := (&provenance.Signatory{Entity: key}).ClearSign(filepath.Join(folder, name))
-	must(t, err)
-	index := fmt.Sprintf("apiVersion: v1\nentries:\n  gitlab:\n  - version: %s\n    digest: %x\n    urls: [%s]\n", version, sha256.Sum256(archive), name)
-	must(t, os.WriteFile(filepath.Join(folder, name+".prov"), []byte(signature), 0o600))
-	must(t, os.WriteFile(filepath.Join(folder, "index.yaml"), []byte(index), 0o600))
-	server := httptest.NewServer(http.FileServer(http.Dir(folder)))
-	t.Cleanup(server.Close)
-	keyring = filepath.Join(t.TempDir(), "keyring")
-	file, err := os.Create(keyring)
-	must(t, err)
-	must(t, key.Serialize(file))
-	must(t, file.Close())
-	return server.URL, keyring
+	return u
+}
+
+// answer is what kubectl would print for the last request.
+func (u *user) answer(err error) string {
+	defer u.warnings.Reset()
+	if err != nil {
+		return u.warnings.String() + "refused: " + err.Error()
+	}
+	return u.warnings.String() + "admitted"
+}
+
+// firstAnswer sends the first request that needs a version. Only a request that used up its wait, on a loaded machine, is repeated.
+func firstAnswer(t *testing.T, r *repository, version string, request func() string, want ...string) {
+	t.Helper()
+	if r.pulled(version) {
+		t.Fatalf("chart %s was pulled before", version)
+	}
+	for range 10 {
+		began := time.Now()
+		answer := request()
+		if containsAll(answer, want) && !strings.Contains(answer, "not pulled yet") {
+			return
+		}
+		if time.Since(began) < 3*time.Second {
+			t.Fatalf("the answer for %s should have %q:\n%s", version, want, answer)
+		}
+	}
+	t.Fatalf("no request for %s was answered in time", version)
+}
+
+func containsAll(text string, parts []string) bool {
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			return false
+		}
+	}
+	return true
+}
+
+// awaitReady plays the workload controllers until the present spec is Ready and something else holds.
+func awaitReady(t *testing.T, installed *world.Installed, core *v2alpha1.GitLabCore, also func() bool) {
+	t.Helper()
+	ctx := t.Context()
+	await(t, core, func() bool {
+		_ = world.RollOut(ctx, installed.Live, core.Namespace) // A conflict is tried again.
+		var jobs batchv1.JobList
+		must(t, installed.Live.List(ctx, &jobs, client.InNamespace(core.Namespace)))
+		for _, job := range jobs.Items {
+			if job.Status.CompletionTime == nil {
+				_ = world.EndJob(ctx, installed.Live, client.ObjectKeyFromObject(&job), batchv1.JobComplete)
+			}
+		}
+		must(t, installed.Live.Get(ctx, client.ObjectKeyFromObject(core), core))
+		ready := apimeta.FindStatusCondition(core.Status.Conditions, "Ready")
+		return ready != nil && ready.Status == "True" && ready.ObservedGeneration == core.Generation && also()
+	})
 }
 
 func must(t *testing.T, err error) {
@@ -99,7 +180,7 @@ func must(t *testing.T, err error) {
 // await polls until something holds.
 func await(t *testing.T, core *v2alpha1.GitLabCore, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(200 * time.Millisecond) {
+	for end := time.Now().Add(2 * time.Minute); !holds(); time.Sleep(300 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("gave up waiting; the status is %+v", core.Status)
 		}

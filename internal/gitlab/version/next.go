@@ -1,0 +1,22 @@
+package version
+
+import (
+	"slices"
+
+	"github.com/Masterminds/semver/v3"
+)
+
+// Next returns the released versions that instances can go to in one hop: for each running version the newest patch of its own
+// minor and of the next one. Those of the newest instance come first.
+func Next(running, released []string) []string {
+	versions := releases(released)
+	var out []string
+	for _, at := range releases(running) {
+		for _, minor := range []*semver.Version{at, minorAfter(at)} {
+			if newest := newestOf(versions, minor); newest != nil && newest.GreaterThan(at) && !slices.Contains(out, newest.Original()) {
+				out = append(out, newest.Original())
+			}
+		}
+	}
+	return out
+}
