@@ -92,6 +92,9 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 		return Review{}, err
 	}
 	review, err := s.run(ctx)
+	if err == nil {
+		written = append(written, s.checkWithoutChart(ctx, review.Verdict)...)
+	}
 	review.Verdict.Add(written...)
 	return review.listed(), err
 }

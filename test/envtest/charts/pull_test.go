@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,6 +31,8 @@ func TestMain(m *testing.M) { world.Main(m) }
 const (
 	wrongClass = `{"global":{"ingress":{"enabled":true,"class":"NGINX"}}}`
 	noVolume   = `{"gitlab":{"gitaly":{"persistence":{"enabled":false}}}}`
+	// withoutChart is a part of every answer that was given without the chart of the version.
+	withoutChart = "not checked without the chart"
 )
 
 // TestAnInstanceRunsAChartFromARepository goes through the life of an installation that bundles only chart 10.2.1, and has no
@@ -72,6 +75,10 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 	must(t, u.Create(ctx, core))
 	awaitReady(t, installed, core, func() bool { return true })
 	firstAnswer(t, repository, "10.4.1", func() string { return update("10.4.1", noVolume) }, "refused", "gitaly.persistence.enabled")
+
+	t.Log("where the chart cannot be had, the running one checks the values")
+	firstAnswer(t, repository, "10.4.0", func() string { return update("10.4.0", noVolume) },
+		"refused", "gitaly.persistence.enabled: with the running chart 10.2.1", "10.4.0 cannot be pulled", withoutChart)
 
 	t.Log("the version that the instance can go to is pulled before anything asks for it")
 	await(t, core, func() bool { return repository.pulled("10.2.4") })
@@ -132,7 +139,7 @@ func firstAnswer(t *testing.T, r *repository, version string, request func() str
 	for range 10 {
 		began := time.Now()
 		answer := request()
-		if containsAll(answer, want) && !strings.Contains(answer, "not pulled yet") {
+		if missing := strings.Contains(answer, withoutChart); containsAll(answer, want) && missing == slices.Contains(want, withoutChart) {
 			return
 		}
 		if time.Since(began) < 3*time.Second {

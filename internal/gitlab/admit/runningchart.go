@@ -1,0 +1,107 @@
+package admit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	apiequality "k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+)
+
+// checkWithoutChart is for a write whose chart has not arrived. The reconciler applies its values with the running chart meanwhile,
+// so they are checked against that one. The last finding says which checks were not made.
+func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) []finding.Fault {
+	if s.request.Inputs != nil || s.request.Baseline != nil || s.plan.Resource == nil || s.core() == nil || !awaitsChart(s.plan.Inputs) {
+		return nil
+	}
+	notice := finding.Fault{
+		Severity: finding.Warning, Code: finding.ChartPending, Field: "spec.version",
+		Message: "not checked without the chart of this version: its schema, its render, the rendered objects, and what they change in a running instance",
+		Remedy:  "the operator checks these before it applies the version; to see the result first, repeat the dry run",
+	}
+	running := s.core().Status.RanVersion()
+	if running == "" || s.changesOnlyVersion() {
+		return []finding.Fault{notice}
+	}
+	second, err := s.reviewWithChart(ctx, running)
+	if err != nil {
+		notice.Message += fmt.Sprintf("; the values could not be checked against the running chart %s either", running)
+		return []finding.Fault{notice}
+	}
+	if second.Plan.Rendered == nil {
+		notice.Message += fmt.Sprintf("; the running chart %s gave no render of the values either", running)
+	} else {
+		notice.Message += fmt.Sprintf("; the values were checked against the running chart %s instead", running)
+	}
+	return append(ofRunningChart(known.Faults, second.Verdict.Faults, running), notice)
+}
+
+// awaitsChart reports whether the chart of the target is missing and may still come from the repository.
+func awaitsChart(in plan.Inputs) bool {
+	_, unread := errors.AsType[*chart.IndexError](in.VersionErr)
+	_, pending := errors.AsType[*chart.PendingError](in.ChartErr)
+	missing, notFound := errors.AsType[*chart.NotFoundError](in.ChartErr)
+	return unread || pending || notFound && missing.MayExist
+}
+
+func (s *subject) changesOnlyVersion() bool {
+	old := s.request.Old
+	return old != nil && apiequality.Semantic.DeepEqual(withVersion(old, "").Object["spec"], withVersion(s.request.New, "").Object["spec"])
+}
+
+// reviewWithChart makes the review again, as if the write and the stored resource both named another chart version.
+func (s *subject) reviewWithChart(ctx context.Context, version string) (Review, error) {
+	req := s.request
+	req.New = withVersion(req.New, version)
+	if req.Old != nil {
+		req.Old = withVersion(req.Old, version)
+	}
+	other, err := s.prepare(ctx, req)
+	if err != nil {
+		return Review{}, err
+	}
+	if other.plan.Chart == nil {
+		return Review{}, fmt.Errorf("open chart %s: %w", version, other.plan.ChartErr)
+	}
+	return other.run(ctx)
+}
+
+// withVersion returns a copy of a resource that names a Static version. It shares all else with the original.
+func withVersion(u *unstructured.Unstructured, version string) *unstructured.Unstructured {
+	spec := map[string]any{}
+	written, _ := u.Object["spec"].(map[string]any)
+	maps.Copy(spec, written)
+	spec["version"] = map[string]any{"type": string(v2alpha1.VersionStatic), "version": version}
+	content := maps.Clone(u.Object)
+	content["spec"] = spec
+	return &unstructured.Unstructured{Object: content}
+}
+
+// ofRunningChart returns the findings of the running chart that are not known yet. An invalid object or a danger to data stays an
+// error. Any other is a warning, since the values may be written for the newer chart.
+func ofRunningChart(known, found []finding.Fault, running string) []finding.Fault {
+	refusing := []finding.Code{finding.ObjectInvalid, finding.UpdateRefused, finding.DataLoss, finding.DataDetached, finding.InstanceConflict}
+	ofVersion := []finding.Code{finding.VersionDowngrade, finding.UpgradePathBroken}
+	var out []finding.Fault
+	for i, repeated := range finding.Existing(known, found) {
+		f := found[i]
+		if repeated || slices.Contains(ofVersion, f.Code) || strings.HasPrefix(f.Field, "spec.version") {
+			continue
+		}
+		if !slices.Contains(refusing, f.Code) {
+			f.Severity = finding.Warning
+		}
+		f.Message = fmt.Sprintf("with the running chart %s: %s", running, f.Message)
+		out = append(out, f)
+	}
+	return out
+}
