@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
@@ -204,5 +205,62 @@ func TestTheWebhookTellsNothingOfReferencedPlaces(t *testing.T) {
 	next.SetAnnotations(map[string]string{binding.AnnotationAccept: "rails-keys"})
 	if again := review(t, r, running(t, "10.4.1"), next); again.Verdict.Refused() {
 		t.Errorf("the advice does not work: %v", again.Verdict.Faults)
+	}
+}
+
+func TestEditsOfDatabasesRedisAndLDAP(t *testing.T) {
+	gitaly := func(more string) string {
+		return "global: {gitaly: {external: [{name: big, hostname: a.example.com, " + more + "}]}}"
+	}
+	ldap := func(key string) string {
+		return "global: {appConfig: {ldap: {servers: {" + key + `: {label: L, host: a, uid: uid, base: "dc=a", encryption: plain}}}}}`
+	}
+	sentinels := func(host string) string { return "global: {redis: {sentinels: [{host: " + host + "}]}}" }
+	checkEdits(t, reviewerOf(t, published(t)), map[string]edit{
+		"an external Gitaly gets TLS": {before: gitaly("port: 8075"), after: gitaly("port: 9999, tlsEnabled: true")},
+		"sec gets a database":         {after: "global: {psql: {sec: {database: sec}}}", want: "warning global.psql.sec.database"},
+		"ci is folded into main":      {after: "global: {psql: {ci: {enabled: false}}}"},
+		"the migrations go direct":    {after: "gitlab: {migrations: {psql: {host: primary}}}"},
+		"the migrations go astray":    {after: "gitlab: {migrations: {psql: {database: other}}}", want: "warning gitlab.migrations.psql.database"},
+		"PgBouncer is added": {
+			after: "global: {psql: {host: pgbouncer}}, gitlab: {migrations: {psql: {host: postgresql}}}", want: "warning global.psql.host",
+		},
+		"a URL":                    {after: `global: {extraEnv: {DATABASE_URL: "postgres://other/gitlab"}}`, want: "warning global.extraEnv.DATABASE_URL"},
+		"the queues are split off": {after: "global: {redis: {queues: {host: other}}}", want: "warning global.redis.queues.host"},
+		"the cache is split off":   {after: "global: {redis: {cache: {host: other}}}"},
+		"Redis gets TLS":           {after: "global: {redis: {scheme: rediss, port: 6380}}"},
+		"other Sentinels":          {before: sentinels("a"), after: sentinels("b"), want: "warning global.redis.sentinels"},
+		"an LDAP server's key":     {before: ldap("main"), after: ldap("corp"), want: "warning global.appConfig.ldap.servers.corp.host"},
+	})
+}
+
+func TestARenamedGitalyIsOneErrorWithOneAcceptance(t *testing.T) {
+	r := reviewerOf(t, published(t))
+	before := review(t, r, nil, core(t, "10.3.0", backups, ingress)).Plan
+	next := running(t, "10.3.0", backups, ingress, chartValues("gitlab: {gitaly: {nameOverride: git}}"))
+	errors := func() []finding.Fault {
+		found, err := r.Review(t.Context(), admit.Request{New: next, Baseline: admit.Planned(func() *plan.Plan { return &before })})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return found.Verdict.Errors()
+	}
+	found := errors()
+	if len(found) != 1 || found[0].Code != finding.DataDetached {
+		t.Fatalf("got %v", found)
+	}
+	next.SetAnnotations(map[string]string{binding.AnnotationAccept: acceptance.FindStringSubmatch(found[0].Remedy)[1]})
+	if found = errors(); len(found) > 0 {
+		t.Errorf("the advice does not work: %v", found)
+	}
+}
+
+func TestTheChartValuesThatARefusalNamesWork(t *testing.T) {
+	next := core(t, "10.3.0", backups, ingress, chartValues("global: {psql: {port: 6432}, redis: {host: cache, auth: {enabled: false}}}"))
+	unstructured.RemoveNestedField(next.Object, "spec", "redis")
+	found := review(t, reviewerOf(t, published(t)), nil, next)
+	places := found.Plan.Bindings().Places
+	if len(verdict(found.Verdict.Faults)) > 0 || places["redis/queues"] != "cache:6379/0" || !strings.Contains(places["database/main of webservice"], ":6432/") {
+		t.Errorf("got %v and %v", found.Verdict.Faults, places)
 	}
 }

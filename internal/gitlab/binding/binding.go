@@ -30,6 +30,16 @@ const (
 	UnsealKey        Kind = "unseal-key"
 	Seal             Kind = "seal"
 	HostKeys         Kind = "ssh-host-keys"
+	LDAPServer       Kind = "ldap-server"
+)
+
+// gitalyEndpoint has no rule. It holds the scheme and the host of a storage, which tell TLS from a move.
+const gitalyEndpoint Kind = "gitaly-endpoint"
+
+// keyFormat is among the places of a record unless that is of the first format, whose descriptions are those of Set.Former.
+const (
+	keyFormat = "format"
+	format    = "2"
 )
 
 // Places that rules look at.
@@ -47,19 +57,24 @@ const (
 type Set struct {
 	// Places has a description of each place, by KIND or KIND/NAME. It holds no credential.
 	Places map[string]string
+	// Former has the description that a record of the first format has of a place, where that differs. It is empty for none.
+	Former map[string]string
 	// Unread are the rendered files that could not be parsed, so that their places are not known.
 	Unread []string
 }
 
 // Of reads the objects and hooks of a release of the GitLab chart, rendered or live.
 func Of(objects []*unstructured.Unstructured, namespace string) Set {
-	r := reader{namespace: namespace, objects: objects, set: Set{Places: map[string]string{}}}
+	r := reader{namespace: namespace, objects: objects, set: Set{Places: map[string]string{}, Former: map[string]string{}}}
 	r.readPods()
 	r.readPraefect()
 	r.readRails()
 	r.readRegistry()
 	r.readOpenBao()
 	r.readEnvironment()
+	if len(r.set.Places) > 0 {
+		r.set.Places[keyFormat] = format
+	}
 	return r.set
 }
 
@@ -72,6 +87,9 @@ type Change struct {
 	From, To string
 	// Refused says that data is lost or out of reach. Otherwise the change is right after the data was moved.
 	Refused bool
+
+	// formerTo is To in the first format.
+	formerTo string
 }
 
 func key(kind Kind, name string) string { return strings.TrimSuffix(string(kind)+"/"+name, "/") }
@@ -83,9 +101,15 @@ func Compare(before, after Set) []Change {
 	all := rules()
 	for _, id := range slices.Sorted(maps.Keys(before.Places)) {
 		kind, name, _ := strings.Cut(id, "/")
-		c := Change{Kind: Kind(kind), Name: name, From: before.Places[id], To: after.Places[id]}
+		c := Change{Kind: Kind(kind), Name: name, From: before.Places[id], To: after.Places[id], formerTo: after.formerPlace(id)}
+		if before.Places[keyFormat] == "" {
+			c.To = c.formerTo
+		}
 		rule, known := all[c.Kind]
 		if !known || c.From == c.To || c.From == podDisk || c.From == noStorage || (c.To == "" && !after.drops(c.Kind)) {
+			continue
+		}
+		if rule.sameData != nil && rule.sameData(c, before, after) {
 			continue
 		}
 		if verdict := rule.judge(c); verdict != harmless {
@@ -96,9 +120,16 @@ func Compare(before, after Set) []Change {
 	return out
 }
 
+func (s Set) formerPlace(id string) string {
+	if place, differs := s.Former[id]; differs {
+		return place
+	}
+	return s.Places[id]
+}
+
 // drops reports whether the set has the whole list of a kind, so that a name which is not in it is gone.
 func (s Set) drops(kind Kind) bool {
-	if kind != GitalyStorage && kind != PraefectNode {
+	if kind != GitalyStorage && kind != PraefectNode && kind != LDAPServer {
 		return false
 	}
 	for id := range s.Places {
@@ -111,7 +142,8 @@ func (s Set) drops(kind Kind) bool {
 
 // Restores reports whether a change leads to what the set has.
 func (s Set) Restores(c Change) bool {
-	return len(s.Places) > 0 && s.Places[key(c.Kind, c.Name)] == c.To
+	place := s.Places[key(c.Kind, c.Name)]
+	return len(s.Places) > 0 && (place == c.To || s.Places[keyFormat] == "" && place != "" && place == c.formerTo)
 }
 
 // Over returns the places to remember once the set is applied over recorded ones. Those of a component that is switched off

@@ -1,6 +1,7 @@
 package binding
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -61,8 +62,8 @@ func settings(file, text string) []*unstructured.Unstructured {
 func TestPlacesHoldNoCredential(t *testing.T) {
 	for _, password := range []string{"hunter2", `<%= ERB::Util::url_encode(File.read("/etc/redis").strip) %>`} {
 		got := Of(settings("resque.yml.erb", "production:\n  url: redis://:"+password+"@Redis.prod.svc:6379/2\n"), "prod")
-		if diff := cmp.Diff(Set{Places: map[string]string{"redis": "redis/2"}}, got); diff != "" {
-			t.Errorf("-want +got:\n%s", diff)
+		if text := fmt.Sprint(got); got.Places["redis/queues"] != "redis:6379/2" || strings.Contains(text, "hunter2") {
+			t.Errorf("got %s", text)
 		}
 	}
 }

@@ -75,21 +75,23 @@ func acceptance(changes []Change, kind Kind) string {
 	return string(kind) + "." + finding.Digest(text.String())[:8]
 }
 
-// maxNames is how many names of one kind a message lists.
-const maxNames = 3
-
 func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 	first := changes[0]
 	rule := rules()[first.Kind]
-	subject, effect := rule.subject, rule.effect
+	var alike, others []Change
+	for _, change := range changes {
+		if change.To == first.To && (change.From == first.From || first.To == "") {
+			alike = append(alike, change)
+		} else {
+			others = append(others, change)
+		}
+	}
+	subject, effect := rule.name(alike), rule.effect
+	if rule.explain != nil && !c.Hidden {
+		effect = rule.explain(alike)
+	}
 	if first.To == podDisk {
 		effect += ", and what it writes is lost with the pod"
-	}
-	var names []string
-	for _, change := range changes {
-		if change.From == first.From && change.To == first.To {
-			names = append(names, change.Name)
-		}
 	}
 	what := fmt.Sprintf("changes from %s to %s", first.From, first.To)
 	switch {
@@ -101,11 +103,10 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 		what = "changes to " + first.To
 	}
 	if c.Hidden {
-		names = []string{"(name not shown)"}
-	} else if others := len(changes) - len(names); others > 0 {
-		what += fmt.Sprintf(", and so do %d more", others)
+		subject = strings.Replace(rule.subject, "%s", "(name not shown)", 1)
+	} else if len(others) > 0 {
+		what += ", and " + rule.name(others) + " changes too"
 	}
-	subject = strings.Replace(subject, "%s", finding.List(names, maxNames), 1)
 
 	f := finding.Fault{
 		Severity: finding.Warning, Code: finding.DataDetached, Transition: true,
@@ -121,6 +122,31 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 		f.Severity = finding.Error
 	}
 	return f
+}
+
+// name is the subject of a sentence about some changes.
+func (r rule) name(changes []Change) string {
+	names := make([]string, len(changes))
+	for i, c := range changes {
+		names[i] = c.Name
+	}
+	if r.label != nil {
+		return r.label(names)
+	}
+	return strings.Replace(r.subject, "%s", joinNames(names), 1)
+}
+
+// joinNames lists names before a verb, where "and 3 more" would be read together with "changes".
+func joinNames(names []string) string {
+	const most = 3
+	last := len(names) - 1
+	switch {
+	case len(names) > most:
+		return fmt.Sprintf("%s and %d others", strings.Join(names[:most-1], ", "), len(names)-most+1)
+	case last > 0:
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return strings.Join(names, "")
 }
 
 // editedValues returns the values that differ, the written ones before the removed ones.

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -21,25 +19,12 @@ func (r *reader) readRails() {
 	}
 	settings := table(r.decode(app, "gitlab.yml.erb"), "production")
 	for name, storage := range table(settings, "repositories", "storages") {
-		r.add(GitalyStorage, name, r.gitaly(name, values.StringAt(storage, "gitaly_address")))
+		r.readStorage(name, values.StringAt(storage, "gitaly_address"))
 	}
 	r.readStores(settings)
-
-	redis := address(values.StringAt(r.decode(app, "resque.yml.erb"), "production", "url"))
-	if redis.Host != "" {
-		r.add(Redis, "", r.host(redis.Hostname())+"/"+cmp.Or(strings.Trim(redis.Path, "/"), "0"))
-	}
-	for name, server := range table(r.decode(app, "click_house.yml.erb"), "production") {
-		if at := address(values.StringAt(server, "url")); at.Host != "" {
-			r.add(Database, name+" in ClickHouse", r.host(at.Hostname())+"/"+references.Text(values.At(server, "database")))
-		}
-	}
-	// Each component can have a database of its own.
-	for _, app := range railsApps() {
-		for name, db := range table(r.decode(app, "database.yml.erb"), "production") {
-			r.add(Database, name+" of "+app, r.database(values.At(db, "host"), values.At(db, "port"), values.At(db, "database")))
-		}
-	}
+	r.readLDAP(settings)
+	r.readRedis(app)
+	r.readDatabases(app)
 }
 
 func table(root any, path ...string) map[string]any {
@@ -47,34 +32,25 @@ func table(root any, path ...string) map[string]any {
 	return found
 }
 
-// podHost is the name of a StatefulSet's pod, which stays the same under another Service.
-var podHost = regexp.MustCompile(`^([^.]+-\d+)\.[^.]+\.[^.]+\.svc$`)
-
-// gitaly describes the node behind the address of a storage. Turning TLS on changes the scheme and the usual port, and no node.
-func (r *reader) gitaly(storage, text string) string {
-	at := address(text)
-	if at.Host == "" { // As in dns:///host:8075.
-		at.Host = strings.Trim(cmp.Or(at.Path, at.Opaque), "/")
+// readLDAP finds the keys of the LDAP servers. Each identity in the database has "ldap" and that key as its provider.
+func (r *reader) readLDAP(settings map[string]any) {
+	if values.At(settings, "ldap", "enabled") == false {
+		return
 	}
-	host := r.withoutClusterDomain(at.Hostname())
-	own := strings.HasSuffix(host, "."+r.namespace+".svc")
-	switch pod := podHost.FindStringSubmatch(host); {
-	case own && pod != nil && r.renamed(pod[1]):
-		return fmt.Sprintf("pod %q, whose StatefulSet has another name", pod[1])
-	case own && pod != nil:
-		return fmt.Sprintf("pod %q", pod[1])
-	case own && slices.Contains(r.virtual, storage):
-		return "Praefect"
-	case slices.Contains([]string{"", "8075", "8076"}, at.Port()):
-		return r.host(host)
+	for name, server := range table(settings, "ldap", "servers") {
+		host := cmp.Or(references.Text(values.At(server, "host")), fmt.Sprintf("the hosts of %q", name))
+		r.add(LDAPServer, name, r.host(host))
 	}
-	return r.host(host) + ":" + at.Port()
 }
 
-// renamed reports whether the release has a Gitaly, and none that a pod belongs to.
-func (r *reader) renamed(pod string) bool {
-	all := r.gitalies()
-	return len(all) > 0 && !slices.ContainsFunc(all, func(u *unstructured.Unstructured) bool { return u.GetName() == pod[:strings.LastIndex(pod, "-")] })
+// sameDirectory lets an LDAP server get another address, unless its old address goes to another key.
+func sameDirectory(c Change, before, after Set) bool {
+	for id, host := range after.Places {
+		if strings.HasPrefix(id, string(LDAPServer)+"/") && host == c.From && before.Places[id] != host {
+			return false
+		}
+	}
+	return c.To != ""
 }
 
 // readStores finds the bucket and the connection of each type of object, in the consolidated form or in its own.
@@ -93,7 +69,8 @@ func (r *reader) readStores(settings map[string]any) {
 			r.add(Bucket, name, references.Text(bucket))
 			r.add(ObjectStore, name, r.connection(common["connection"]))
 		case values.At(section, "local_store", "enabled") == true:
-			r.add(ObjectStore, name, "a local store")
+			r.add(ObjectStore, name, fmt.Sprintf("a local store in %q", values.StringAt(section, "local_store", "path")))
+			r.set.Former[key(ObjectStore, name)] = "a local store"
 		case name == "uploads" || name == "pages":
 			r.add(ObjectStore, name, podDisk)
 		}

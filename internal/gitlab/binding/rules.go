@@ -16,9 +16,15 @@ const (
 type rule struct {
 	// subject names the binding, with %s for its names if it has any.
 	subject string
+	// label replaces subject for a kind whose names are not fit to be listed.
+	label func(names []string) string
 	// effect says what is lost, and first what must happen before the change.
 	effect, first string
-	judge         func(Change) verdict
+	// explain, if set, returns a more exact effect for the changes between two places.
+	explain func([]Change) string
+	judge   func(Change) verdict
+	// sameData, if set, reports whether both places of a change lead to the same data.
+	sameData func(c Change, before, after Set) bool
 	// values are the parts of the chart's values that can set it, the most specific first. * is any key.
 	values string
 }
@@ -75,7 +81,7 @@ func rules() map[Kind]rule {
 			values: "shared-secrets.env",
 		},
 		GitalyStorage: {
-			subject: "Gitaly storage %s", judge: always(lost), first: "move the repositories",
+			subject: "Gitaly storage %s", judge: always(lost), sameData: sameGitaly, first: "move the repositories",
 			effect: "GitLab no longer finds its repositories",
 			values: "global.gitaly.internal.names global.gitaly.external global.gitaly.host global.gitaly.address global.praefect.virtualStorages " +
 				"global.praefect.enabled global.praefect.replaceInternalGitaly global.gitaly global.praefect gitlab.gitaly",
@@ -101,13 +107,14 @@ func rules() map[Kind]rule {
 			values: "registry.database.enabled",
 		},
 		Database: {
-			subject: "database %s", judge: always(moved), first: "copy the database",
+			subject: "database %s", label: databaseLabel, explain: databaseEffect, judge: always(moved), sameData: bypassesPooler,
+			first:  "copy the database",
 			effect: "an empty database is set up as a new installation",
 			values: "global.psql gitlab.*.psql registry.database global.praefect.psql global.openbao.psql openbao.config.storage " +
-				"global.clickhouse global.geo.psql postgresql",
+				"global.clickhouse global.geo.psql postgresql global.extraEnv global.extraEnvFrom gitlab.*.extraEnv gitlab.*.extraEnvFrom",
 		},
 		Redis: {
-			subject: "Redis", judge: always(moved), first: "let Sidekiq's queues run empty",
+			subject: "Redis", label: redisLabel, judge: always(moved), sameData: sameRedis, first: "let Sidekiq's queues run empty",
 			effect: "queued jobs and sessions stay in the old one",
 			values: "global.redis redis",
 		},
@@ -119,7 +126,7 @@ func rules() map[Kind]rule {
 		ObjectStore: {
 			subject: "the object store for %s", judge: lostOnPodDisk, first: "copy the objects",
 			effect: "if that is another store, existing objects are out of reach",
-			values: "global.appConfig.*.connection global.pages.objectStore global.appConfig.object_store global.minio " +
+			values: "global.appConfig.*.connection global.pages.objectStore global.pages.localStore global.appConfig.object_store global.minio " +
 				"gitlab.toolbox.backups.objectStorage global.appConfig.uploads",
 		},
 		UnsealKey: {
@@ -131,6 +138,12 @@ func rules() map[Kind]rule {
 			subject: "OpenBao's seal", judge: judgeSeal, first: "migrate the seal, or name the old key as the previous one",
 			effect: "OpenBao stays sealed",
 			values: "openbao.config.unseal",
+		},
+		LDAPServer: {
+			subject: "LDAP server %s", judge: always(moved), sameData: sameDirectory,
+			first:  `move the identities to the new key with "gitlab-rake gitlab:ldap:rename_provider[ldapOLD,ldapNEW]"`,
+			effect: "its key is a part of each identity, so its users can no longer sign in to their accounts",
+			values: "global.appConfig.ldap.servers.*.host global.appConfig.ldap.servers",
 		},
 		HostKeys: {
 			subject: "the source of the SSH host keys", judge: always(moved), first: copySecret,

@@ -3,6 +3,7 @@ package binding
 import (
 	"fmt"
 	"maps"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -89,4 +90,12 @@ func (r *reader) readOpenBao() {
 		}
 		r.add(Seal, "", place)
 	}
+}
+
+// serverAddress takes a URL with credentials apart. It is empty where a password with a slash would be taken for the path.
+func serverAddress(text string) url.URL {
+	if at := address(text); !strings.Contains(at.Path+at.RawQuery+at.Fragment, "@") {
+		return at
+	}
+	return url.URL{}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -77,7 +78,8 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 		return nil, err
 	}
 	if k.FieldsOnly {
-		return []lint.Outcome{{Faults: append(reviewer.Definitions.Check(ctx, req.Object, nil), reviewer.Definitions.Unknown(req.Object)...)}}, nil
+		faults := append(reviewer.Definitions.Check(ctx, req.Object, nil), reviewer.Definitions.Unknown(req.Object)...)
+		return []lint.Outcome{{Faults: rules.AdviseChartValues(faults)}}, nil
 	}
 	skipped := false
 	review, err := reviewer.Review(ctx, admit.Request{New: req.Object, Strict: true, NoRender: req.NoRender, SkipRender: func(plan.Plan) bool {
@@ -127,7 +129,7 @@ func (k *Checker) confirmed(ctx context.Context, release chartcheck.Release, fau
 
 func outcome(review admit.Review, tools chartcheck.Tools) *lint.Outcome {
 	p := review.Plan
-	return &lint.Outcome{Faults: review.Verdict.Faults, Release: &lint.Release{
+	return &lint.Outcome{Faults: rules.AdviseChartValues(review.Verdict.Faults), Release: &lint.Release{
 		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Rendered: p.Rendered, Tools: tools, Check: p.Check(),
 	}}
 }

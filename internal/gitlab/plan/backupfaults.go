@@ -2,20 +2,16 @@ package plan
 
 import (
 	"fmt"
-	"regexp"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 const fieldBackup = "spec.upgrade.backup.enabled"
-
-// poolerHost matches the names that PgBouncer's Services have by default, also under the common PostgreSQL operators.
-var poolerHost = regexp.MustCompile(`(?i)pg-?bouncer|pooler`)
 
 // BackupFaults checks the backup that a GitLabCore asks for before its upgrades. Running returns the plan of the release that makes
 // the next one. It may render a chart, so it is called only for an upgrade.
@@ -71,7 +67,7 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 	return nil
 }
 
-// usesPooler goes by the name and the port of the toolbox's database: PgBouncer listens on 6432, which a forwarded port often ends in.
+// usesPooler goes by the name and the port of the toolbox's database.
 func (p *Plan) usesPooler() bool {
 	setting := func(key string) string {
 		for _, path := range []values.Path{{"gitlab", "toolbox", "psql", key}, {"global", "psql", "main", key}, {"global", "psql", key}} {
@@ -81,5 +77,5 @@ func (p *Plan) usesPooler() bool {
 		}
 		return ""
 	}
-	return poolerHost.MatchString(setting("host")) || strings.HasSuffix(setting("port"), "6432")
+	return binding.IsPooler(setting("host"), setting("port"))
 }

@@ -133,6 +133,10 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 	if slices.Contains(binding.Entries(p.Resource.Object().GetAnnotations()[binding.AnnotationAccept]), entry) {
 		return nil
 	}
+	// The bindings of a GitLab that ran report it, with the one entry that accepts it.
+	if hazard.HasVolumes(old) && p.Resource.running().Version != "" && p.Bindings().ReportsRenameOf(old) {
+		return nil
+	}
 	for _, next := range p.Rendered.Objects {
 		if hazard.EmptyVolumes(old, next) == "" || !hazard.SameApplication(old, next) || counterpart(applied.Objects, next) != nil ||
 			slices.ContainsFunc(applied.Objects, func(claim *unstructured.Unstructured) bool { return hazard.Uses(next, claim) }) {

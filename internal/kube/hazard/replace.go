@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 )
 
 // Replacement is how to delete an object whose update is refused, so that its applier can create it again.
@@ -45,7 +46,11 @@ func statefulSetReplacement(before, after *unstructured.Unstructured) Replacemen
 		}
 		r = Replacement{Commands: []string{remove}, Effect: "its pods stop in between"}
 	}
-	if HasVolumes(before) {
+	resized := slices.ContainsFunc(Changed(before, after, "spec.volumeClaimTemplates"), func(f diff.Field) bool { return f.Key() == "storage" })
+	switch {
+	case HasVolumes(before) && resized:
+		r.Effect += ", and its existing claims keep their size, so expand each of its PersistentVolumeClaims too (none can shrink)"
+	case HasVolumes(before):
 		r.Effect += ", and its existing claims stay as they are"
 	}
 	return r

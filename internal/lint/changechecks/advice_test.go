@@ -26,6 +26,7 @@ func TestAdviceDeletesNoData(t *testing.T) {
 	expectOutcomes(t, map[string]outcome{
 		"claim":          {plain(Claim("data, namespace: web", "1Gi", "storageClassName: <<a|b>>"), "prune: true"), refused, "revert the change; replacing it deletes"},
 		"larger volumes": {plain(set("<<1|2>>Gi", deletes), "prune: true"), refused, `statefulset a -n web --cascade=orphan"`},
+		"their claims":   {plain(set("<<1|2>>Gi", ""), "prune: true"), refused, "expand each of its PersistentVolumeClaims"},
 		"forced":         {plain(set("<<1|2>>Gi", deletes), "prune: true, force: true"), "error DataLoss", "; revert the change; to accept"},
 		"renamed claim template": {
 			plain(strings.Replace(set("1Gi", ""), "{metadata: {name: data}", "{metadata: {name: <<data|files>>}", 1), "prune: true"), refused, "would not mount the existing claims",

@@ -14,7 +14,7 @@ func emptyVolumes(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, ch := range continuedWorkloads(c) {
 		message := hazard.EmptyVolumes(ch.Before.Unstructured, ch.After.Unstructured)
-		if n := ch.After; message != "" && n.Counterpart == nil && !reviewedAsUpdate(c, n) {
+		if n := ch.After; message != "" && n.Counterpart == nil && !reviewedAsUpdate(c, n) && !isRenamedGitaly(c, ch) {
 			f := finding.Fault{Code: finding.DataLoss, Message: message, Remedy: keepName}
 			out = append(out, harm(n, causeAt(ctx, c, ch), f, cmp.Or(runsBeside(ch), doubt(c, n, nil))))
 		}

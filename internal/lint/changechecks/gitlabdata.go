@@ -14,7 +14,7 @@ import (
 // detachedData finds the changes that separate a GitLab from its data, where Flux or Argo CD installs it. The review of an updated
 // GitLabCore does so itself.
 func detachedData(_ context.Context, c *compare.Comparison) []Finding {
-	var out []Finding
+	out := renamedGitLabs(c)
 	for _, r := range c.Head.Releases {
 		u := c.Upgrades[r]
 		if u == nil || !installsGitLab(u.Before) || !installsGitLab(u.After) {

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // writtenReference is a change that makes an object need others which it did not need before.
@@ -49,10 +50,26 @@ func (p *placeChange) similarNames(ctx context.Context, c *compare.Comparison) [
 			if !similar || !slices.Contains(written.needs, problem.Missing) || p.loser(problem.Missing) != nil || p.mayBeInGap(c, n, problem.Missing) {
 				continue
 			}
-			out = append(out, writtenProblem(ctx, c, written.Change, problem, problem.Missing.Name))
+			if !p.releaseNeeded(n.Release, problem.Missing) && !isPrepared(n.Release, problem.Missing) {
+				out = append(out, writtenProblem(ctx, c, written.Change, problem, problem.Missing.Name))
+			}
 		}
 	}
 	return out
+}
+
+// releaseNeeded reports whether a release referred to an object before, as a Job does whose name has a hash of the values.
+func (p *placeChange) releaseNeeded(r *compare.ReleaseNode, id object.ID) bool {
+	return r != nil && r.Counterpart != nil && slices.ContainsFunc(r.Counterpart.Objects, func(old *compare.Node) bool {
+		return isApplied(old) && slices.ContainsFunc(p.table.Needs(old.Unstructured, old.ID.Namespace), func(need references.Need) bool { return need.ID == id })
+	})
+}
+
+// isPrepared reports whether the operator's own default names an object, which an administrator creates as the manual says.
+func isPrepared(r *compare.ReleaseNode, id object.ID) bool {
+	return r != nil && slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool {
+		return leaf.Origin.Source == values.SourceOperatorDefault && leaf.Value == any(id.Name)
+	})
 }
 
 // retargetedPorts reports the Services that the change adds with, or points at, a port which their pods do not declare, where only the change

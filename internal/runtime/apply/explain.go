@@ -66,7 +66,7 @@ func replaceHint(ref object.Ref) string {
 	switch ref.GVK.Kind {
 	case "StatefulSet":
 		return "The field cannot change on a live object. Either take the change back, or run kubectl delete statefulset --cascade=orphan " +
-			place + ": the operator then recreates it around the running pods and volumes."
+			place + ": the operator then recreates it around the running pods and volumes. For larger volumes, first expand each of its PersistentVolumeClaims."
 	case "PersistentVolumeClaim", "PersistentVolume", "Secret":
 		return "The field cannot change on a live object. Revert the change in the values; the Operator never replaces an object that holds data."
 	}

@@ -1,0 +1,92 @@
+package binding
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// podHost is the name of a StatefulSet's pod, which stays the same under another Service.
+var podHost = regexp.MustCompile(`^([^.]+-\d+)\.[^.]+\.[^.]+\.svc$`)
+
+const podPlace = `pod "`
+
+// readStorage finds the node of a storage.
+func (r *reader) readStorage(name, text string) {
+	at := address(text)
+	if target := strings.Trim(cmp.Or(at.Path, at.Opaque), "/"); at.Host == "" { // As in dns:///host:8075.
+		at.Host = target
+	} else if strings.HasPrefix(at.Scheme, "dns") && target != "" { // The host of the URL is a name server.
+		r.set.Former[key(GitalyStorage, name)] = r.gitaly(name, at)
+		at.Host = target
+	}
+	r.add(GitalyStorage, name, r.gitaly(name, at))
+	if at.Host == "" {
+		return
+	}
+	scheme := "tcp"
+	if strings.HasSuffix(at.Scheme, "tls") {
+		scheme = "tls"
+	}
+	r.add(gitalyEndpoint, name, scheme+"://"+r.host(at.Hostname()))
+}
+
+// gitaly describes the node behind the address of a storage.
+func (r *reader) gitaly(storage string, at url.URL) string {
+	host := r.withoutClusterDomain(at.Hostname())
+	own := strings.HasSuffix(host, "."+r.namespace+".svc")
+	switch pod := podHost.FindStringSubmatch(host); {
+	case own && pod != nil && r.renamed(pod[1]):
+		return podPlace + pod[1] + `", whose StatefulSet has another name`
+	case own && pod != nil:
+		return podPlace + pod[1] + `"`
+	case own && slices.Contains(r.virtual, storage):
+		return "Praefect"
+	case slices.Contains([]string{"", "8075", "8076"}, at.Port()):
+		return r.host(host)
+	}
+	return fmt.Sprintf("%s:%s", r.host(host), at.Port())
+}
+
+// renamed reports whether the release has a Gitaly, and none that a pod belongs to.
+func (r *reader) renamed(pod string) bool {
+	all := r.gitalies()
+	return len(all) > 0 && !slices.ContainsFunc(all, func(u *unstructured.Unstructured) bool { return u.GetName() == pod[:strings.LastIndex(pod, "-")] })
+}
+
+// sameGitaly recognises TLS being turned on or off, which moves a storage to another port of its host.
+func sameGitaly(c Change, before, after Set) bool {
+	usual := strings.NewReplacer(":9999\n", "", ":3305\n", ":2305", "\n", "")
+	from, to := usual.Replace(c.From+"\n"), usual.Replace(c.To+"\n")
+	if from == to {
+		return true
+	}
+	oldScheme, oldHost, _ := strings.Cut(before.Places[key(gitalyEndpoint, c.Name)], "://")
+	newScheme, newHost, _ := strings.Cut(after.Places[key(gitalyEndpoint, c.Name)], "://")
+	if oldHost == "" || oldHost != newHost || oldScheme == newScheme || !strings.HasPrefix(from, oldHost) || !strings.HasPrefix(to, oldHost) {
+		return false
+	}
+	// From Gitaly's port to Praefect's, or back, is another server.
+	known := []string{oldHost, oldHost + ":2305"}
+	return !slices.Contains(known, from) || !slices.Contains(known, to)
+}
+
+// ReportsRenameOf reports whether a StatefulSet that the set no longer has is a Gitaly whose loss Compare reports, as a storage
+// that gets another pod. A second finding would ask for a second acceptance.
+func (s Set) ReportsRenameOf(removed *unstructured.Unstructured) bool {
+	r := reader{objects: []*unstructured.Unstructured{removed}}
+	if len(r.gitalies()) == 0 {
+		return false
+	}
+	for id, place := range s.Places {
+		if strings.HasPrefix(id, string(GitalyStorage)+"/") && strings.HasPrefix(place, podPlace) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,30 @@
+package rules
+
+import (
+	"github.com/portcullis-operator/portcullis/internal/finding"
+)
+
+// AdviseChartValues names the chart value to write where a GitLabCore is refused for a setting of a server that has no field.
+func AdviseChartValues(faults []finding.Fault) []finding.Fault {
+	instead := map[string]string{
+		"spec.postgresql.port":     "global.psql.port",
+		"spec.postgresql.database": "global.psql.database",
+		"spec.postgresql.username": "global.psql.username",
+		"spec.postgresql.user":     "global.psql.username",
+		"spec.redis.port":          "global.redis.port",
+		"spec.redis.database":      "global.redis.database",
+		"spec.redis.user":          "global.redis.user",
+		"spec.redis.username":      "global.redis.user",
+		"spec.redis.scheme":        "global.redis.scheme",
+		"spec.redis.sentinels":     "global.redis.sentinels",
+	}
+	for i, f := range faults {
+		switch value, known := instead[f.Field]; {
+		case f.Code == finding.FieldUnknown && known:
+			faults[i] = f.Advise("set " + value + " in spec.chart.values")
+		case f.Field == "spec.redis.passwordSecretRef" && f.Value == finding.Absent:
+			faults[i] = f.Advise("for a Redis without a password, remove spec.redis and set global.redis.host and global.redis.auth.enabled: false in spec.chart.values")
+		}
+	}
+	return faults
+}

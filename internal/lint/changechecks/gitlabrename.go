@@ -1,0 +1,79 @@
+package changechecks
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// annotationUseDatabaseOf makes the operator wait for the Secrets of the GitLabCore that it names.
+const annotationUseDatabaseOf = "operator.gitlab.com/use-database-of"
+
+func isGitLabCore(r *compare.ReleaseNode) bool { return r.GitOps == nil && r.Key.Kind == "gitlabcore" }
+
+func rendersGitLab(r *compare.ReleaseNode) bool {
+	return r != nil && r.Rendered != nil && (isGitLabCore(r) || installsGitLab(r))
+}
+
+// renamedGitLabs finds a GitLab that continues on the database of a removed one, with Secrets that are generated for its new name.
+func renamedGitLabs(c *compare.Comparison) []Finding {
+	var out []Finding
+	for _, r := range c.Head.Releases {
+		if r.Counterpart != nil || !rendersGitLab(r) {
+			continue
+		}
+		for _, old := range c.Base.Releases {
+			if old.Counterpart != nil || !rendersGitLab(old) || !old.Resource.Known() || !old.Resource.Beside(r.Resource) {
+				continue
+			}
+			for _, f := range freshKeys(old, r) {
+				out = append(out, Finding{Fault: f, Entry: r.Entry})
+			}
+		}
+	}
+	return out
+}
+
+func freshKeys(old, r *compare.ReleaseNode) []finding.Fault {
+	annotations, moved := r.Resource.GetAnnotations(), old.Key.Namespace != r.Key.Namespace
+	if isGitLabCore(r) && !moved && annotations[annotationUseDatabaseOf] == old.Key.Name {
+		return nil
+	}
+	changes := binding.KeysLeftBehind(boundPlaces(old), boundPlaces(r), old.Key.Namespace, r.Key.Namespace)
+	// Whoever wrote the name of a Secret brings it along to another namespace.
+	changes = slices.DeleteFunc(changes, func(change binding.Change) bool {
+		return moved && slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool {
+			name, isText := leaf.Value.(string)
+			return isText && strings.HasPrefix(change.To, "Secret "+strconv.Quote(name))
+		})
+	})
+	// The operator guards its own kind, and the files do not show a Secret that was copied to another namespace.
+	for i := range changes {
+		changes[i].Refused = changes[i].Refused && !isGitLabCore(r) && !moved && len(old.Missing)+len(r.Missing) == 0
+	}
+	faults := binding.Faults(changes, binding.Context{
+		Before: old.Effective, After: old.Effective, Hidden: hasSecretValues(old) || hasSecretValues(r),
+		Accepted: annotations[binding.AnnotationAccept], Field: "metadata.name",
+	})
+	for i := range faults {
+		faults[i].Message = "it takes over the database of " + old.Resource.String() + ", but " + faults[i].Message
+		if isGitLabCore(r) && !moved {
+			faults[i].Remedy += " and add the annotation " + annotationUseDatabaseOf + ": " + old.Key.Name
+		}
+	}
+	return faults
+}
+
+// isRenamedGitaly reports whether the replacement of a StatefulSet is reported as DataDetached, which has an acceptance of its own.
+func isRenamedGitaly(c *compare.Comparison, ch *compare.Change) bool {
+	u := c.UpgradeOf(ch.After)
+	if u == nil || u.Before != ch.Before.Release || !rendersGitLab(u.Before) || !rendersGitLab(u.After) {
+		return false
+	}
+	return boundPlaces(u.After).ReportsRenameOf(ch.Before.Unstructured)
+}
