@@ -21,6 +21,16 @@ spec:
           image: {{ $.Values.global.image.registry }}/{{ $name }}:1
           resources:
             requests: {cpu: 10m, memory: 16Mi}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "gitlab.release" $ }}-{{ $name }}{{ ternary "-svc" "" (eq $name "minio") }}
+  namespace: {{ $.Release.Namespace }}
+spec:
+  selector: {app: {{ $name }}, release: {{ $.Release.Name }}}
+  ports:
+    - port: {{ get (dict "postgresql" 5432 "redis-master" 6379 "minio" 9000) $name }}
 {{- end }}
 {{- end }}
 [%- end %]

@@ -1,0 +1,195 @@
+package binding
+
+import (
+	"cmp"
+	"maps"
+	"net"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Address is a Service of the release's namespace that a component is told to connect to.
+type Address struct {
+	// Service is its name, and Host the name as the configuration has it.
+	Service, Host string
+	// Client is the component, such as webservice.
+	Client string
+	// Provided says that the release has the Service.
+	Provided bool
+}
+
+// Addresses lists the Services that the pods of a release connect to, by their configuration files and variables. It is sorted, and has
+// each Service once for each client. A host name without a domain counts as a Service.
+func Addresses(objects []*unstructured.Unstructured, namespace string) []Address {
+	r := reader{namespace: namespace, objects: objects}
+	return r.addresses(r.clients())
+}
+
+func (r *reader) addresses(clients []client) []Address {
+	var out []Address
+	for _, c := range clients {
+		for _, host := range c.hosts() {
+			if service := r.serviceOf(host); service != "" {
+				out = append(out, Address{Service: service, Host: host, Client: c.app, Provided: r.object("Service", service) != nil})
+			}
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Address) int {
+		return cmp.Or(cmp.Compare(a.Service, b.Service), cmp.Compare(a.Client, b.Client))
+	})
+	return slices.CompactFunc(out, func(a, b Address) bool { return a.Service == b.Service && a.Client == b.Client })
+}
+
+// client is a pod that runs, with the files of the ConfigMaps in its volumes.
+type client struct {
+	app    string
+	object *unstructured.Unstructured
+	pod    references.Pod
+	files  []configFile
+}
+
+// configFile is a key of a ConfigMap. Settings is its content if it is YAML or JSON, without the sections that are turned off.
+type configFile struct {
+	name, text string
+	settings   map[string]any
+}
+
+// clients returns the workloads and Jobs, apart from those that start no pod. A bare Pod is a test of Helm.
+func (r *reader) clients() []client {
+	var out []client
+	read := map[string][]configFile{}
+	for _, u := range r.objects {
+		pod, found := references.PodOf(u)
+		if !found || u.GetKind() == "Pod" || references.Text(values.At(u.Object, "spec", "replicas")) == "0" || values.At(u.Object, "spec", "suspend") == true {
+			continue
+		}
+		c := client{app: cmp.Or(appOf(u), u.GetName()), object: u, pod: pod}
+		for _, volume := range values.MapsAt(pod.Spec, "volumes") {
+			for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
+				name := values.StringAt(source, "configMap", "name")
+				if _, known := read[name]; !known {
+					read[name] = filesOf(r.object("ConfigMap", name))
+				}
+				c.files = append(c.files, read[name]...)
+			}
+		}
+		out = append(out, c)
+	}
+	return out
+}
+
+func (r *reader) object(kind, name string) *unstructured.Unstructured {
+	if i := slices.IndexFunc(r.objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == kind && u.GetName() == name }); i >= 0 {
+		return r.objects[i]
+	}
+	return nil
+}
+
+var structuredFile = regexp.MustCompile(`\.(ya?ml|json)(\.erb|\.tpl)?$`)
+
+func filesOf(configMap *unstructured.Unstructured) []configFile {
+	if configMap == nil {
+		return nil
+	}
+	var out []configFile
+	data := table(configMap.Object, "data")
+	for _, name := range slices.Sorted(maps.Keys(data)) {
+		file := configFile{name: name, text: references.Text(data[name])}
+		if structuredFile.MatchString(name) {
+			if tree, err := DecodeERB(file.text); err == nil {
+				dropDisabled(tree)
+				file.settings = tree
+			}
+		}
+		out = append(out, file)
+	}
+	return out
+}
+
+// dropDisabled empties the maps with enabled: false. The chart writes the default address of a component there all the same.
+func dropDisabled(value any) {
+	section, _ := value.(map[string]any)
+	if section["enabled"] == false {
+		clear(section)
+	}
+	for _, child := range section {
+		dropDisabled(child)
+	}
+}
+
+const hostPattern = `([a-zA-Z0-9][\w.-]*)`
+
+var (
+	// hostInText finds the host of a URL, and that of a setting in TOML or in a connection string.
+	hostInText  = regexp.MustCompile(`\b[a-z]+:///?(?:[^@/\s"']*@)?` + hostPattern + `|\bhost ?= ?["']?` + hostPattern)
+	hostSetting = regexp.MustCompile(`(?i)(^|_)(hosts?|hostname|addr|address|addresses)$`)
+	hostAndPort = regexp.MustCompile(`^` + hostPattern + `(?::\d+)?$`)
+	comment     = regexp.MustCompile(`(?m)^\s*#.*$`)
+)
+
+// hosts returns the host names in the files and variables of a pod.
+func (c client) hosts() []string {
+	var out []string
+	scan := func(key, text string) {
+		if whole := hostAndPort.FindStringSubmatch(text); whole != nil && hostSetting.MatchString(key) {
+			out = append(out, whole[1])
+		}
+		if !strings.Contains(text, "://") && !strings.Contains(text, "host") {
+			return
+		}
+		for _, found := range hostInText.FindAllStringSubmatch(text, -1) {
+			if !strings.HasPrefix(found[0], "file:") && !strings.HasPrefix(found[0], "unix:") {
+				out = append(out, found[1]+found[2])
+			}
+		}
+	}
+	for _, file := range c.files {
+		if file.settings == nil {
+			scan("", comment.ReplaceAllString(templateTag.ReplaceAllString(file.text, ""), ""))
+		}
+		for path, text := range values.All[string](file.settings, nil) {
+			scan(lastKey(path), text)
+		}
+	}
+	for _, container := range c.pod.Containers() {
+		for _, variable := range values.MapsAt(container.Spec, "env") {
+			scan(values.StringAt(variable, "name"), values.StringAt(variable, "value"))
+		}
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+// lastKey returns the key of a value, or that of the list which it is in.
+func lastKey(path values.Path) string {
+	for _, key := range slices.Backward(path) {
+		if strings.Trim(key, "0123456789") != "" {
+			return key
+		}
+	}
+	return ""
+}
+
+// serviceOf returns the Service of the release's namespace that a host name leads to, or "".
+func (r *reader) serviceOf(host string) string {
+	short := r.host(host)
+	if net.ParseIP(host) != nil || short == "localhost" || short == "unknown" {
+		return ""
+	}
+	pod, service, isPod := strings.Cut(short, ".")
+	switch {
+	case !isPod:
+		return short
+	case !strings.Contains(service, ".") && (strings.Contains(host, "."+r.namespace+".svc") || podName.MatchString(pod) && r.object("Service", service) != nil):
+		return service
+	}
+	return ""
+}
+
+var podName = regexp.MustCompile(`-\d+$`)

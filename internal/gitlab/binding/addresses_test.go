@@ -1,0 +1,54 @@
+package binding_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+)
+
+// releaseWithFile returns a Service "db", and a webservice whose pod has one file.
+func releaseWithFile(t *testing.T, name, content string) []*unstructured.Unstructured {
+	t.Helper()
+	var out []*unstructured.Unstructured
+	for _, text := range []string{
+		`{apiVersion: v1, kind: Service, metadata: {name: db}}`,
+		fmt.Sprintf(`{apiVersion: v1, kind: ConfigMap, metadata: {name: web}, data: {%s: %q}}`, name, content),
+		`{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, labels: {app: webservice}}, spec: {template: {spec: {volumes: [{configMap: {name: web}}]}}}}`,
+	} {
+		u := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(text), &u.Object); err != nil {
+			t.Fatal(err)
+		}
+		out = append(out, u)
+	}
+	return out
+}
+
+func TestAddresses(t *testing.T) {
+	for _, c := range []struct {
+		file, content string
+		want          []string
+	}{
+		{"database.yml.erb", "main: {host: db}", []string{"db true"}},
+		{"database.yml.erb", "main: {load_balancing: {hosts: [db.prod, replica.prod.svc.cluster.local]}}", []string{"db true", "replica false"}},
+		{"resque.yml.erb", `url: redis://:<%= File.read("/etc/password") %>@cache.prod.svc:6379/0`, []string{"cache false"}},
+		{"config.yaml", "redis: {server: {address: 'cache:6379'}}", []string{"cache false"}},
+		{"gitlab.yml.erb", "gitaly_address: tcp://gitaly-0.gitaly.prod.svc:8075", []string{"gitaly false"}},
+		{"config.toml.tpl", "# host = 'old'\nhost = 'db'\nURL = \"redis://cache:6379\"", []string{"cache false", "db true"}},
+		{"gitlab.yml.erb", "registry: {enabled: false, api_url: 'http://registry.prod.svc:5000'}", nil},
+		{"gitlab.yml.erb", "{host: db.example.com, a: 'http://db.other.svc', b: 'http://localhost:80', c: 'file:///srv/key', address: 10.0.0.1, user: db}", nil},
+	} {
+		var got []string
+		for _, a := range binding.Addresses(releaseWithFile(t, c.file, c.content), "prod") {
+			got = append(got, fmt.Sprint(a.Service, " ", a.Provided))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", c.content, got, c.want)
+		}
+	}
+}
