@@ -50,7 +50,7 @@ func TestTheBackupPod(t *testing.T) {
 	needsPods(t)
 	r := published(t)
 	database := servers.StartPostgreSQL(t, 17, servers.FreePort(t))
-	s3 := servers.StartS3(t, "gitlab-backups", "tmp", "registry", "gitlab-uploads", "gitlab-artifacts", "git-lfs", "gitlab-packages")
+	s3 := servers.StartS3(t, "gitlab-backups", "tmp", "gitlab-uploads", "gitlab-artifacts", "git-lfs", "gitlab-packages")
 	pooled := fmt.Sprintf(`chart: {values: {global: {psql: {port: %d}}}}`, servers.StartPgBouncer(t, database))
 	direct := fmt.Sprintf(`chart: {values: {gitlab: {toolbox: {extraEnv: {GITLAB_BACKUP_PGHOST: 127.0.0.1, GITLAB_BACKUP_PGPORT: "%d"}}}}}`, database.Port)
 	release := func(t *testing.T, version string, parts ...string) kubelet {

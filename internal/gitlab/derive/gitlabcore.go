@@ -86,6 +86,7 @@ func derived(obj *v2alpha1.GitLabCore, facts GitLabCoreFacts, written []values.L
 	b := values.NewBuilder(values.Derived)
 	defaults(b, facts.Settings)
 	defaultIssuer(b, facts.ChartVersion, written)
+	defaultRegistryClient(b, written)
 	setHosts(b, obj.Spec.Hostname)
 	setEdition(b, obj.Spec.Edition)
 	setLicense(b, obj.Spec.License)

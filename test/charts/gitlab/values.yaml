@@ -43,6 +43,12 @@ global:
       key: null
   time_zone: UTC
   railsSecrets: {}
+  registry:
+    # Rails' side of the registry. Its pods follow registry.enabled.
+    enabled: true
+    host: null
+    api:
+      host: null
   gitaly:
     internal:
       names: [default]

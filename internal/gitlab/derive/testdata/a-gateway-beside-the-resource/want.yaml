@@ -6,6 +6,7 @@ global.gatewayApi.enabled: true  # derived: spec.networking.gateway
 global.gatewayApi.gatewayRef.name: "edge"  # derived: spec.networking.gateway.name
 global.gatewayApi.gatewayRef.namespace: "gitlab"  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
+global.registry.enabled: false  # derived: operator default
 haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override

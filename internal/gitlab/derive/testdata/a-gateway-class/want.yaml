@@ -7,6 +7,7 @@ global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.configureEnvoy: true  # derived: spec.networking.gatewayClass.configureEnvoy
 global.gatewayApi.enabled: true  # derived: spec.networking.gatewayClass
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
+global.registry.enabled: false  # derived: operator default
 haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override

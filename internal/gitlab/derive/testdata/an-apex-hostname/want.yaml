@@ -5,6 +5,7 @@ global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
 global.hosts.domain: "example.co.uk"  # derived: spec.hostname
 global.hosts.gitlab.name: "example.co.uk"  # derived: spec.hostname
+global.registry.enabled: false  # derived: operator default
 haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override

@@ -33,6 +33,7 @@ global.psql.password.secret: "gitlab-postgres"  # derived: spec.postgresql.passw
 global.redis.auth.key: "password"  # derived: spec.redis.passwordSecretRef.key
 global.redis.auth.secret: "gitlab-redis"  # derived: spec.redis.passwordSecretRef.name
 global.redis.host: "redis.example.com"  # derived: spec.redis.host
+global.registry.enabled: false  # derived: operator default
 haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override

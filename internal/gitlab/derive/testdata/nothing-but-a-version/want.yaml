@@ -3,6 +3,7 @@ global.edition: "ee"  # derived: operator default
 global.gatewayApi.configureCertmanager: false  # derived: operator default
 global.gatewayApi.enabled: false  # derived: operator default
 global.gatewayApi.installEnvoy: false  # Operator override: Operator override
+global.registry.enabled: false  # derived: operator default
 haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override

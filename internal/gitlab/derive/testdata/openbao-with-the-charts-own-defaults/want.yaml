@@ -7,6 +7,7 @@ global.openbao.enabled: true  # derived: spec.openbao
 global.openbao.psql.host: "db.example.com"  # derived: spec.openbao.postgresql.host
 global.openbao.psql.password.key: "password"  # derived: spec.openbao.postgresql.passwordSecretRef.key
 global.openbao.psql.password.secret: "openbao-postgres"  # derived: spec.openbao.postgresql.passwordSecretRef.name
+global.registry.enabled: false  # derived: operator default
 haproxy.install: false  # Operator override: Operator override
 installCertmanager: false  # Operator override: Operator override
 nginx-ingress.enabled: false  # Operator override: Operator override

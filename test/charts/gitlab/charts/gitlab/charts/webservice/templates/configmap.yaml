@@ -53,7 +53,7 @@ data:
     production:
       main:
         database: {{ .Values.global.psql.database }}
-        password: <%= File.read('/etc/gitlab/postgres/psql-password-main').strip.to_json %>
+        password: <%= File.read('/etc/gitlab/postgres/psql-password').strip.to_json %>
         host: {{ include "gitlab.psql.host" . | quote }}
         port: {{ .Values.global.psql.port }}
   gitlab.yml.erb: |
@@ -68,6 +68,10 @@ data:
       {{- end }}
       lfs:
         enabled: {{ .Values.global.appConfig.lfs.enabled }}
+      registry:
+        enabled: {{ .Values.global.registry.enabled }}
+        host: {{ .Values.global.registry.host | default (include "gitlab.host" (dict "root" . "name" "registry")) }}
+        api_url: http://{{ .Values.global.registry.api.host | default (printf "%s-registry.%s.svc" (include "gitlab.release" .) .Release.Namespace) }}:5000
       repositories:
         storages:
           {{- $gitaly := printf "%s-gitaly" (include "gitlab.release" .) }}
