@@ -217,6 +217,11 @@ func (e gateEdit) reconciled(ctx context.Context, i *instance) string {
 	}
 	conditions := i.read(ctx).Status.Conditions
 	if stalled := apimeta.FindStatusCondition(conditions, v2alpha1.ConditionStalled); stalled != nil {
+		for _, c := range conditions {
+			if c.Reason == stalled.Reason && len(c.Message) > len(stalled.Message) {
+				stalled = &c // Stalled has only the beginning of a message.
+			}
+		}
 		switch {
 		case !strings.Contains(stalled.Message, e.says) || !slices.Equal(before, i.workloadStates(ctx)):
 			return "stalled with " + stalled.Reason + ": " + stalled.Message
@@ -295,7 +300,7 @@ func (e gateEdit) inUpgradePlan(ctx context.Context) []gateFinding {
 	writeChart(folder, "10.3.0", e.before)
 	writeChart(folder, "10.4.0", defaults)
 	writeCore(filepath.Join(folder, "new"), gateCore("prod", "10.4.0", written))
-	return command(ctx, folder, "upgrade", "plan", "--from", "10.3.0", "new")
+	return command(ctx, folder, "upgrade", "plan", "--from", "10.3.0", "-f", "new")
 }
 
 // Law G7: a change gets the same verdict by every way in.
@@ -337,7 +342,7 @@ var _ = Describe("The gate", func() {
 		e := gateEdits()[1]
 		i := e.runs(ctx, true)
 		i.refer(ctx, e.after)
-		message := says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, "DataLoss")
+		message := says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, "DataLoss")
 		accepted := regexp.MustCompile(binding.AnnotationAccept + `: ([\w.-]+)`).FindStringSubmatch(message)
 		Expect(accepted).To(HaveLen(2), message)
 		for _, suspend := range []bool{true, false} {
@@ -362,7 +367,7 @@ var _ = Describe("The gate", func() {
 		e := gateEdits()[2]
 		i := e.runs(ctx, true)
 		i.refer(ctx, e.after)
-		Expect(says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionFalse, "UpdateRefused")).To(ContainSubstring("delete statefulset instance-gitaly"))
+		Expect(says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, "UpdateRefused")).To(ContainSubstring("delete statefulset instance-gitaly"))
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Suspend = true })
 		i.pass(ctx)
 		gitaly := &appsv1.StatefulSet{}

@@ -116,7 +116,7 @@ var _ = Describe("Migrations", func() {
 		i.asks(ctx, "10.5.0")
 		i.setValues(ctx, `{"global":{"extraEnvTpl":"{{ if eq .Chart.Version \"10.4.1\" }}{{ fail \"not here\" }}{{ end }}"}}`)
 		core := i.pass(ctx)
-		Expect(says(core, v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonPreflightRejected)).To(ContainSubstring("chart 10.4.1 is rejected"))
+		Expect(says(core, v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonPreflightRejected)).To(ContainSubstring("goes through chart 10.4.1"))
 		Expect(core.Status.RanVersion()).To(Equal("10.3.0"))
 	})
 

@@ -13,7 +13,7 @@ import (
 )
 
 var _ = Describe("A setting that GitLab refuses", func() {
-	It("is a warning on an instance that runs, which is still repaired", func(ctx context.Context) {
+	It("is a warning in the Secret of an instance that runs, is held in its values, and stops no repair", func(ctx context.Context) {
 		i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
 			core := small(namespace)
 			core.Annotations = map[string]string{plan.AnnotationExternalRoutes: "http"}
@@ -28,7 +28,7 @@ var _ = Describe("A setting that GitLab refuses", func() {
 
 		i.setValues(ctx, `{"registry": {"enabled": true, "storage": {"secret": "storage", "key": "password"}}}`)
 		Expect(w.Live.Delete(ctx, i.webservice(ctx))).To(Succeed())
-		Expect(says(i.pass(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "SecretFormat")).To(ContainSubstring("same Secret key"))
+		Expect(says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)).To(ContainSubstring("same Secret key"))
 		Expect(i.webservice(ctx).DeletionTimestamp).To(BeNil())
 	})
 
