@@ -6,7 +6,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:categories=harbor
+// +kubebuilder:resource:categories=harbor,singular=harborquota
 // +kubebuilder:printcolumn:name="PROJECT",type=string,JSONPath=`.spec.projectRef.name`
 // +kubebuilder:printcolumn:name="STORAGE",type=integer,JSONPath=`.spec.hard.storage`
 // +kubebuilder:printcolumn:name="READY",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`

@@ -13,7 +13,7 @@ spec:
     kind: Quota
     listKind: QuotaList
     plural: quotas
-    singular: quota
+    singular: harborquota
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
