@@ -12,7 +12,9 @@ metadata:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  backoffLimit: 3
+  # One attempt, which ends before Helm stops waiting: a later one would stop an operator that Helm has left installed.
+  backoffLimit: 0
+  activeDeadlineSeconds: 270
   template:
     {{- include "portcullis.pod" (dict "root" . "name" "portcullis-uninstall" "account" "portcullis-manager") | nindent 4 }}
       restartPolicy: Never
