@@ -31,6 +31,8 @@ type Verdicts struct {
 	Limit int
 	// Now is the clock.
 	Now func() time.Time
+	// Admitted, unless it is nil, is called once for each check that admits an object.
+	Admitted func(context.Context, *unstructured.Unstructured, finding.Verdict)
 
 	flights singleflight.Group
 	mu      sync.Mutex
@@ -95,6 +97,9 @@ func (v *Verdicts) get(
 		verdict, err := guarded(ctx, check)
 		if err == nil && !verdict.Refused() {
 			v.remember(key, verdict)
+			if v.Admitted != nil {
+				v.Admitted(ctx, next, verdict)
+			}
 		}
 		return verdict, err
 	})

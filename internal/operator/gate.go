@@ -76,6 +76,9 @@ func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Revie
 		}
 	}
 	verdicts := &webhooks.Verdicts{TTL: verdictTTL, Limit: verdictLimit, Now: g.options.Now}
+	if err := countSkippedChecks(verdicts); err != nil {
+		return err
+	}
 	server := mgr.GetWebhookServer()
 	for group, reviewer := range reviewers {
 		for path, handler := range webhooks.Handlers(group, reviewer, verdicts) {

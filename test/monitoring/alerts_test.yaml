@@ -199,11 +199,54 @@ tests:
             exp_annotations:
               summary: 'GitLabCore a/paused has been suspended for 1d 1h 0m 0s'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcesuspended
+  - name: an outage of each webhook, and checks that were skipped
+    interval: 1m
+    input_series:
+      - {series: 'apiserver_admission_webhook_rejection_count{name="mutate.harbor.harbor-operator.io", error_type="calling_webhook_error"}', values: 0+1x20}
+      - {series: 'apiserver_admission_webhook_rejection_count{name="webhook.cert-manager.io", error_type="calling_webhook_error"}', values: 0+1x20}
+      - {series: 'apiserver_admission_webhook_fail_open_count{name="validate.argoproj.io"}', values: 0+1x20}
+      - {series: 'apiserver_admission_webhook_fail_open_count{name="validate.helm.toolkit.fluxcd.io"}', values: 4x20}
+      - {series: 'kube_deployment_status_replicas_available{namespace="a", deployment="portcullis-webhooks"}', values: 2x4 0x15}
+      - {series: 'kube_deployment_status_replicas_available{namespace="a", deployment="portcullis-releases"}', values: 1x20}
+      - {series: 'portcullis_admission_skipped_checks_total{code="RenderSkipped"}', values: 0x11 1x80}
+      - {series: 'portcullis_admission_skipped_checks_total{code="ChartPending"}', values: 0+1x90}
+    alert_rule_test:
+      - alertname: PortcullisWebhooksUnavailable
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, name: mutate.harbor.harbor-operator.io}
+            exp_annotations:
+              summary: 'The API server cannot call mutate.harbor.harbor-operator.io, so the resources that it checks cannot be changed'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksunavailable
+      - alertname: PortcullisWebhooksBypassed
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, name: validate.argoproj.io}
+            exp_annotations:
+              summary: 'The API server cannot call validate.argoproj.io, and admits changes unchecked'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksbypassed
+      - {alertname: PortcullisWebhookPodsDown, eval_time: 5m}
+      - alertname: PortcullisWebhookPodsDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: a, deployment: portcullis-webhooks}
+            exp_annotations:
+              summary: 'No pod of a/portcullis-webhooks is available'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhookpodsdown
+      - {alertname: PortcullisChecksSkipped, eval_time: 10m}
+      - alertname: PortcullisChecksSkipped
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A webhook admitted a resource without rendering its chart
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullischecksskipped
+      - {alertname: PortcullisChecksSkipped, eval_time: 80m}
   - name: the operator itself
     interval: 1m
     input_series:
-      - {series: 'apiserver_admission_webhook_rejection_count{name="check.apps.gitlab.com", error_type="calling_webhook_error"}', values: 0+1x70}
-      - {series: 'apiserver_admission_webhook_rejection_count{name="other.apps.gitlab.com", error_type="no_error"}', values: 0+1x70}
+      - {series: 'apiserver_admission_webhook_rejection_count{name="mutate.apps.gitlab.com", error_type="calling_webhook_error"}', values: 0+1x70}
+      - {series: 'apiserver_admission_webhook_rejection_count{name="validate.apps.gitlab.com", error_type="no_error"}', values: 0+1x70}
       - {series: 'leader_election_master_status{name="portcullis.portcullis.dev"}', values: 1x20 0x50}
       - {series: 'controller_runtime_reconcile_errors_total{controller="siphon"}', values: 0+1x70}
       - {series: 'controller_runtime_reconcile_errors_total{controller="orbit"}', values: 3x70}
@@ -211,9 +254,9 @@ tests:
       - alertname: PortcullisWebhooksUnavailable
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: critical, name: check.apps.gitlab.com}
+          - exp_labels: {severity: critical, name: mutate.apps.gitlab.com}
             exp_annotations:
-              summary: 'The API server cannot call check.apps.gitlab.com, so resources of apps.gitlab.com cannot be changed'
+              summary: 'The API server cannot call mutate.apps.gitlab.com, so the resources that it checks cannot be changed'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksunavailable
       - {alertname: PortcullisNoLeader, eval_time: 20m}
       - alertname: PortcullisNoLeader

@@ -2,12 +2,39 @@ groups:
   - name: portcullis
     rules:
       - alert: PortcullisWebhooksUnavailable
-        expr: sum by (name) (increase(apiserver_admission_webhook_rejection_count{name=~".+[.]apps[.]gitlab[.]com", error_type="calling_webhook_error"}[5m])) > 0
+        expr: |-
+          sum by (name) (increase(apiserver_admission_webhook_rejection_count{
+            name=~"(mutate|validate)[.](apps[.]gitlab[.]com|harbor[.]harbor-operator[.]io|portcullis[.]dev)", error_type="calling_webhook_error"
+          }[5m])) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'The API server cannot call {{ $labels.name }}, so resources of apps.gitlab.com cannot be changed'
+          summary: 'The API server cannot call {{ $labels.name }}, so the resources that it checks cannot be changed'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksunavailable
+      - alert: PortcullisWebhooksBypassed
+        expr: |-
+          sum by (name) (increase(apiserver_admission_webhook_fail_open_count{
+            name=~"validate[.](configmaps[.]apps[.]gitlab[.]com|helm[.]toolkit[.]fluxcd[.]io|argoproj[.]io)"
+          }[5m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The API server cannot call {{ $labels.name }}, and admits changes unchecked'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhooksbypassed
+      # The two above fire only while something is applied.
+      - alert: PortcullisWebhookPodsDown
+        expr: max by (namespace, deployment) (kube_deployment_status_replicas_available{deployment=~"portcullis-(webhooks|releases)"}) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'No pod of {{ $labels.namespace }}/{{ $labels.deployment }} is available'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhookpodsdown
+      - alert: PortcullisChecksSkipped
+        expr: sum(increase(portcullis_admission_skipped_checks_total{code="RenderSkipped"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A webhook admitted a resource without rendering its chart
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullischecksskipped
       - alert: PortcullisNoLeader
         expr: absent(leader_election_master_status{name="portcullis.portcullis.dev"} == 1)
         for: 10m
