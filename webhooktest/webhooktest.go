@@ -5,6 +5,7 @@
 //	stop, err := webhooktest.Start(ctx, env, webhooktest.Options{Charts: os.DirFS("testdata/charts")})
 //
 // The GitLab kinds need the build tag bridge. The webhooks get a port and a certificate of their own, so the suite's own are not affected.
+// docs/operator/webhooktest.md has the whole setup.
 package webhooktest
 
 import (
@@ -14,6 +15,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
+	"reflect"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,6 +47,11 @@ func Start(ctx context.Context, env *envtest.Environment, options Options) (stop
 	if env.Config == nil {
 		return nil, errors.New("the environment is not started: call its Start first")
 	}
+	if options.Charts != nil {
+		if err := checkCharts(options.Charts); err != nil {
+			return nil, err
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
 	config := rest.CopyConfig(env.Config)
@@ -71,6 +78,17 @@ func Start(ctx context.Context, env *envtest.Environment, options Options) (stop
 		return nil, fmt.Errorf("start the webhooks: %w", cmp.Or(stop(), err))
 	}
 	return stop, nil
+}
+
+// checkCharts fails for a folder that cannot be read. The manager would start, and refuse every version as unavailable.
+func checkCharts(charts fs.FS) error {
+	if _, err := fs.ReadDir(charts, "."); err != nil {
+		if folder := reflect.ValueOf(charts); folder.Kind() == reflect.String { // The errors of os.DirFS leave its folder out.
+			return fmt.Errorf("read the folder %q of Options.Charts: %w", folder.String(), err)
+		}
+		return fmt.Errorf("read the folder of Options.Charts: %w", err)
+	}
+	return nil
 }
 
 func managerOptions(options Options, serving *envtest.WebhookInstallOptions) operator.Options {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -30,9 +31,16 @@ func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The test of the manual's page runs too. A busy machine needs longer than envtest's default to start.
+	page := regexp.MustCompile("(?s)```go\n(.*?)```").FindStringSubmatch(testfile.Text(t, "../../../docs/operator/webhooktest.md"))[1]
+	t.Setenv("KUBEBUILDER_CONTROLPLANE_START_TIMEOUT", "2m")
+	if err := charts.WriteArchives(filepath.Join(folder, "testdata", "charts"), "10.3.0"); err != nil {
+		t.Fatal(err)
+	}
 	requirements := strings.Replace(testfile.Text(t, "../../../go.mod"), "module "+module, "module example.com/platform", 1)
 	for name, content := range map[string]string{
 		"go.mod":                   requirements + "\nrequire " + module + " v0.0.0\nreplace " + module + " => " + root + "\n",
+		"page_test.go":             page,
 		"go.sum":                   testfile.Text(t, "../../../go.sum"),
 		"charts/gitlab-10.5.0.tgz": string(archive),
 	} {
@@ -47,7 +55,7 @@ func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
 	command := exec.CommandContext(t.Context(), "go", "test", "-tags", "bridge", "-vet=off", "-count=1", "-v", ".")
 	command.Dir = folder
 	output, err := command.CombinedOutput()
-	for _, want := range []string{"--- PASS: TestWithGinkgo", "--- PASS: TestWithTheControllers"} {
+	for _, want := range []string{"--- PASS: TestWithGinkgo", "--- PASS: TestWithTheControllers", "--- PASS: TestAWrongGitLabIsRefused", "--- PASS: TestAMissingFolderOfCharts"} {
 		if err != nil || !strings.Contains(string(output), want) {
 			t.Fatalf("no %q (%v):\n%s", want, err, output)
 		}

@@ -2,6 +2,8 @@ package platform_test
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"log"
 	"os"
 	"strings"
@@ -81,5 +83,12 @@ func TestWithTheControllers(t *testing.T) {
 		if err := stop(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestAMissingFolderOfCharts(t *testing.T) {
+	_, err := webhooktest.Start(t.Context(), env, webhooktest.Options{Charts: os.DirFS("chrats")})
+	if !errors.Is(err, fs.ErrNotExist) || !strings.Contains(err.Error(), `"chrats"`) {
+		t.Errorf("got %v", err)
 	}
 }
