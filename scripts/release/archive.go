@@ -58,17 +58,19 @@ func compressed(at time.Time, entries ...entry) ([]byte, error) {
 }
 
 // zipped is an archive for Windows.
-func zipped(at time.Time, e entry) ([]byte, error) {
+func zipped(at time.Time, entries ...entry) ([]byte, error) {
 	var out bytes.Buffer
 	w := zip.NewWriter(&out)
-	header := &zip.FileHeader{Name: e.name, Method: zip.Deflate, Modified: at}
-	header.SetMode(e.mode)
-	file, err := w.CreateHeader(header)
-	if err != nil {
-		return nil, fmt.Errorf("archive %s: %w", e.name, err)
-	}
-	if _, err := file.Write(e.content); err != nil {
-		return nil, fmt.Errorf("archive %s: %w", e.name, err)
+	for _, e := range entries {
+		header := &zip.FileHeader{Name: e.name, Method: zip.Deflate, Modified: at}
+		header.SetMode(e.mode)
+		file, err := w.CreateHeader(header)
+		if err != nil {
+			return nil, fmt.Errorf("archive %s: %w", e.name, err)
+		}
+		if _, err := file.Write(e.content); err != nil {
+			return nil, fmt.Errorf("archive %s: %w", e.name, err)
+		}
 	}
 	if err := w.Close(); err != nil {
 		return nil, fmt.Errorf("end an archive: %w", err)

@@ -24,14 +24,18 @@ func (r release) makeCommands(ctx context.Context) error {
 				return err
 			}
 		}
+		legal, err := r.legal(ctx, file, "")
+		if err != nil {
+			return err
+		}
 		name, binary := fmt.Sprintf("portcullis_%s_%s_%s", r.version, p.OS, p.Arch), "portcullis"
 		var archive []byte
 		if p.OS == "windows" {
 			name, binary = name+".zip", binary+".exe"
-			archive, err = zipped(r.at, entry{binary, 0o755, content})
+			archive, err = zipped(r.at, append(legal, entry{binary, 0o755, content})...)
 		} else {
 			name += ".tar.gz"
-			archive, err = compressed(r.at, entry{binary, 0o755, content})
+			archive, err = compressed(r.at, append(legal, entry{binary, 0o755, content})...)
 		}
 		if err != nil {
 			return err

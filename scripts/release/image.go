@@ -44,7 +44,12 @@ func (r release) makeImage(ctx context.Context, i image) error {
 			}
 			described = true
 		}
-		img, err := r.assemble(i, p, map[string][]entry{"1 system": r.system(), "2 charts": charts, "3 manager": {{"manager", 0o755, content}}})
+		legal, err := r.legal(ctx, file, "licenses/")
+		if err != nil {
+			return err
+		}
+		manager := append([]entry{{"manager", 0o755, content}, {"licenses/", 0o755, nil}}, legal...)
+		img, err := r.assemble(i, p, map[string][]entry{"1 system": r.system(), "2 charts": charts, "3 manager": manager})
 		if err != nil {
 			return err
 		}

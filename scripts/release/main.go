@@ -68,6 +68,7 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	r := release{version: *version, at: at.UTC(), to: *to, charts: *charts, installers: []string{"charts/portcullis", "charts/harbor-operator"}, platforms: chosen, out: os.Stdout}
+	r.licence = "LICENSE"
 	if *manager != "" {
 		return r.makeImageOf(ctx, *manager)
 	}

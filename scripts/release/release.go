@@ -19,9 +19,11 @@ type release struct {
 	// to is the folder of the release, charts that of the archives in the images, installers those of the operator's charts.
 	to, charts string
 	installers []string
-	platforms  []platform
-	compile    func(context.Context, program) (string, error)
-	out        io.Writer
+	// licence is the file of the project's own licence, which need not exist.
+	licence   string
+	platforms []platform
+	compile   func(context.Context, program) (string, error)
+	out       io.Writer
 }
 
 // image is one of the two images.

@@ -32,12 +32,16 @@ func made(t *testing.T) string {
 	if err := os.WriteFile(filepath.Join(charts, "gitlab-10.5.0.tgz"), []byte("a chart"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	licence := filepath.Join(t.TempDir(), "LICENSE")
+	if err := os.WriteFile(licence, []byte("our own licence"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := release{
-		version: "1.2.3", at: time.Date(2031, 5, 4, 12, 0, 0, 0, time.UTC), to: filepath.Join(t.TempDir(), "dist"), charts: charts,
+		version: "1.2.3", at: time.Date(2031, 5, 4, 12, 0, 0, 0, time.UTC), to: filepath.Join(t.TempDir(), "dist"), charts: charts, licence: licence,
 		installers: []string{"../../charts/portcullis", "../../charts/harbor-operator"}, platforms: platforms(), out: io.Discard,
 		compile: func(context.Context, program) (string, error) { return self, nil },
 	}
@@ -52,6 +56,7 @@ func TestARelease(t *testing.T) {
 	t.Run("is complete, and the same bytes each time", func(t *testing.T) { isComplete(t, folder, made(t)) })
 	t.Run("has images that can be pulled for both processors", func(t *testing.T) { canBePulled(t, folder) })
 	t.Run("has a chart of its version", func(t *testing.T) { hasChart(t, folder) })
+	t.Run("has the notices in every archive", func(t *testing.T) { archivesHaveNotices(t, folder) })
 	t.Run("lists modules and charts in its bills of materials", func(t *testing.T) { listsParts(t, folder) })
 }
 
@@ -110,6 +115,7 @@ func canBePulled(t *testing.T, folder string) {
 				t.Errorf("%s for %s: the configuration is %+v", image, arch, config)
 			}
 			files := contents(t, mutate.Extract(pulled))
+			hasNotices(t, image+" for "+arch, files, "licenses/")
 			if string(files["charts/gitlab-10.5.0.tgz"]) != "a chart" || len(files["manager"]) == 0 || !bytes.Contains(files["etc/ssl/certs/ca-certificates.crt"], []byte("BEGIN CERTIFICATE")) {
 				t.Errorf("%s for %s has no chart, no program or no authorities", image, arch)
 			}
