@@ -111,7 +111,7 @@ tasks:
     cmd: bash scripts/demo.sh down
 
   retrieve-charts:
-    desc: Retrieve the chart archives of CHART_VERSIONS into charts/. CHART_REPOSITORY names another repository.
+    desc: Retrieve the chart archives of CHART_VERSIONS and GitLab's signing key into charts/. CHART_REPOSITORY and CHART_KEYSERVER name other servers.
     cmd: go run ./scripts/retrieve-charts -versions CHART_VERSIONS -to charts {{.CLI_ARGS}}
 
   pin-charts:
@@ -133,7 +133,7 @@ tasks:
       - '{{.KUBECTL}} apply -f config/rbac/harbor.yaml'
 
   deploy_operator:
-    desc: Deploy the operator of config/default, or of CONFIG=separate-webhooks, to the cluster kubectl points at. IMG names its image (portcullis:latest), COMPONENTS=configmap-webhook adds that webhook.
+    desc: Deploy the operator of config/default, or of CONFIG=separate-webhooks, to the cluster kubectl points at. IMG names its image (portcullis:latest), which must have the GitLab kinds, COMPONENTS=configmap-webhook adds that webhook.
     env:
       IMG: '{{.IMG}}'
       CONFIG: '{{.CONFIG | default "default"}}'
@@ -166,7 +166,7 @@ tasks:
     env:
       IMG: '{{.IMG}}'
       VERSION: '{{.VERSION}}'
-    cmd: docker build -f {{.FILE}} --build-arg VERSION="${VERSION:-$(git describe --always --dirty --tags 2>/dev/null || echo dev)}" -t "$IMG" .
+    cmd: docker build -f {{.FILE}} --build-arg CHART_KEYSERVER --build-arg VERSION="${VERSION:-$(git describe --always --dirty --tags 2>/dev/null || echo dev)}" -t "$IMG" .
 
   release:check:
     desc: Check the README's GitLabCore and the samples against every chart archive in charts/, which the image bundles. A warning fails it.

@@ -54,14 +54,17 @@ nav:
       - operator/hardening.md
       - Monitoring: operator/monitoring.md
       - alerts.md
+      - In your own tests: operator/webhooktest.md
   - GitLab:
       - gitlab/run.md
+      - gitlab/verify.md
       - gitlab/data.md
       - gitlab/status.md
       - gitlab/upgrade.md
       - gitlab/preflight.md
       - gitlab/backup.md
       - gitlab/from-helm.md
+      - gitlab/bundled.md
       - gitlab/back-to-helm.md
       - gitlab/secrets.md
       - gitlab/rotate-secrets.md

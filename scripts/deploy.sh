@@ -21,7 +21,7 @@ if [[ -n $component ]]; then
   components="components: [../../config/$component]"
 fi
 if [[ ! $image =~ ^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$ ]]; then
-  echo "IMG must be the name of an image, such as registry.example.com/portcullis:1.0, and is \"$image\"" >&2
+  echo "IMG must be the name of an image, such as registry.example.com/portcullis-gitlab:1.0, and is \"$image\"" >&2
   exit 2
 fi
 

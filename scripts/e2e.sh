@@ -19,7 +19,7 @@ operator_specs() {
   # What a person deploys is read by a real API server, which keeps none of it.
   kubectl create namespace portcullis-system >/dev/null
   for config in default separate-webhooks; do
-    CONFIG=$config IMG=registry.example.com:5000/portcullis:1.0 bash scripts/deploy.sh --dry-run=server -o name
+    CONFIG=$config IMG=registry.example.com:5000/portcullis-gitlab:1.0 bash scripts/deploy.sh --dry-run=server -o name
   done
   go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
   rm -rf "$own/release"

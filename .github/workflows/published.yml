@@ -34,6 +34,11 @@ jobs:
           done
       - name: Compare the stand-ins
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
+      - name: Render the manual's values for the bundled components
+        run: |
+          go tool -modfile=tools/helm/go.mod helm pull ingress-nginx --repo https://kubernetes.github.io/ingress-nginx --version 4.15.1 --destination "$RUNNER_TEMP"
+          export PUBLISHED_CHARTS=$RUNNER_TEMP/charts INGRESS_NGINX_CHART=$RUNNER_TEMP/ingress-nginx-4.15.1.tgz
+          go test -tags bridge -count=1 ./test/install -run Published
       - name: Run the entries of the manual that need a published chart
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./internal/cli -run TestCodeEntries
       - name: Check the examples against all charts of CHART_VERSIONS, pinned or not

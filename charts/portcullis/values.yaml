@@ -19,9 +19,21 @@ releases:
   enabled: false
   # Hosts that their charts are downloaded from, such as ghcr.io. The archives of an index may lie on another host.
   chartHosts: []
+  # The rest is as for webhooks.
   replicas: 2
   args: []
   resources: {}
+  ports:
+    webhook: 9443
+    metrics: 8080
+    probes: 8081
+  hostNetwork: false
+  dnsPolicy: ""
+  volumes: []
+  volumeMounts: []
+  startupProbe: {}
+  livenessProbe: {}
+  readinessProbe: {}
 
 image:
   # Where the images are. A mirror needs portcullis, or portcullis-gitlab where gitlab.enabled is true.
@@ -45,20 +57,46 @@ manager:
   args: []
   # Wins over the requests and limits that the chart sets.
   resources: {}
+  ports:
+    metrics: 8080
+    probes: 8081
+  # Runs the pods in the network of their nodes, where the ports must be free.
+  hostNetwork: false
+  # Empty: ClusterFirst, or ClusterFirstWithHostNet with hostNetwork.
+  dnsPolicy: ""
+  # For these pods alone, beside pods.volumes and pods.volumeMounts.
+  volumes: []
+  volumeMounts: []
+  # Timings such as timeoutSeconds and failureThreshold. There is a startup probe only where it has one.
+  startupProbe: {}
+  livenessProbe: {}
+  readinessProbe: {}
 
-# The pods that answer the API server when a resource is written.
+# The pods that answer the API server when a resource is written. Most values are as for the manager.
 webhooks:
   replicas: 2
   renderWorkers: 2
   args: []
   resources: {}
+  # The API server must reach the port webhook. docs/operator/install.md#managed-clusters has the values for GKE and EKS.
+  ports:
+    webhook: 9443
+    metrics: 8080
+    probes: 8081
+  hostNetwork: false
+  dnsPolicy: ""
+  volumes: []
+  volumeMounts: []
+  startupProbe: {}
+  livenessProbe: {}
+  readinessProbe: {}
   # Also check the GitLab versions in ConfigMaps that GitLabCores read.
   configMaps: false
 
 # Environment variables of all pods; docs/operator/configure.md lists those of the operator.
 env: []
 
-# The ConfigMap with the public keys that sign GitLab's charts, in its key "keyring". Without it no chart is pulled.
+# The ConfigMap with the public keys that sign GitLab's charts, in its key "keyring". It replaces GitLab's key, which the image bundles.
 chartKeys: portcullis-chart-keys
 
 # Namespaces to watch. Empty: all.
@@ -88,6 +126,12 @@ pods:
   nodeSelector: {}
   tolerations: []
   affinity: {}
+  # Merged over the chart's own, which meet the restricted profile of Pod Security.
+  securityContext: {}
+  containerSecurityContext: {}
+  # For the pods of every Deployment, such as a private CA: docs/operator/configure.md#a-private-ca.
+  volumes: []
+  volumeMounts: []
 
 priorityClass:
   # Schedules the operator before other pods, without evicting any.

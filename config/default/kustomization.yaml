@@ -7,7 +7,7 @@ resources:
   - ../network
   - ../rbac
   - ../webhook
-# The image of the manager. `task deploy_operator IMG=NAME:TAG` sets it without an edit here; an overlay of yours does it
+# The image of the manager, which must have the GitLab kinds, as portcullis-gitlab does. `task deploy_operator IMG=NAME:TAG` sets it without an edit here; an overlay of yours does it
 # with an entry of the same name.
 images:
   - name: portcullis

@@ -78,13 +78,18 @@ spec:
         - name: manager
           image: portcullis:latest
           imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
             capabilities:
-              drop: [ALL]
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
           args:
             - --controllers=false
+            - --webhook-port=9443
+            - --metrics-bind-address=:8080
+            - --health-probe-bind-address=:8081
             - --render-workers=2
           env:
             - name: POD_NAMESPACE
@@ -119,7 +124,7 @@ spec:
             limits:
               memory: 1936Mi
             requests:
-              cpu: 100m
+              cpu: 500m
               memory: 512Mi
           volumeMounts:
             - name: pulled-charts
@@ -131,7 +136,7 @@ spec:
         - name: pulled-charts
           emptyDir:
             sizeLimit: 1Gi
-        # Without this ConfigMap no chart is pulled; docs/operator/configure.md says how to create it.
+        # If it exists, this ConfigMap replaces GitLab's signing key in the image.
         - name: chart-keys
           configMap:
             name: portcullis-chart-keys

@@ -17,7 +17,7 @@ import (
 )
 
 // enter does what a container runtime would, in a mount namespace of its own. Its arguments are the image's folder, its user, a
-// kubeconfig, the writable volumes, "--" and the command. Every step replaces the shell, so signals reach the program.
+// kubeconfig, the source and the path of each volume, "--" and the command. Every step replaces the shell, so signals reach the program.
 const enter = `set -eu
 root=$1 user=$2 kubeconfig=$3
 shift 3
@@ -29,8 +29,8 @@ mount -t tmpfs tmpfs "$root/run"
 install -m 0444 "$kubeconfig" "$root/run/kubeconfig"
 mount -o remount,ro "$root/run"
 while [ "$1" != -- ]; do
-  mount -t tmpfs tmpfs "$root$1"
-  shift
+  if [ "$1" = tmpfs ]; then mount -t tmpfs tmpfs "$root$2"; else mount -o bind,ro "$1" "$root$2"; fi
+  shift 2
 done
 shift
 exec chroot --userspec="$user" "$root" "$@"
@@ -83,13 +83,16 @@ func onlyDigest(index v1.ImageIndex) v1.Hash {
 }
 
 // command runs the container of a pod from the image: as its user, and able to write only to the pod's emptyDir volumes.
-func (i *image) command(pod corev1.Pod, kubeconfig string, args []string) *exec.Cmd {
+// folders has the content of other volumes, by the path that they are mounted at.
+func (i *image) command(pod corev1.Pod, kubeconfig string, folders map[string]string, args []string) *exec.Cmd {
 	GinkgoHelper()
 	words := []string{"--mount", "sh", "-c", enter, "sh", i.root, i.config.User, kubeconfig}
 	for _, mount := range pod.Spec.Containers[0].VolumeMounts {
 		Expect(os.MkdirAll(filepath.Join(i.root, mount.MountPath), 0o755)).To(Succeed())
 		if slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == mount.Name && v.EmptyDir != nil }) {
-			words = append(words, mount.MountPath)
+			words = append(words, "tmpfs", mount.MountPath)
+		} else if folder := folders[mount.MountPath]; folder != "" {
+			words = append(words, folder, mount.MountPath)
 		}
 	}
 	cmd := exec.Command("unshare", slices.Concat(words, []string{"--"}, i.config.Entrypoint, args)...)

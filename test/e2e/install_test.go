@@ -7,8 +7,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -20,53 +18,11 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/testing/manual"
 )
-
-// installValues are for a small machine. The pods wait for the processes that stand for them.
-const installValues = `
-gitlab: {enabled: true}
-manager: {replicas: 1, renderWorkers: 1}
-webhooks: {replicas: 2, renderWorkers: 1}
-pods: {annotations: {portcullis.dev/simulate: hang}}
-env: [{name: ENABLE_DYNAMIC_CHART_PULL, value: "false"}]
-`
-
-// renderer puts the port of this machine into the Service and the webhook configurations, since the API server runs outside of
-// the cluster's network.
-const renderer = `#!/bin/sh
-exec awk '/^---/ {s=0} /^kind: Service$/ {s=1} {sub(/port: 443$/, "port: PORT"); print} s && /^spec:$/ {print "  type: ExternalName\n  externalName: localhost"}'
-`
-
-// installer runs Helm against the cluster.
-type installer struct{ folder, port string }
-
-func (i installer) helm(ctx context.Context, args ...string) string {
-	GinkgoHelper()
-	out, err := exec.CommandContext(ctx, os.Getenv("HELM"), append(args, "--namespace", home)...).CombinedOutput()
-	Expect(err).NotTo(HaveOccurred(), string(out))
-	return string(out)
-}
-
-// apply installs or upgrades the chart, and returns when all pods are ready.
-func (i installer) apply(ctx context.Context, verb string, args ...string) {
-	GinkgoHelper()
-	chart := []string{verb, "portcullis", "../../charts/portcullis", "--values", filepath.Join(i.folder, "values.yaml"),
-		"--post-renderer", filepath.Join(i.folder, "renderer"), "--wait", "--timeout", "4m"}
-	i.helm(ctx, append(chart, args...)...)
-}
-
-func newInstaller(folder, port string) installer {
-	GinkgoHelper()
-	script := regexp.MustCompile("PORT").ReplaceAllString(renderer, port)
-	Expect(os.WriteFile(filepath.Join(folder, "renderer"), []byte(script), 0o700)).To(Succeed())
-	Expect(os.WriteFile(filepath.Join(folder, "values.yaml"), []byte(installValues), 0o600)).To(Succeed())
-	return installer{folder: folder, port: port}
-}
 
 // pods are those of the operator.
 func pods(ctx context.Context) []corev1.Pod {
@@ -117,45 +73,52 @@ func load(ctx context.Context, ns string) *traffic {
 var _ = Describe("The chart, installed by Helm, with processes in place of its pods", Ordered, func() {
 	var (
 		n      *node
-		by     installer
+		by     clone
 		ns     string
 		before []string
 	)
+	// The values of private GKE and of a private CA, as the manual has them.
+	const values = "--values gke.yaml --values private-ca.yaml --values small.yaml"
 
 	BeforeAll(func(ctx context.Context) {
 		if os.Getenv("HELM") == "" {
 			Skip("HELM names Helm's binary (task test:e2e)")
 		}
-		config, err := ctrl.GetConfig()
-		Expect(err).NotTo(HaveOccurred())
-		err = cluster.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: home}})
-		Expect(client.IgnoreAlreadyExists(err)).To(Succeed())
-		n = &node{config: config, service: listen(), folder: GinkgoT().TempDir(), image: unpackImage(), processes: map[types.UID]*process{}}
-		following, end := context.WithCancel(context.WithoutCancel(ctx))
-		DeferCleanup(func() { end(); n.stop() })
-		go n.follow(following)
-		by = newInstaller(n.folder, port(n.service.listener.Addr().String()))
 		ns = namespace(ctx)
+		n = startNode(ctx)
+		by = newClone(ctx, n, os.Getenv("HELM"))
+		repository := privateRepository(by)
+		by.write("gke.yaml", manual.Example(GinkgoTB(), installPage, "gke.yaml"))
+		by.write("private-ca.yaml", manual.Example(GinkgoTB(), configurePage, "private-ca.yaml")+"  - {name: DYNAMIC_CHART_REPOSITORY, value: '"+repository+"'}\n")
+		by.run(ctx, manual.Command(GinkgoTB(), configurePage, "kubectl -n portcullis-system create configmap company-ca"))
+		by.run(ctx, "kubectl -n portcullis-system create configmap portcullis-chart-keys --from-file=keyring")
 		DeferCleanup(func(ctx context.Context) {
-			_ = exec.CommandContext(ctx, os.Getenv("HELM"), "uninstall", "portcullis", "--namespace", home, "--ignore-not-found", "--no-hooks").Run()
-			Eventually(pods).WithContext(ctx).WithArguments(ctx).WithTimeout(time.Minute).Should(BeEmpty())
+			by.run(ctx, "kubectl -n portcullis-system delete configmap company-ca portcullis-chart-keys")
 		})
 	})
 
-	AfterAll(func() {
+	AfterEach(func() {
 		if CurrentSpecReport().Failed() {
 			GinkgoWriter.Println(n.logs())
 		}
 	})
 
-	It("refuses a wrong resource, and runs a right one", func(ctx context.Context) {
-		by.apply(ctx, "install", "--take-ownership")
-		wrong := instance(ns)
-		wrong.Spec.Version.Version = "latest"
-		Expect(apierrors.IsInvalid(cluster.Create(ctx, wrong))).To(BeTrue())
-		Expect(cluster.Create(ctx, instance(ns))).To(Succeed())
+	It("refuses the README's wrong resource through port 10250, and runs a right one", func(ctx context.Context) {
+		by.install(ctx, values+" --set webhooks.replicas=2")
+		Expect(n.service.targets()).To(ConsistOf(HaveSuffix(":10250"), HaveSuffix(":10250")))
+		by.check(ctx)
+		Expect(answer(ctx, func() error { return cluster.Create(ctx, instance(ns)) })).To(Succeed())
 		before = atRest(ctx, ready(ctx, ns))
-	}, NodeTimeout(6*time.Minute))
+	}, NodeTimeout(10*time.Minute))
+
+	It("pulls a chart from a repository with a private CA", func(ctx context.Context) {
+		core := instance(namespace(ctx))
+		core.Spec.Version.Version = privateVersion
+		Expect(answer(ctx, func() error { return cluster.Create(ctx, core) })).To(Succeed())
+		Expect(ready(ctx, core.Namespace).Status.Version).To(Equal(privateVersion))
+		Expect(cluster.Delete(ctx, core)).To(Succeed())
+		awaitGone(ctx, core)
+	}, NodeTimeout(10*time.Minute))
 
 	It("has the metrics that its dashboard and its alerts read", func(ctx context.Context) {
 		var served strings.Builder
@@ -172,7 +135,7 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		for _, file := range []string{"alerts.yaml", "dashboard.json"} {
 			text, err := os.ReadFile("../../charts/portcullis/monitoring/" + file)
 			Expect(err).NotTo(HaveOccurred())
-			for _, name := range regexp.MustCompile(`\b(controller_runtime|workqueue|leader_election|process)_[a-z_]+`).FindAllString(string(text), -1) {
+			for _, name := range regexp.MustCompile(`\b(controller_runtime|workqueue|leader_election|process|portcullis_admission)_[a-z_]+`).FindAllString(string(text), -1) {
 				Expect(served.String()).To(MatchRegexp("(?m)^"+name+"[{ ]"), file)
 			}
 		}
@@ -182,7 +145,7 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		loading, end := context.WithCancel(ctx)
 		defer end()
 		t := load(loading, ns)
-		by.apply(ctx, "upgrade", "--set", "image.tag=next")
+		by.run(ctx, manual.Command(GinkgoTB(), installPage, "helm upgrade"))
 
 		Eventually(pods).WithContext(ctx).WithArguments(ctx).WithTimeout(time.Minute).Should(HaveLen(3), "the old pods are gone")
 		drained := &corev1.Pod{}
@@ -206,8 +169,13 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 		Expect(strings.Contains(n.logs(), "is forbidden: User")).To(BeFalse(), "the log of a process says so")
 	})
 
-	It("leaves instances running when it is uninstalled, and holds no namespace back", func(ctx context.Context) {
-		Expect(by.helm(ctx, "uninstall", "portcullis", "--wait", "--timeout", "3m")).To(ContainSubstring("gitlabcores.apps.gitlab.com"))
+	It("runs on after a failed uninstall, and can be upgraded after the manual's rollback", func(ctx context.Context) {
+		by.recoverFromFailedUninstall(ctx, ns)
+	}, NodeTimeout(10*time.Minute))
+
+	It("leaves instances running when it is uninstalled beside an evicted pod, and holds no namespace back", func(ctx context.Context) {
+		addEvictedManager(ctx)
+		Expect(by.uninstall(ctx)).To(ContainSubstring("gitlabcores.apps.gitlab.com"))
 		core := &v2alpha1.GitLabCore{}
 		Expect(cluster.Get(ctx, client.ObjectKey{Namespace: ns, Name: "instance"}, core)).To(Succeed())
 		Expect(core.Finalizers).To(BeEmpty())
@@ -222,13 +190,13 @@ var _ = Describe("The chart, installed by Helm, with processes in place of its p
 	}, NodeTimeout(6*time.Minute))
 
 	It("takes up the definitions and instances that it left", func(ctx context.Context) {
-		by.apply(ctx, "install")
+		by.run(ctx, manual.Command(GinkgoTB(), installPage, "helm install")+" "+values)
 		core := &v2alpha1.GitLabCore{}
 		Eventually(func(g Gomega) {
 			g.Expect(cluster.Get(ctx, client.ObjectKey{Namespace: ns, Name: "instance"}, core)).To(Succeed())
 			g.Expect(core.Finalizers).To(ContainElement(v2alpha1.FinalizerGitLabCore))
 		}).WithContext(ctx).WithTimeout(time.Minute).WithPolling(200 * time.Millisecond).Should(Succeed())
 		Expect(atRest(ctx, ready(ctx, ns))).To(Equal(before))
-		by.helm(ctx, "uninstall", "portcullis", "--wait", "--timeout", "3m")
+		by.uninstall(ctx)
 	}, NodeTimeout(6*time.Minute))
 })

@@ -7,11 +7,15 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -19,13 +23,18 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -35,6 +44,8 @@ const (
 	simulated = "portcullis.dev/simulate"
 	// running holds a pod in the cluster until its process has ended.
 	running = "portcullis.dev/running"
+	// previousTag is the tag of an image that holds the program PREVIOUS_MANAGER.
+	previousTag = "previous"
 )
 
 // node runs the containers of the operator's pods as processes of this machine: with the arguments, the environment and the
@@ -59,6 +70,37 @@ type process struct {
 	ending  bool
 	health  string
 	metrics string
+	// webhook is where the Service sends connections; empty for a pod that it does not select.
+	webhook string
+}
+
+// startNode runs the pods of the operator's namespace until the spec or its container ends, and then removes what is left of them.
+func startNode(ctx context.Context) *node {
+	GinkgoHelper()
+	if runtime.GOOS != "linux" {
+		Skip("each pod needs a loopback address of its own, which needs Linux")
+	}
+	config, err := ctrl.GetConfig()
+	Expect(err).NotTo(HaveOccurred())
+	n := &node{config: config, service: listen(), folder: GinkgoT().TempDir(), image: unpackImage(), processes: map[types.UID]*process{}}
+	following, end := context.WithCancel(context.WithoutCancel(ctx))
+	DeferCleanup(func() { end(); n.stop() })
+	go n.follow(following)
+	DeferCleanup(func(ctx context.Context) {
+		if CurrentSpecReport().Failed() {
+			GinkgoWriter.Println(n.logs())
+		}
+		// After a failure, these would fail every later spec.
+		for _, o := range []client.Object{&admissionregistrationv1.MutatingWebhookConfiguration{}, &admissionregistrationv1.ValidatingWebhookConfiguration{}} {
+			o.SetName("portcullis")
+			Expect(client.IgnoreNotFound(cluster.Delete(ctx, o))).To(Succeed())
+		}
+		for _, o := range []client.Object{&appsv1.Deployment{}, &batchv1.Job{}} {
+			Expect(cluster.DeleteAllOf(ctx, o, client.InNamespace(home), client.PropagationPolicy(metav1.DeletePropagationBackground))).To(Succeed())
+		}
+		Eventually(pods).WithContext(ctx).WithArguments(ctx).WithTimeout(3 * time.Minute).WithPolling(500 * time.Millisecond).Should(BeEmpty())
+	})
+	return n
 }
 
 // follow starts and ends processes until the context ends.
@@ -104,19 +146,36 @@ func (n *node) start(ctx context.Context, pod corev1.Pod) *process {
 		patch(ctx, pod, `{"metadata":{"finalizers":["`+running+`"]}}`)
 		args = append(args, "--health-probe-bind-address="+p.health, "--metrics-bind-address="+p.metrics)
 	}
-	if n.webhooks(p) {
-		args = append(args, "--webhook-host=127.0.0.1", "--webhook-port="+port(n.service.reserve(pod.UID)))
+	if target := webhookPort(ctx, pod); target != "" {
+		host := n.service.newHost()
+		p.webhook = net.JoinHostPort(host, target)
+		args = append(args, "--webhook-host="+host)
 	}
-	if kubeconfig := n.kubeconfig(ctx, pod); n.image != nil {
-		p.cmd = n.image.command(pod, kubeconfig, args)
+	kubeconfig, folders := n.kubeconfig(ctx, pod), n.volumes(ctx, pod)
+	repository, tag, _ := strings.Cut(path.Base(container.Image), ":")
+	Expect(repository).To(Equal("portcullis-gitlab"), "no other image has the GitLab kinds")
+	inImage := n.image != nil && tag != previousTag
+	if inImage {
+		p.cmd = n.image.command(pod, kubeconfig, folders, args)
 	} else {
-		p.cmd = exec.Command(os.Getenv("MANAGER"), args...)
-		p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HELM_CHARTS=" + os.Getenv("HELM_CHARTS"), "KUBECONFIG=" + kubeconfig}
+		program := os.Getenv("MANAGER")
+		if tag == previousTag {
+			program = os.Getenv("PREVIOUS_MANAGER")
+		}
+		p.cmd = exec.Command(program, args...)
+		p.cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HELM_CHARTS=" + os.Getenv("HELM_CHARTS"), "KUBECONFIG=" + kubeconfig, "TMPDIR=" + n.newFolder()}
+	}
+	// No test asks GitLab's own repository.
+	if !slices.ContainsFunc(container.Env, func(v corev1.EnvVar) bool { return v.Name == "DYNAMIC_CHART_REPOSITORY" }) {
+		p.cmd.Env = append(p.cmd.Env, "ENABLE_DYNAMIC_CHART_PULL=false")
 	}
 	for _, v := range container.Env {
 		value := v.Value
 		if v.ValueFrom != nil && v.ValueFrom.FieldRef != nil {
 			value = pod.Namespace
+		}
+		if folder := folders[path.Dir(value)]; folder != "" && !inImage {
+			value = filepath.Join(folder, path.Base(value))
 		}
 		p.cmd.Env = append(p.cmd.Env, v.Name+"="+value)
 	}
@@ -142,8 +201,54 @@ func (n *node) kubeconfig(ctx context.Context, pod corev1.Pod) string {
 	return file
 }
 
-func (*node) webhooks(p *process) bool {
-	return p.pod.Labels["app.kubernetes.io/name"] == "portcullis-webhooks"
+// webhookPort returns the port of a pod that the Service of the webhooks names, or nothing if it does not select the pod.
+func webhookPort(ctx context.Context, pod corev1.Pod) string {
+	GinkgoHelper()
+	var svc corev1.Service
+	Expect(cluster.Get(ctx, client.ObjectKey{Namespace: home, Name: "portcullis-webhook"}, &svc)).To(Succeed())
+	if !labels.SelectorFromSet(svc.Spec.Selector).Matches(labels.Set(pod.Labels)) {
+		return ""
+	}
+	ports := pod.Spec.Containers[0].Ports
+	target := slices.IndexFunc(ports, func(p corev1.ContainerPort) bool { return p.Name == svc.Spec.Ports[0].TargetPort.StrVal })
+	Expect(target).NotTo(Equal(-1), "the pod has no port of the Service")
+	return strconv.Itoa(int(ports[target].ContainerPort))
+}
+
+// volumes writes the ConfigMaps that a pod mounts into folders, and returns those by the path that they are mounted at.
+func (n *node) volumes(ctx context.Context, pod corev1.Pod) map[string]string {
+	GinkgoHelper()
+	folders := map[string]string{}
+	for _, mount := range pod.Spec.Containers[0].VolumeMounts {
+		source := pod.Spec.Volumes[slices.IndexFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == mount.Name })].ConfigMap
+		if source == nil {
+			continue
+		}
+		var content corev1.ConfigMap
+		err := cluster.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: source.Name}, &content)
+		if source.Optional != nil && *source.Optional {
+			err = client.IgnoreNotFound(err)
+		}
+		Expect(err).NotTo(HaveOccurred())
+		folder := n.newFolder()
+		for name, text := range content.Data {
+			Expect(os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644)).To(Succeed())
+		}
+		for name, data := range content.BinaryData {
+			Expect(os.WriteFile(filepath.Join(folder, name), data, 0o644)).To(Succeed())
+		}
+		folders[mount.MountPath] = folder
+	}
+	return folders
+}
+
+// newFolder makes a folder that the user of the image can read.
+func (n *node) newFolder() string {
+	GinkgoHelper()
+	folder, err := os.MkdirTemp(n.folder, "volume")
+	Expect(err).NotTo(HaveOccurred())
+	Expect(os.Chmod(folder, 0o755)).To(Succeed())
+	return folder
 }
 
 // serve lets a pod get ready when its process is.
@@ -164,7 +269,9 @@ func (n *node) serve(ctx context.Context, p *process) {
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
-	n.service.add(p.pod.UID)
+	if p.webhook != "" {
+		n.service.add(p.pod.UID, p.webhook)
+	}
 	patch(ctx, p.pod, `{"metadata":{"annotations":{"`+simulated+`":null}}}`)
 }
 

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -21,12 +22,14 @@ type service struct {
 	addresses map[types.UID]string
 	ready     []types.UID
 	next      int
+	hosts     int
 }
 
 func listen() *service {
 	GinkgoHelper()
 	listener, err := net.Listen("tcp", "localhost:0")
 	Expect(err).NotTo(HaveOccurred())
+	DeferCleanup(listener.Close)
 	s := &service{listener: listener, addresses: map[types.UID]string{}}
 	go func() {
 		for {
@@ -40,20 +43,32 @@ func listen() *service {
 	return s
 }
 
-// reserve gives a pod an address of this machine.
-func (s *service) reserve(pod types.UID) string {
+// newHost returns a loopback address for one pod, so that each can listen on the port that its manifest names. The port of the
+// Service is part of it, which keeps the pods of two test clusters apart.
+func (s *service) newHost() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.addresses[pod] = freeAddress()
-	return s.addresses[pod]
+	s.hosts++
+	own := s.listener.Addr().(*net.TCPAddr).Port //nolint:forcetypeassert // it listens so
+	return fmt.Sprintf("127.%d.%d.%d", own>>8, own&0xff, s.hosts)
 }
 
-func (s *service) add(pod types.UID) {
+func (s *service) add(pod types.UID, address string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.addresses[pod] != "" {
-		s.ready = append(s.ready, pod)
+	s.addresses[pod] = address
+	s.ready = append(s.ready, pod)
+}
+
+// targets are the addresses of the pods that are ready.
+func (s *service) targets() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var out []string
+	for _, pod := range s.ready {
+		out = append(out, s.addresses[pod])
 	}
+	return out
 }
 
 func (s *service) remove(pod types.UID) {

@@ -15,6 +15,19 @@ webhooks:
   replicas: 3
   renderWorkers: 1
   configMaps: true
+  ports:
+    webhook: 10250
+  startupProbe:
+    failureThreshold: 30
+  readinessProbe:
+    timeoutSeconds: 5
+  volumes:
+    - name: client-ca
+      secret:
+        secretName: client-ca
+  volumeMounts:
+    - name: client-ca
+      mountPath: /etc/client-ca
   resources:
     requests:
       memory: 1Gi
@@ -31,6 +44,18 @@ releaseServiceAccount: gitlab
 certManager:
   enabled: true
 pods:
+  securityContext:
+    runAsUser: 1000
+    fsGroup: 1000
+  containerSecurityContext:
+    runAsGroup: 1000
+  volumes:
+    - name: company-ca
+      configMap:
+        name: company-ca
+  volumeMounts:
+    - name: company-ca
+      mountPath: /etc/company-ca
   labels:
     team: platform
   annotations:

@@ -1,9 +1,14 @@
-{{- /* A Deployment of the operator: name, account, settings (manager or webhooks) and args are its own. One that is plain has no GitLab kind. */}}
+{{- /* A Deployment of the operator: name, account, args and the settings below key are its own. One that is plain has no GitLab kind. */}}
 {{- define "portcullis.deployment" -}}
 {{- $values := .root.Values }}
 {{- $gitlab := and $values.gitlab.enabled (not .plain) }}
 {{- $secure := ($values.monitoring.secure).enabled }}
 {{- $metricsCertificate := and $secure $values.monitoring.secure.certificateSecret }}
+{{- $certificate := and .webhooks $values.certManager.enabled }}
+{{- $ports := include "portcullis.ports" . | fromYaml }}
+{{- $volumes := concat ($values.pods.volumes | default list) (.settings.volumes | default list) }}
+{{- $mounts := concat ($values.pods.volumeMounts | default list) (.settings.volumeMounts | default list) }}
+{{- include "portcullis.checkDeployment" . }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -13,11 +18,24 @@ metadata:
     {{- include "portcullis.labels" .name | nindent 4 }}
 spec:
   replicas: {{ .settings.replicas }}
+  {{- if .settings.hostNetwork }}
+  # A new pod may need the node of an old one, which holds the ports.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxUnavailable: 1
+  {{- end }}
   selector:
     matchLabels:
       app.kubernetes.io/name: {{ .name }}
   template:
     {{- include "portcullis.pod" . | nindent 4 }}
+      {{- if .settings.hostNetwork }}
+      hostNetwork: true
+      {{- end }}
+      {{- with .settings.dnsPolicy | default (and .settings.hostNetwork "ClusterFirstWithHostNet") }}
+      dnsPolicy: {{ . }}
+      {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -32,6 +50,11 @@ spec:
             {{- range .args }}
             - {{ . }}
             {{- end }}
+            {{- if .webhooks }}
+            - --webhook-port={{ $ports.webhook }}
+            {{- end }}
+            - --metrics-bind-address=:{{ $ports.metrics }}
+            - --health-probe-bind-address=:{{ $ports.probes }}
             {{- if $gitlab }}
             - --render-workers={{ .settings.renderWorkers }}
             {{- end }}
@@ -64,12 +87,12 @@ spec:
           ports:
             {{- if .webhooks }}
             - name: webhook
-              containerPort: 9443
+              containerPort: {{ $ports.webhook }}
             {{- end }}
             - name: metrics
-              containerPort: 8080
+              containerPort: {{ $ports.metrics }}
             - name: probes
-              containerPort: 8081
+              containerPort: {{ $ports.probes }}
           {{- if .webhooks }}
           # API servers go on calling for a moment after the pod has left the Service.
           lifecycle:
@@ -77,18 +100,17 @@ spec:
               sleep:
                 seconds: 5
           {{- end }}
+          {{- with .settings.startupProbe }}
+          startupProbe:
+            {{- include "portcullis.probe" (dict "path" "/healthz" "own" .) | nindent 12 }}
+          {{- end }}
           livenessProbe:
-            httpGet:
-              path: /healthz
-              port: probes
+            {{- include "portcullis.probe" (dict "path" "/healthz" "own" .settings.livenessProbe) | nindent 12 }}
           readinessProbe:
-            httpGet:
-              path: /readyz
-              port: probes
+            {{- include "portcullis.probe" (dict "path" "/readyz" "own" .settings.readinessProbe) | nindent 12 }}
           resources:
             {{- include "portcullis.resources" . | nindent 12 }}
-          {{- $certificate := and .webhooks $values.certManager.enabled }}
-          {{- if or $gitlab $certificate $metricsCertificate }}
+          {{- if or $gitlab $certificate $metricsCertificate $mounts }}
           volumeMounts:
             {{- if $metricsCertificate }}
             - name: metrics-certificate
@@ -107,8 +129,11 @@ spec:
               mountPath: /etc/portcullis/certificate
               readOnly: true
             {{- end }}
+            {{- with $mounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           {{- end }}
-      {{- if or $gitlab $certificate $metricsCertificate }}
+      {{- if or $gitlab $certificate $metricsCertificate $volumes }}
       volumes:
         {{- with $metricsCertificate }}
         - name: metrics-certificate
@@ -119,7 +144,7 @@ spec:
         - name: pulled-charts
           emptyDir:
             sizeLimit: 1Gi
-        # Without this ConfigMap no chart is pulled; docs/operator/configure.md says how to create it.
+        # If it exists, this ConfigMap replaces GitLab's signing key in the image.
         - name: chart-keys
           configMap:
             name: {{ $values.chartKeys }}
@@ -129,6 +154,9 @@ spec:
         - name: certificate
           secret:
             secretName: {{ include "portcullis.certificate" .root }}
+        {{- end }}
+        {{- with $volumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- end }}
 {{- end }}

@@ -27,19 +27,6 @@ app.kubernetes.io/part-of: portcullis
 portcullis-webhook
 {{- end }}
 
-{{- /* Requests and limits: 400Mi for the manager, and 768Mi for each render process. */}}
-{{- define "portcullis.resources" -}}
-{{- $memory := 400 }}
-{{- $renders := and .root.Values.gitlab.enabled (not .plain) }}
-{{- if $renders }}
-{{- $memory = add 400 (mul 768 (int .settings.renderWorkers)) }}
-{{- end }}
-{{- $defaults := dict
-  "requests" (dict "cpu" "100m" "memory" (ternary "512Mi" "64Mi" $renders))
-  "limits" (dict "memory" (printf "%dMi" $memory)) }}
-{{- toYaml (mergeOverwrite $defaults (deepCopy .settings.resources)) }}
-{{- end }}
-
 {{- /* The metadata of a pod template, and the part of its spec that is the same for all pods. */}}
 {{- define "portcullis.pod" -}}
 metadata:
@@ -64,9 +51,7 @@ spec:
   priorityClassName: {{ . }}
   {{- end }}
   securityContext:
-    runAsNonRoot: true
-    seccompProfile:
-      type: RuntimeDefault
+    {{- include "portcullis.podSecurityContext" .root | nindent 4 }}
   {{- with .root.Values.pods.nodeSelector }}
   nodeSelector:
     {{- toYaml . | nindent 4 }}
@@ -86,11 +71,20 @@ spec:
 name: manager
 image: {{ include "portcullis.image" . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+{{- $restricted := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
+{{- $own := mergeOverwrite $restricted (deepCopy (.Values.pods.containerSecurityContext | default dict)) }}
+{{- $effective := mergeOverwrite (include "portcullis.podSecurityContext" . | fromYaml) $own }}
+{{- if and $effective.runAsNonRoot (eq (toString $effective.runAsUser) "0") }}
+{{- fail "pods: the kubelet starts no container with runAsUser 0 and runAsNonRoot; the operator runs as any other user" }}
+{{- end }}
 securityContext:
-  allowPrivilegeEscalation: false
-  readOnlyRootFilesystem: true
-  capabilities:
-    drop: [ALL]
+  {{- toYaml $own | nindent 2 }}
+{{- end }}
+
+{{- define "portcullis.podSecurityContext" -}}
+{{- $restricted := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- toYaml (mergeOverwrite $restricted (deepCopy (.Values.pods.securityContext | default dict))) }}
 {{- end }}
 
 {{- define "portcullis.priorityClass" -}}

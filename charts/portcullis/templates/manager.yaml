@@ -10,5 +10,5 @@ metadata:
 {{- with .Values.releaseServiceAccount }}
 {{- $args = append $args (printf "--default-service-account=%s" .) }}
 {{- end }}
-{{ include "portcullis.deployment" (dict "root" . "settings" .Values.manager "args" $args
+{{ include "portcullis.deployment" (dict "root" . "key" "manager" "settings" .Values.manager "args" $args
   "deployment" "portcullis-manager" "account" "portcullis-manager" "name" "portcullis" "webhooks" false) }}

@@ -30,6 +30,6 @@ spec:
 {{- if .Values.certManager.enabled }}
 {{- $args = append $args "--webhook-cert-dir=/etc/portcullis/certificate" }}
 {{- end }}
-{{ include "portcullis.deployment" (dict "root" . "settings" .Values.releases "args" $args "plain" true
+{{ include "portcullis.deployment" (dict "root" . "key" "releases" "settings" .Values.releases "args" $args "plain" true
   "deployment" "portcullis-releases" "account" "portcullis-releases" "name" "portcullis-releases" "webhooks" true) }}
 {{- end }}

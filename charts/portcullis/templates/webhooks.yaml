@@ -46,6 +46,6 @@ spec:
 {{- if and .Values.gitlab.enabled .Values.webhooks.configMaps }}
 {{- $args = append $args "--configmap-webhook" }}
 {{- end }}
-{{ include "portcullis.deployment" (dict "root" . "settings" .Values.webhooks "args" $args
+{{ include "portcullis.deployment" (dict "root" . "key" "webhooks" "settings" .Values.webhooks "args" $args
   "deployment" "portcullis-webhooks" "account" "portcullis-webhooks" "name" "portcullis-webhooks" "webhooks" true) }}
 {{- end }}

@@ -1,0 +1,110 @@
+{{- /* What a Deployment's values and flags come to, and which of them cannot work. Every default is here as well as in values.yaml,
+     because "helm upgrade --reuse-values" renders with the values.yaml of the old chart. */}}
+
+{{- /* The value that a list of args gives a flag. As in the manager, the last one counts. */}}
+{{- define "portcullis.flag" -}}
+{{- $flag := printf "--%s" .name }}
+{{- $value := "" }}
+{{- $previous := "" }}
+{{- range .args }}
+{{- if hasPrefix (printf "%s=" $flag) . }}
+{{- $value = trimPrefix (printf "%s=" $flag) . }}
+{{- else if eq $previous $flag }}
+{{- $value = . }}
+{{- end }}
+{{- $previous = . }}
+{{- end }}
+{{- $value }}
+{{- end }}
+
+{{- /* The ports of the Deployment whose values are below key, as YAML. A flag in its args moves the port too. */}}
+{{- define "portcullis.ports" -}}
+{{- $settings := get .root.Values .key }}
+{{- $defaults := dict "webhook" 9443 "metrics" 8080 "probes" 8081 }}
+{{- $flags := dict "webhook" "webhook-port" "metrics" "metrics-bind-address" "probes" "health-probe-bind-address" }}
+{{- $ports := dict }}
+{{- range $name := list "metrics" "probes" | concat (ternary (list) (list "webhook") (eq .key "manager")) }}
+{{- $port := int (get ($settings.ports | default dict) $name | default (get $defaults $name)) }}
+{{- $flag := get $flags $name }}
+{{- $written := include "portcullis.flag" (dict "args" $settings.args "name" $flag) }}
+{{- $moved := int (regexFind "[0-9]+$" $written) }}
+{{- if and $written (ne $name "metrics") (or (not $moved) (regexMatch "^(localhost|127\\.[0-9.]+|\\[::1\\]):" $written)) }}
+{{- fail (printf "%s.args: with --%s=%s the port %q cannot be reached; remove the flag, and set %s.ports.%s" $.key $flag $written $name $.key $name) }}
+{{- end }}
+{{- if and $moved (ne $moved $port) (ne $port (get $defaults $name)) }}
+{{- fail (printf "%s.args has --%s=%s, but %s.ports.%s is %d; remove the flag" $.key $flag $written $.key $name $port) }}
+{{- end }}
+{{- $_ := set $ports $name ($moved | default $port) }}
+{{- end }}
+{{- toYaml $ports }}
+{{- end }}
+
+{{- /* How many charts a Deployment renders at once. */}}
+{{- define "portcullis.renderWorkers" -}}
+{{- include "portcullis.flag" (dict "args" .args "name" "render-workers") | default .renderWorkers | int }}
+{{- end }}
+
+{{- /* A quantity of Kubernetes as a plain number. */}}
+{{- define "portcullis.quantity" -}}
+{{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+{{- $text := toString (. | default 0) }}
+{{- $unit := regexFind "[a-zA-Z]*$" $text }}
+{{- mulf (float64 (trimSuffix $unit $text)) (get $units $unit | default 0) }}
+{{- end }}
+
+{{- /* Requests and limits: 400Mi for the manager, and 768Mi for each render process. */}}
+{{- define "portcullis.resources" -}}
+{{- $own := .settings.resources | default dict }}
+{{- $memory := 400 }}
+{{- $requests := dict "cpu" "100m" "memory" "64Mi" }}
+{{- if and .root.Values.gitlab.enabled (not .plain) }}
+{{- $workers := int (include "portcullis.renderWorkers" .settings) }}
+{{- $needed := add 400 (mul 768 $workers) }}
+{{- $limit := float64 (include "portcullis.quantity" ($own.limits).memory) }}
+{{- if and $limit (lt $limit (mulf $needed 1048576)) }}
+{{- fail (printf "%s.resources.limits.memory is %v, but the pods need %dMi to start: 400Mi, and 768Mi for each of %d render workers; raise the limit%s"
+  .key $own.limits.memory $needed $workers (ternary (printf ", or lower %s.renderWorkers" .key) "" (gt $workers 1))) }}
+{{- end }}
+{{- $memory = max $needed (add 400 (mul 768 (int .settings.renderWorkers))) }}
+{{- $_ := set $requests "memory" "512Mi" }}
+{{- if .webhooks }}
+{{- /* A render has to end before the API server stops waiting; docs/operator/configure.md has the measurement. */}}
+{{- $_ := set $requests "cpu" "500m" }}
+{{- end }}
+{{- end }}
+{{- /* The API server refuses a request above its limit. */}}
+{{- $cpu := float64 (include "portcullis.quantity" ($own.limits).cpu) }}
+{{- if and $cpu (lt $cpu (float64 (include "portcullis.quantity" $requests.cpu))) }}
+{{- $_ := set $requests "cpu" $own.limits.cpu }}
+{{- end }}
+{{- toYaml (mergeOverwrite (dict "requests" $requests "limits" (dict "memory" (printf "%dMi" $memory))) (deepCopy $own)) }}
+{{- end }}
+
+{{- /* A probe: the settings of the user over a request for path. */}}
+{{- define "portcullis.probe" -}}
+{{- toYaml (mergeOverwrite (dict "httpGet" (dict "path" .path "port" "probes")) (deepCopy (.own | default dict))) }}
+{{- end }}
+
+{{- /* Fails for flags and ports with which the pods of a Deployment would not start, or could not be reached. */}}
+{{- define "portcullis.checkDeployment" -}}
+{{- $known := splitList "\n" (.root.Files.Get "files/flags.txt" | trim) }}
+{{- range .settings.args }}
+{{- $name := regexReplaceAll "(?s)^--?|=.*" . "" }}
+{{- if and (hasPrefix "-" .) (not (has $name $known)) }}
+{{- fail (printf "%s.args: unknown flag %q; write --NAME=VALUE with a name from docs/operator/configure.md" $.key $name) }}
+{{- end }}
+{{- end }}
+{{- if and .webhooks (regexMatch "^(localhost|127\\.[0-9.]+|::1)$" (include "portcullis.flag" (dict "args" .settings.args "name" "webhook-host"))) }}
+{{- fail (printf "%s.args: the API server cannot reach a --webhook-host on loopback; remove the flag" .key) }}
+{{- end }}
+{{- $taken := dict }}
+{{- range $name, $port := include "portcullis.ports" . | fromYaml }}
+{{- with get $taken (toString $port) }}
+{{- fail (printf "%s.ports: %s and %s are both %v; give each a port of its own" $.key . $name $port) }}
+{{- end }}
+{{- $_ := set $taken (toString $port) $name }}
+{{- if and $.settings.hostNetwork (eq (int $port) 10250) }}
+{{- fail (printf "%s.ports.%s: with hostNetwork, port 10250 belongs to the kubelet; choose another, such as 10260" $.key $name) }}
+{{- end }}
+{{- end }}
+{{- end }}
