@@ -53,6 +53,7 @@ func checks() []check {
 		{name: "policies", run: checkPolicies, ratchets: true, holds: byPolicyStatus},
 		{name: "hazards", run: checkHazards, holds: always},
 		{name: "bindings", run: checkBindings, holds: always},
+		{name: "servers", run: checkServers, holds: always},
 		{name: "database", run: checkDatabase, ratchets: true, holds: always},
 		{name: "GitLab version", run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
 		{name: "rollback", run: checkRollback},

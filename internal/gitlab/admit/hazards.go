@@ -11,7 +11,7 @@ func checkHazards(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if s.plan.Rendered == nil {
 		return nil, nil
 	}
-	applied, err := s.baseline.Applied(ctx, &s.plan)
+	applied, err := s.applied(ctx)
 	if err != nil {
 		return s.notRead(err, "the live objects could not be read, so immutable fields are not checked"), nil
 	}

@@ -62,6 +62,7 @@ func Refusal(faults []finding.Fault) outcome.Outcome {
 		{finding.VersionDowngrade, v2alpha1.ReasonDowngradeRefused},
 		{finding.UpgradePathBroken, v2alpha1.ReasonUpgradePathBroken},
 		{finding.DataDetached, v2alpha1.ReasonDataDetached},
+		{finding.ServerRemoved, v2alpha1.ReasonDataDetached},
 		{finding.DataLoss, v2alpha1.ReasonDataLoss},
 		{finding.UpdateRefused, v2alpha1.ReasonUpdateRefused},
 	} {

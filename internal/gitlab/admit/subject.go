@@ -40,6 +40,9 @@ type subject struct {
 	history     plan.History
 	historyErr  error
 	historyOnce sync.Once
+	live        plan.Applied
+	liveErr     error
+	liveOnce    sync.Once
 	stored      *subject
 	storedOnce  sync.Once
 }
@@ -151,6 +154,12 @@ func (s *subject) core() *v2alpha1.GitLabCore {
 func (s *subject) record(ctx context.Context) (plan.History, error) {
 	s.historyOnce.Do(func() { s.history, s.historyErr = plan.ReadHistory(ctx, s.Facts, s.core()) })
 	return s.history, s.historyErr
+}
+
+// applied reads the objects that a rendered plan would be applied over once.
+func (s *subject) applied(ctx context.Context) (plan.Applied, error) {
+	s.liveOnce.Do(func() { s.live, s.liveErr = s.baseline.Applied(ctx, &s.plan) })
+	return s.live, s.liveErr
 }
 
 // notRead notes a read that failed, and returns the warning that says what is not checked because of it.

@@ -50,7 +50,7 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	})
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
 	return finding.Soften(faults, ", if chart "+ran.Target+" runs as the base revision suggests", func(f finding.Fault) bool {
-		if f.Code == finding.DataDetached || f.Code == finding.DataLoss {
+		if f.Code == finding.DataDetached || f.Code == finding.DataLoss || f.Code == finding.ServerRemoved && ran.Target == review.Plan.Target {
 			return ran.Incomplete()
 		}
 		return kind != string(v2alpha1.VersionStatic) || ran.Incomplete() && ran.Target == review.Plan.Target

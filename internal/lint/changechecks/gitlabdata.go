@@ -1,11 +1,14 @@
 package changechecks
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -26,11 +29,41 @@ func detachedData(_ context.Context, c *compare.Comparison) []Finding {
 			Before: u.Before.Effective, After: u.After.Effective, Hidden: hasSecretValues(u.Before) || hasSecretValues(u.After),
 			Accepted: r.GitOps.Resource.GetAnnotations()[binding.AnnotationAccept], Field: r.GitOps.Fields.Spec,
 		})
+		faults = append(faults, removedServers(u, changes)...)
 		unless := doubtOfPlaces(u, changes)
 		finding.Soften(faults, ", unless "+unless, func(finding.Fault) bool { return unless != "" })
 		for _, f := range append(faults, binding.NotRead(before, after, r.GitOps.Fields.Spec)...) {
 			out = append(out, Finding{Fault: f, Entry: r.Entry}) // Hidden takes the place of masks, which could hit the text that accepts a change.
 		}
+	}
+	return out
+}
+
+// removedServers finds the servers that an upgrade of a release removes while GitLab needs them.
+func removedServers(u *compare.Upgrade, changes []binding.Change) []finding.Fault {
+	if u.Before.Key != u.After.Key {
+		return nil // Another release, whose servers have other names.
+	}
+	servers := removal.Servers(u.Before.Rendered.Objects, u.After.Rendered.Objects)
+	removals := binding.StillUsed(servers, u.After.Rendered.Objects, u.After.Key.Namespace)
+	major := func(r *compare.ReleaseNode) string {
+		version, _ := gitLabChart(r)
+		number, _, _ := strings.Cut(cmp.Or(version, r.ChartVersions()["gitlab"]), ".")
+		return number
+	}
+	if major(u.Before) != major(u.After) {
+		removals = append(removals, binding.LeftTooLate(servers, changes)...)
+	}
+	var out []finding.Fault
+	for _, r := range removals {
+		if r.Accepted(u.After.GitOps.Resource.GetAnnotations()[binding.AnnotationAccept]) {
+			continue
+		}
+		origin := values.Origin{Field: u.After.GitOps.Fields.Spec}
+		if cause := r.Cause(u.After.Effective); cause != nil {
+			origin = u.After.Effective.Origin(cause)
+		}
+		out = append(out, r.Fault().At(origin))
 	}
 	return out
 }

@@ -17,7 +17,7 @@ func separations() []separation {
 			},
 			to: []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
 			// These know GitLab's chart, whatever installs it, and no kind of the operator.
-			except: []string{"internal/gitlab/binding", "internal/gitlab/settings"},
+			except: []string{"internal/gitlab/binding", "internal/gitlab/removal", "internal/gitlab/settings"},
 			why:    "the checker and the shared base know neither operator",
 		},
 		{

@@ -68,6 +68,7 @@ func table() []room {
 		{path: "internal/chart", floor: 6, nature: pure},
 		{path: "internal/finding", floor: 6, nature: pure},
 		{path: "internal/gitlab/derive", floor: 6, nature: pure},
+		{path: "internal/gitlab/removal", floor: 6, nature: pure},
 		{path: "internal/gitlab/secretgen/secretsyml", floor: 6, nature: pure},
 		{path: "internal/gitlab/tableset", floor: 6, nature: pure},
 		{path: "internal/gitlab/version", floor: 6, nature: pure},

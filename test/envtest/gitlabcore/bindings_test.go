@@ -2,6 +2,7 @@ package gitlabcore_test
 
 import (
 	"context"
+	"maps"
 	"regexp"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -67,4 +68,22 @@ var _ = Describe("Values that are bound to stored data", func() {
 		set("global: {railsSecrets: {secret: other}, psql: {database: moved}}")
 		Expect(i.told(v2alpha1.ReasonDataDetached)).To(ContainElement(ContainSubstring("/moved: an empty database")))
 	}, Entry("by the version record", true), Entry("by the live objects, where an earlier operator wrote the record", false))
+
+	It("hold nothing and warn of nothing because the record is of the first format", func(ctx context.Context) {
+		i := old(ctx)
+		record, key := &corev1.ConfigMap{}, client.ObjectKey{Namespace: i.namespace, Name: version.RecordName("instance")}
+		Expect(w.Live.Get(ctx, key, record)).To(Succeed())
+		places := version.ParseDatabase(record.Data).Bindings
+		maps.DeleteFunc(places, func(id, _ string) bool {
+			return regexp.MustCompile(`^(format|gitaly-endpoint/|redis/|database/(ci|sec) of )|migrations$`).MatchString(id)
+		})
+		record.Data["bindings"] = version.Database{Bindings: places}.Data()["bindings"]
+		Expect(w.Live.Update(ctx, record)).To(Succeed())
+
+		i.restart()
+		says(i.pass(ctx), v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
+		Expect(i.told(v2alpha1.ReasonDataDetached)).To(BeEmpty())
+		Expect(w.Live.Get(ctx, key, record)).To(Succeed())
+		Expect(version.ParseDatabase(record.Data).Bindings).To(HaveKey("database/sec of webservice"))
+	})
 })

@@ -1,0 +1,8 @@
+global:
+  appConfig: {enableUsagePing: true}
+  psql: {host: ""}
+  redis: {host: ""}
+  registry: {enabled: true, api: {host: ""}}
+registry: {enabled: true}
+postgresql: {install: true}
+redis: {install: true}
