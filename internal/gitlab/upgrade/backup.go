@@ -35,6 +35,8 @@ const (
 	scriptVariable = "PORTCULLIS_BACKUP_SCRIPT"
 	// removedVariable has the hostnames of a store that the hop removes. Only the pod can compare them with what Secrets say.
 	removedVariable = "PORTCULLIS_REMOVED_STORE"
+	// optionsVariable has the options with a value that the script knows the effect of. Only the pod sees those of the CronJob.
+	optionsVariable = "PORTCULLIS_BACKUP_OPTIONS"
 )
 
 // Backup says how the backup before an upgrade is made.
@@ -71,6 +73,7 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 	main.Name = ComponentToolbox
 	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", corev1.TerminationMessagePathDefault}, b.Args...)
 	main.Env = append(main.Env, corev1.EnvVar{Name: scriptVariable, Value: backupScript}) // The image logs its arguments.
+	main.Env = append(main.Env, corev1.EnvVar{Name: optionsVariable, Value: strings.Join(optionsWithValue(), " ")})
 	if hosts := minIOHosts(b.Running); endsWithoutMinIO && len(hosts) > 0 {
 		main.Env = append(main.Env, corev1.EnvVar{Name: removedVariable, Value: strings.Join(hosts, " ")})
 	}

@@ -11,11 +11,14 @@ require 'yaml'
 class Backup
   EXIT_FAILED = 10
   CONFIG = ENV.fetch('CONFIG_DIRECTORY', '/srv/gitlab/config')
+  # A line that tells of something left out, in other words than the known ones. Gitaly's own log is JSON, and skips empty repositories.
+  LEFT_OUT = /\A(?!\s*\{).*(?:skipping|bucket not found|unable to)/i
 
   def initialize(scheduled, own)
     @args = inherited(scheduled) + own
     @lines = []
     @failed = false
+    @unknown_output = false
   end
 
   def run(report)
@@ -30,7 +33,8 @@ class Backup
     skipped.each { |name| note('missing', name) }
     unreadable.each { |name| in_use?(name) ? failed('unreadable', name) : note('missing', name) }
     other_databases.each { |name| note('missing', name) }
-    archive ? verify(archive) : failed('no-archive')
+    note('unknown-output') if @unknown_output
+    archive ? verify(archive) : failed('archive-unnamed')
     finish(report)
   end
 
@@ -74,6 +78,21 @@ class Backup
     values(name).empty? ? [] : [as, values(name).last]
   end
 
+  # Such an option may choose another tool or store, or leave something out.
+  def unknown_options
+    with_value = ENV.fetch('PORTCULLIS_BACKUP_OPTIONS', '').split
+    words = @args.dup
+    unknown = []
+    while (word = words.shift)
+      if with_value.include?(word)
+        words.shift
+      elsif word.start_with?('-') && word != '--rsyncable'
+        unknown << word.split('=').first
+      end
+    end
+    unknown
+  end
+
   def skipped
     values('--skip').flat_map { |names| names.split(/[ ,]+/) }
   end
@@ -106,7 +125,9 @@ class Backup
       output.each_line do |line|
         print line
         archive = line.scrub[/Backup can be found at (\S+\.tar)/, 1] || archive
-        unreadable |= line.scrub.scan(/Skipping backup of ([a-z_]+) \.\.\./).flatten
+        names = line.scrub.scan(/Skipping backup of ([a-z_]+) \.\.\./).flatten
+        unreadable |= names
+        @unknown_output ||= names.empty? && line.scrub.match?(LEFT_OUT)
       end
       [archive, unreadable, process.value]
     end
@@ -155,10 +176,15 @@ class Backup
   # Credentials may allow an upload and no listing. Then the exit code of the upload is all that is known.
   def verify(archive)
     name = File.basename(archive)
-    listed = list(archive)
-    return failed('no-archive') if listed && !listed.b.split.any? { |word| File.basename(word) == name.b }
+    if unknown_options.empty?
+      listed = list(archive)
+      return failed('no-archive') if listed && !listed.b.split.any? { |word| File.basename(word) == name.b }
 
-    note('archive-unchecked') unless listed
+      note('archive-unchecked') unless listed
+    else
+      puts "Unknown options: #{unknown_options.join(' ')}"
+      note('unknown-options')
+    end
     # The address of another store may hold a token.
     @lines << "archive #{archive.start_with?('s3://', 'gs://') ? archive : archive.split('/').last(2).join('/')}"
   end

@@ -27,13 +27,19 @@ type ArgProblem struct {
 	Message string
 }
 
-// CheckBackupArgs finds the arguments that keep backup-utility from making a backup. Unknown options pass: newer images add some.
-func CheckBackupArgs(args []string) []ArgProblem {
-	var problems []ArgProblem
-	withValue := []string{
+// optionsWithValue are the known options of backup-utility that take a value.
+func optionsWithValue() []string {
+	return []string{
 		"--skip", "--backend", "--s3tool", "--s3config", "--storage-class", "--maximum-backups", "-t", "--timestamp", "-f", "--file",
 		"--aws-kms-key-id", "--aws-s3-endpoint-url", "--aws-region",
 	}
+}
+
+// CheckBackupArgs finds the arguments that keep backup-utility from making a backup. Unknown options pass, since newer images add
+// some, and leave the backup not verified.
+func CheckBackupArgs(args []string) []ArgProblem {
+	var problems []ArgProblem
+	withValue := optionsWithValue()
 	mayBeValue := false
 	for i := 0; i < len(args); i++ {
 		arg, message, unknown := args[i], "", false

@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -39,6 +40,13 @@ func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
 			unreadable = append(unreadable, m[2])
 		case "no-archive":
 			r.Failures = append(r.Failures, "backup-utility succeeded, but no archive is in the backup bucket: check its arguments and the bucket")
+		case "archive-unnamed":
+			r.Failures = append(r.Failures, "the backup is not verified: backup-utility succeeded, but its output names no archive. Check its arguments; "+
+				"if the archive is in the backup bucket, set spec.upgrade.backup.enabled to false to go on")
+		case "unknown-options":
+			r.NotVerified = "backup-utility got an option that the operator does not know, so look for the archive yourself"
+		case "unknown-output":
+			r.NotVerified = cmp.Or(r.NotVerified, "the output of backup-utility suggests that it left something out, so read the log of the Job")
 		case "removed-store":
 			r.Failures = append(r.Failures, "the backup would go to the bundled MinIO, which the upgrade removes: "+
 				"set host_base in its s3cfg, or the endpoint of awscli, to a store that outlasts the upgrade")

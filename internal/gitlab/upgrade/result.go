@@ -39,6 +39,8 @@ type Result struct {
 	// Archive is the address of a backup, and Missing what that leaves out.
 	Archive string
 	Missing []string
+	// NotVerified says why it is not known whether a backup that succeeded can be restored from, empty where it is.
+	NotVerified string
 	// Pooled says that a backup dumped the database through PgBouncer.
 	Pooled bool
 }
@@ -77,6 +79,9 @@ func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 // Warning says what a person should know of a Job that passed, empty for nothing. Missing is not part of it.
 func (r Result) Warning() string {
 	var parts []string
+	if r.NotVerified != "" {
+		parts = append(parts, "the backup is not verified: "+r.NotVerified)
+	}
 	if len(r.Unchecked) > 0 {
 		parts = append(parts, "not checked: "+strings.Join(r.Unchecked[:min(len(r.Unchecked), 16)], ", "))
 	}
