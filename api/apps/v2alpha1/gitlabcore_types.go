@@ -76,10 +76,12 @@ type GitLabCoreSpec struct {
 	// License activates paid features of the ee edition.
 	// +optional
 	License *License `json:"license,omitempty"`
-	// PostgreSQL is the database server of GitLab. Port, database and user keep the chart's defaults.
+	// PostgreSQL is the database server of GitLab. Port, database and user are global.psql.port, database and username in
+	// spec.chart.values.
 	// +optional
 	PostgreSQL *Connection `json:"postgresql,omitempty"`
-	// Redis is the Redis or Valkey server of GitLab.
+	// Redis is the Redis or Valkey server of GitLab. For one without a password, leave this out and set global.redis.host and
+	// global.redis.auth.enabled: false in spec.chart.values.
 	// +optional
 	Redis *Connection `json:"redis,omitempty"`
 	// ObjectStorage turns the consolidated object storage on.
@@ -131,7 +133,7 @@ type Connection struct {
 	// Host of the server.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([^][/:@?#[:space:]]*|[[]?[0-9a-fA-F.]*:[0-9a-fA-F:.]*:[0-9a-fA-F:.]*[]]?)$')",message="must be a host name or an IP address, without scheme, port or path; the chart's default port can be changed in spec.chart.values"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([^][/:@?#[:space:]]*|[[]?[0-9a-fA-F.]*:[0-9a-fA-F:.]*:[0-9a-fA-F:.]*[]]?)$')",message="must be a host name or an IP address, without scheme, port or path; set the port with global.psql.port or global.redis.port in spec.chart.values"
 	Host string `json:"host"`
 	// PasswordSecretRef names the Secret key that holds the password.
 	PasswordSecretRef SecretKeyRef `json:"passwordSecretRef"`
@@ -227,6 +229,10 @@ type Upgrade struct {
 	// RequireApproval makes each hop wait until the annotation operator.gitlab.com/approve-upgrade names its chart version.
 	// +optional
 	RequireApproval bool `json:"requireApproval,omitempty"`
+	// ExternalGitalyKeptAhead declares that each Gitaly and Praefect outside the release is upgraded before this instance gets to
+	// a new minor. Without it, such a hop waits until the annotation operator.gitlab.com/approve-upgrade names its chart version.
+	// +optional
+	ExternalGitalyKeptAhead bool `json:"externalGitalyKeptAhead,omitempty"`
 	// Window limits when a hop may begin. Absent means at any time.
 	// +optional
 	Window *MaintenanceWindow `json:"window,omitempty"`

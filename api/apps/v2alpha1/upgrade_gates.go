@@ -11,6 +11,8 @@ const (
 	AnnotationUpgradeNow = "operator.gitlab.com/upgrade-now"
 	// AnnotationIgnoreHealth names, as VERSION/STEP, the one step that goes on although a workload or a Job is unhealthy.
 	AnnotationIgnoreHealth = "operator.gitlab.com/ignore-health"
+	// AnnotationReplaceHop names a later patch that takes the place of the hop under way, without approval, window, preflight and backup.
+	AnnotationReplaceHop = "operator.gitlab.com/replace-hop"
 )
 
 const (
@@ -18,6 +20,8 @@ const (
 	ReasonWaitingForApproval = "WaitingForApproval"
 	// ReasonInstanceUnhealthy is a wait, in the step Preflight: a workload of the running version is not rolled out, or a Job has failed.
 	ReasonInstanceUnhealthy = "InstanceUnhealthy"
+	// ReasonValuesHeld is that of Progressing while changed values wait with a version that is rejected or not available.
+	ReasonValuesHeld = "ValuesHeld"
 	// ReasonObjectsMissing says that objects of the running version were deleted and cannot be recreated while a change or a Secret is waited for.
 	ReasonObjectsMissing = "ObjectsMissing"
 )

@@ -75,7 +75,7 @@ func (r *Reconciler) awaitSecrets(ctx context.Context, p *pass, history plan.His
 			missing = append(missing, name)
 		}
 	}
-	if len(missing) == 0 {
+	if len(missing) == 0 || p.lossAccepted() {
 		return outcome.Continue{}
 	}
 	how := "restore them"

@@ -18,16 +18,16 @@ import (
 // maxCauses is how many workloads are asked for a cause in one observation.
 const maxCauses = 4
 
-// observeHealth returns the workloads and Jobs that are missing or not done. Before a hop these are all of the instance, Helm's
+// observeHealth adds the workloads and Jobs that are missing or not done. Before a hop these are all of the instance, Helm's
 // included. Within one they are those that its step has applied, and the workloads that it has yet to prune.
-func (u *upgrader) observeHealth(ctx context.Context) ([]decision.Component, error) {
+func (u *upgrader) observeHealth(ctx context.Context, o *decision.Observation) error {
 	var err error
-	if u.workloads, err = u.listOfInstance(ctx, nil, workloadLists()...); err != nil {
-		return nil, err
+	if u.workloads, err = u.listOfInstance(ctx, u.p, nil, workloadLists()...); err != nil {
+		return err
 	}
 	applied, err := u.appliedWorkloads(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	var out []decision.Component
 	for _, live := range u.workloads {
@@ -48,14 +48,21 @@ func (u *upgrader) observeHealth(ctx context.Context) ([]decision.Component, err
 		if u.stepApplied {
 			// Its labels, which say what waits for it, are gone with it. The next pass recreates it.
 			u.Engine.Memory.ForceFullPass(u.p.core.UID)
-			return nil, fmt.Errorf("%s %s was deleted after the step applied it", ref.GVK.Kind, ref.Name)
+			return fmt.Errorf("%s %s was deleted after the step applied it", ref.GVK.Kind, ref.Name)
 		}
 		out = append(out, decision.Component{Finding: readiness.Finding{Name: ref.GVK.Kind + " " + ref.Name, Message: readiness.Missing(ref), Down: true}})
+		o.WorkloadsMissing = o.WorkloadsMissing || ref.GVK.Kind != "Job"
 	}
+	if !u.stepApplied && len(u.workloads) == 0 && !o.WorkloadsMissing {
+		o.WorkloadsMissing = true
+		out = append(out, decision.Component{Finding: readiness.Finding{Name: "webservice", Message: "no workload of the release exists", Down: true}})
+	}
+	o.NoWebservice = !slices.ContainsFunc(u.workloads, func(w *unstructured.Unstructured) bool { return appOf(w) == "webservice" })
 	if !u.stepApplied && scaledToZero(u.workloads) {
 		out = append(out, decision.Component{Finding: readiness.Finding{Name: "webservice", Message: "webservice is scaled to zero replicas", Stuck: true}})
 	}
-	return out, nil
+	o.Unhealthy = out
+	return nil
 }
 
 // appliedWorkloads returns the workloads and Jobs that were applied last.

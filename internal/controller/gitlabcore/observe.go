@@ -13,6 +13,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
@@ -23,7 +24,7 @@ func (u *upgrader) observe(ctx context.Context) (decision.Observation, error) {
 	p := u.p
 	o := decision.Observation{Core: p.core, Path: p.path, Now: p.Now, Requested: p.Requested(), NotStarted: u.notStarted, StepApplied: u.stepApplied}
 	var err error
-	if u.jobs, err = u.listOfInstance(ctx, nil, batchv1.SchemeGroupVersion.WithKind("JobList")); err != nil {
+	if u.jobs, err = u.listOfInstance(ctx, p, nil, batchv1.SchemeGroupVersion.WithKind("JobList")); err != nil {
 		return o, err
 	}
 	for _, job := range u.jobs {
@@ -41,26 +42,27 @@ func (u *upgrader) observe(ctx context.Context) (decision.Observation, error) {
 		}
 		o.LastBackup = p.history.LastBackup(p.hop.Version)
 		o.ValuesChanged, o.RunningChartMissing = u.running.MergedDigest() != p.OldStatus.EffectiveValuesDigest, u.running.ChartErr != nil
+		o.ExternalGitaly = plan.HasExternalGitaly(u.in.Merged())
 		if len(u.in.Missing) > 0 {
 			m := u.in.Missing[0]
 			o.Unresolved = m.Field + ": " + m.Message + "; " + m.Remedy
 		}
 	}
-	o.Unhealthy, err = u.observeHealth(ctx)
+	err = u.observeHealth(ctx, &o)
 	return o, err
 }
 
 // listOfInstance returns the live objects of the kinds and labels that belong to the release, under this operator or under Helm.
-func (u *upgrader) listOfInstance(ctx context.Context, labels map[string]string, kinds ...schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
+func (r *Reconciler) listOfInstance(ctx context.Context, p *pass, labels map[string]string, kinds ...schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
 	var out []*unstructured.Unstructured
 	for _, kind := range kinds {
-		live, err := u.list(ctx, u.p, kind, labels)
+		live, err := r.list(ctx, p, kind, labels)
 		if err != nil {
 			return nil, err
 		}
 		out = append(out, live...)
 	}
-	return slices.DeleteFunc(out, func(o *unstructured.Unstructured) bool { return !u.p.ofInstance(o) }), nil
+	return slices.DeleteFunc(out, func(o *unstructured.Unstructured) bool { return !p.ofInstance(o) }), nil
 }
 
 func (u *upgrader) observePreparation(ctx context.Context, live *unstructured.Unstructured, step v2alpha1.UpgradeStep) decision.Job {
@@ -76,6 +78,7 @@ func (u *upgrader) observePreparation(ctx context.Context, live *unstructured.Un
 	case readiness.Running:
 		activity := u.Engine.JobActivity(ctx, live)
 		job.Working, job.NeverStarted, job.Obstacle = activity.Working, activity.NeverStarted, activity.Cause
+		job.Unscheduled = activity.Unscheduled
 	case readiness.Failed:
 		if at := strings.Index(result.Message, "; container "); at >= 0 {
 			job.Message, job.Logs = result.Message[:at], result.Message[at:]

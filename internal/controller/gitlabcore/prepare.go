@@ -59,7 +59,7 @@ func (u *upgrader) startBackup(ctx context.Context) (o outcome.Outcome, ends boo
 		return u.cannotStart(step, o)
 	}
 	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects}
-	ofToolbox, err := u.listOfInstance(ctx, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox},
+	ofToolbox, err := u.listOfInstance(ctx, p, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox},
 		batchv1.SchemeGroupVersion.WithKind("CronJobList"), corev1.SchemeGroupVersion.WithKind("ConfigMapList"))
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
@@ -132,5 +132,9 @@ func (u *upgrader) noteBackup(result upgrade.Result) {
 	if warning != "" {
 		message += "; " + warning
 	}
-	p.notices = append(p.notices, notice{corev1.EventTypeNormal, v2alpha1.EventBackupComplete, message})
+	eventType := corev1.EventTypeNormal
+	if result.NotVerified != "" {
+		eventType = corev1.EventTypeWarning
+	}
+	p.notices = append(p.notices, notice{eventType, v2alpha1.EventBackupComplete, message})
 }

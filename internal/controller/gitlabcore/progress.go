@@ -80,6 +80,8 @@ func (p *pass) progress() metav1.Condition {
 		Message: fmt.Sprintf("chart %s is applied", applied),
 	}
 	switch {
+	case p.heldValues != nil:
+		c = *p.heldValues
 	case applied == target:
 	case p.action.Holds():
 		c = p.waitingProgress()
@@ -93,6 +95,7 @@ func (p *pass) progress() metav1.Condition {
 		}
 		c.Message = fmt.Sprintf("upgrading %s, hop %d of %d: %s since %s; next: %s", decision.FromTo(applied, p.hop.Version), p.hop.Hop, p.hop.Hops,
 			upgrade.Describe(p.hop.Step), p.hop.StepStartedAt.UTC().Format(time.RFC3339), p.next())
+		c.Message += decision.WaitingPatch(p.core, p.path)
 	}
 	return c
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -47,6 +48,8 @@ type Reconciler struct {
 	Accounts *turns.Accounts
 	// Preflights are the last checks of versions that instances follow.
 	Preflights Preflights
+	// KeySecrets are the Secrets that the stored data of instances depends on.
+	KeySecrets KeySecrets
 	// Now is the clock.
 	Now func() time.Time
 }
@@ -60,6 +63,11 @@ type pass struct {
 	upgradeable outcome.Outcome
 	// rejected is the version that the preflight refused, empty for none.
 	rejected string
+	// heldValues is the condition Progressing while values wait with a version that cannot be gone to, and else nil.
+	heldValues *metav1.Condition
+	// keys is the condition KeysPresent, nil where it stays as it is. LostKeys stops while a Secret is lost, and may be nil.
+	keys     *metav1.Condition
+	lostKeys outcome.Outcome
 	// hop is the part of an upgrade that the pass is about, nil where the target is applied.
 	hop *v2alpha1.UpgradeStatus
 	// path are the chart versions from the applied one to the target, and history has the times of their steps.
@@ -88,6 +96,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	core := &v2alpha1.GitLabCore{}
 	if err := r.Cached.Get(ctx, req.NamespacedName, core); err != nil {
 		if apierrors.IsNotFound(err) {
+			r.KeySecrets.forget(req.NamespacedName)
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read GitLabCore %s: %w", req.NamespacedName, err)
@@ -105,6 +114,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	p := &pass{core: core, stored: core, hop: core.Status.BegunHop(), history: core.Status.DeepCopy().UpgradeHops, Pass: r.Engine.Begin(owner, core, r.Now())}
 	p.OnSecretChange = cmp.Or(core.Spec.OnSecretChange, v2alpha1.SecretChangeReport)
 	p.lastApplied, p.LastApplied = core.Status.LastAppliedDigest, &p.lastApplied
+	p.rejected, p.heldValues = core.Status.RejectedVersion, decision.HeldValues(&core.Status)
 	p.BeforeApply = func(ctx context.Context) error { return r.saveAttempt(ctx, p) }
 	if p.Requested() {
 		r.Preflights.forget(core.UID)
@@ -117,13 +127,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 // perform takes the pass through its steps and returns the outcome it ends with.
 func (r *Reconciler) perform(ctx context.Context, p *pass) outcome.Outcome {
-	if p.Suspended {
-		return release.Suspension()
+	var in plan.Inputs
+	o := release.Suspension()
+	if !p.Suspended {
+		o = r.recoverVersion(ctx, p)
 	}
-	if o := r.recoverVersion(ctx, p); o.Stops() {
-		return o
+	if !o.Stops() {
+		in, o = r.gather(ctx, p)
 	}
-	in, o := r.gather(ctx, p)
+	// A lost Secret is reported whatever else stops the pass.
+	if lost := r.guardLoss(ctx, p, in); lost.Stops() && !p.Suspended {
+		return lost
+	}
 	if o.Stops() {
 		return o
 	}

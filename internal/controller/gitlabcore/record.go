@@ -67,9 +67,11 @@ func (r *Reconciler) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore,
 	}
 	database := version.ParseDatabase(live.Data)
 	if planned != nil {
-		if database, err = r.mergeDatabase(ctx, core.Namespace, database, *planned); err != nil {
+		merged, err := r.mergeDatabase(ctx, core.Namespace, database, *planned)
+		if err != nil {
 			return err
 		}
+		database = withKeySecrets(merged, database)
 	}
 	next := live.DeepCopy()
 	next.Data = record.Data()

@@ -96,6 +96,9 @@ func (r *Reconciler) storeRecovered(ctx context.Context, p *pass) outcome.Outcom
 	if !p.recovered {
 		return outcome.Continue{}
 	}
+	if o := p.awaitKeys(); o.Stops() {
+		return o
+	}
 	after := p.stored.DeepCopy()
 	after.Status.ReleaseStatus = *p.OldStatus.DeepCopy()
 	version.RecordOf(&p.core.Status).Restore(&after.Status)

@@ -33,7 +33,7 @@ func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ct
 		r.sendEvents(p, after)
 		r.sendPreparationEvents(p, after)
 	}
-	if p.action.Holds() {
+	if p.action.Holds() || p.heldValues != nil {
 		result.RequeueAfter = min(result.RequeueAfter, reconciler.Interval) // A failed preflight is tried again.
 	}
 	if reported && (p.recordRead || p.Suspended) {
@@ -70,7 +70,13 @@ func (p *pass) says(o outcome.Outcome) release.Report {
 		if refused, ok := o.(outcome.Refuse); ok && p.Step == release.Upgrading {
 			progress.Status, progress.Reason, progress.Message = metav1.ConditionFalse, string(refused.Reason), p.Secrets.Clean(refused.Message)
 		}
+		if progress.Status == metav1.ConditionTrue && p.keysLost() {
+			progress.Status, progress.Reason = metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets
+		}
 		says.Conditions = append(says.Conditions, progress)
+	}
+	if p.keys != nil {
+		says.Conditions = append(says.Conditions, *p.keys)
 	}
 	return says
 }
@@ -109,6 +115,8 @@ func (r *Reconciler) sendEvents(p *pass, after *v2alpha1.GitLabCore) {
 		{v2alpha1.ConditionInitialized, v2alpha1.EventConfigError, []string{
 			v2alpha1.ReasonRenderFailed, v2alpha1.ReasonAdmissionRefused, v2alpha1.ReasonDuplicateObject, v2alpha1.ReasonValuesReferenceInvalid,
 		}},
+		{v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost, []string{v2alpha1.ReasonSecretLost}},
+		{v2alpha1.ConditionKeysPresent, v2alpha1.ReasonLossAccepted, []string{v2alpha1.ReasonLossAccepted}},
 		{v2alpha1.ConditionUpgradeable, v2alpha1.EventDowngradeRefused, []string{v2alpha1.ReasonDowngradeRefused}},
 		{v2alpha1.ConditionUpgradeable, v2alpha1.EventPreflightRejected, []string{v2alpha1.ReasonPreflightRejected}},
 		{v2alpha1.ConditionUpgradeable, v2alpha1.EventUpgradeBlocked, []string{

@@ -9,12 +9,14 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
@@ -25,7 +27,7 @@ import (
 )
 
 // Setup adds the reconciler to a manager and returns its controller, for the drift watches. An instance is woken by the
-// objects its version and its values come from, by its GitLabSecrets and by its Orbit.
+// objects its version and its values come from, by the Secrets with its keys, by its GitLabSecrets and by its Orbit.
 func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Controller, error) {
 	cores := &v2alpha1.GitLabCoreList{}
 	refersBy := func(kind v2alpha1.ValuesReferenceKind) func(*v2alpha1.GitLabCore, client.Object) bool {
@@ -33,13 +35,14 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 			return refersTo(&core.Spec, kind, to) || awaitsRecord(core, to)
 		}
 	}
-	c, err := builder.ControllerManagedBy(mgr).
+	b := builder.ControllerManagedBy(mgr).
 		Named("gitlabcore").
 		For(&v2alpha1.GitLabCore{}, builder.WithPredicates(predicate.Or(refs.SpecChanged(),
 			refs.AnnotationChanged(v2alpha1.AnnotationReconcileRequest), refs.AnnotationChanged(version.AnnotationUseDatabaseOf),
 			refs.AnnotationChanged(binding.AnnotationAccept),
 			refs.AnnotationChanged(v2alpha1.AnnotationApproveUpgrade), refs.AnnotationChanged(v2alpha1.AnnotationUpgradeNow),
-			refs.AnnotationChanged(v2alpha1.AnnotationIgnoreHealth)))).
+			refs.AnnotationChanged(v2alpha1.AnnotationIgnoreHealth), refs.AnnotationChanged(v2alpha1.AnnotationReplaceHop),
+			refs.AnnotationChanged(v2alpha1.AnnotationAcceptLostSecrets)))).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceConfigMap))).
 		WatchesMetadata(&corev1.Secret{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceSecret))).
 		Watches(&v2alpha1.GitLabSecrets{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v2alpha1.GitLabCore{}, handler.OnlyControllerOwner()),
@@ -47,8 +50,13 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 		Watches(&v2alpha1.Orbit{}, refs.EnqueueReferrers(mgr.GetClient(), cores, func(core *v2alpha1.GitLabCore, to client.Object) bool {
 			return core.Spec.OrbitRef != nil && core.Spec.OrbitRef.Name == to.GetName()
 		}), builder.WithPredicates(refs.FieldsChanged(kinds.Observed))).
-		WithOptions(refs.Options(concurrency, reconciler.FirstRetry, reconciler.Interval, r.Accounts)).
-		Build(r)
+		WithOptions(refs.Options(concurrency, reconciler.FirstRetry, reconciler.Interval, r.Accounts))
+	if secrets, watches := r.Engine.SecretVersions.(cache.Cache); watches {
+		metadata := &metav1.PartialObjectMetadata{}
+		metadata.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
+		b = b.WatchesRawSource(source.Kind(secrets, metadata, handler.TypedEnqueueRequestsFromMapFunc(r.KeySecrets.users)))
+	}
+	c, err := b.Build(r)
 	if err != nil {
 		return nil, fmt.Errorf("build the GitLabCore controller: %w", err)
 	}

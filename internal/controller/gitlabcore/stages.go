@@ -17,7 +17,7 @@ import (
 )
 
 // gather asks for the facts. A version that cannot be gone to leaves a running instance at the version it runs: it is
-// reported, and everything else the resource asks for still happens. Where the way to the target has several charts, the pass is about
+// reported, and everything else the resource asks for still happens, except for values that came with it. Where the way to the target has several charts, the pass is about
 // the first of them.
 func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.Outcome) {
 	in, err := plan.Gather(ctx, r.Reviewer.Facts, plan.OfGitLabCore(p.core), r.Reviewer.Settings)
@@ -50,8 +50,11 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 			return plan.Inputs{}, outcome.Fail{Reason: v2alpha1.ReasonChartUnavailable, Err: err}
 		}
 	}
-	if p.rejects() {
+	if p.rejected = ""; p.rejects() {
 		p.rejected = asked
+	}
+	if in, err = r.finishHopFirst(ctx, p, in); err != nil {
+		return plan.Inputs{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 	p.NewStatus.TargetVersion = in.Target
 	p.Partial = in.Capabilities.Partial
@@ -60,7 +63,7 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 		in = in.AtHop(in.Path[0])
 	}
 	p.Version = in.Target
-	return in, outcome.Continue{}
+	return in, p.holdValues(asked, in)
 }
 
 // kept is the version an instance goes on with that cannot go to the one it asks for: what ran, or, where it is not known what it

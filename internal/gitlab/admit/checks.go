@@ -58,6 +58,7 @@ func checks() []check {
 		{name: "GitLab version", run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
 		{name: "rollback", run: checkRollback},
 		{name: "hand-over", run: checkHandOver, holds: always},
+		{name: "external Gitaly", run: checkExternalGitaly},
 		{name: "path", run: checkPath, ratchets: true},
 	}
 }

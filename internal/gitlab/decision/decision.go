@@ -7,6 +7,7 @@ package decision
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -89,8 +90,8 @@ func Decide(o Observation) Action {
 	return action
 }
 
-// Cancelable reports whether the next hop has changed nothing yet, so that it can wait. A half-migrated database never waits, so a
-// later patch that fixes its migration is applied at once.
+// Cancelable reports whether the next hop has changed nothing yet, so that it can wait. A half-migrated database never waits: see
+// ReplacesHop for the patch that takes its place.
 func Cancelable(s *v2alpha1.GitLabCoreStatus) bool {
 	begun := s.BegunHop()
 	return s.Version != "" && s.RanVersion() == s.Version && (begun == nil || begun.Version == s.Version)
@@ -149,9 +150,14 @@ func (d decider) ofStep(job Job, step v2alpha1.UpgradeStep) bool {
 }
 
 // annotate is the command that sets an annotation. Flux removes those of kubectl's own field managers.
-func (d decider) annotate(key, value string) string {
+func annotate(core *v2alpha1.GitLabCore, key, value string) string {
 	return fmt.Sprintf("kubectl annotate gitlabcore -n %s %s --overwrite --field-manager=flux-client-side-apply %s=%s",
-		d.Core.Namespace, d.Core.Name, key, value)
+		core.Namespace, core.Name, key, value)
+}
+
+// listed returns the entries of an annotation that is a list.
+func listed(core *v2alpha1.GitLabCore, key string) []string {
+	return strings.FieldsFunc(core.Annotations[key], func(r rune) bool { return r == ',' || r == ' ' })
 }
 
 // wait is reconciled again after half a minute, unless a watch is earlier.

@@ -63,33 +63,65 @@ func (d decider) decidePreparation() (action Action, passed []v2alpha1.UpgradeSt
 }
 
 func (d decider) approved() bool {
-	listed := strings.FieldsFunc(d.Core.Annotations[v2alpha1.AnnotationApproveUpgrade], func(r rune) bool { return r == ',' || r == ' ' })
-	return !d.spec.RequireApproval || slices.Contains(listed, d.hop.Version)
+	required := d.spec.RequireApproval || d.waitsForGitaly()
+	return !required || slices.Contains(listed(d.Core, v2alpha1.AnnotationApproveUpgrade), d.hop.Version)
 }
 
-// healthy reports whether the state of the instance lets the hop begin. A later patch always may: it is how a broken release is repaired.
+// waitsForGitaly reports whether the hop leads to a minor that a Gitaly outside the release has to run first.
+func (d decider) waitsForGitaly() bool {
+	return d.ExternalGitaly && !d.spec.ExternalGitalyKeptAhead && !version.LaterPatch(d.hop.Version, d.Core.Status.Version)
+}
+
+// healthy reports whether the state of the instance lets the hop begin. A later patch may repair a broken release, but not an absent one.
 func (d decider) healthy() bool {
-	return len(d.Unhealthy) == 0 || version.LaterPatch(d.hop.Version, d.Core.Status.Version) || d.ignoresHealth(v2alpha1.UpgradePreflight)
+	repairs := version.LaterPatch(d.hop.Version, d.Core.Status.Version) && !d.WorkloadsMissing
+	return len(d.Unhealthy) == 0 || repairs || d.ignoresHealth(v2alpha1.UpgradePreflight)
+}
+
+// starts reports whether the recorded version has to be started: GitLab is down, and the resource has never got past its
+// hooks, as after a restore.
+func (d decider) starts() bool {
+	return d.WorkloadsMissing && d.NoWebservice && d.Core.Status.HooksVersion == ""
+}
+
+// unhealthy says what keeps the hop from beginning, and the ways on.
+func (p preparation) unhealthy() string {
+	message := "the instance is not healthy: " + p.describe(p.Unhealthy)
+	if p.WorkloadsMissing && !p.holdsValues() && !p.RunningChartMissing {
+		return message + ". The hop begins once chart " + p.Core.Status.Version + " runs"
+	}
+	means := "other values or a later patch"
+	if p.holdsValues() {
+		means = "a later patch" // Further changes of the values would wait too.
+	}
+	if !p.WorkloadsMissing {
+		message += fmt.Sprintf(". Repair it, for example with %s of chart %s", means, p.Core.Status.Version)
+	}
+	return message + ". To begin anyway: " + p.ignoreCommand(v2alpha1.UpgradePreflight)
+}
+
+// unapproved says why the hop needs approval, and how to give it.
+func (p preparation) unapproved() string {
+	command := annotate(p.Core, v2alpha1.AnnotationApproveUpgrade, p.hop.Version)
+	if !p.waitsForGitaly() {
+		return "it waits for approval. To approve it: " + command
+	}
+	return fmt.Sprintf("it waits for approval, because a Gitaly or Praefect outside the release must be upgraded before GitLab. "+
+		"If you always do that in time, set spec.upgrade.externalGitalyKeptAhead. Otherwise upgrade it to %s, then approve: %s",
+		version.GitLabMinor(p.hop.Version), command)
 }
 
 // holdAtGate names the first of approval, window and health that is missing.
 func (p preparation) holdAtGate() Action {
 	if p.permitted {
-		means := "other values or a later patch"
-		if p.holdsValues() {
-			means = "a later patch" // Further changes of the values would wait too.
-		}
-		return p.hold(v2alpha1.UpgradePreflight, wait(v2alpha1.ReasonInstanceUnhealthy, fmt.Sprintf(
-			"the instance is not healthy: %s. Repair it, for example with %s of chart %s. To begin anyway: %s",
-			p.describe(p.Unhealthy), means, p.Core.Status.Version, p.ignoreCommand(v2alpha1.UpgradePreflight))))
+		return p.hold(v2alpha1.UpgradePreflight, wait(v2alpha1.ReasonInstanceUnhealthy, p.unhealthy()))
 	}
 	// The next window gets a preflight of its own. One that has cleared a failure stays until the status says so.
 	if preflight, exists := p.jobOf(v2alpha1.UpgradePreflight); exists && p.lastPreflightFailure() == nil {
 		return p.deleteJob(preflight)
 	}
 	if !p.approved() {
-		return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForApproval,
-			"it waits for approval. To approve it: "+p.annotate(v2alpha1.AnnotationApproveUpgrade, p.hop.Version)))
+		return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForApproval, p.unapproved()))
 	}
 	message := "it waits for the maintenance window at " + p.nextWindow.Format(time.RFC3339)
 	if backup, exists := p.jobOf(v2alpha1.UpgradeBackup); exists && backup.State == readiness.Complete {
@@ -98,7 +130,7 @@ func (p preparation) holdAtGate() Action {
 	if !p.healthy() {
 		message += "; it will not begin while " + p.describe(p.Unhealthy)
 	}
-	message += ". To upgrade now: " + p.annotate(v2alpha1.AnnotationUpgradeNow, p.Path[len(p.Path)-1])
+	message += ". To upgrade now: " + annotate(p.Core, v2alpha1.AnnotationUpgradeNow, p.Path[len(p.Path)-1])
 	return p.hold(v2alpha1.UpgradeWindow, wait(v2alpha1.ReasonWaitingForWindow, message))
 }
 
@@ -112,16 +144,15 @@ func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action
 	if !p.nextWindow.IsZero() {
 		action.Upgrade.NextWindow = new(metav1.NewTime(p.nextWindow))
 	}
-	if action.Upgrade.ValuesHeld || p.RunningChartMissing || JobRuns(why) {
+	if action.Upgrade.ValuesHeld || p.RunningChartMissing || JobRuns(why) && !p.starts() {
 		action.Kind = Hold
 	}
 	intro := fmt.Sprintf("the upgrade %s has changed nothing yet", FromTo(status.Version, p.hop.Version))
 	if action.Upgrade.ValuesHeld {
-		running := status.Version
-		if p.Core.Spec.Version.Type != v2alpha1.VersionStatic {
-			running += " with type Static"
-		}
-		intro += fmt.Sprintf(" (the changed values wait with it; to apply them first, write version %s)", running)
+		intro += " (the changed values wait with it; " + applyFirst(p.Core) + ")"
+	}
+	if p.starts() {
+		intro += fmt.Sprintf(" (chart %s starts first; if it does not, write that version with values that suit it)", status.Version)
 	}
 	action.Outcome = introduced(intro, why)
 	return action
@@ -140,8 +171,8 @@ func (d decider) holdsValues() bool {
 	if before := status.Upgrade; before != nil && before.Step.Prepares() && !before.ValuesHeld && status.TargetVersion == d.Path[len(d.Path)-1] {
 		return false
 	}
-	// A restored instance that follows releases starts at its recorded version instead of staying down until the window.
-	return d.ValuesChanged && (status.EffectiveValuesDigest != "" || d.Core.Spec.Version.Type == v2alpha1.VersionStatic)
+	// A restored instance starts at its recorded version instead of staying down until the hop. It knows no other values.
+	return d.ValuesChanged && !d.starts() && (status.EffectiveValuesDigest != "" || d.Core.Spec.Version.Type == v2alpha1.VersionStatic)
 }
 
 // Carry returns status.upgrade after a reconcile that neither held the hop nor began it, as when its hooks run. That reconcile records

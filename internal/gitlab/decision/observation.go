@@ -24,6 +24,13 @@ type Observation struct {
 	// Unhealthy are its workloads that are not rolled out, and its other Jobs that have not succeeded.
 	Unhealthy []Component
 
+	// WorkloadsMissing says that the instance has no workload at all, or that one which was applied does not exist.
+	WorkloadsMissing bool
+	// NoWebservice says that no Deployment of webservice exists.
+	NoWebservice bool
+	// ExternalGitaly says that a Gitaly or a Praefect runs outside the release.
+	ExternalGitaly bool
+
 	// Unresolved names an object that the spec refers to and that is missing, with the remedy.
 	Unresolved string
 	// LastBackup is when an earlier hop of this upgrade was backed up, zero for never.
@@ -53,6 +60,8 @@ type Job struct {
 	Message, Logs string
 	// Obstacle is what holds up its pod, if the cluster says.
 	Obstacle string
+	// Unscheduled says that its pod has no node.
+	Unscheduled bool
 
 	// Outdated says that a person has changed the spec since it was created, or is deleting it. Suspending is no such change.
 	Outdated bool

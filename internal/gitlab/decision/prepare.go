@@ -18,6 +18,10 @@ import (
 const (
 	// preflightRetry is when a failed preflight Job is replaced, and how long a pod may wait for a node before that is a failure.
 	preflightRetry = 5 * time.Minute
+	// maxStart is how long a pod may take to start while the cluster names no cause, which includes pulling its images.
+	maxStart = 30 * time.Minute
+	// startInterval is when a Job that has just been created is looked at again. No watch tells that its pod cannot be created.
+	startInterval = 5 * time.Second
 	// maxResultAge is how long a preflight or a backup that succeeded counts, and when a failed backup is tried again.
 	maxResultAge = 12 * time.Hour
 
@@ -62,10 +66,12 @@ func (p preparation) decidePreflight() Action {
 	}
 	switch obstacle := p.obstacle(job); {
 	case strings.Contains(obstacle, " per Container"): // The words of a LimitRange.
-		return p.preflightFailed(obstacle + "; the containers that pull the new images request 10m of CPU and 32Mi of memory: " +
+		return p.preflightFailed(obstacle + "; the containers that pull the new images request 10m of CPU, up to 100m, and 32Mi of memory: " +
 			"allow that in the LimitRange, or set spec.upgrade.skipPreflight")
-	case obstacle != "":
+	case obstacle != "" && strings.HasPrefix(job.Obstacle, "container "):
 		return p.preflightFailed(obstacle + "; check the image, its pull secrets and the pod's other settings")
+	case obstacle != "":
+		return p.preflightFailed(obstacle + "; it goes on by itself once that cause is removed")
 	}
 	// A failure stays in the status while it is checked again, so that its alert keeps firing.
 	last := p.lastPreflightFailure()
@@ -156,14 +162,24 @@ func (p preparation) start(kind Kind, step v2alpha1.UpgradeStep) Action {
 }
 
 func (p preparation) running(job Job) Action {
-	return p.hold(job.Step, wait(v2alpha1.ReasonUpgrading, fmt.Sprintf("Job %s is %s", job.Name, upgrade.Describe(job.Step))))
+	why := outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: 30 * time.Second, Message: fmt.Sprintf("Job %s is %s", job.Name, upgrade.Describe(job.Step))}
+	if job.NeverStarted {
+		why.Message = readiness.Explain(fmt.Sprintf("Job %s waits for its pod to start", job.Name), job.Obstacle)
+	}
+	if !job.Working && p.Now.Sub(job.At) < time.Minute {
+		why.After = startInterval
+	}
+	return p.hold(job.Step, why)
 }
 
-// obstacle is why the pod of an unfinished Job cannot start. It may first wait a while for a node.
+// obstacle is why the pod of an unfinished Job cannot start. It may first wait a while for a node, which an autoscaler may add.
 func (p preparation) obstacle(job Job) string {
-	waitsForNode := !strings.HasPrefix(job.Obstacle, "container ") && p.Now.Sub(job.At) < preflightRetry
-	if job.Obstacle == "" || !job.NeverStarted || waitsForNode {
+	switch age := p.Now.Sub(job.At); {
+	case !job.NeverStarted, job.Unscheduled && age < preflightRetry, job.Obstacle == "" && age < maxStart:
 		return ""
+	case job.Obstacle == "":
+		return fmt.Sprintf("Job %s has not started for %d minutes; to see why: kubectl describe pod -n %s -l job-name=%s",
+			job.Name, maxStart/time.Minute, p.Core.Namespace, job.Name)
 	}
 	return fmt.Sprintf("Job %s cannot start; %s", job.Name, job.Obstacle)
 }

@@ -16,6 +16,7 @@ import (
 func beforePatch(job decision.Job, down ...string) decision.Observation {
 	o := decision.Observation{Core: &v2alpha1.GitLabCore{}, Path: []string{"10.4.1"}, Now: upgradesim.Start()}
 	o.Core.Status.Version, o.Core.Status.EffectiveValuesDigest = "10.4.0", "applied"
+	o.Core.Status.HooksVersion = "10.4.0"
 	o.Core.Spec.Upgrade = &v2alpha1.Upgrade{SkipPreflight: job.Step != v2alpha1.UpgradePreflight, Backup: &v2alpha1.BackupBeforeUpgrade{Enabled: true}}
 	job.Name, job.Version, job.At = "job", "10.4.1", o.Now.Add(-1)
 	o.Jobs = []decision.Job{job}

@@ -23,7 +23,10 @@ func Cause(ctx context.Context, c client.Reader, live *unstructured.Unstructured
 		return why
 	}
 	pods, known := podsOf(ctx, c, live)
-	if why := readiness.Cause(pods); why != "" || !known || !readiness.TooFewPods(live, len(pods)) {
+	if why := readiness.Cause(pods); why != "" || !known {
+		return why
+	}
+	if why := setUpFailure(ctx, c, pods); why != "" || !readiness.TooFewPods(live, len(pods)) {
 		return why
 	}
 	var events corev1.EventList

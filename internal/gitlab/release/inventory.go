@@ -31,11 +31,11 @@ func (e *Engine) readInventory(ctx context.Context, of object.ReleaseKey) (*core
 	return e.ReadRecord(ctx, of.Namespace, of.Name+"-"+of.Kind+"-inventory")
 }
 
-// Inventory returns the objects on record for the release, none where the record is another resource's. During an upgrade they
-// include those that were pruned.
+// Inventory returns the objects on record for the release, also by the resource that this one was restored from. During an upgrade
+// they include those that were pruned.
 func (e *Engine) Inventory(ctx context.Context, p *Pass) ([]object.Ref, error) {
 	inventory, err := e.readInventory(ctx, p.Owner.Release)
-	if err != nil || !metav1.IsControlledBy(inventory, p.Object) {
+	if err != nil || inventory.Labels[labelRecord] != p.Owner.Release.Name {
 		return nil, err
 	}
 	return parseInventory(inventory), nil

@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -50,6 +51,8 @@ type JobActivity struct {
 	NeverStarted bool
 	// Cause is what holds it up, if the cluster says.
 	Cause string
+	// Unscheduled says that one of its pods has no node.
+	Unscheduled bool
 }
 
 // JobActivity tells whether a Job can be deleted without interrupting its work.
@@ -61,5 +64,10 @@ func (e *Engine) JobActivity(ctx context.Context, job *unstructured.Unstructured
 	out := JobActivity{Cause: Cause(ctx, e.Client, job)}
 	working, started := readiness.Activity(job, pods)
 	out.Working, out.NeverStarted = working, !started && (len(pods) > 0 || out.Cause != "")
+	out.Unscheduled = slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
+		return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+			return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
+		})
+	})
 	return out
 }

@@ -74,7 +74,8 @@ func severityOf(c metav1.Condition) string {
 	}
 	switch c.Reason {
 	case v2alpha1.ReasonSuspended, v2alpha1.ReasonHelmRecordRemains, v2alpha1.ReasonCertificateExpiring, v2alpha1.ReasonRepositoryUnreachable,
-		v2alpha1.ReasonWaitingForSecrets, v2alpha1.ReasonGitLabNotReady, v2alpha1.ReasonSiphonNotReady, v2alpha1.ReasonWaitingForApproval:
+		v2alpha1.ReasonWaitingForSecrets, v2alpha1.ReasonGitLabNotReady, v2alpha1.ReasonSiphonNotReady, v2alpha1.ReasonWaitingForApproval,
+		v2alpha1.ReasonLossAccepted, v2alpha1.ReasonValuesHeld:
 		return severityWarning
 	}
 	return severity

@@ -23,7 +23,8 @@ func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, runni
 			known[c.Image] = true
 		}
 	}
-	// A quota may ask every container for requests and limits.
+	// A quota may ask every container for requests and limits, and a LimitRange gives its default to each that has none.
+	limits := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
 	small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
 	count := 0
 	for _, spec := range podSpecs(objects) {
@@ -35,7 +36,7 @@ func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, runni
 			count++
 			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{
 				Name: pullPrefix + strconv.Itoa(count), Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Command: []string{"true"},
-				SecurityContext: main.SecurityContext, Resources: corev1.ResourceRequirements{Requests: small, Limits: pullLimits(main)},
+				SecurityContext: main.SecurityContext, Resources: corev1.ResourceRequirements{Requests: small, Limits: limits},
 			})
 			for _, secret := range spec.ImagePullSecrets {
 				if !slices.Contains(pod.Spec.ImagePullSecrets, secret) {
@@ -44,17 +45,6 @@ func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, runni
 			}
 		}
 	}
-}
-
-// pullLimits has small limits for what the main container limits.
-func pullLimits(main corev1.Container) corev1.ResourceList {
-	limits := corev1.ResourceList{}
-	for name, value := range map[corev1.ResourceName]string{corev1.ResourceCPU: "100m", corev1.ResourceMemory: "32Mi"} {
-		if _, limited := main.Resources.Limits[name]; limited {
-			limits[name] = resource.MustParse(value)
-		}
-	}
-	return limits
 }
 
 // podSpecs returns the pods of the workloads, Jobs and CronJobs among the objects. The API server refuses one that cannot be read.

@@ -23,12 +23,23 @@ type Running struct {
 func RunningOf(status *v2alpha1.GitLabCoreStatus) Running {
 	running := Running{Version: status.RanVersion()}
 	initialized := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionInitialized)
-	waitsForSecrets := initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets
+	waitsForSecrets := initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets && !looksAhead(status)
 	backsUp := status.Upgrade != nil && status.Upgrade.Step == v2alpha1.UpgradeBackup
 	if status.Upgrading() || backsUp || waitsForSecrets {
 		running.Target = status.TargetVersion
 	}
 	return running
+}
+
+// looksAhead reports whether an instance goes on resolving its version while a Secret is lost. With its target kept, values that
+// came with a later version would be applied to the running chart once the Secret is back.
+func looksAhead(status *v2alpha1.GitLabCoreStatus) bool {
+	has := func(conditionType, reason string) bool {
+		c := apimeta.FindStatusCondition(status.Conditions, conditionType)
+		return c != nil && c.Reason == reason
+	}
+	generated := slices.Contains(status.RenderedKinds, v2alpha1.GroupVersion.String()+"/"+v2alpha1.KindGitLabSecrets)
+	return has(v2alpha1.ConditionProgressing, v2alpha1.ReasonValuesHeld) || has(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost) && !generated
 }
 
 // UnreleasedError says that no chart has a version that the type could select.

@@ -33,31 +33,37 @@ func (m *Model) CheckWayOut(patient bool) {
 		if c.core.Status.Version == c.target() && c.blocked == "" {
 			return
 		}
-		c.unblock()
+		c.unblock(patient)
 		c.follow(c.message, patient)
 		c.progress()
 	}
 	m.violate("G4: no way out of %s for a person (patient: %t) who reads %q and %q", c.reason, patient, c.message, c.blocked)
 }
 
-// unblock does what the status says of a hook or a Secret.
-func (m *Model) unblock() {
+// unblock does what the status says of a hook or a Secret. A person who is not patient gives the keys up.
+func (m *Model) unblock(patient bool) {
+	if command := annotateCommand.FindStringSubmatch(m.blocked); command != nil && !patient {
+		m.Do(Event{Kind: Annotate, Key: command[1], Text: command[2]})
+		m.facts.accepted = slices.Clone(m.lost)
+		return
+	}
 	if strings.Contains(m.blocked, "runs again at") {
 		m.now = m.pause.until
 	}
 	m.mend(func(name string) bool { return strings.Contains(m.blocked, name) })
 }
 
-// correctValues writes values that work, if a message names a workload or a Job that faulty ones break.
+// correctValues writes values that work, if a message names a workload or a Job that faulty ones break. It has held values applied
+// where they are the cure, or keep a deleted object from being recreated.
 func (m *Model) correctValues(message string) {
 	workloadNamed := slices.ContainsFunc(m.workloads, func(w workload) bool {
 		return Breaks(w.wanted.values, w.app) && strings.Contains(message, "instance-"+w.app)
 	})
 	jobNamed := slices.ContainsFunc(m.jobs, func(j job) bool { return Breaks(j.values, j.app) && strings.Contains(message, j.name) })
-	if !workloadNamed && !jobNamed {
+	if !workloadNamed && !jobNamed && !m.outage {
 		return
 	}
-	if m.values >= gitalyCrashes {
+	if m.values >= gitalyCrashes && (workloadNamed || jobNamed) {
 		m.Do(Event{Kind: SetValues})
 		return
 	}
@@ -68,7 +74,7 @@ func (m *Model) correctValues(message string) {
 	m.Do(Event{Kind: Ask, Text: advice[1]})
 	for range 4 {
 		m.settle()
-		m.unblock()
+		m.unblock(true)
 		m.progress()
 	}
 	m.core.Spec.Version = asked
@@ -139,7 +145,7 @@ func (m *Model) Situation() string {
 		}
 	}
 	slices.Sort(causes)
-	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", m.secretLost)
+	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", m.lost, m.rejects, m.recovered, m.workloadGone())
 	if u := m.core.Status.Upgrade; u != nil {
 		heldForRelease := u.ValuesHeld && m.core.Spec.Version.Type != v2alpha1.VersionStatic
 		situation += fmt.Sprint(u.Step, u.ValuesHeld, heldForRelease, m.reason, m.core.Spec.Suspend, m.copyKept)

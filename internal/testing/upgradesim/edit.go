@@ -120,6 +120,8 @@ func toggle(spec *v2alpha1.GitLabCoreSpec, setting string) {
 		u.SkipPreflight = !u.SkipPreflight
 	case "skipBatched":
 		u.SkipBatchedMigrationCheck = !u.SkipBatchedMigrationCheck
+	case "keptAhead":
+		u.ExternalGitalyKeptAhead = !u.ExternalGitalyKeptAhead
 	case "backup":
 		u.Backup = &v2alpha1.BackupBeforeUpgrade{Enabled: u.Backup == nil || !u.Backup.Enabled}
 	case "window":

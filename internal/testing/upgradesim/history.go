@@ -1,6 +1,7 @@
 // Package upgradesim simulates upgrades: a model of a GitLab instance that performs what decision.Decide says, while seeded
-// histories break it and edit it. It checks three laws:
+// histories break it and edit it. It checks four laws:
 //
+//   - Nothing that the operator does after a key was lost separates the instance from its data, and the loss is reported.
 //   - No irreversible step begins on an instance that is unwell, or without the way back that the user asked for.
 //   - Every state has a way out, and the status names it.
 //   - While anything waits, the running version is repaired with the values that are meant for it, or its outage is reported.
@@ -30,8 +31,16 @@ const (
 	DeleteFailed   Kind = "DeleteFailed"   // deletes the Jobs that have failed
 	DeleteService  Kind = "DeleteService"  // deletes the Service of webservice
 	LoseAppliedSet Kind = "LoseAppliedSet" // leaves no copy of what was applied, as an earlier operator does
-	LoseSecret     Kind = "LoseSecret"     // deletes a generated Secret, until it is mended
 	Release        Kind = "Release"        // makes the chart Text available
+)
+
+// What happens only in a history that is not replayable.
+const (
+	LoseSecret     Kind = "LoseSecret"     // deletes the Secret Text, until it is mended or a hook generates another one
+	LoseRecord     Kind = "LoseRecord"     // deletes the version record
+	DeleteWorkload Kind = "DeleteWorkload" // deletes the workload Text
+	Restore        Kind = "Restore"        // restores the resource without its status. With N 0, only Secrets and records come with it
+	Reject         Kind = "Reject"         // lets the cluster refuse the objects of later charts, until it is mended
 )
 
 // What the cluster does. A fault of Jobs hits each one whose pod has not started.
@@ -69,6 +78,8 @@ type History struct {
 	Charts, Released []string
 	// RegistryJob says that the charts render a second Job, as for the registry's database, and Hook that they have a Helm hook.
 	RegistryJob, Hook bool
+	// ExternalGitaly says that a further Gitaly runs outside the release.
+	ExternalGitaly bool
 	// Replayable says that it can be played on a cluster. Its charts are among the stand-ins, and the operator settles after each
 	// event, since the model does not know which call of a reconcile a kill hits. Every Job has a pod at once, and those of an upgrade
 	// replace an evicted one. No Secret is lost, and no hook runs out of time, which the API server's clock decides.
@@ -124,8 +135,32 @@ func Generate(seed uint64) History {
 	h.Events = append(h.Events, Event{Kind: Settle})
 	if h.Replayable {
 		h.Events = slices.DeleteFunc(h.Events, func(e Event) bool { return e.Kind == LoseSecret })
+		return h
+	}
+	h.ExternalGitaly = r.IntN(3) == 0
+	for range r.IntN(7) {
+		h.Events = slices.Insert(h.Events, r.IntN(len(h.Events)), randomLoss(r, h.Charts))
 	}
 	return h
+}
+
+// randomLoss is an event that a cluster does not play.
+func randomLoss(r *rand.Rand, charts []string) Event {
+	switch n := r.IntN(20); {
+	case n < 4:
+		return Event{Kind: LoseSecret, Text: []string{railsSecret, hostKeys}[r.IntN(2)]}
+	case n < 6:
+		return Event{Kind: LoseRecord}
+	case n < 10:
+		return Event{Kind: DeleteWorkload, Text: Apps()[r.IntN(len(Apps()))]}
+	case n < 15:
+		return Event{Kind: Restore, N: r.IntN(3) / 2}
+	case n < 18:
+		return Event{Kind: Reject}
+	case n < 19:
+		return Event{Kind: Toggle, Text: "keptAhead"}
+	}
+	return Event{Kind: Annotate, Key: v2alpha1.AnnotationReplaceHop, Text: charts[r.IntN(len(charts))]}
 }
 
 // randomEdit follows releases one time in three, and writes faulty values one time in four.
@@ -170,6 +205,8 @@ func randomEvent(r *rand.Rand, charts []string) Event {
 			Text: pick(charts[1:]...) + "/" + pick("Preflight", "PreMigrations", "Rollout", "Migrations", "Restart", "BatchedMigrations")}
 	case n < 100:
 		return Event{Kind: Release, Text: pick(charts[1:]...)}
+	case n == 107:
+		return Event{Kind: LoseSecret, Text: railsSecret}
 	}
-	return Event{Kind: []Kind{DeleteFailed, DeleteFailed, DeleteFailed, DeleteService, DeleteService, DeleteService, LoseAppliedSet, LoseSecret}[n-100]}
+	return Event{Kind: []Kind{DeleteFailed, DeleteFailed, DeleteFailed, DeleteService, DeleteService, DeleteService, LoseAppliedSet}[n-100]}
 }

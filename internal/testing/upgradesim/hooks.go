@@ -26,12 +26,7 @@ type hookPause struct {
 
 // prepare does what comes before the objects of a version, and reports whether they may be applied.
 func (p *pass) prepare(version string) bool {
-	if p.secretLost {
-		p.initialized = outcome.Wait{Reason: v2alpha1.ReasonWaitingForSecrets, Message: "Secret " + secretName + " is missing"}
-	} else {
-		p.initialized = p.runHook(version)
-	}
-	if p.initialized.Stops() {
+	if p.initialized = p.runHook(version); p.initialized.Stops() {
 		p.stopped = p.initialized
 	}
 	return p.stopped == nil
@@ -40,8 +35,9 @@ func (p *pass) prepare(version string) bool {
 // runHook takes the hook as far as it goes. It runs once for each generation and version.
 func (p *pass) runHook(version string) outcome.Outcome {
 	old := &p.core.Status
-	done := old.HooksGeneration == p.core.Generation && old.HooksVersion == version
+	done := old.HooksGeneration == p.core.Generation && old.HooksVersion == version && !p.regenerates
 	if done || !p.history.Hook {
+		p.status.HooksVersion = version
 		return outcome.Continue{}
 	}
 	token := version + "/" + strconv.FormatInt(p.core.Generation, 10)
@@ -73,6 +69,7 @@ func (p *pass) runHook(version string) outcome.Outcome {
 }
 
 func (p *pass) startHook(token string) outcome.Outcome {
+	p.checkKeysKept("a hook starts")
 	hook := job{name: hookName, app: appHook, spec: token, at: p.now}
 	p.write(func() { p.jobs = append(slices.DeleteFunc(p.jobs, func(j job) bool { return j.app == appHook }), hook) })
 	return outcome.Wait{Reason: v2alpha1.ReasonHooksRunning, Message: hook.message()}

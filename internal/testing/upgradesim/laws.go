@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -19,11 +17,26 @@ type facts struct {
 	failures []job
 	// valuesForTarget says that the values were written together with a later version, and that neither has changed since.
 	valuesForTarget bool
+	// visible are the lost Secrets that a whole reconcile could have seen, and accepted those that a person has given up.
+	visible, accepted []string
+	// unknown are those that were lost together with every trace of them.
+	unknown []string
+	// unapplied says that the resource was restored, and nothing was applied since.
+	unapplied bool
 }
 
 func (f *facts) clone() facts {
-	return facts{slices.Clone(f.successes), slices.Clone(f.failures), f.valuesForTarget}
+	out := *f
+	out.successes = slices.Clone(f.successes)
+	out.failures = slices.Clone(f.failures)
+	out.visible = slices.Clone(f.visible)
+	out.accepted = slices.Clone(f.accepted)
+	out.unknown = slices.Clone(f.unknown)
+	return out
 }
+
+// awaitsStart reports whether GitLab is down after a restore, so that no values but those of the spec can start it.
+func (m *Model) awaitsStart() bool { return m.facts.unapplied && m.workload("webservice").gone }
 
 func (f *facts) succeeded(j job) { f.successes = append(f.successes, j) }
 
@@ -47,24 +60,42 @@ func (m *Model) checkBeginning(hop v2alpha1.UpgradeStatus, path []string) {
 		m.violate("G3: %s begins under running migrations", to)
 	}
 	if status.RanVersion() != status.Version {
-		if !version.LaterPatch(to, status.RanVersion()) {
-			m.violate("G3: %s begins although %s is not complete", to, status.RanVersion())
-		}
+		m.checkReplacement(to)
 		return
 	}
+	patch := minorOf(to) == minorOf(status.Version)
+	approved := m.core.Annotations[v2alpha1.AnnotationApproveUpgrade] == to
 	unwell := slices.ContainsFunc(m.workloads, func(w workload) bool { return !w.healthy() }) ||
 		slices.ContainsFunc(m.jobs, func(j job) bool { return j.ordinary() && j.state != readiness.Complete })
 	switch hour := m.now.Hour(); {
-	case unwell && !version.LaterPatch(to, status.Version) && !m.ignores(to, v2alpha1.UpgradePreflight):
+	case m.workloadGone() && !m.ignores(to, v2alpha1.UpgradePreflight):
+		m.violate("G3: %s begins without a workload", to)
+	case unwell && !patch && !m.ignores(to, v2alpha1.UpgradePreflight):
 		m.violate("G3: %s begins on an instance that is unwell", to)
-	case spec.RequireApproval && m.core.Annotations[v2alpha1.AnnotationApproveUpgrade] != to:
+	case spec.RequireApproval && !approved:
 		m.violate("G3: %s begins without approval", to)
+	case m.history.ExternalGitaly && !patch && !approved && !spec.ExternalGitalyKeptAhead:
+		m.violate("G3: %s leaves the external Gitaly behind", to)
 	case spec.Window != nil && (hour < 1 || hour >= 9) && !slices.Contains(path, m.core.Annotations[v2alpha1.AnnotationUpgradeNow]):
 		m.violate("G3: %s begins outside the window", to)
 	case !spec.SkipPreflight && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradePreflight && s.version == to && s.spec == m.spec }):
 		m.violate("G3: %s begins without a preflight of this spec", to)
 	case spec.Backup != nil && spec.Backup.Enabled && !m.recently(func(s job) bool { return s.step == v2alpha1.UpgradeBackup && majorOf(s.version) == majorOf(to) }):
 		m.violate("G3: %s begins without a recent backup that outlasts it", to)
+	}
+}
+
+// checkReplacement is called before a version takes the place of a hop that has begun, which passes no gate.
+func (m *Model) checkReplacement(to string) {
+	begun := m.core.Status.RanVersion()
+	failed := slices.ContainsFunc(m.jobs, func(j job) bool {
+		return j.version == begun && !j.step.Prepares() && j.state == readiness.Failed && j.pod != Evict
+	})
+	if minorOf(to) != minorOf(begun) {
+		m.violate("G3: %s begins although %s is not complete", to, begun)
+	}
+	if !failed && m.core.Annotations[v2alpha1.AnnotationReplaceHop] != to {
+		m.violate("G3: %s skips the gates although no migration of %s has failed", to, begun)
 	}
 }
 
@@ -113,9 +144,15 @@ func (m *Model) checkCompletion(hop v2alpha1.UpgradeStatus) {
 
 // checkRepaired is called after each reconcile that ran to its end.
 func (m *Model) checkRepaired() {
-	repairable := m.copyKept && !m.secretLost
-	if !m.service && (repairable || !m.outage) {
-		m.violate("G5: the Service stays deleted while the status says %s %s", m.reason, m.blocked)
+	repairable := m.copyKept && len(m.unaccepted()) == 0
+	if (!m.service || m.workloadGone()) && (repairable || !m.outage) {
+		m.violate("G5: an object stays deleted while the status says %s %s", m.reason, m.blocked)
+	}
+	if m.awaitsStart() && m.blocked == "" && !m.refused() {
+		m.violate("G5: the restored instance stays down while the status says %s", m.reason)
+	}
+	if m.reason == v2alpha1.ReasonWaitingForApproval && !m.core.Spec.Upgrade.RequireApproval && !strings.Contains(m.message, "Gitaly") {
+		m.violate("G4: the status does not say why the hop needs approval")
 	}
 	for _, j := range m.jobs {
 		hop := m.core.Status.Upgrade
@@ -125,17 +162,23 @@ func (m *Model) checkRepaired() {
 	}
 }
 
+// refused reports whether the status says that the version cannot be gone to.
+func (m *Model) refused() bool {
+	return m.reason == v2alpha1.ReasonPreflightRejected || m.reason == v2alpha1.ReasonDowngradeRefused
+}
+
 // bothAreNew reports whether an edit of version and values has changed both, also against what the operator saw last, before any hop has begun.
 func (m *Model) bothAreNew(values int) bool {
 	status, target := &m.core.Status, m.target()
 	newValues := values != m.values && strconv.Itoa(values) != status.EffectiveValuesDigest
-	return newValues && decision.Cancelable(status) && target != status.Version && target != status.TargetVersion
+	seen := target == status.Version || target == status.TargetVersion || target == status.RejectedVersion
+	return newValues && status.RanVersion() == status.Version && !seen && !m.facts.unapplied
 }
 
 // checkValuesFit is called before the running version gets the values of the spec.
 func (m *Model) checkValuesFit() {
 	changes := m.workload("webservice").wanted.values != m.values
-	if changes && m.facts.valuesForTarget && m.target() != m.core.Status.Version {
+	if changes && m.facts.valuesForTarget && m.target() != m.core.Status.Version && !m.awaitsStart() {
 		m.violate("G5: the running chart gets values that came with version %s", m.target())
 	}
 }
@@ -143,7 +186,8 @@ func (m *Model) checkValuesFit() {
 // checkValuesApplied is called after each reconcile that ran to its end. Values are applied, or the status says what they wait for.
 func (m *Model) checkValuesApplied() {
 	hop := m.core.Status.Upgrade
-	held := hop != nil && hop.ValuesHeld && strings.Contains(m.message, "values wait")
+	held := (hop != nil && hop.ValuesHeld || m.refused()) && strings.Contains(m.message, "values wait")
+	held = held || m.recovered && m.refused() // Its spec would be refused as a new one.
 	jobRuns := m.reason == string(v2alpha1.UpgradePreflight) || m.reason == string(v2alpha1.UpgradeBackup)
 	if held || jobRuns || m.blocked != "" || strings.Contains(m.message, "waits for running migrations") {
 		return

@@ -23,9 +23,16 @@ type Model struct {
 	// released are the charts that are available.
 	released []string
 
-	workloads           []workload
-	jobs                []job
-	service, secretLost bool
+	workloads []workload
+	jobs      []job
+	service   bool
+	// lost are the Secrets with keys that do not exist. Recorded are those that the version record lists, and recordLost says that it is gone.
+	lost, recorded []string
+	recordLost     bool
+	// rejects says that the cluster refuses the objects of later charts.
+	rejects bool
+	// recovered says that the version in the status comes from the record, and is not stored yet.
+	recovered bool
 	// appliedJobs are those among what was applied last, and copyKept says that the operator has a copy of that.
 	appliedJobs []job
 	copyKept    bool
@@ -55,6 +62,8 @@ type workload struct {
 	wanted, runs revision
 	// down says that no pod is available, and broken that this lasts.
 	down, broken bool
+	// gone says that it does not exist. It is down then, and keeps the specification that was applied last.
+	gone bool
 }
 
 func (w workload) rolled() bool { return !w.down && w.runs == w.wanted }
@@ -68,7 +77,11 @@ const (
 	appHook       = "hook"
 )
 
-const secretName = "instance-rails-secret"
+// The Secrets that stored data depends on.
+const (
+	railsSecret = "instance-rails-secret"
+	hostKeys    = "instance-host-keys"
+)
 
 type job struct {
 	name, app string
@@ -96,6 +109,7 @@ func New(h History) *Model {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "gitlab", Name: "instance", Generation: 1},
 	}}
 	h.Install(m.core)
+	m.recorded = []string{railsSecret, hostKeys}
 	for _, app := range Apps() {
 		m.workloads = append(m.workloads, workload{app: app})
 	}
@@ -110,6 +124,7 @@ func New(h History) *Model {
 func (m *Model) clone() *Model {
 	out := *m
 	out.core, out.workloads, out.jobs = m.core.DeepCopy(), slices.Clone(m.workloads), slices.Clone(m.jobs)
+	out.lost, out.recorded = slices.Clone(m.lost), slices.Clone(m.recorded)
 	out.facts = m.facts.clone()
 	return &out
 }
@@ -129,7 +144,17 @@ func (m *Model) Do(e Event) {
 	case LoseAppliedSet:
 		m.copyKept, m.pause = false, hookPause{}
 	case LoseSecret:
-		m.secretLost = true
+		m.loseSecret(e.Text)
+	case LoseRecord:
+		if !m.recovered { // Without status and record the namespace is a new installation.
+			m.recordLost, m.recorded = true, nil
+		}
+	case DeleteWorkload:
+		m.workload(e.Text).delete()
+	case Restore:
+		m.restore(e.N > 0)
+	case Reject:
+		m.rejects = true
 	case Release:
 		m.facts.valuesForTarget = false
 	case Progress:
@@ -181,7 +206,7 @@ func (m *Model) workload(app string) *workload {
 func (m *Model) progress() {
 	for i, w := range m.workloads {
 		switch {
-		case w.broken:
+		case w.broken, w.gone:
 		case Breaks(w.wanted.values, w.app):
 			m.workloads[i].down = w.app == "gitaly" // A Deployment keeps its old pod.
 		case w.wanted.phase == "paused":
@@ -198,6 +223,9 @@ func (m *Model) progress() {
 		default:
 			m.jobs[i].state, m.jobs[i].at = readiness.Complete, m.now
 			m.facts.succeeded(m.jobs[i])
+			if j.app == appHook {
+				m.generateKeys()
+			}
 		}
 	}
 }
@@ -222,7 +250,8 @@ func (m *Model) hitJobs(fault Kind) {
 
 // mend removes the cause of each workload, Job and Secret whose name is chosen.
 func (m *Model) mend(chosen func(name string) bool) {
-	m.secretLost = m.secretLost && !chosen(secretName)
+	m.lost = slices.DeleteFunc(m.lost, chosen)
+	m.rejects = m.rejects && !chosen(rejection)
 	for i, w := range m.workloads {
 		m.workloads[i].broken = w.broken && !chosen("instance-"+w.app)
 	}

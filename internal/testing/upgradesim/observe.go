@@ -12,7 +12,8 @@ import (
 func (p *pass) observe() decision.Observation {
 	o := decision.Observation{
 		Core: p.core, Path: p.path, Now: p.now, StepApplied: p.applied, LastBackup: p.hops.LastBackup(p.path[0]),
-		ValuesChanged: p.valuesChanged(),
+		ValuesChanged: p.valuesChanged(), WorkloadsMissing: p.workloadGone(), ExternalGitaly: p.history.ExternalGitaly,
+		NoWebservice: p.workload("webservice").gone,
 	}
 	step := decision.Hop(&p.core.Status, p.path, p.now).Step
 	for _, j := range p.jobs {
@@ -34,7 +35,9 @@ func (p *pass) observe() decision.Observation {
 		}
 	}
 	for _, w := range p.workloads {
-		if name := "Deployment instance-" + w.app; !w.healthy() {
+		if name := "Deployment instance-" + w.app; w.gone {
+			o.Unhealthy = append(o.Unhealthy, decision.Component{Finding: readiness.Finding{Name: name, Message: name + " does not exist", Down: true}})
+		} else if !w.healthy() {
 			o.Unhealthy = append(o.Unhealthy, decision.Component{App: w.app, Finding: readiness.Finding{Name: name, Message: name + " is not rolled out", Down: w.down}})
 		}
 	}

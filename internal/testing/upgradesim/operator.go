@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -24,6 +26,9 @@ type pass struct {
 	reason, message string
 	// initialized is what the condition of that name reports, and stopped why nothing was applied. Both may be nil.
 	initialized, stopped outcome.Outcome
+	// conditions are those that the decision sets, and regenerates says that the hooks run again for new keys.
+	conditions  []metav1.Condition
+	regenerates bool
 }
 
 // write makes one change, unless the operator is dead.
@@ -54,18 +59,26 @@ func (m *Model) reconcile() {
 	if m.core.Spec.Suspend {
 		return
 	}
+	m.noteUnknown()
 	old := &m.core.Status
 	p := &pass{Model: m, status: *old.DeepCopy()}
-	p.status.TargetVersion, m.outage = m.target(), false
-	if old.Version != p.status.TargetVersion {
-		p.path, _ = version.Path(old.Version, old.LastAttemptedVersion, p.status.TargetVersion, m.released)
-	}
+	m.outage = false
+	refused := p.resolve()
 	if old.Upgrade != nil {
 		p.hops = p.status.UpgradeHops
 	}
-	if p.hops = p.hops.Planned(old.Version, p.path); len(p.path) == 0 {
+	p.hops = p.hops.Planned(old.Version, p.path)
+	switch lost := p.guardLoss(); {
+	case lost.Stops():
+		p.initialized, p.stopped = lost, lost
+		p.status.Upgrade = decision.Carry(old, p.status.TargetVersion, true, p.now)
+	case refused.Stops():
+		p.stopped = refused
+	case len(p.path) == 0:
+		m.recovered = false
 		p.applyVersion(false)
-	} else {
+	default:
+		m.recovered = false
 		p.upgrade()
 	}
 	if p.stopped != nil {
@@ -76,6 +89,8 @@ func (m *Model) reconcile() {
 	}
 	if m.writes != m.dieAt {
 		p.report()
+		m.recordLost = false
+		m.checkLossReported()
 		m.checkRepaired()
 		m.checkValuesApplied()
 	}
@@ -228,13 +243,15 @@ func (p *pass) applyVersion(waiting bool) {
 func (p *pass) apply(version, phase string, jobs []job) {
 	if p.writes != p.dieAt {
 		p.appliedJobs, p.copyKept = jobs, true
+		p.facts.unapplied = false
 	}
 	for i, w := range p.workloads {
 		next := w
 		if next.wanted = (revision{version: version, values: p.values}); w.app == "webservice" {
 			next.wanted.phase = phase
 		}
-		if next != w {
+		if next.gone = false; next != w {
+			p.checkKeysKept("pods are replaced")
 			if w.app == "gitaly" {
 				next.runs = revision{} // A StatefulSet deletes its pod at once.
 			}
@@ -250,7 +267,7 @@ func (p *pass) keepUp() {
 	case decision.Repair:
 		p.repair()
 	case decision.ReportMissing:
-		p.outage = !p.service
+		p.outage = !p.service || p.workloadGone()
 	case decision.LeaveAlone:
 	}
 }
@@ -258,8 +275,13 @@ func (p *pass) keepUp() {
 // repair recreates what is missing of the copy, or reports the outage.
 func (p *pass) repair() {
 	if !p.copyKept {
-		p.outage = !p.service
+		p.outage = !p.service || p.workloadGone()
 		return
+	}
+	for i, w := range p.workloads {
+		if w.gone {
+			p.write(func() { p.workloads[i].gone = false })
+		}
 	}
 	if !p.service {
 		p.write(func() { p.service = true })

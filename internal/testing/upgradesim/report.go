@@ -22,6 +22,13 @@ func (p *pass) report() {
 		{Type: v2alpha1.ConditionUpgradeable, Reason: p.reason, Message: p.message, ObservedGeneration: p.core.Generation},
 		{Type: v2alpha1.ConditionInitialized, Reason: initialized},
 	}
+	for _, c := range p.conditions {
+		c.LastTransitionTime = metav1.NewTime(p.now)
+		if before := apimeta.FindStatusCondition(old.Conditions, c.Type); before != nil && before.Status == c.Status {
+			c.LastTransitionTime = before.LastTransitionTime
+		}
+		s.Conditions = append(s.Conditions, c)
+	}
 	if progressOf(s) != progressOf(old) || p.reason != p.Model.reason || initialized != p.initializedReason() {
 		p.writes++
 	}

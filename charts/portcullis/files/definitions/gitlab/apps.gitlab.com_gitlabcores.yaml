@@ -543,8 +543,9 @@ spec:
                     dashes and dots'
                   rule: self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
               postgresql:
-                description: PostgreSQL is the database server of GitLab. Port, database
-                  and user keep the chart's defaults.
+                description: |-
+                  PostgreSQL is the database server of GitLab. Port, database and user are global.psql.port, database and username in
+                  spec.chart.values.
                 properties:
                   host:
                     description: Host of the server.
@@ -553,7 +554,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a host name or an IP address, without scheme,
-                        port or path; the chart's default port can be changed in spec.chart.values
+                        port or path; set the port with global.psql.port or global.redis.port
+                        in spec.chart.values
                       rule: self.matches('^([^][/:@?#[:space:]]*|[[]?[0-9a-fA-F.]*:[0-9a-fA-F:.]*:[0-9a-fA-F:.]*[]]?)$')
                   passwordSecretRef:
                     description: PasswordSecretRef names the Secret key that holds
@@ -585,7 +587,9 @@ spec:
                 - passwordSecretRef
                 type: object
               redis:
-                description: Redis is the Redis or Valkey server of GitLab.
+                description: |-
+                  Redis is the Redis or Valkey server of GitLab. For one without a password, leave this out and set global.redis.host and
+                  global.redis.auth.enabled: false in spec.chart.values.
                 properties:
                   host:
                     description: Host of the server.
@@ -594,7 +598,8 @@ spec:
                     type: string
                     x-kubernetes-validations:
                     - message: must be a host name or an IP address, without scheme,
-                        port or path; the chart's default port can be changed in spec.chart.values
+                        port or path; set the port with global.psql.port or global.redis.port
+                        in spec.chart.values
                       rule: self.matches('^([^][/:@?#[:space:]]*|[[]?[0-9a-fA-F.]*:[0-9a-fA-F:.]*:[0-9a-fA-F:.]*[]]?)$')
                   passwordSecretRef:
                     description: PasswordSecretRef names the Secret key that holds
@@ -653,6 +658,11 @@ spec:
                     required:
                     - enabled
                     type: object
+                  externalGitalyKeptAhead:
+                    description: |-
+                      ExternalGitalyKeptAhead declares that each Gitaly and Praefect outside the release is upgraded before this instance gets to
+                      a new minor. Without it, such a hop waits until the annotation operator.gitlab.com/approve-upgrade names its chart version.
+                    type: boolean
                   requireApproval:
                     description: RequireApproval makes each hop wait until the annotation
                       operator.gitlab.com/approve-upgrade names its chart version.

@@ -1,0 +1,162 @@
+package gitlabcore
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	batchv1 "k8s.io/api/batch/v1"
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// guardLoss reports the loss of a Secret that stored data depends on, and stops the pass until it is back or the loss is accepted.
+// The inputs are empty where none were gathered.
+func (r *Reconciler) guardLoss(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
+	if p.core.Status.RanVersion() == "" {
+		if p.recordRead { // A record that was deleted to start afresh takes its losses along.
+			p.keys = decision.CheckKeys(decision.Keys{Core: p.core}).Condition
+		}
+		return outcome.Continue{}
+	}
+	keys, err := r.observeKeys(ctx, p, in)
+	if err == nil {
+		err = r.observeGenerator(ctx, p, &keys)
+	}
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+	}
+	if len(keys.Secrets) == 0 {
+		return outcome.Continue{}
+	}
+	verdict := decision.CheckKeys(keys)
+	if p.Suspended {
+		p.keys = verdict.Condition
+		return outcome.Continue{}
+	}
+	if verdict.Outcome.Stops() || verdict.Regenerate {
+		err = r.deleteHooks(ctx, p, verdict.Regenerate)
+	}
+	if err != nil && verdict.Regenerate {
+		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err} // The next pass finds the acceptance new again.
+	}
+	p.keys, p.lostKeys = verdict.Condition, verdict.Outcome
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
+	}
+	if verdict.Regenerate {
+		p.OldStatus.HooksGeneration, p.NewStatus.HooksGeneration = 0, 0
+	}
+	if err := r.recordKeys(ctx, p, keys, verdict.Known); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
+	}
+	if p.recovered {
+		return outcome.Continue{} // Its spec is checked first, and storeRecovered stops it.
+	}
+	return p.awaitKeys()
+}
+
+// awaitKeys ends the pass while a Secret is lost.
+func (p *pass) awaitKeys() outcome.Outcome {
+	if !p.keysLost() {
+		return outcome.Continue{}
+	}
+	p.Step = release.Preparing
+	if p.hop != nil && p.upgradeable != nil && !p.upgradeable.Stops() {
+		p.upgradeable = p.lostKeys
+	}
+	return p.lostKeys
+}
+
+func (p *pass) lossAccepted() bool {
+	return p.keys != nil && p.keys.Reason == v2alpha1.ReasonLossAccepted
+}
+
+func (p *pass) keysLost() bool { return p.lostKeys != nil && p.lostKeys.Stops() }
+
+// observeGenerator looks for the GitLabSecrets of a release that has one and misses a Secret.
+func (r *Reconciler) observeGenerator(ctx context.Context, p *pass, keys *decision.Keys) error {
+	generated := slices.Contains(p.OldStatus.RenderedKinds, object.KindKey(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets)))
+	if !generated || p.OldStatus.HooksVersion == "" || !slices.ContainsFunc(keys.Secrets, func(s decision.KeySecret) bool { return s.Recorded && !s.Present }) {
+		return nil
+	}
+	var list v2alpha1.GitLabSecretsList
+	if err := r.Engine.Client.List(ctx, &list, client.InNamespace(p.core.Namespace)); err != nil {
+		return fmt.Errorf("list the GitLabSecrets of the release: %w", err)
+	}
+	for i := range list.Items {
+		if found := &list.Items[i]; metav1.IsControlledBy(found, p.core) && found.DeletionTimestamp.IsZero() {
+			keys.Generator = found.Name
+		}
+	}
+	keys.GeneratorDeleted = keys.Generator == ""
+	return nil
+}
+
+// deleteHooks deletes the Jobs of hooks that have not ended, since they would replace a lost Secret. With all, it deletes the others
+// too, so that they run again.
+func (r *Reconciler) deleteHooks(ctx context.Context, p *pass, all bool) error {
+	jobs, err := r.list(ctx, p, batchv1.SchemeGroupVersion.WithKind("JobList"), p.Owner.Release.Labels())
+	if err != nil {
+		return err
+	}
+	for _, job := range jobs {
+		state, _ := readiness.CheckJob(job)
+		if job.GetAnnotations()["helm.sh/hook"] == "" || apply.HelmOwns(p.Owner.Release, job) || state != readiness.Running && !all {
+			continue
+		}
+		if err := r.deleteJob(ctx, p, job); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recordKeys keeps the list of Secrets in the version record up to date between two applies.
+func (r *Reconciler) recordKeys(ctx context.Context, p *pass, keys decision.Keys, known []string) error {
+	var recorded []string
+	for _, secret := range keys.Secrets {
+		if secret.Recorded {
+			recorded = append(recorded, secret.Name)
+		}
+	}
+	// A record without a list is also how that of an earlier operator is known, which the first plan has to see.
+	checkedBefore := apimeta.FindStatusCondition(p.OldStatus.Conditions, v2alpha1.ConditionKeysPresent) != nil
+	if slices.Equal(recorded, known) || !p.recordRead || !keys.Listed && !checkedBefore {
+		return nil
+	}
+	if err := r.saveRecord(ctx, p.core); err != nil {
+		return err
+	}
+	live, err := r.Engine.ReadRecord(ctx, p.core.Namespace, version.RecordName(p.core.Name))
+	if err != nil || len(live.Data) == 0 {
+		return err
+	}
+	next := live.DeepCopy()
+	maps.Copy(next.Data, version.Database{Secrets: append([]string{}, known...)}.Data())
+	return r.Engine.WriteRecord(ctx, p.Owner.Release, live, next)
+}
+
+// withKeySecrets keeps on the list of a record the Secrets with keys that the release mounts and does not generate.
+func withKeySecrets(merged, stored version.Database) version.Database {
+	_, mounted := binding.Set{Places: merged.Bindings}.KeySecrets()
+	for _, name := range mounted {
+		if slices.Contains(stored.Secrets, name) && !slices.Contains(merged.Secrets, name) {
+			merged.Secrets = append(merged.Secrets, name)
+		}
+	}
+	return merged
+}

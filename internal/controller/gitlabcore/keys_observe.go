@@ -1,0 +1,161 @@
+package gitlabcore
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const (
+	// railsKeysFile is the key of the Rails Secret that the pods mount and the chart's hook fills.
+	railsKeysFile = "secrets.yml"
+	// maxKeySecrets bounds the reads that a record can cause.
+	maxKeySecrets = 32
+)
+
+// KeySecrets remembers the Secrets with the keys of each instance, so that a reconcile reads them only after a change.
+type KeySecrets struct {
+	mu   sync.Mutex
+	last map[types.NamespacedName]seenKeys
+}
+
+// seenKeys is one look at the keys of an instance, with the resource versions of its record and of each Secret.
+type seenKeys struct {
+	secrets  []decision.KeySecret
+	listed   bool
+	record   string
+	versions map[string]string
+}
+
+func (m *KeySecrets) get(instance types.NamespacedName) (seenKeys, bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	seen, ok := m.last[instance]
+	return seen, ok
+}
+
+func (m *KeySecrets) put(instance types.NamespacedName, seen seenKeys) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.last == nil {
+		m.last = map[types.NamespacedName]seenKeys{}
+	}
+	m.last[instance] = seen
+}
+
+func (m *KeySecrets) forget(instance types.NamespacedName) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.last, instance)
+}
+
+// users returns the instances that have their keys in a Secret.
+func (m *KeySecrets) users(_ context.Context, secret *metav1.PartialObjectMetadata) []reconcile.Request {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	var out []reconcile.Request
+	for instance, seen := range m.last {
+		if _, uses := seen.versions[secret.Name]; uses && instance.Namespace == secret.Namespace {
+			out = append(out, reconcile.Request{NamespacedName: instance})
+		}
+	}
+	return out
+}
+
+func (r *Reconciler) observeKeys(ctx context.Context, p *pass, in plan.Inputs) (decision.Keys, error) {
+	instance := client.ObjectKeyFromObject(p.core)
+	seen, known := r.KeySecrets.get(instance)
+	if !known || !r.keysUnchanged(ctx, p, seen) {
+		var err error
+		if seen, err = r.readKeys(ctx, p, in); err != nil {
+			return decision.Keys{}, err
+		}
+		r.KeySecrets.put(instance, seen)
+	}
+	return decision.Keys{Core: p.core, Now: p.Now, Secrets: seen.secrets, Listed: seen.listed}, nil
+}
+
+// keysUnchanged asks the caches whether the record and the Secrets are as they were read.
+func (r *Reconciler) keysUnchanged(ctx context.Context, p *pass, seen seenKeys) bool {
+	has := func(reader client.Reader, kind, name, resourceVersion string) bool {
+		cached := &metav1.PartialObjectMetadata{}
+		cached.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(kind))
+		err := reader.Get(ctx, client.ObjectKey{Namespace: p.core.Namespace, Name: name}, cached)
+		return client.IgnoreNotFound(err) == nil && cached.ResourceVersion == resourceVersion
+	}
+	if !seen.listed || !has(r.Cached, "ConfigMap", version.RecordName(p.core.Name), seen.record) {
+		return false
+	}
+	for name, resourceVersion := range seen.versions {
+		if !has(cmp.Or[client.Reader](r.Engine.SecretVersions, r.Engine.Client), "Secret", name, resourceVersion) {
+			return false
+		}
+	}
+	return true
+}
+
+func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (seenKeys, error) {
+	record, err := r.Engine.ReadRecord(ctx, p.core.Namespace, version.RecordName(p.core.Name))
+	if err != nil {
+		return seenKeys{}, err
+	}
+	database := version.ParseDatabase(record.Data)
+	rails, names, err := r.keySecretNames(ctx, p, in, database)
+	if err != nil {
+		return seenKeys{}, err
+	}
+	seen := seenKeys{listed: database.Secrets != nil, record: record.ResourceVersion, versions: map[string]string{}}
+	for _, name := range slices.Concat(names, database.Secrets) {
+		if _, read := seen.versions[name]; read || len(validation.IsDNS1123Subdomain(name)) > 0 || len(seen.secrets) == maxKeySecrets {
+			continue
+		}
+		var live corev1.Secret
+		if err := r.Engine.Client.Get(ctx, client.ObjectKey{Namespace: p.core.Namespace, Name: name}, &live); client.IgnoreNotFound(err) != nil {
+			return seenKeys{}, fmt.Errorf("look for Secret %s: %w", name, err)
+		}
+		secret := decision.KeySecret{Name: name, Rails: name == rails, Recorded: slices.Contains(database.Secrets, name)}
+		for key, value := range live.Data {
+			if len(value) > 0 && (!secret.Rails || key == railsKeysFile) {
+				secret.Present = true
+			}
+		}
+		seen.secrets = append(seen.secrets, secret)
+		seen.versions[name] = live.ResourceVersion
+	}
+	return seen, nil
+}
+
+// keySecretNames returns the Secrets with keys that the pods mount. Where the record does not say, the live workloads do, and without
+// those the values.
+func (r *Reconciler) keySecretNames(ctx context.Context, p *pass, in plan.Inputs, recorded version.Database) (rails string, all []string, err error) {
+	if len(recorded.Bindings) > 0 {
+		rails, all = binding.Set{Places: recorded.Bindings}.KeySecrets()
+		return rails, all, nil
+	}
+	workloads, err := r.listOfInstance(ctx, p, nil, workloadLists()...)
+	if err != nil {
+		return "", nil, err
+	}
+	if rails, all = binding.Of(workloads, p.core.Namespace).KeySecrets(); rails != "" || in.Resource == nil || in.Incomplete() {
+		return rails, all, nil
+	}
+	named, _ := in.Merged().Lookup(values.Path{"global", "railsSecrets", "secret"})
+	rails, _ = named.(string)
+	rails = cmp.Or(rails, p.core.Name+"-rails-secret")
+	return rails, append([]string{rails}, all...), nil
+}

@@ -1,0 +1,81 @@
+package decision
+
+import (
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+)
+
+// Refusal is a version that an instance cannot go to: it is rejected, below the one that ran, or has no chart.
+type Refusal struct {
+	// Core is the resource, with the status that it had when the reconcile began.
+	Core *v2alpha1.GitLabCore
+	// Version is the one that is asked for, empty where it is not known.
+	Version string
+	// Why is what the condition Upgradeable reports.
+	Why outcome.Outcome
+	// ValuesChanged says that the values are not those that the running version was applied with.
+	ValuesChanged bool
+}
+
+// HoldValues keeps the values that came with a refused version from the running chart, as the gates of a hop do. It returns the
+// condition Progressing, by which the next reconcile knows of it, and what this one ends with. The condition is nil where the values are applied.
+func HoldValues(r Refusal) (*metav1.Condition, outcome.Outcome) {
+	if !r.holdsValues() {
+		return nil, outcome.Continue{}
+	}
+	return &metav1.Condition{
+		Type: v2alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Reason: v2alpha1.ReasonValuesHeld,
+		Message: "the changed values wait with the version; " + applyFirst(r.Core),
+	}, introduced("the changed values wait with the version ("+applyFirst(r.Core)+")", r.Why)
+}
+
+// HeldValues returns the condition of HoldValues if the status has it.
+func HeldValues(s *v2alpha1.GitLabCoreStatus) *metav1.Condition {
+	if c := apimeta.FindStatusCondition(s.Conditions, v2alpha1.ConditionProgressing); c != nil && c.Reason == v2alpha1.ReasonValuesHeld {
+		return c
+	}
+	return nil
+}
+
+func (r Refusal) holdsValues() bool {
+	status := &r.Core.Status
+	waiting := status.Upgrade != nil && status.Upgrade.Step.Prepares()
+	switch {
+	case !r.ValuesChanged || !Cancelable(status) || r.Version == status.Version:
+		return false
+	case HeldValues(status) != nil, waiting && status.Upgrade.ValuesHeld:
+		return true
+	case status.HooksVersion == "":
+		return false // A restored instance knows no other values.
+	case r.Version == "" && r.Core.Spec.Version.Type != v2alpha1.VersionStatic:
+		return false // Only the repository does not answer.
+	case waiting:
+		return status.TargetVersion != r.Version
+	case status.RejectedVersion != "":
+		return status.RejectedVersion != r.Version
+	}
+	before := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
+	return before == nil || before.Reason != string(reasonOf(r.Why))
+}
+
+func reasonOf(o outcome.Outcome) outcome.Reason {
+	switch o := o.(type) {
+	case outcome.Wait:
+		return o.Reason
+	case outcome.Refuse:
+		return o.Reason
+	}
+	return ""
+}
+
+// applyFirst says how held values reach the running chart.
+func applyFirst(core *v2alpha1.GitLabCore) string {
+	advice := "to apply them first, write version " + core.Status.Version
+	if core.Spec.Version.Type != v2alpha1.VersionStatic {
+		advice += " with type Static"
+	}
+	return advice
+}

@@ -1,0 +1,71 @@
+package upgradesim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+)
+
+// rejection is what the cluster says of the objects of a later chart.
+const rejection = "a policy denies the request"
+
+func (w *workload) delete() {
+	w.gone = true
+	w.down = true
+	w.runs = revision{}
+}
+
+func (m *Model) loseSecret(name string) {
+	if slices.Contains(m.lost, name) {
+		return
+	}
+	m.now = m.now.Add(time.Second) // No two losses happen in one second.
+	m.lost = append(m.lost, name)
+	m.facts.visible = slices.DeleteFunc(m.facts.visible, func(seen string) bool { return seen == name })
+}
+
+// generateKeys is what the hook of a published chart does: it makes up every Secret that is missing.
+func (m *Model) generateKeys() {
+	m.checkGeneration()
+	m.lost = nil
+}
+
+// restore replaces the resource with a copy without status and UID. The operator finds the version in the record. Without one the
+// namespace is a new installation, which no history is about.
+func (m *Model) restore(everything bool) {
+	if m.recordLost {
+		return
+	}
+	old := m.core.Status
+	status := v2alpha1.GitLabCoreStatus{Upgrade: old.BegunHop()}
+	status.Version = old.Version
+	status.LastAttemptedVersion = old.RanVersion()
+	status.TargetVersion = old.RanVersion()
+	if status.Upgrade != nil {
+		status.TargetVersion = old.TargetVersion
+	}
+	m.core.Status = status
+	m.core.Generation = 1
+	m.recovered = true
+	m.copyKept = false // Its digest was in the status.
+	m.pause = hookPause{}
+	m.reason, m.message, m.blocked = "", "", ""
+	m.facts.mayRetry()
+	m.facts.unapplied = true
+	if m.core.Spec.Version.Type != v2alpha1.VersionStatic {
+		m.facts.valuesForTarget = false // Only the status said that they are not those of the running release.
+	}
+	m.jobs = slices.DeleteFunc(m.jobs, func(j job) bool { return !everything || j.app == appHook })
+	if everything {
+		return
+	}
+	m.service = false
+	for i := range m.workloads {
+		m.workloads[i].delete()
+	}
+}
+
+func (m *Model) workloadGone() bool {
+	return slices.ContainsFunc(m.workloads, func(w workload) bool { return w.gone })
+}
