@@ -162,6 +162,19 @@ tests:
             exp_annotations:
               summary: 'GitLabCore a/blocked cannot be upgraded: PreflightRejected'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeblocked
+  - name: a lost Secret is told at once, and an accepted loss is not
+    interval: 1m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="lost", type="KeysPresent", status="False", reason="SecretLost"}', values: 1x2}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="accepted", type="KeysPresent", status="False", reason="LossAccepted"}', values: 1x2}
+    alert_rule_test:
+      - alertname: GitLabKeysLost
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: GitLabCore, namespace: a, name: lost}
+            exp_annotations:
+              summary: 'GitLabCore a/lost has lost a Secret that its data depends on; do not restart its pods'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabkeyslost
   - name: a wait for approval only informs, and no wait hides an instance that is not available
     interval: 5m
     input_series:

@@ -79,6 +79,12 @@ groups:
         annotations:
           summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} does not continue without you: {{ $labels.reason }}'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullisresourcestalled
+      - alert: GitLabKeysLost
+        expr: max by (kind, namespace, name) (portcullis_resource_condition{type="KeysPresent", reason="SecretLost"})
+        labels: {severity: critical}
+        annotations:
+          summary: 'GitLabCore {{ $labels.namespace }}/{{ $labels.name }} has lost a Secret that its data depends on; do not restart its pods'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabkeyslost
       - alert: GitLabUnavailable
         expr: |-
           max by (kind, namespace, name) (portcullis_resource_condition{type="Available", status="False"})
