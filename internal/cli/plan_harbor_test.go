@@ -117,6 +117,15 @@ func TestHarborChanges(t *testing.T) {
 		return harborYAML("RetentionPolicy", name, "projectRef: {name: shop}, trigger: {settings: {cron: '0 0 0 * * *'}}, "+
 			"rules: [{template: latestPushedK, params: {latestPushedK: "+count+"}}]")
 	}
+	user := func(name, spec string) string {
+		return harborYAML("User", name, "email: ci@example.com, passwordSecretRef: {name: ci, key: password}, "+spec)
+	}
+	label := func(name, spec string) string {
+		return harborYAML("Label", name, "scope: p, projectRef: {name: shop}, "+spec)
+	}
+	gc := func(name, parameters string) string {
+		return harborYAML("GCSchedule", name, "schedule: {type: Custom, cron: '0 0 4 * * 6'}, parameters: {"+parameters+"}")
+	}
 	robot := shop + robotYAML("ci", "shop", "")
 	for name, c := range map[string]struct{ before, after, applier, want string }{
 		"robot removed":            {robot, shop, "prune: true", "TokenRevoked"},
@@ -136,7 +145,21 @@ func TestHarborChanges(t *testing.T) {
 		"rule removed":             {shop + rule("v", "shop", ""), shop, "prune: true", "ImmutabilityRemoved"},
 		"rule disabled":            {shop + rule("v", "shop", ""), shop + rule("v", "shop", "disabled: true"), "prune: true", "ImmutabilityRemoved"},
 		"rule renamed":             {shop + rule("v", "shop", ""), store + rule("w", "store", "scopeSelectors: {repository: [{pattern: '**'}]}"), "prune: true", ""},
-		"rule goes with a project": {shop + rule("v", "shop", ""), harborYAML("Project", "other", ""), "prune: true", ""},
+		"rule goes with a project": {shop + rule("v", "shop", ""), harborYAML("Project", "other", ""), "prune: true", "ImmutabilityRemoved"},
+		"user renamed":             {user("ci", ""), user("release", ""), "prune: true", "DeletedByRename"},
+		"user keeps its name":      {user("ci", ""), user("release", "name: ci"), "prune: true", ""},
+		"user orphaned":            {user("ci", "deletionPolicy: Orphan"), user("release", ""), "prune: true", ""},
+		"user not pruned":          {user("ci", ""), user("release", ""), "prune: false", ""},
+		"another user":             {user("ci", ""), harborYAML("User", "bob", "email: bob@example.com, passwordSecretRef: {name: bob, key: p}"), "prune: true", ""},
+		"label renamed":            {shop + label("a", ""), shop + label("b", ""), "prune: true", "DeletedByRename"},
+		"label keeps its name":     {shop + label("a", ""), shop + label("b", "name: a"), "prune: true", ""},
+		"label removed":            {shop + label("a", "") + label("b", ""), shop + label("c", "name: b"), "prune: true", ""},
+		"untagged":                 {gc("a", ""), gc("a", "delete_untagged: true"), "prune: true", "UntaggedDeleted"},
+		"untagged for real":        {gc("a", "delete_untagged: true, dry_run: true"), gc("a", "delete_untagged: true"), "prune: true", "UntaggedDeleted"},
+		"untagged in a dry run":    {gc("a", ""), gc("a", "delete_untagged: true, dry_run: true"), "prune: true", ""},
+		"untagged from the start":  {shop, shop + gc("a", "delete_untagged: true"), "prune: true", "UntaggedDeleted"},
+		"untagged and renamed":     {gc("a", ""), gc("b", "delete_untagged: true"), "prune: true", "UntaggedDeleted"},
+		"untagged as before":       {gc("a", "delete_untagged: true"), gc("b", "delete_untagged: true"), "prune: true", ""},
 	} {
 		files := map[string]string{"old/registry/harbor.yaml": c.before, "new/registry/harbor.yaml": c.after}
 		for _, side := range []string{"old", "new"} {

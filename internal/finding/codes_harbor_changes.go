@@ -10,4 +10,8 @@ const (
 	ProjectMadePublic Code = "ProjectMadePublic"
 	// ImmutabilityRemoved is an immutable tag rule that is deleted, disabled or narrowed.
 	ImmutabilityRemoved Code = "ImmutabilityRemoved"
+	// DeletedByRename is a renamed or moved User or Label whose object is deleted in Harbor, and created again.
+	DeletedByRename Code = "DeletedByRename"
+	// UntaggedDeleted is a garbage collection that begins to delete untagged artifacts.
+	UntaggedDeleted Code = "UntaggedDeleted"
 )

@@ -35,9 +35,8 @@ func (s settings) imported(name string) bool {
 	switch {
 	case !s[name].Editable, s.text(name) == "":
 		return false
-	case strings.HasSuffix(name, "_secret"), strings.HasSuffix(name, "_password"), name == "oidc_extra_redirect_parms",
-		urlWithSecret.MatchString(s.text(name)):
-		return false // Harbor shows uaa_client_secret in clear.
+	case rules.IsSecretSetting(name), urlWithSecret.MatchString(s.text(name)):
+		return false
 	case provider == "ldap", provider == "oidc", provider == "uaa", provider == "http":
 		return s.text("auth_mode") == provider+"_auth"
 	}

@@ -22,6 +22,10 @@ func Changes(before, after *unstructured.Unstructured) []finding.Fault {
 		return robotChanges(before, after)
 	case "RetentionPolicy":
 		return RetentionChange(before, after)
+	case "GCSchedule":
+		if !deletesUntagged(before) {
+			return checkDeletesUntagged(after)
+		}
 	case "Project":
 		if specFlag(after, "public") && !specFlag(before, "public") {
 			return advise(warn(finding.ProjectMadePublic, "spec.public", "project %q becomes public: anyone who reaches Harbor can pull its images", harborName(after)),
@@ -82,6 +86,11 @@ func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructu
 	for _, u := range slices.Backward(added) {
 		successors[next.objectOf(u)] = u
 	}
+	known := map[objectName]bool{}
+	for _, u := range before {
+		known[old.objectOf(u)] = true
+	}
+	fresh := slices.DeleteFunc(added, func(u *unstructured.Unstructured) bool { return known[next.objectOf(u)] })
 	out := map[*unstructured.Unstructured][]finding.Fault{}
 	for _, u := range before {
 		switch same, successor := next[nameOf(u)], successors[old.objectOf(u)]; {
@@ -90,12 +99,25 @@ func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructu
 		case !deleted(u):
 		case successor != nil:
 			out[successor] = Changes(u, successor)
-		case specText(u, "deletionPolicy") != string(v1alpha1.DeletionOrphan) && !specFlag(u, "suspend"):
+		case deletesObject(u):
 			project := old[resourceName{"Project", u.GetNamespace(), ProjectOf(u.Object).Name}]
-			out[u] = removal(u, project != nil && deleted(project) && successors[old.objectOf(project)] == nil)
+			out[u] = removal(u, project != nil && deleted(project) && successors[old.objectOf(project)] == nil && deletesObject(project))
+			if renamed := renamedTo(u, fresh, old, next); renamed != nil {
+				out[renamed] = append(out[renamed], deletedByRename(u, renamed)...)
+			}
+		}
+	}
+	for _, u := range fresh {
+		if u.GetKind() == "GCSchedule" && specText(u, "creationPolicy") != string(v1alpha1.CreationAdopt) && !old.deletesUntagged(next.harborOf(u)) {
+			out[u] = checkDeletesUntagged(u)
 		}
 	}
 	return out
+}
+
+// deletesObject reports whether deleting a resource without a successor deletes its object.
+func deletesObject(u *unstructured.Unstructured) bool {
+	return specText(u, "deletionPolicy") != string(v1alpha1.DeletionOrphan) && !specFlag(u, "suspend")
 }
 
 // removal returns the warnings about an object that is deleted in Harbor.
@@ -105,7 +127,11 @@ func removal(u *unstructured.Unstructured, withProject bool) []finding.Fault {
 	case u.GetKind() == "Robot":
 		return advise(warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", harborName(u)),
 			"to rename the resource, keep its namespace and project and set spec.name to %q; "+orphan, harborName(u))
-	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled") && !withProject:
+	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled") && withProject:
+		return advise(warn(finding.ImmutabilityRemoved, "", "the rule is removed with its project, which Harbor refuses to delete while it has images; "+
+			"until then both resources stay with DeletionBlocked"),
+			"to move the project or keep its images, first deploy deletionPolicy: Orphan for the project and its resources")
+	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled"):
 		return advise(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
 	}
 	return nil

@@ -113,3 +113,8 @@ func notBlank(text string) error {
 	}
 	return nil
 }
+
+// IsSecretSetting reports whether the value of a setting may be a credential. Harbor shows uaa_client_secret in clear.
+func IsSecretSetting(name string) bool {
+	return strings.HasSuffix(name, "_secret") || strings.HasSuffix(name, "_password") || name == "oidc_extra_redirect_parms"
+}

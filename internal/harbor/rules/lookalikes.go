@@ -50,9 +50,39 @@ const PullOnlyField = "spec.rules"
 
 func checkPullOnly(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 	enabled := slices.DeleteFunc(slices.Clone(spec.Rules), func(r v1alpha1.RetentionRule) bool { return r.Disabled })
-	if len(enabled) == 0 || slices.ContainsFunc(enabled, func(r v1alpha1.RetentionRule) bool { return !strings.Contains(r.Template, "Pull") }) {
+	if len(enabled) == 0 {
 		return nil
+	}
+	if slices.ContainsFunc(enabled, func(r v1alpha1.RetentionRule) bool { return !byPull(r) }) {
+		return checkPullOnlyTags(enabled)
 	}
 	return advise(warn(finding.RuleMisread, PullOnlyField, "every rule retains by pull, so Harbor deletes images that were just pushed and not yet pulled"),
 		"unless the project is a proxy cache, add a rule with the template nDaysSinceLastPush")
+}
+
+func byPull(r v1alpha1.RetentionRule) bool { return strings.Contains(r.Template, "Pull") }
+
+// checkPullOnlyTags warns if a made-up tag shows that the other rules leave some tags to the rules by pull.
+func checkPullOnlyTags(rules []v1alpha1.RetentionRule) []finding.Fault {
+	if !slices.ContainsFunc(rules, byPull) {
+		return nil
+	}
+	s := samplesOf(rules)
+	s.tags = append(s.tags, "build-1") // The other rules often name latest and the releases.
+	all := s.apply(rules)
+	if s.matcher.Err() != nil {
+		return nil
+	}
+	for i, repository := range s.repositories {
+		covered := covering(all, i)
+		for j, tag := range s.tags {
+			selecting := slices.DeleteFunc(slices.Clone(covered), func(r sampledRule) bool { return !r.selects[j] })
+			if tag != "" && len(selecting) > 0 && !slices.ContainsFunc(selecting, func(r sampledRule) bool { return !byPull(r.RetentionRule) }) {
+				return advise(warn(finding.RuleMisread, PullOnlyField,
+					"only a rule by pull retains images such as %q, so Harbor deletes those that were just pushed and not yet pulled", repository+":"+tag),
+					"unless the project is a proxy cache, add a rule for them with the template nDaysSinceLastPush")
+			}
+		}
+	}
+	return nil
 }

@@ -13,3 +13,15 @@ func TestBracesThatMeanSomethingElse(t *testing.T) {
 	expect(t, "ImmutableTagRule", `{projectRef: {name: apps}, tagSelectors: [{pattern: '@'}]}`, cases)
 	expect(t, "ReplicationPolicy", `{destinationRegistryRef: {name: mirror}, filters: [{type: tag, value: '@'}]}`, cases)
 }
+
+func TestARuleByPullBesideOthers(t *testing.T) {
+	const warned = "warning spec.rules: only a rule by pull retains images such as "
+	expect(t, "RetentionPolicy", `{projectRef: {name: apps}, rules: [{template: latestPulledN, params: {latestPulledN: 30}}, @]}`, map[string]string{
+		`{template: always, tagSelectors: [{pattern: 'v*'}]}`:                warned + `"app:latest"`,
+		`{template: always, tagSelectors: [{pattern: '{v*,latest}'}]}`:       warned + `"app:build-1"`,
+		`{template: always, scopeSelectors: {repository: [{pattern: web}]}}`: warned + `"app:latest"`,
+		`{template: always, disabled: true}`:                                 "warning spec.rules: every rule retains by pull",
+		`{template: nDaysSinceLastPush, params: {nDaysSinceLastPush: 7}}`:    "",
+		`{template: latestActiveK, params: {latestActiveK: 7}}`:              "",
+	})
+}

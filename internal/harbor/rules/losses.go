@@ -1,0 +1,90 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// renamedTo returns the resource that takes the place of a deleted User or Label without getting its object, or nil. Fresh are the added
+// resources whose objects no earlier one had. A deletion without such a resource is taken to be meant.
+func renamedTo(u *unstructured.Unstructured, fresh []*unstructured.Unstructured, old, next revision) *unstructured.Unstructured {
+	if u.GetKind() != "User" && u.GetKind() != "Label" {
+		return nil
+	}
+	was := old.objectOf(u)
+	var best *unstructured.Unstructured
+	most := 0
+	for _, other := range fresh {
+		if other.GetKind() != u.GetKind() {
+			continue
+		}
+		is := next.objectOf(other)
+		if is.project != was.project || is.harbor != was.harbor && is.name != was.name {
+			continue
+		}
+		if likeness := likenessOf(u, other); likeness > most {
+			best, most = other, likeness
+		}
+	}
+	return best
+}
+
+// likenessOf counts what two Users or Labels have in common. Labels of one project have little to tell them apart, so any two are alike.
+func likenessOf(a, b *unstructured.Unstructured) int {
+	likeness := 0
+	if a.GetKind() == "Label" {
+		likeness++
+	}
+	if harborName(a) == harborName(b) {
+		likeness += 3
+	}
+	for _, field := range []string{"email", "realname", "description", "color"} {
+		if value := values.At(a.Object, "spec", field); value != nil && reflect.DeepEqual(value, values.At(b.Object, "spec", field)) {
+			likeness++
+		}
+	}
+	return likeness
+}
+
+func deletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
+	loss := fmt.Sprintf("user %q is deleted in Harbor with its memberships, and its login stops working", harborName(before))
+	if before.GetKind() == "Label" {
+		loss = fmt.Sprintf("label %q is deleted in Harbor, which removes it from every artifact", harborName(before))
+	}
+	found := warn(finding.DeletedByRename, "metadata.name", "%s", loss)
+	if before.GetNamespace() != after.GetNamespace() || harborName(before) == harborName(after) {
+		return advise(found, "to move it, first deploy deletionPolicy: Orphan, then adopt it with spec.name %q", harborName(before))
+	}
+	return advise(found, "if this resource is %s under a new name, set spec.name to %q", before.GetName(), harborName(before))
+}
+
+// deletesUntagged reports whether a GCSchedule has Harbor delete untagged artifacts.
+func deletesUntagged(u *unstructured.Unstructured) bool {
+	parameter := func(name string) bool { return values.At(u.Object, "spec", "parameters", name) == true }
+	return parameter("delete_untagged") && !parameter("dry_run") && cmp.Or(specText(u, "schedule", "type"), "None") != "None"
+}
+
+// deletesUntagged reports whether a GCSchedule of a Harbor does.
+func (r revision) deletesUntagged(harbor string) bool {
+	for name, u := range r {
+		if name.kind == "GCSchedule" && r.harborOf(u) == harbor && deletesUntagged(u) {
+			return true
+		}
+	}
+	return false
+}
+
+func checkDeletesUntagged(u *unstructured.Unstructured) []finding.Fault {
+	if !deletesUntagged(u) {
+		return nil
+	}
+	return advise(warn(finding.UntaggedDeleted, "spec.parameters.delete_untagged",
+		"garbage collection begins to delete the untagged artifacts of every project, also those that retention rules retain or that are deployed by digest"),
+		"unless that is meant, remove it and leave them to retention policies; dry_run: true logs what would be deleted")
+}
