@@ -89,7 +89,16 @@ paths:
       parameters:
         - {name: page, in: query, schema: {type: integer}}
         - {name: page_size, in: query, schema: {type: integer}}
+        - {name: with_accessory, in: query, schema: {type: boolean}}
       responses: {"200": {description: OK, content: {application/json: {schema: {type: array, items: {type: object}}}}}}
+  /projects/{project}/repositories/{repository}/artifacts/{digest}:
+    parameters:
+      - {name: project, in: path, required: true, schema: {type: string}}
+      - {name: repository, in: path, required: true, schema: {type: string}}
+      - {name: digest, in: path, required: true, schema: {type: string}}
+    get:
+      description: Gives the tags of a signature, which no list has.
+      responses: {"200": {description: OK, content: {application/json: {schema: {type: object}}}}}
   /projects/{project}/scanner:
     parameters:
       - {name: project, in: path, required: true, schema: {type: string}}
@@ -265,6 +274,14 @@ paths:
       description: Starts a run. We always send dry_run true.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Execution"}}}}
       responses: {"201": {description: Location ends in the id}}
+  /retentions/{id}/executions/{execution}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string}}
+      - {name: execution, in: path, required: true, schema: {type: string}}
+    patch:
+      description: Stops a run. A repository in which it has begun to delete is finished.
+      requestBody: {content: {application/json: {schema: {type: object, properties: {action: {type: string}}}}}}
+      responses: {"200": {description: OK}}
   /retentions/{id}/executions/{execution}/tasks:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string}}

@@ -18,12 +18,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
 )
 
+// exitChanges is the exit code of plan harbor --detailed-exitcode for a plan that applies and changes something.
+const exitChanges = 3
+
 // harborPlanFlags are the flags of plan harbor.
 type harborPlanFlags struct {
 	harborImportFlags
 
 	cluster, creationPolicy string
 	prune, crossNamespace   bool
+	allNamespaces, detailed bool
 }
 
 func (c *command) planHarborCommand() *cobra.Command {
@@ -32,7 +36,8 @@ func (c *command) planHarborCommand() *cobra.Command {
 		Use: "harbor [flags] PATH...", Short: "Show what the operator would create, adopt, change or hold in a running Harbor",
 		Long: "Compares the Harbor resources in files and directories with a Harbor, as the operator does, and forecasts what retention policies\n" +
 			"would delete. It only reads. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
-			"Exit codes: 0 every resource would apply, 1 one is held or blocked, 2 the command failed or something was not planned.",
+			"Exit codes: 0 every resource would apply, 1 one is held or blocked, 2 the command failed or something was not planned.\n" +
+			"With --detailed-exitcode, 0 means that nothing changes, and 3 that every resource would apply and something changes.",
 		Example: "  portcullis plan harbor --url https://harbor.example.com registry/\n" +
 			"  kubectl get harbor -A -o yaml | portcullis plan harbor --existing - --prune -o markdown .",
 		Args: needsPaths("must specify a file or directory, or - for standard input"),
@@ -46,6 +51,8 @@ func (c *command) planHarborCommand() *cobra.Command {
 	flags.StringVar(&f.cluster, "cluster", "", "`NAME` of the cluster to plan, in a repository that has several")
 	flags.StringArrayVar(&c.existing, "existing", nil, "`PATH` of the cluster's resources, as \"kubectl get harbor -A -o yaml\" prints them; repeatable")
 	flags.BoolVar(&f.prune, "prune", false, "plan the deletion of existing resources that the paths do not have, in the namespaces that they use")
+	flags.BoolVarP(&f.allNamespaces, "all-namespaces", "A", false, "with --prune, plan deletions in every namespace of --existing")
+	flags.BoolVar(&f.detailed, "detailed-exitcode", false, "exit with 3 if there are changes")
 	flags.StringVar(&f.creationPolicy, "default-creation-policy", string(v1alpha1.CreationCreate), "`POLICY` of resources that name none, as the operator has it")
 	flags.BoolVar(&f.crossNamespace, "allow-cross-namespace-references", false, "plan for an operator that has this flag")
 	return cmd
@@ -59,6 +66,8 @@ func (c *command) checkHarborPlanFlags(f harborPlanFlags, paths []string) error 
 		return errors.New("standard input can be only one of the resources, --existing and the password")
 	case f.prune && len(c.existing) == 0:
 		return errors.New("--prune needs --existing")
+	case f.allNamespaces && !f.prune:
+		return errors.New("--all-namespaces needs --prune")
 	case !slices.Contains(policies, v1alpha1.CreationPolicy(f.creationPolicy)):
 		return fmt.Errorf("invalid --default-creation-policy %q; use Create, Adopt or CreateOrAdopt", f.creationPolicy)
 	}
@@ -75,6 +84,7 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 	}
 	options := plan.Options{
 		URL: login.URL, Namespace: f.Namespace, Prune: f.prune, CreationPolicy: v1alpha1.CreationPolicy(f.creationPolicy), CrossNamespace: f.crossNamespace, Now: c.Now,
+		AllNamespaces: f.allNamespaces,
 	}
 	built, err := c.work.Build(ctx, paths, slices.DeleteFunc([]string{f.cluster}, func(name string) bool { return name == "" }))
 	if err != nil {
@@ -85,8 +95,11 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 	if incomplete != ExitOK && f.prune {
 		return ExitFailure, errors.New("--prune needs a complete build; a resource that was not built would be planned as deleted")
 	}
-	if options.Resources, err = harborResources(built, paths); err != nil {
+	if options.Resources, err = harborResources(built); err != nil {
 		return ExitFailure, err
+	}
+	if len(options.Resources) == 0 && (!f.allNamespaces || len(built.Objects) == 0) {
+		return ExitFailure, fmt.Errorf("no Harbor resources found in %s", strings.Join(paths, ", "))
 	}
 	if options.Existing, err = c.existingObjects(); err != nil {
 		return ExitFailure, err
@@ -104,12 +117,18 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 		return ExitFailure, err
 	case planned.Summary[plan.Hold]+planned.Summary[plan.Blocked] > 0:
 		return max(ExitFaults, incomplete), nil
+	case !f.detailed || incomplete != ExitOK:
+		return incomplete, nil
+	case planned.HasChanges():
+		return exitChanges, nil
+	case len(planned.NotPruned) > 0:
+		return ExitFailure, errors.New("cannot tell that nothing changes, because namespaces were not pruned")
 	}
-	return incomplete, nil
+	return ExitOK, nil
 }
 
 // harborResources returns the Harbor resources of a build, which must be those of one cluster.
-func harborResources(built *lint.Built, paths []string) ([]*unstructured.Unstructured, error) {
+func harborResources(built *lint.Built) ([]*unstructured.Unstructured, error) {
 	var resources []*unstructured.Unstructured
 	clusters := map[string]bool{}
 	for _, a := range built.Objects {
@@ -119,9 +138,6 @@ func harborResources(built *lint.Built, paths []string) ([]*unstructured.Unstruc
 	}
 	if delete(clusters, ""); len(clusters) > 1 {
 		return nil, fmt.Errorf("several clusters have Harbor resources; choose one with --cluster: %q", slices.Sorted(maps.Keys(clusters)))
-	}
-	if len(resources) == 0 {
-		return nil, fmt.Errorf("no Harbor resources found in %s", strings.Join(paths, ", "))
 	}
 	return resources, nil
 }

@@ -144,13 +144,14 @@ func TestAnAnswerThatDoesNotComeMayHaveArrived(t *testing.T) {
 }
 
 func TestEndpointsOfMetricsNameNoObject(t *testing.T) {
+	const signature = "/projects/alpha/repositories/web/artifacts/sha256:1"
 	got := map[string]string{}
-	for _, at := range []string{"/projects/12/members/3", "/projects/alpha", "/scanners/0d9b-11", "/labels", "/system/gc/schedule"} {
+	for _, at := range []string{"/projects/12/members/3", "/projects/alpha", "/scanners/0d9b-11", "/labels", "/system/gc/schedule", signature} {
 		got[at] = harborclient.Endpoint(at)
 	}
 	want := map[string]string{
 		"/projects/12/members/3": "/projects/:id/members/:id", "/projects/alpha": "/projects/:project", "/scanners/0d9b-11": "/scanners/:scanner",
-		"/labels": "/labels", "/system/gc/schedule": "/system/gc/schedule",
+		"/labels": "/labels", "/system/gc/schedule": "/system/gc/schedule", signature: "/projects/:project/repositories/:repository/artifacts/:digest",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)

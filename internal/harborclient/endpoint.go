@@ -18,6 +18,9 @@ func Endpoint(at string) string {
 			if strings.HasSuffix(at, "/artifacts") && i < len(parts)-1 {
 				return strings.Join(parts[:i], "/") + "/:repository/artifacts"
 			}
+			if len(parts) > i+2 && parts[len(parts)-2] == "artifacts" {
+				return strings.Join(parts[:i], "/") + "/:repository/artifacts/:digest"
+			}
 			return strings.Join(parts[:i], "/") + "/:repository"
 		}
 	}

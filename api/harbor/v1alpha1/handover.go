@@ -5,6 +5,8 @@ const (
 	ReasonAwaitingSuccessor = "AwaitingSuccessor"
 	// EventHandedOver (Normal) says that a deleted resource left its object to another one.
 	EventHandedOver = "HandedOver"
+	// EventSecretTakenOver (Normal) says that a Robot now writes a Secret that was written for a deleted one.
+	EventSecretTakenOver = "SecretTakenOver"
 	// EventTokenMoved (Normal) says that the token of a Robot was copied into its new Secret or key.
 	EventTokenMoved = "TokenMoved"
 )

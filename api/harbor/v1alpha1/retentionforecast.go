@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -31,9 +32,21 @@ const (
 	ReasonDryRun = "DryRun"
 )
 
+// Events about a scheduled run that exceeds spec.maxDeletions. Both are warnings.
+const (
+	// EventRunStopped says that Harbor was told to stop the run.
+	EventRunStopped = "RunStopped"
+	// EventRunNotStopped says that the account may not list or stop runs.
+	EventRunNotStopped = "RunNotStopped"
+)
+
 // RetentionForecast is what a run of retention rules would delete at one time.
 type RetentionForecast struct {
 	RetentionResult `json:",inline"`
+	// TiesRetained is how many of the artifacts in wouldDelete stay at least. They tie for the last places of a rule that counts, and Harbor
+	// chooses among them. maxDeletions is compared with the difference.
+	// +optional
+	TiesRetained int64 `json:"tiesRetained,omitempty"`
 	// NewlyDeleted is how many of the deleted artifacts the earlier rules kept.
 	// +optional
 	NewlyDeleted int64 `json:"newlyDeleted,omitempty"`
@@ -55,8 +68,22 @@ type RetentionForecast struct {
 	NextRun *metav1.Time `json:"nextRun,omitempty"`
 	// Time is when the artifacts were read.
 	Time metav1.Time `json:"time"`
+	// ReadSeconds is how long that took.
+	// +optional
+	ReadSeconds int64 `json:"readSeconds,omitempty"`
 	// ObservedGeneration is the generation of the resource at that time.
 	ObservedGeneration int64 `json:"observedGeneration"`
+}
+
+// MostDeleted is the most artifacts that the run deletes, however Harbor breaks ties.
+func (f *RetentionForecast) MostDeleted() int64 { return f.WouldDelete - f.TiesRetained }
+
+// Share says how much the run deletes, as in "4 of 9 artifacts".
+func (f *RetentionForecast) Share() string {
+	if f.TiesRetained > 0 {
+		return fmt.Sprintf("up to %d of %d artifacts, chosen among %d because of ties", f.MostDeleted(), f.Total, f.WouldDelete)
+	}
+	return fmt.Sprintf("%d of %d artifacts", f.WouldDelete, f.Total)
 }
 
 // RetentionChange is a write to a retention policy.

@@ -23,7 +23,8 @@ type artifactVisitor interface {
 }
 
 // scanProject reads the artifacts of a project page by page, and keeps none of them. The context has the scanTimeout.
-func scanProject(ctx context.Context, harbor *harborclient.Client, project string, v artifactVisitor) error {
+// The query is that of the lists of artifacts.
+func scanProject(ctx context.Context, harbor *harborclient.Client, project string, query url.Values, v artifactVisitor) error {
 	type repositoryBody struct {
 		Name string `json:"name"`
 	}
@@ -31,11 +32,10 @@ func scanProject(ctx context.Context, harbor *harborclient.Client, project strin
 	repositoryName := func(r repositoryBody) string { return r.Name }
 	digest := func(a artifact) string { return a.Digest }
 	var failed error
-	err := eachOnce(ctx, harbor, at, repositoryName, func(r repositoryBody) bool {
+	err := eachOnce(ctx, harbor, at, nil, repositoryName, func(r repositoryBody) bool {
 		name, more := strings.TrimPrefix(r.Name, project+"/"), true
 		if v.enter(name) {
-			// Harbor decodes the name of a repository twice.
-			failed = eachOnce(ctx, harbor, at+"/"+url.PathEscape(url.PathEscape(name))+"/artifacts", digest, func(a artifact) bool {
+			failed = eachOnce(ctx, harbor, artifactsPath(project, name), query, digest, func(a artifact) bool {
 				more = v.visit(a)
 				return more
 			})
@@ -48,10 +48,15 @@ func scanProject(ctx context.Context, harbor *harborclient.Client, project strin
 	return errors.Join(err, failed)
 }
 
+// artifactsPath is the list of a repository, whose name Harbor decodes twice.
+func artifactsPath(project, repository string) string {
+	return "/projects/" + project + "/repositories/" + url.PathEscape(url.PathEscape(repository)) + "/artifacts"
+}
+
 // eachOnce calls visit for the entries of a list until it returns false. A push moves entries to the next page, where they are skipped.
-func eachOnce[T any](ctx context.Context, harbor *harborclient.Client, at string, key func(T) string, visit func(T) bool) error {
+func eachOnce[T any](ctx context.Context, harbor *harborclient.Client, at string, query url.Values, key func(T) string, visit func(T) bool) error {
 	var previous map[string]bool
-	for page, err := range harborclient.Pages[T](ctx, harbor, at, nil) {
+	for page, err := range harborclient.Pages[T](ctx, harbor, at, query) {
 		if err != nil {
 			return err
 		}

@@ -23,6 +23,9 @@ type configurationBody map[string]setting
 type setting struct {
 	Value    any  `json:"value"`
 	Editable bool `json:"editable"`
+
+	// fromSecret says that the wanted value is that of a Secret.
+	fromSecret bool
 }
 
 // isHidden reports whether Harbor never shows a setting.
@@ -104,7 +107,7 @@ func (configurations) Desired(ctx context.Context, refs *lifecycle.References, o
 		} else if written := o.Spec.Settings[name].Value; written != nil {
 			_ = json.Unmarshal(written.Raw, &value) // The API server has parsed it.
 		}
-		want[name] = setting{Value: value}
+		want[name] = setting{Value: value, fromSecret: o.Spec.Settings[name].ValueFrom != nil}
 	}
 	if o.Spec.CVEAllowlist != nil || o.Status.CVEAllowlistApplied {
 		want[systemAllowlist] = setting{Value: allowlistOf(o.Spec.CVEAllowlist)}

@@ -18,6 +18,14 @@ type field[R any] struct {
 	keep    func(live R, want *R)
 	// reset wants Harbor's default where the field is left open. It is nil for a field that never is.
 	reset func(want *R)
+	// show returns the value for people, without anything secret.
+	show func(R) string
+}
+
+// shownAs returns the field with another way to show its value.
+func (f field[R]) shownAs(show func(R) string) field[R] {
+	f.show = show
+	return f
 }
 
 // fields compares and preserves objects of one kind. An adapter embeds it.
@@ -25,27 +33,32 @@ type fields[R any] []field[R]
 
 // plain is a field whose values are compared with ==.
 func plain[R any, V comparable](name string, at func(*R) *V) field[R] {
-	return compared(name, at, func(live, want V) bool { return live == want })
+	return compared(name, at, func(live, want V) bool { return live == want }).shownAs(func(o R) string { return describeValue(*at(&o)) })
 }
 
 // optional is a field that is not managed while it is nil. Harbor omits zero values from its answers.
 func optional[R any, V comparable](name string, at func(*R) **V) field[R] {
 	f := compared(name, at, func(live, want *V) bool { return want == nil || *want == *cmp.Or(live, new(V)) })
 	f.reset = func(want *R) { *at(want) = cmp.Or(*at(want), new(V)) }
+	f.show = func(o R) string { return describeValue(*cmp.Or(*at(&o), new(V))) }
 	return f
 }
 
 // nameField is the name of an object that can be renamed in Harbor. It is managed whether the spec has it or not.
 func nameField[R any](of func(R) string) field[R] {
-	return field[R]{name: "name", equal: func(live, want R) bool { return of(live) == of(want) }, keep: func(R, *R) {}}
+	return field[R]{
+		name: "name", equal: func(live, want R) bool { return of(live) == of(want) }, keep: func(R, *R) {},
+		show: func(o R) string { return describeValue(of(o)) },
+	}
 }
 
-// compared is a field with a comparison of its own.
+// compared is a field with a comparison of its own. Its value is masked unless shownAs says otherwise.
 func compared[R, V any](name string, at func(*R) *V, equal func(live, want V) bool, aliases ...string) field[R] {
 	return field[R]{
 		name: name, aliases: aliases,
 		equal: func(live, want R) bool { return equal(*at(&live), *at(&want)) },
 		keep:  func(live R, want *R) { *at(want) = *at(&live) },
+		show:  func(R) string { return lifecycle.Masked },
 	}
 }
 
@@ -58,6 +71,15 @@ func (fs fields[R]) Diff(live, want R) []string {
 		}
 	}
 	return names
+}
+
+// Describe returns the values of a field.
+func (fs fields[R]) Describe(name string, live, want R) (old, next string, known bool) {
+	i := slices.IndexFunc(fs, func(f field[R]) bool { return f.name == name })
+	if i < 0 || fs[i].show == nil {
+		return "", "", false
+	}
+	return fs[i].show(live), fs[i].show(want), true
 }
 
 // Preserve keeps Harbor's value in each field that is not named.

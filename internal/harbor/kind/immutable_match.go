@@ -39,7 +39,7 @@ func matchTags(ctx context.Context, s *tagRuleScope, want tagRuleBody) *v1alpha1
 	defer cancel()
 	search := &tagSearch{matcher: newMatcher(ctx), rule: want}
 	match := &v1alpha1.TagMatch{ObservedGeneration: s.Object.Generation}
-	if err := cmp.Or(scanProject(ctx, s.Harbor.Client, want.projectName, search), search.matcher.Err()); err != nil {
+	if err := cmp.Or(scanProject(ctx, s.Harbor.Client, want.projectName, nil, search), search.matcher.Err()); err != nil {
 		match.NextCheck = &metav1.Time{Time: s.Now().Add(flagUnchecked(s, err))}
 		return match
 	}

@@ -59,8 +59,9 @@ func immutableTagRule() lifecycle.Registrable {
 		Fingerprint: func(b tagRuleBody) string {
 			return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, b.selectorsBody)))
 		},
-		Publish: publishTagMatch,
-		Project: func(o *v1alpha1.ImmutableTagRule) string { return o.Spec.ProjectRef.Name },
+		Protects: func(live tagRuleBody) bool { return !live.Disabled },
+		Publish:  publishTagMatch,
+		Project:  func(o *v1alpha1.ImmutableTagRule) string { return o.Spec.ProjectRef.Name },
 	}
 }
 
@@ -108,7 +109,9 @@ func (t tagRules) Update(ctx context.Context, id string, live, want tagRuleBody)
 func tagRuleFields() fields[tagRuleBody] {
 	return fields[tagRuleBody]{
 		plain("disabled", func(b *tagRuleBody) *bool { return &b.Disabled }),
-		compared("tagSelectors", func(b *tagRuleBody) *[]selectorBody { return &b.Tags }, slices.Equal),
-		compared("scopeSelectors", func(b *tagRuleBody) *map[string][]selectorBody { return &b.Scope }, sameScope),
+		compared("tagSelectors", func(b *tagRuleBody) *[]selectorBody { return &b.Tags }, slices.Equal).
+			shownAs(func(b tagRuleBody) string { return describeSelectors(b.Tags) }),
+		compared("scopeSelectors", func(b *tagRuleBody) *map[string][]selectorBody { return &b.Scope }, sameScope).
+			shownAs(func(b tagRuleBody) string { return describeSelectors(b.Scope[repository]) }),
 	}
 }

@@ -207,6 +207,7 @@ func (m members) Update(ctx context.Context, id string, _, want memberBody) erro
 
 func memberFields() fields[memberBody] {
 	return fields[memberBody]{
-		plain("role", func(b *memberBody) *int64 { return &b.RoleID }),
+		plain("role", func(b *memberBody) *int64 { return &b.RoleID }).
+			shownAs(func(b memberBody) string { return roleName(b.RoleID) }),
 	}
 }

@@ -18,7 +18,7 @@ func previewStorageLimit(ctx context.Context, s *projectScope, id string, want p
 	quota, message, err := quotaToChange(ctx, s.Harbor.Client, id, s.Object.Status.StorageLimit, *cmp.Or(want.StorageLimit, new(int64)))
 	switch {
 	case quota != "":
-		planned.Change("storage_limit")
+		planned.ChangeValue("storage_limit", describeLimit(s.Object.Status.StorageLimit), describeLimit(want.StorageLimit))
 	case message != "" && planned.Assumed:
 		planned.NotCompared = append(planned.NotCompared, "storage_limit") // Only the status tells an edit from a quota set in Harbor.
 	case message != "":
@@ -37,10 +37,10 @@ func previewToken(_ context.Context, s *robotScope, id string, want robotBody, p
 		want.made = want.issued(s.Live, s.Now())
 	}
 	if account.live.Duration = want.days(s.Live); account.live.Duration != s.Live.Duration {
-		planned.Change("duration")
+		planned.ChangeValue("duration", describeDuration(s.Live.Duration), describeDuration(account.live.Duration))
 	}
 	if left, expires := account.left(want, s.Now()); expires && left <= 0 && s.Object.Spec.TokenFrom == nil {
-		planned.Change("token")
+		planned.ChangeValue("token", lifecycle.Masked, lifecycle.Masked)
 		planned.Warnings = append(planned.Warnings, "the token is about to expire, so it is replaced")
 	}
 	return outcome.Continue{}
@@ -54,7 +54,7 @@ func previewRetention(ctx context.Context, s *retentionScope, _ string, want ret
 		planned.Warnings = append(planned.Warnings, "dryRun is set, so the rules in Harbor stay as they are")
 	}
 	if d.Disarm && s.Live.Trigger.cron() != "" {
-		planned.Change("trigger")
+		planned.ChangeValue("trigger", describeTrigger(s.Live), none)
 	} else if want.dryRun || d.Held != nil {
 		previewStoredLimit(ctx, s, storedPolicy(s.Live, want), planned)
 	}
@@ -77,7 +77,7 @@ func previewStoredLimit(ctx context.Context, s *retentionScope, stored retention
 	case err != nil:
 		planned.ForecastFailed = true
 	case exceeds(f, s.Object):
-		planned.Change("trigger")
+		planned.ChangeValue("trigger", describeTrigger(stored), none)
 		planned.Warnings = append(planned.Warnings, "the schedule of the rules in Harbor is removed: "+limitMessage(f, s.Object))
 	}
 }

@@ -26,6 +26,8 @@ type projectBody struct {
 	ProjectName string `json:"project_name,omitempty"`
 	// OwnerID is the user who created it.
 	OwnerID int64 `json:"owner_id,omitempty"`
+	// Repositories is shown only.
+	Repositories int64 `json:"repo_count,omitempty"`
 	// RegistryID and StorageLimit count when the project is created, and never again.
 	RegistryID   int64             `json:"registry_id,omitempty"`
 	StorageLimit *int64            `json:"storage_limit,omitempty"`
@@ -71,6 +73,12 @@ func project() lifecycle.Registrable {
 				return ""
 			}
 			return "spec.registryRef: the project in Harbor is not a proxy cache of this registry, and Harbor cannot change that; use a project of another name"
+		},
+		Undeletable: func(live projectBody) string {
+			if live.Repositories == 0 {
+				return ""
+			}
+			return "Harbor refuses to delete the project while it has repositories, so the resource stays with DeletionBlocked"
 		},
 		// Harbor lets only its administrators set a limit, and the connection may be one for many namespaces.
 		Administrative: func(o *v1alpha1.Project) bool { return o.Spec.StorageLimit != nil },

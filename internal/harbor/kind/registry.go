@@ -149,10 +149,12 @@ func registryFields() fields[registryBody] {
 	return fields[registryBody]{
 		nameField(func(b registryBody) string { return b.Name }),
 		plain("description", func(b *registryBody) *string { return &b.Description }),
-		compared("url", func(b *registryBody) *string { return &b.URL }, sameURL),
+		compared("url", func(b *registryBody) *string { return &b.URL }, sameURL).
+			shownAs(func(b registryBody) string { return describeValue(b.URL) }),
 		plain("insecure", func(b *registryBody) *bool { return &b.Insecure }),
 		compared("credential", func(b *registryBody) **registryCredential { return &b.Credential }, sameAccount),
-		compared("caCertificate", func(b *registryBody) *string { return &b.CA }, sameCA, "caCertificateRef"),
+		compared("caCertificate", func(b *registryBody) *string { return &b.CA }, sameCA, "caCertificateRef").
+			shownAs(func(b registryBody) string { return describeCertificate(b.CA) }),
 	}
 }
 

@@ -136,12 +136,16 @@ func replicationFields() fields[replicationBody] {
 	return fields[replicationBody]{
 		nameField(func(b replicationBody) string { return b.Name }),
 		plain("description", func(b *replicationBody) *string { return &b.Description }),
-		compared("sourceRegistryRef", func(b *replicationBody) *replicationSide { return &b.Source }, replicationSide.same, "destinationRegistryRef"),
-		compared("destinationRegistryRef", func(b *replicationBody) *replicationSide { return &b.Destination }, replicationSide.same, "sourceRegistryRef"),
+		compared("sourceRegistryRef", func(b *replicationBody) *replicationSide { return &b.Source }, replicationSide.same, "destinationRegistryRef").
+			shownAs(func(b replicationBody) string { return b.Source.describe() }),
+		compared("destinationRegistryRef", func(b *replicationBody) *replicationSide { return &b.Destination }, replicationSide.same, "sourceRegistryRef").
+			shownAs(func(b replicationBody) string { return b.Destination.describe() }),
 		plain("destNamespace", func(b *replicationBody) *string { return &b.DestNamespace }),
 		optional("destNamespaceReplaceCount", func(b *replicationBody) **int64 { return &b.ReplaceCount }),
-		compared("trigger", func(b *replicationBody) *replicationTrigger { return &b.Trigger }, replicationTrigger.same),
-		compared("filters", func(b *replicationBody) *[]replicationFilter { return &b.Filters }, sameFilters),
+		compared("trigger", func(b *replicationBody) *replicationTrigger { return &b.Trigger }, replicationTrigger.same).
+			shownAs(func(b replicationBody) string { return describeSchedule(b.Trigger.Type, b.Trigger.Settings.Cron) }),
+		compared("filters", func(b *replicationBody) *[]replicationFilter { return &b.Filters }, sameFilters).
+			shownAs(describeFilters),
 		optional("replicateDeletion", func(b *replicationBody) **bool { return &b.Deletion }),
 		optional("override", func(b *replicationBody) **bool { return &b.Override }),
 		optional("enabled", func(b *replicationBody) **bool { return &b.Enabled }),

@@ -30,6 +30,8 @@ type executionBody struct {
 	ID     int64  `json:"id,omitempty"`
 	DryRun bool   `json:"dry_run"`
 	Status string `json:"status,omitempty"`
+	// Trigger is Schedule for a run that no person started.
+	Trigger string `json:"trigger,omitempty"`
 }
 
 // taskBody is the part of a run for one repository.

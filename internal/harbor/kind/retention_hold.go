@@ -28,6 +28,12 @@ func checkRetentionChange(ctx context.Context, s *retentionScope, id string, wan
 	if err := undoTrial(ctx, s.Harbor.Client, id, s.Live); err != nil {
 		return connection.Outcome(err)
 	}
+	if id != "" && status.Schedule == "" && limited(s.Object) {
+		// The limit may have removed the schedule, and then failed to stop its run.
+		if o := stopExcessiveRuns(ctx, s, id, storedPolicy(s.Live, want), nil); o.Stops() {
+			return o
+		}
+	}
 	forgetRulesThatRan(status, s.Now())
 	change := &v1alpha1.RetentionChange{Schedule: want.Trigger.cron()}
 	if inEffect := rulesInEffect(s.Live, want); !keepsAll(inEffect, want.Rules) {
@@ -65,7 +71,9 @@ func decideOnce(ctx context.Context, s *retentionScope, want retentionBody) rete
 	if pending := s.Object.Status.Pending; pending != nil && describes(pending.Forecast, s.Object, want) && s.Now().Before(freshUntil(pending.Forecast)) {
 		return decideByForecast(pending.Forecast, s.Object, s.Live, want)
 	}
-	return decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
+	d := decideRetention(ctx, s.Harbor.Client, s.Object, s.Live, want, s.Now())
+	noteReadTime(d.Forecast, s.Now())
+	return d
 }
 
 // announce tells what a change newly deletes, or that this is not known.

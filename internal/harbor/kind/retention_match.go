@@ -17,6 +17,20 @@ type artifact struct {
 
 	Digest string        `json:"digest"`
 	Tags   []artifactTag `json:"tags"`
+	// References are the children of an index.
+	References []artifactReference `json:"references"`
+	// Accessories are listed only on request.
+	Accessories []accessory `json:"accessories"`
+}
+
+type artifactReference struct {
+	Child string `json:"child_digest"`
+}
+
+// accessory is a signature, an SBOM or the like. Harbor deletes it with its artifact.
+type accessory struct {
+	Type   string `json:"type"`
+	Digest string `json:"digest"`
 }
 
 type artifactTag struct {
@@ -115,6 +129,12 @@ func (r retentionRuleBody) counts() bool { return strings.HasPrefix(r.Template, 
 // retains reports whether a rule that does not count retains an artifact that it selects.
 func (r retentionRuleBody) retains(a artifact, now time.Time) bool {
 	return !strings.Contains(r.Template, "Days") || a.lastUse(r.Template) >= now.Add(-24*time.Hour*time.Duration(r.number())).Unix()
+}
+
+// includes reports whether a rule that counts retains whatever another one does in a repository that both cover. Harbor sorts the same
+// artifacts in the same way for both, so that holds among ties too.
+func (r retentionRuleBody) includes(other retentionRuleBody) bool {
+	return r.Template == other.Template && r.number() >= other.number() && slices.Equal(r.Tags, other.Tags)
 }
 
 // keepsAll reports whether the rules alone prove that next deletes nothing that earlier keeps. False proves nothing.

@@ -10,22 +10,29 @@ import (
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 )
 
-// tally works out what retention rules delete, from artifacts that it sees once. It holds only those that a counting rule retains so far.
+// tally works out what retention rules may delete, from artifacts that it sees once. It holds only those whose fate is still open: the ones
+// that a counting rule may retain, and indexes and their children.
 type tally struct {
 	matcher *matcher
 	now     time.Time
 	// policies are the rules to forecast, and then the earlier ones to compare them with.
 	policies  [][]retentionRuleBody
 	immutable []tagRuleBody
+	// tagsOf returns the tags of a signature, none if they are unknown.
+	tagsOf func(repository, digest string) []string
 
 	// repository is the one being read, and active has the rules of all policies that cover it.
 	repository string
 	active     []*activeRule
 	// uncovered has 1 for each policy that leaves the repository alone.
 	uncovered []int
+	// indexes has the indexes that may stay, by the digests of their children. Harbor lists an index before its children, which are older.
+	indexes map[string][]*candidate
+	// children are the listed ones among those, in the order of the list.
+	children []*candidate
 
 	matched               []bool
-	total                 int64
+	total, tiesRetained   int64
 	deleted, newlyDeleted examples
 }
 
@@ -34,7 +41,7 @@ type activeRule struct {
 	retentionRuleBody
 
 	policy, index int
-	// newest are the artifacts that a counting rule retains so far, newest first.
+	// newest are the artifacts that a counting rule may retain so far, newest first. They exceed its number if several tie for the last place.
 	newest []ranked
 }
 
@@ -46,12 +53,19 @@ type ranked struct {
 
 // candidate is an artifact whose fate may still depend on later ones.
 type candidate struct {
-	name              string
-	tagged, immutable bool
-	// retainedBy is the number of rules of each policy that retain it.
+	name   string
+	tagged bool
+	// protected says that Harbor refuses to delete it, and deletable that the forecast names it.
+	protected, deletable bool
+	// retainedBy is the number of rules and indexes that retain it under each policy.
 	retainedBy []int
-	// undecided is the number of counting rules among them.
+	// undecided is the number of counting rules among them, and one more if it has parents.
 	undecided int
+	// parents are the indexes that have it, and references its own children.
+	parents    []*candidate
+	references []artifactReference
+	// signatures are the digests of those that may have an immutable tag.
+	signatures []string
 }
 
 func newTally(m *matcher, now time.Time, rules []retentionRuleBody, earlier ...[]retentionRuleBody) *tally {
@@ -76,9 +90,10 @@ func (t *tally) visit(a artifact) bool {
 	tags := a.tagNames()
 	c := &candidate{
 		name: artifactName(t.repository, a.Digest, strings.Join(tags, ",")), tagged: len(tags) > 0,
-		immutable:  slices.ContainsFunc(t.immutable, func(rule tagRuleBody) bool { return t.matcher.protects(rule, t.repository, tags) }),
+		protected: t.isImmutable(tags), signatures: t.signaturesOf(a),
 		retainedBy: slices.Clone(t.uncovered), undecided: 1, // Until every rule has seen it.
 	}
+	t.link(c, a)
 	for _, rule := range t.active {
 		if !t.matcher.selects(rule.retentionRuleBody, tags) {
 			continue
@@ -96,39 +111,96 @@ func (t *tally) visit(a artifact) bool {
 	return t.matcher.Err() == nil
 }
 
-// rank gives an artifact its place in a counting rule, and drops the oldest if there are too many. Of equals, the first listed stays.
+// rank gives an artifact its place in a counting rule, and drops those that are older than the one in its last place.
 func (t *tally) rank(rule *activeRule, r ranked) {
 	r.retainedBy[rule.policy]++
 	r.undecided++
-	place := sort.Search(len(rule.newest), func(i int) bool { return rule.newest[i].lastUse < r.lastUse })
-	rule.newest = slices.Insert(rule.newest, place, r)
-	if last := len(rule.newest) - 1; int64(last) == rule.number() {
-		oldest := rule.newest[last]
-		rule.newest = rule.newest[:last]
-		oldest.retainedBy[rule.policy]--
-		t.decide(oldest.candidate)
+	rule.newest = slices.Insert(rule.newest, rule.firstOlder(r.lastUse), r)
+	places := rule.number()
+	if int64(len(rule.newest)) <= places {
+		return
 	}
+	end := 0
+	if places > 0 {
+		end = rule.firstOlder(rule.newest[places-1].lastUse)
+	}
+	for _, older := range rule.newest[end:] {
+		older.retainedBy[rule.policy]--
+		t.decide(older.candidate)
+	}
+	rule.newest = slices.Delete(rule.newest, end, len(rule.newest))
+}
+
+func (r *activeRule) firstOlder(lastUse int64) int {
+	return sort.Search(len(r.newest), func(i int) bool { return r.newest[i].lastUse < lastUse })
+}
+
+// ties returns the artifacts that compete for the last places of a rule, and the number of those places. Harbor's sort is not stable, so
+// any of them may go.
+func (r *activeRule) ties() (tied []ranked, places int64) {
+	if int64(len(r.newest)) <= r.number() {
+		return nil, 0
+	}
+	first := r.firstOlder(r.newest[len(r.newest)-1].lastUse + 1)
+	return r.newest[first:], r.number() - int64(first)
 }
 
 // decide notes that one more rule is done with an artifact, and counts the artifact after the last.
 func (t *tally) decide(c *candidate) {
-	if c.undecided--; c.undecided > 0 || c.immutable || c.retainedBy[0] > 0 {
+	if c.undecided--; c.undecided > 0 || c.protected || c.retainedBy[0] > 0 {
 		return
 	}
+	if c.protected = t.hasImmutableSignature(c); c.protected {
+		return
+	}
+	c.deletable = true
 	t.deleted.add(c)
 	if slices.Max(c.retainedBy) > 0 {
 		t.newlyDeleted.add(c)
+	} else {
+		t.unlink(c)
 	}
 }
 
-// leave ends a repository: what the counting rules have now, they retain.
+// leave ends a repository. A tie counts against the artifact under the rules to forecast, and for it under an earlier rule that they weaken.
 func (t *tally) leave() {
 	for _, rule := range t.active {
+		if t.isInForce(rule) {
+			tied, _ := rule.ties()
+			for _, r := range tied {
+				r.retainedBy[rule.policy]--
+			}
+		}
 		for _, r := range rule.newest {
 			t.decide(r.candidate)
 		}
 	}
+	t.decideChildren()
+	t.tiesRetained += t.retainedAmongTies()
 	t.active = nil
+}
+
+// isInForce reports whether a rule is one of those to forecast, or one of those includes it.
+func (t *tally) isInForce(rule *activeRule) bool {
+	return slices.ContainsFunc(t.active, func(other *activeRule) bool { return other.policy == 0 && other.includes(rule.retentionRuleBody) })
+}
+
+// retainedAmongTies is how many deletable artifacts of the repository stay at least: places go first to ties that stay in any case.
+func (t *tally) retainedAmongTies() int64 {
+	var most int64
+	for _, rule := range t.active {
+		if rule.policy != 0 {
+			continue
+		}
+		tied, places := rule.ties()
+		for _, r := range tied {
+			if !r.deletable {
+				places--
+			}
+		}
+		most = max(most, places)
+	}
+	return most
 }
 
 // forecast ends the tally.
@@ -136,6 +208,7 @@ func (t *tally) forecast() v1alpha1.RetentionForecast {
 	t.leave()
 	f := v1alpha1.RetentionForecast{
 		RetentionResult: v1alpha1.RetentionResult{Total: t.total, WouldDelete: t.deleted.count, Artifacts: t.deleted.names()},
+		TiesRetained:    t.tiesRetained,
 		NewlyDeleted:    t.newlyDeleted.count, NewlyDeletedArtifacts: t.newlyDeleted.names(), Digest: digestOf(t.policies[0]),
 	}
 	var i int32

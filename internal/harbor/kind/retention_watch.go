@@ -49,7 +49,7 @@ func storedPolicy(live, want retentionBody) retentionBody {
 }
 
 // watchSchedule keeps the status true to the policy in Harbor. If its next run exceeds the limit, it removes the schedule there and in
-// armed, and returns the forecast of that run.
+// armed, stops a run that has begun, and returns the forecast of that run.
 func watchSchedule(ctx context.Context, s *retentionScope, id string, armed *retentionBody) (*v1alpha1.RetentionForecast, outcome.Outcome) {
 	status := &s.Object.Status
 	status.Schedule = armed.Trigger.cron()
@@ -64,7 +64,7 @@ func watchSchedule(ctx context.Context, s *retentionScope, id string, armed *ret
 	armed.Trigger.Settings.Cron = new("")
 	status.Forecast, status.NextForecast, status.EarlierRules = nil, nil, nil
 	flagForecast(s)
-	return f, outcome.Continue{}
+	return f, stopExcessiveRuns(ctx, s, id, *armed, f)
 }
 
 func disarm(ctx context.Context, s *retentionScope, id, why string) outcome.Outcome {
@@ -96,6 +96,7 @@ func renewForecast(ctx context.Context, s *retentionScope, armed retentionBody) 
 	f, err := forecastRun(ctx, s.Harbor.Client, armed, now, earlierRules(status)...)
 	if err == nil {
 		f.ObservedGeneration = s.Object.Generation
+		noteReadTime(f, s.Now())
 		keepForecast(s, f)
 		return
 	}
@@ -107,7 +108,11 @@ func renewForecast(ctx context.Context, s *retentionScope, armed retentionBody) 
 
 func keepForecast(s *retentionScope, f *v1alpha1.RetentionForecast) {
 	status := &s.Object.Status
-	status.Forecast, status.NextForecast = f, &metav1.Time{Time: renewalOf(f)}
+	renewal := renewalOf(f)
+	if limited(s.Object) {
+		renewal = beforeRun(f, renewal, finalLead)
+	}
+	status.Forecast, status.NextForecast = f, &metav1.Time{Time: renewal}
 	if f.Schedule == "" && f.NewlyDeleted == 0 {
 		status.Forecast, status.NextForecast, status.EarlierRules = nil, nil, nil
 	}

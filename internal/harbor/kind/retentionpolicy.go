@@ -180,10 +180,11 @@ func (r retentions) Delete(ctx context.Context, id string) error {
 
 func retentionFields() fields[retentionBody] {
 	return fields[retentionBody]{
-		compared("rules", func(b *retentionBody) *[]retentionRuleBody { return &b.Rules }, sameRules),
+		compared("rules", func(b *retentionBody) *[]retentionRuleBody { return &b.Rules }, sameRules).
+			shownAs(describeRules),
 		compared("trigger", func(b *retentionBody) *retentionTriggerBody { return &b.Trigger }, func(live, want retentionTriggerBody) bool {
 			return !live.broken() && live.cron() == want.cron()
-		}),
+		}).shownAs(describeTrigger),
 	}
 }
 

@@ -143,7 +143,7 @@ func robotFields() fields[robotBody] {
 		optional("disable", func(b *robotBody) **bool { return &b.Disable }),
 		compared("permissions", func(b *robotBody) *[]robotPermission { return &b.Permissions }, func(live, want []robotPermission) bool {
 			return maps.Equal(rights(live), rights(want))
-		}),
+		}).shownAs(describePermissions),
 		{
 			name:  "duration",
 			equal: func(live, want robotBody) bool { return live.Duration == want.days(live) },

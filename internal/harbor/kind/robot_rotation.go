@@ -31,14 +31,17 @@ type tokenKeeper struct {
 func (k *tokenKeeper) ensure(ctx context.Context) (string, outcome.Outcome) {
 	name, key := tokenSecret(k.Object)
 	secret, writable := ownSecret(ctx, k.robotScope, name, corev1.SecretTypeOpaque)
+	status := &k.Object.Status
+	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil || k.Object.Spec.TokenNonce != ""
+	if mayRevoke || k.want.givenToken != "" {
+		secret, writable = inheritSecret(ctx, k.robotScope, secret, corev1.SecretTypeOpaque, writable)
+	}
 	k.secret, k.key = secret, key
 	if !writable.Stops() && k.account.token == "" {
 		if o := k.moveToken(ctx); o.Stops() {
 			return "", o
 		}
 	}
-	status := &k.Object.Status
-	mayRevoke := status.Ownership.Origin != v1alpha1.OriginAdopted || status.LastRotatedAt != nil || k.Object.Spec.TokenNonce != ""
 	switch {
 	case secret == nil, (mayRevoke || k.want.givenToken != "") && writable.Stops():
 		return "", writable

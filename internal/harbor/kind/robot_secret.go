@@ -80,7 +80,7 @@ type dockerConfig struct {
 // connection.
 func writePullSecret(ctx context.Context, s *robotScope, username, token string) outcome.Outcome {
 	secret, o := ownSecret(ctx, s, s.Object.Spec.PullSecret, corev1.SecretTypeDockerConfigJson)
-	if o.Stops() {
+	if secret, o = inheritSecret(ctx, s, secret, corev1.SecretTypeDockerConfigJson, o); o.Stops() {
 		return o
 	}
 	login := dockerLogin{Username: username, Password: token, Auth: base64.StdEncoding.EncodeToString([]byte(username + ":" + token))}

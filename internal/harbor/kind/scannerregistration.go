@@ -106,11 +106,13 @@ func scannerFields() fields[scannerBody] {
 	return fields[scannerBody]{
 		nameField(func(b scannerBody) string { return b.Name }),
 		plain("description", func(b *scannerBody) *string { return &b.Description }),
-		compared("url", func(b *scannerBody) *string { return &b.URL }, sameURL),
+		compared("url", func(b *scannerBody) *string { return &b.URL }, sameURL).
+			shownAs(func(b scannerBody) string { return describeValue(b.URL) }),
 		plain("auth", func(b *scannerBody) *string { return &b.Auth }),
 		plain("skipCertVerify", func(b *scannerBody) *bool { return &b.SkipCertVerify }),
 		plain("useInternalAddr", func(b *scannerBody) *bool { return &b.UseInternalAddr }),
 		plain("disabled", func(b *scannerBody) *bool { return &b.Disabled }),
-		compared("default", func(b *scannerBody) *bool { return &b.Default }, func(live, want bool) bool { return live || !want }),
+		compared("default", func(b *scannerBody) *bool { return &b.Default }, func(live, want bool) bool { return live || !want }).
+			shownAs(func(b scannerBody) string { return describeValue(b.Default) }),
 	}
 }

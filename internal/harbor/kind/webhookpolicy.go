@@ -95,8 +95,10 @@ func webhookFields() fields[webhookBody] {
 		nameField(func(b webhookBody) string { return b.Name }),
 		plain("description", func(b *webhookBody) *string { return &b.Description }),
 		plain("enabled", func(b *webhookBody) *bool { return &b.Enabled }),
-		compared("targets", func(b *webhookBody) *[]webhookTargetBody { return &b.Targets }, sameTargets),
-		compared("eventTypes", func(b *webhookBody) *[]string { return &b.EventTypes }, sameEvents),
+		compared("targets", func(b *webhookBody) *[]webhookTargetBody { return &b.Targets }, sameTargets).
+			shownAs(describeTargets),
+		compared("eventTypes", func(b *webhookBody) *[]string { return &b.EventTypes }, sameEvents).
+			shownAs(func(b webhookBody) string { return describeSet(b.EventTypes) }),
 	}
 }
 

@@ -57,13 +57,18 @@ func (r *Reconciler[P, R]) rival(ctx context.Context, p *pass[P, R]) (Managed, e
 		if !ok || other.GetUID() == p.object.GetUID() || !before(other, p.object) || !r.sameObject(p, other) || !r.active(other) && !r.handsOverTo(ctx, other, p) {
 			return nil
 		}
-		bound, ok := r.Connections.Bound(ctx, other.GetHarborStatus().ResolvedHarborConnection)
-		if ok && connection.Normal(bound.BaseURL) == connection.Normal(p.harbor.BaseURL) {
+		if r.sameHarbor(ctx, p, other) {
 			rival = other
 		}
 		return nil
 	})
 	return rival, nil
+}
+
+// sameHarbor reports whether another resource was reconciled with the Harbor of the pass.
+func (r *Reconciler[P, R]) sameHarbor(ctx context.Context, p *pass[P, R], other Managed) bool {
+	bound, ok := r.Connections.Bound(ctx, other.GetHarborStatus().ResolvedHarborConnection)
+	return ok && connection.Normal(bound.BaseURL) == connection.Normal(p.harbor.BaseURL)
 }
 
 // active reports whether a resource holds its object. Settings of Harbor are not held by one that has lost the right to change them.

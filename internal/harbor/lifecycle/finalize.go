@@ -130,11 +130,24 @@ func (r *Reconciler[P, R]) delete(ctx context.Context, p *pass[P, R]) outcome.Ou
 	} else if err != nil {
 		return connection.Outcome(err)
 	}
-	if rival, err := r.rival(ctx, p); rival != nil || err != nil {
+	switch keeper, err := r.otherManager(ctx, p); {
+	case err != nil:
 		return connection.Outcome(err)
-	}
-	if keeps {
+	case keeper != nil:
+		r.emit(p.object, corev1.EventTypeNormal, v1alpha1.ReasonOwnedByAnother,
+			fmt.Sprintf("left the object with id %s to %s %s, which manages it", p.id, r.Kind.Name, client.ObjectKeyFromObject(keeper)))
+		return outcome.Continue{}
+	case keeps:
 		return connection.Outcome(r.Kind.Undo(ctx, p.harbor.Client, p.id, p.live))
+	}
+	switch protection, err := r.protectionOf(ctx, p); {
+	case err != nil:
+		return connection.Outcome(err)
+	case protection == untilProjectGoes:
+		return outcome.Wait{Reason: v1alpha1.ReasonConflict, Message: untilProjectGoes.explain(p.refs.project.Name)}
+	case protection == withoutResource:
+		r.reportLeft(ctx, p, withoutResource.explain(p.refs.project.Name))
+		return outcome.Continue{}
 	}
 	return r.deleteObject(ctx, p)
 }

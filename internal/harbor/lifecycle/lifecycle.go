@@ -48,6 +48,12 @@ type Adapter[P Managed, R any] interface {
 	Diff(live, want R) []string
 }
 
+// Describer is an Adapter that shows people the values of the fields that Diff names.
+type Describer[R any] interface {
+	// Describe returns the value of a field in Harbor and the wanted one, each without what may be secret. It returns false for another field.
+	Describe(field string, live, want R) (old, next string, known bool)
+}
+
 // Preserver is an Adapter whose Desired fills in fields that the spec leaves out.
 type Preserver[R any] interface {
 	// Preserve returns what is wanted of an adopted object: Harbor's value in every field that is not named.
@@ -137,6 +143,10 @@ type Kind[P Managed, R any] struct {
 	Project func(P) string
 	// Keeps says that the object stays in Harbor when its resource goes, as it was not made for it.
 	Keeps bool
+	// Protects says that an object protects the images of its project, so that it is not deleted ahead of the project. It may be nil.
+	Protects func(live R) bool
+	// Undeletable says why Harbor refuses to delete an object for now, empty if that is not known. Only a plan asks. It may be nil.
+	Undeletable func(live R) string
 	// Secrets are the parts of what is wanted that Harbor never shows. They are sent again when they change.
 	Secrets func(R) []string
 	// SecretField names them in events.

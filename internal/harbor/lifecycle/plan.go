@@ -36,6 +36,8 @@ type Planned struct {
 	Outcome outcome.Outcome
 	// Fields would change. NotCompared depend on a Secret that the plan does not have.
 	Fields, NotCompared Fields
+	// Changes have the values of those Fields that have one.
+	Changes []Change
 	// Assumed says that the resource is taken to manage an existing object that it may not adopt.
 	Assumed bool
 	// Successor names the resource that gets the object in a HandOver.
@@ -49,8 +51,25 @@ type Planned struct {
 	Object Managed
 }
 
+// Masked stands for a value that is secret.
+const Masked = "[masked]"
+
+// Change is the value of a field in Harbor, and the one that it would get.
+type Change struct {
+	Field string `json:"field"`
+	Old   string `json:"old"`
+	New   string `json:"new"`
+}
+
 // Change adds fields that a Preview finds.
 func (p *Planned) Change(fields ...string) { p.Fields = p.Fields.union(fields) }
+
+// ChangeValue adds a field with its values, which replace any that it has.
+func (p *Planned) ChangeValue(field, old, next string) {
+	p.Change(field)
+	p.Changes = slices.DeleteFunc(p.Changes, func(c Change) bool { return c.Field == field })
+	p.Changes = append(p.Changes, Change{Field: field, Old: old, New: next})
+}
 
 // Plan takes a resource through the steps of a reconcile up to the first write. It writes neither to Harbor nor through the settings' client.
 // With statusUnknown, a resource that would be refused an existing object is taken to manage it already.
@@ -147,6 +166,7 @@ func (r *Reconciler[P, R]) planCreation(ctx context.Context, p *pass[P, R]) outc
 func (r *Reconciler[P, R]) planUpdate(ctx context.Context, p *pass[P, R]) outcome.Outcome {
 	planned := p.planned
 	planned.Fields = slices.DeleteFunc(r.differences(p, r.hash(p, p.want)), planned.NotCompared.Has)
+	r.describeChanges(p)
 	o := r.preview(ctx, p)
 	switch {
 	case slices.ContainsFunc(p.events, func(e notice) bool { return e.reason == v1alpha1.EventAdopted }):
@@ -157,6 +177,23 @@ func (r *Reconciler[P, R]) planUpdate(ctx context.Context, p *pass[P, R]) outcom
 		planned.Action = Unchanged
 	}
 	return o
+}
+
+// describeChanges adds the values of the fields that differ.
+func (r *Reconciler[P, R]) describeChanges(p *pass[P, R]) {
+	describer, describes := p.adapter.(Describer[R])
+	for _, field := range p.planned.Fields {
+		change := Change{Field: field}
+		known := false
+		if describes {
+			change.Old, change.New, known = describer.Describe(field, p.live, p.want)
+		}
+		if known {
+			p.planned.Changes = append(p.planned.Changes, change)
+		} else if field == r.Kind.SecretField {
+			p.planned.Changes = append(p.planned.Changes, Change{Field: field, Old: Masked, New: Masked})
+		}
+	}
 }
 
 func (r *Reconciler[P, R]) preview(ctx context.Context, p *pass[P, R]) outcome.Outcome {
@@ -185,9 +222,19 @@ func (r *Reconciler[P, R]) planDeletion(ctx context.Context, p *pass[P, R]) outc
 	} else if err != nil {
 		return connection.Outcome(err)
 	}
-	rival, err := r.rival(ctx, p)
-	if rival == nil {
+	if keeper, err := r.otherManager(ctx, p); keeper != nil || err != nil {
+		return connection.Outcome(err)
+	}
+	protection, err := r.protectionOf(ctx, p)
+	if protection != withoutResource {
 		p.planned.Action = Delete
+	}
+	why := protection.explain(p.refs.project.Name)
+	if r.Kind.Undeletable != nil {
+		why = r.Kind.Undeletable(p.live)
+	}
+	if why != "" {
+		p.planned.Warnings = append(p.planned.Warnings, why)
 	}
 	return connection.Outcome(err)
 }

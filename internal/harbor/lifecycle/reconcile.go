@@ -145,7 +145,11 @@ func (r *Reconciler[P, R]) acquire(ctx context.Context, p *pass[P, R]) outcome.O
 	if p.id == "" {
 		return r.create(ctx, p)
 	}
-	return r.claim(ctx, p)
+	o := r.claim(ctx, p)
+	if p.acquired && !o.Stops() {
+		r.wakeDeleted(ctx, p)
+	}
+	return o
 }
 
 // connect finds the Harbor of the resource. It is on record before the first request, and another one is refused: what was made belongs to

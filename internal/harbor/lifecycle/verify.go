@@ -25,15 +25,18 @@ type Project struct {
 	Resource *v1alpha1.Project
 
 	fingerprint string
+	// repositories is known only while a resource is deleted.
+	repositories int64
 }
 
 func readProject(ctx context.Context, harbor *harborclient.Client, name string) (Project, error) {
 	var live struct {
-		ID      int64     `json:"project_id"`
-		Created time.Time `json:"creation_time"`
+		ID           int64     `json:"project_id"`
+		Created      time.Time `json:"creation_time"`
+		Repositories int64     `json:"repo_count"`
 	}
 	err := harbor.GetProject(ctx, name, &live)
-	return Project{ID: strconv.FormatInt(live.ID, 10), Name: name, fingerprint: CreationFingerprint(live.Created)}, err
+	return Project{ID: strconv.FormatInt(live.ID, 10), Name: name, fingerprint: CreationFingerprint(live.Created), repositories: live.Repositories}, err
 }
 
 // Project resolves a reference to a Project.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
@@ -26,11 +27,13 @@ type Plan struct {
 	Entries []Entry `json:"resources"`
 	// Summary counts the entries by action.
 	Summary map[lifecycle.Action]int `json:"summary"`
+	// NotPruned are the namespaces with existing resources that the paths do not have, and whose deletion was not planned.
+	NotPruned []string `json:"namespacesNotPruned,omitempty"`
 	// Notes say what was assumed.
 	Notes []string `json:"notes,omitempty"`
 }
 
-// Entry is what happens for one resource. It names fields and never their values, which may be credentials.
+// Entry is what happens for one resource.
 type Entry struct {
 	Kind      string           `json:"kind"`
 	Namespace string           `json:"namespace,omitempty"`
@@ -39,6 +42,8 @@ type Entry struct {
 	// Fields would change. NotCompared depend on what only the cluster has.
 	Fields      []string `json:"fields,omitempty"`
 	NotCompared []string `json:"notCompared,omitempty"`
+	// Changes have the old and new values of the fields. Secret ones are masked.
+	Changes []lifecycle.Change `json:"changes,omitempty"`
 	// Assumed says that the resource is taken to manage its object already.
 	Assumed bool `json:"assumed,omitempty"`
 	// Successor names the resource that gets the object.
@@ -50,11 +55,15 @@ type Entry struct {
 	// Forecast is what the next run of a retention policy would delete. ForecastFailed says that the artifacts could not be read.
 	Forecast       *v1alpha1.RetentionForecast `json:"forecast,omitempty"`
 	ForecastFailed bool                        `json:"forecastFailed,omitempty"`
+
+	// edited says that the cluster has the resource with another spec.
+	edited bool
 }
 
 func (e *Entry) describe(planned lifecycle.Planned) {
 	e.Action, e.Fields, e.NotCompared, e.Assumed, e.Successor = planned.Action, planned.Fields, planned.NotCompared, planned.Assumed, planned.Successor
 	e.Warnings, e.Forecast, e.ForecastFailed = slices.Concat(e.Warnings, planned.Warnings), planned.Forecast, planned.ForecastFailed
+	e.Changes = slices.SortedFunc(slices.Values(planned.Changes), func(a, b lifecycle.Change) int { return cmp.Compare(a.Field, b.Field) })
 	switch o := planned.Outcome.(type) {
 	case outcome.Continue:
 		return
@@ -90,6 +99,14 @@ func (p *Plan) Incomplete() bool {
 	return slices.ContainsFunc(p.Entries, func(e Entry) bool { return e.Action == Failed || e.ForecastFailed })
 }
 
+// HasChanges reports whether the operator would write to Harbor, or begin or cease to manage an object. An edited resource with a field that
+// was not compared counts.
+func (p *Plan) HasChanges() bool {
+	return slices.ContainsFunc(p.Entries, func(e Entry) bool {
+		return e.Action != lifecycle.Unchanged && e.Action != Skipped || e.edited && len(e.NotCompared) > 0
+	})
+}
+
 // Mask passes every text that may quote a resource through clean.
 func (p *Plan) Mask(clean func(string) string) {
 	each := func(texts []string) {
@@ -98,9 +115,15 @@ func (p *Plan) Mask(clean func(string) string) {
 		}
 	}
 	each(p.Notes)
+	each(p.NotPruned)
 	for i := range p.Entries {
 		e := &p.Entries[i]
 		e.Namespace, e.Name, e.Successor, e.Message = clean(e.Namespace), clean(e.Name), clean(e.Successor), clean(e.Message)
 		each(e.Warnings)
+		for j := range e.Changes {
+			change := &e.Changes[j]
+			change.Old = clean(change.Old)
+			change.New = clean(change.New)
+		}
 	}
 }

@@ -49,14 +49,9 @@ func (p *planner) load(ctx context.Context) error {
 			return err
 		}
 	}
-	for k, u := range p.cluster.objects {
-		// A connection that the resources use without defining it comes from elsewhere.
-		if p.Prune && p.entries[k] == nil && !used[k] && k.kind != "Secret" && k.namespace != "" && namespaces[k.namespace] {
-			p.entries[k] = &Entry{Kind: k.kind, Namespace: k.namespace, Name: k.name}
-			u.SetDeletionTimestamp(&metav1.Time{Time: p.Now()})
-			if err := p.cluster.put(u); err != nil {
-				return err
-			}
+	if p.Prune {
+		if err := p.prune(namespaces, used); err != nil {
+			return err
 		}
 	}
 	return p.addConnections()
@@ -92,6 +87,7 @@ func (p *planner) apply(ctx context.Context, u *unstructured.Unstructured) error
 		u.SetCreationTimestamp(old.GetCreationTimestamp())
 		if u.SetGeneration(old.GetGeneration()); !reflect.DeepEqual(old.Object["spec"], u.Object["spec"]) {
 			u.SetGeneration(old.GetGeneration() + 1)
+			entry.edited = true
 		}
 		p.before[k] = old
 	}

@@ -38,8 +38,10 @@ type Options struct {
 	Namespace string
 	// Existing are the Harbor resources and any Secrets that the cluster has. Nil means that they are not known.
 	Existing []*unstructured.Unstructured
-	// Prune deletes the existing resources that are not among Resources, in the namespaces that those use.
+	// Prune deletes the existing resources that are not among Resources, in the namespaces that those use, and the projects that move from another one.
 	Prune bool
+	// AllNamespaces prunes everywhere.
+	AllNamespaces bool
 	// CreationPolicy and CrossNamespace are the operator's settings.
 	CreationPolicy v1alpha1.CreationPolicy
 	CrossNamespace bool
@@ -62,6 +64,8 @@ type planner struct {
 	// address is the baseURL of the resources that belong to the Harbor of the plan.
 	address string
 	notes   []string
+	// notPruned are the namespaces with resources that might be deleted too.
+	notPruned []string
 }
 
 // Make plans the resources. What stops one of them is in its entry.
@@ -87,6 +91,7 @@ func Make(ctx context.Context, options Options) (*Plan, error) {
 			out.Summary[entry.Action]++
 		}
 	}
+	out.NotPruned = p.notPruned
 	out.Notes = slices.Concat(p.notes, p.assumptions(out.Entries))
 	return out, nil
 }
@@ -178,7 +183,7 @@ func (p *planner) addTokenChange(k key, planned *lifecycle.Planned) {
 	case p.Existing == nil:
 		planned.NotCompared = append(planned.NotCompared, field)
 	default:
-		if planned.Change(field); planned.Action == lifecycle.Unchanged {
+		if planned.ChangeValue(field, lifecycle.Masked, lifecycle.Masked); planned.Action == lifecycle.Unchanged {
 			planned.Action = lifecycle.Update
 		}
 	}

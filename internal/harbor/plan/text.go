@@ -11,7 +11,7 @@ import (
 func (p *Plan) Text() string {
 	var b strings.Builder
 	for _, e := range p.Entries {
-		if details := e.details(); e.Action != lifecycle.Unchanged || len(details) > 0 {
+		if details := e.details(e.values()); e.Action != lifecycle.Unchanged || len(details) > 0 {
 			fmt.Fprintf(&b, "%-9s  %s\n", e.Action, oneLine(e.title()))
 			for _, line := range details {
 				fmt.Fprintf(&b, "%13s%s\n", "", oneLine(line))
@@ -32,16 +32,19 @@ func (p *Plan) Text() string {
 func (p *Plan) Markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### Harbor plan\n\n%s: %s.\n", code(p.URL), p.counts())
-	header := "\n| Action | Resource | Details |\n| --- | --- | --- |\n"
+	header := "\n| Action | Resource | Details | Values |\n| --- | --- | --- | --- |\n"
 	for _, e := range p.Entries {
-		details := e.details()
+		details, values := e.details(nil), e.values()
 		if e.Action == lifecycle.Unchanged && len(details) == 0 {
 			continue
 		}
 		for i := range details {
 			details[i] = code(details[i])
 		}
-		fmt.Fprintf(&b, "%s| %s | %s | %s |\n", header, e.Action, code(e.title()), strings.Join(details, "<br>"))
+		for i := range values {
+			values[i] = code(values[i])
+		}
+		fmt.Fprintf(&b, "%s| %s | %s | %s | %s |\n", header, e.Action, code(e.title()), strings.Join(details, "<br>"), strings.Join(values, "<br>"))
 		header = ""
 	}
 	for _, note := range p.Notes {
@@ -70,7 +73,22 @@ func (p *Plan) counts() string {
 	return strings.Join(parts, ", ")
 }
 
-func (e *Entry) details() []string {
+// values has a line for each changed value, and two for a long one.
+func (e *Entry) values() []string {
+	const short = 80
+	var lines []string
+	for _, c := range e.Changes {
+		if len(c.Old)+len(c.New) <= short {
+			lines = append(lines, fmt.Sprintf("~ %s: %s -> %s", c.Field, c.Old, c.New))
+		} else {
+			lines = append(lines, fmt.Sprintf("- %s: %s", c.Field, c.Old), fmt.Sprintf("+ %s: %s", c.Field, c.New))
+		}
+	}
+	return lines
+}
+
+// details returns the lines of an entry, with values after the names of the changed fields.
+func (e *Entry) details(values []string) []string {
 	var lines []string
 	add := func(label string, items ...string) {
 		if text := strings.Join(items, ", "); text != "" {
@@ -84,9 +102,10 @@ func (e *Entry) details() []string {
 	}
 	add("to: ", e.Successor)
 	add("changes: ", e.Fields...)
+	lines = append(lines, values...)
 	add("not compared: ", e.NotCompared...)
 	if f := e.Forecast; f != nil {
-		add("forecast: ", fmt.Sprintf("a run deletes %d of %d artifacts, %d of them newly", f.WouldDelete, f.Total, f.NewlyDeleted))
+		add("forecast: ", fmt.Sprintf("a run deletes %s, %d of them newly", f.Share(), f.NewlyDeleted))
 		examples := f.NewlyDeletedArtifacts
 		if len(examples) == 0 {
 			examples = f.Artifacts

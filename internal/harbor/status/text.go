@@ -30,7 +30,11 @@ func detail(u *unstructured.Unstructured) string {
 		if !known {
 			return fmt.Sprintf("schedule %q", schedule)
 		}
-		return fmt.Sprintf("schedule %q, the next run deletes %v of %v artifacts", schedule, cmp.Or[any](forecast["wouldDelete"], 0), cmp.Or[any](forecast["total"], 0))
+		text := fmt.Sprintf("schedule %q, the next run deletes %v of %v artifacts", schedule, cmp.Or[any](forecast["wouldDelete"], 0), cmp.Or[any](forecast["total"], 0))
+		if tied := forecast["tiesRetained"]; tied != nil {
+			text += fmt.Sprintf(", less at least %v that win a tie", tied)
+		}
+		return text
 	}
 	return ""
 }

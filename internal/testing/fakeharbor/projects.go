@@ -31,7 +31,9 @@ func (h *Harbor) projects() {
 	})
 	h.handle("GET /projects/{project}", func(w http.ResponseWriter, r *http.Request) {
 		if o, _, ok := h.project(w, r); ok {
-			send(w, h.shown(o))
+			shown := h.shown(o)
+			shown["repo_count"] = h.repositories(o)
+			send(w, shown)
 		}
 	})
 	h.handle("PUT /projects/{project}", func(w http.ResponseWriter, r *http.Request) {
@@ -61,7 +63,7 @@ func (h *Harbor) projects() {
 		if !ok {
 			return
 		}
-		if whole(o, "repo_count") > 0 {
+		if h.repositories(o) > 0 {
 			refuse(w, http.StatusPreconditionFailed, "the project "+text(o, "name")+" contains repositories, can not be deleted")
 			return
 		}

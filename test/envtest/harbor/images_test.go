@@ -39,43 +39,104 @@ type image struct {
 	repository, tags string
 	// pushed and pulled are ages. An image that was never pulled has none.
 	pushed, pulled time.Duration
+	// serial tells apart images that are otherwise equal.
+	serial int
+	// children makes it an index. It has their manifests, one on each line.
+	children string
+	// signed is empty, signedByTag or signedAsReferrer.
+	signed string
 }
 
-const manifestType = "application/vnd.oci.image.manifest.v1+json"
+// Cosign finds a signature by its tag, or since OCI 1.1 by its subject.
+const signedByTag, signedAsReferrer = "tag", "referrer"
+
+const (
+	manifestType = "application/vnd.oci.image.manifest.v1+json"
+	indexType    = "application/vnd.oci.image.index.v1+json"
+	configType   = "application/vnd.oci.image.config.v1+json"
+	// blob is the configuration of every image, and the payload of every signature.
+	blob = `{"architecture":"amd64","os":"linux"}`
+)
 
 func digestOf(content string) string { return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(content))) }
 
-func (i image) config() string {
-	return fmt.Sprintf(`{"architecture":"amd64","os":"linux","author":"%s %s"}`, i.tags, i.pushed)
+func descriptor(mediaType, content string) string {
+	return fmt.Sprintf(`{"mediaType":%q,"digest":%q,"size":%d}`, mediaType, digestOf(content), len(content))
+}
+
+func typeOf(manifest string) string {
+	if strings.Contains(manifest, `"manifests"`) {
+		return indexType
+	}
+	return manifestType
 }
 
 func (i image) manifest() string {
-	return fmt.Sprintf(`{"schemaVersion":2,"mediaType":%q,"layers":[],"config":{"mediaType":"application/vnd.oci.image.config.v1+json","digest":%q,"size":%d}}`,
-		manifestType, digestOf(i.config()), len(i.config()))
+	annotations := fmt.Sprintf(`"annotations":{"name":"%s %s %d"}`, i.tags, i.pushed, i.serial)
+	if i.children == "" {
+		return fmt.Sprintf(`{"schemaVersion":2,"mediaType":%q,"layers":[],"config":%s,%s}`, manifestType, descriptor(configType, blob), annotations)
+	}
+	var children []string
+	for child := range strings.SplitSeq(i.children, "\n") {
+		children = append(children, descriptor(typeOf(child), child))
+	}
+	return fmt.Sprintf(`{"schemaVersion":2,"mediaType":%q,"manifests":[%s],%s}`, indexType, strings.Join(children, ","), annotations)
+}
+
+// signature returns the manifest of the image's signature, and its tag if it has one.
+func (i image) signature() (manifest, tag string) {
+	layers := fmt.Sprintf(`"schemaVersion":2,"mediaType":%q,"layers":[%s]`, manifestType, descriptor("application/vnd.dev.cosign.simplesigning.v1+json", blob))
+	if i.signed == signedAsReferrer {
+		return fmt.Sprintf(`{%s,"config":%s,"subject":%s}`, layers,
+			descriptor("application/vnd.dev.cosign.artifact.sig.v1+json", blob), descriptor(typeOf(i.manifest()), i.manifest())), ""
+	}
+	tag = strings.Replace(digestOf(i.manifest()), ":", "-", 1) + ".sig"
+	return fmt.Sprintf(`{%s,"config":%s,"annotations":{"name":%q}}`, layers, descriptor(configType, blob), tag), tag
 }
 
 func (i image) tagNames() []string { return strings.Fields(strings.ReplaceAll(i.tags, ",", " ")) }
 
+// timeAt is when something happened that has an age now, and the zero time for no age.
+func timeAt(now time.Time, age time.Duration) string {
+	if age == 0 {
+		return time.Time{}.Format(time.RFC3339)
+	}
+	return now.UTC().Add(-age).Format(time.RFC3339)
+}
+
+// addImages puts images into a simulated Harbor.
+func addImages(h *fakeharbor.Harbor, now time.Time, images ...image) {
+	for _, i := range images {
+		artifact := func(manifest string, names ...string) fakeharbor.Object {
+			tags := []any{}
+			for _, name := range names {
+				tags = append(tags, fakeharbor.Object{"name": name})
+			}
+			return fakeharbor.Object{
+				"repository": "alpha/" + i.repository, "digest": digestOf(manifest), "tags": tags, "push_time": timeAt(now, i.pushed), "pull_time": timeAt(now, i.pulled),
+			}
+		}
+		o := artifact(i.manifest(), i.tagNames()...)
+		var references []any
+		for child := range strings.Lines(i.children) {
+			references = append(references, fakeharbor.Object{"child_digest": digestOf(strings.TrimSpace(child))})
+		}
+		o["references"] = references
+		if i.signed != "" {
+			manifest, tag := i.signature()
+			o["accessories"] = []any{fakeharbor.Object{"type": "signature.cosign", "digest": digestOf(manifest)}}
+			h.Add("artifacts", artifact(manifest, strings.Fields(tag)...))
+		}
+		h.Add("artifacts", o)
+	}
+}
+
 // push adds images of any age. A real Harbor needs the shell command HARBOR_SQL, which runs the statements $1 in its database.
 func (s *stage) push(ctx context.Context, images ...image) {
 	GinkgoHelper()
-	now := time.Now().UTC()
-	at := func(age time.Duration) string {
-		if age == 0 {
-			return time.Time{}.Format(time.RFC3339)
-		}
-		return now.Add(-age).Format(time.RFC3339)
-	}
+	now := time.Now()
 	if os.Getenv("HARBOR_URL") == "" {
-		for _, i := range images {
-			tags := []any{}
-			for _, name := range i.tagNames() {
-				tags = append(tags, fakeharbor.Object{"name": name})
-			}
-			s.harbor.Add("artifacts", fakeharbor.Object{
-				"repository": "alpha/" + i.repository, "digest": digestOf(i.manifest()), "tags": tags, "push_time": at(i.pushed), "pull_time": at(i.pulled),
-			})
-		}
+		addImages(s.harbor, now, images...)
 		return
 	}
 	if os.Getenv("HARBOR_SQL") == "" {
@@ -84,10 +145,15 @@ func (s *stage) push(ctx context.Context, images ...image) {
 	s.pushToRegistry(ctx, images...)
 	var sql strings.Builder
 	for _, i := range images {
-		times, digest := fmt.Sprintf("push_time='%s', pull_time='%s'", at(i.pushed), at(i.pulled)), digestOf(i.manifest())
+		times, digest := fmt.Sprintf("push_time='%s', pull_time='%s'", timeAt(now, i.pushed), timeAt(now, i.pulled)), digestOf(i.manifest())
 		fmt.Fprintf(&sql, "update artifact set %s where digest='%s'; update tag set %[1]s where artifact_id in (select id from artifact where digest='%[2]s');", times, digest)
 	}
-	out, err := exec.CommandContext(ctx, "sh", "-c", os.Getenv("HARBOR_SQL"), "sh", sql.String()).CombinedOutput()
+	runSQL(ctx, sql.String())
+}
+
+func runSQL(ctx context.Context, statements string) {
+	GinkgoHelper()
+	out, err := exec.CommandContext(ctx, "sh", "-c", os.Getenv("HARBOR_SQL"), "sh", statements).CombinedOutput()
 	Expect(err).NotTo(HaveOccurred(), "%s", out)
 }
 
@@ -105,13 +171,20 @@ func (s *stage) pushToRegistry(ctx context.Context, images ...image) {
 		location, _ := response.Location()
 		return location
 	}
+	uploaded := map[string]bool{}
 	for _, i := range images {
 		const binary = "application/octet-stream"
 		at := "/v2/alpha/" + i.repository
-		upload := send(http.MethodPost, at+"/blobs/uploads/", binary, "")
-		send(http.MethodPut, upload.Path+"?digest="+digestOf(i.config())+"&"+upload.RawQuery, binary, i.config())
+		if !uploaded[at] {
+			upload := send(http.MethodPost, at+"/blobs/uploads/", binary, "")
+			send(http.MethodPut, upload.Path+"?digest="+digestOf(blob)+"&"+upload.RawQuery, binary, blob)
+			uploaded[at] = true
+		}
 		for reference := range strings.SplitSeq(cmp.Or(i.tags, digestOf(i.manifest())), ",") {
-			send(http.MethodPut, at+"/manifests/"+reference, manifestType, i.manifest())
+			send(http.MethodPut, at+"/manifests/"+reference, typeOf(i.manifest()), i.manifest())
+		}
+		if manifest, tag := i.signature(); i.signed != "" {
+			send(http.MethodPut, at+"/manifests/"+cmp.Or(tag, digestOf(manifest)), manifestType, manifest)
 		}
 	}
 }

@@ -164,6 +164,31 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		Expect(s.tokenWorks(ctx)).To(Equal(token))
 	})
 
+	DescribeTable("that comes late takes over the Secrets of a deleted one", func(ctx context.Context, fields string) {
+		s, o, token := established(ctx, `"pullSecret":"pull"`)
+		s.discard(ctx, o)
+		next := withSpec(s.robot("late"), `"secretRef":{"name":"puller-secret"},"pullSecret":"pull"`+fields)
+		s.establish(ctx, next)
+		patch(ctx, next, `{"spec":{"disable":false}}`)
+		s.ready(ctx, "Robot", next)
+		renewed := s.tokenWorks(ctx)
+		Expect(renewed).NotTo(Equal(token))
+		Expect(string(s.secret(ctx, "pull").Data[corev1.DockerConfigJsonKey])).To(ContainSubstring(renewed))
+		s.untouched(ctx, next)
+	},
+		Entry("with the same account name", `,"name":"puller"`),
+		Entry("with another account name", ""),
+		Entry("with a disabled account", `,"disable":true`),
+	)
+
+	It("takes no Secret that a person wrote", func(ctx context.Context) {
+		s, o, token := established(ctx, "")
+		s.discard(ctx, o)
+		patch(ctx, s.secret(ctx, "puller-secret"), `{"metadata":{"labels":null}}`)
+		Expect(s.attempt(ctx, s.successor(`,"secretRef":{"name":"puller-secret"}`))).To(Equal(v1alpha1.ReasonConflict))
+		Expect(string(s.secret(ctx, "puller-secret").Data["secret"])).To(Equal(token))
+	})
+
 	It("follows a new address and a new prefix with its Secrets", func(ctx context.Context) {
 		s, o, token := established(ctx, `"pullSecret":"pull"`)
 		queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())

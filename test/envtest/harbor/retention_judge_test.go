@@ -112,14 +112,15 @@ func passes(s v1alpha1.Selector, names ...string) bool {
 	})
 }
 
-// deletedBy is a run of Harbor after a wait, written plainly, with all images at hand. On a real Harbor, judge compares it with a dry run.
-func deletedBy(rules []keepRule, images []image, immutable string, wait time.Duration) []string {
+// deletedBy is a run of Harbor after a wait, written plainly, for images without indexes and signatures. Those that tie for the last places
+// of a rule either all stay or all go. On a real Harbor, judge expects a dry run to lie between the two.
+func deletedBy(rules []keepRule, images []image, immutable string, wait time.Duration, tiesStay bool) []string {
 	var names []string
 	for _, i := range images {
 		covered, kept := false, immutable != "" && i.tags != "" && passes(v1alpha1.Selector{Pattern: immutable}, i.tagNames()...)
 		for _, r := range rules {
 			if !r.Disabled && passes(r.Scope["repository"][0], i.repository) {
-				covered, kept = true, kept || slices.Contains(r.retained(images, i.repository, wait), i)
+				covered, kept = true, kept || slices.Contains(r.retained(images, i.repository, wait, tiesStay), i)
 			}
 		}
 		if covered && !kept {
@@ -129,7 +130,7 @@ func deletedBy(rules []keepRule, images []image, immutable string, wait time.Dur
 	return sortedTags(names)
 }
 
-func (r keepRule) retained(images []image, repository string, wait time.Duration) []image {
+func (r keepRule) retained(images []image, repository string, wait time.Duration, tiesStay bool) []image {
 	age := func(i image) time.Duration {
 		pulled := cmp.Or(i.pulled, math.MaxInt64)
 		switch {
@@ -147,12 +148,19 @@ func (r keepRule) retained(images []image, repository string, wait time.Duration
 	if !strings.HasPrefix(r.Template, "latest") {
 		return selected
 	}
-	slices.SortFunc(selected, func(a, b image) int { return cmp.Or(cmp.Compare(age(a), age(b)), cmp.Compare(a.pushed, b.pushed)) })
-	return selected[:min(n, len(selected))]
+	return slices.DeleteFunc(slices.Clone(selected), func(i image) bool {
+		ahead := 0
+		for _, other := range selected {
+			if age(other) < age(i) || !tiesStay && other != i && age(other) == age(i) {
+				ahead++
+			}
+		}
+		return ahead >= n
+	})
 }
 
 // judge expects a real Harbor's dry run of each policy to delete what deleted says. The project must have no policy, and has none afterwards.
-func (s *stage) judge(ctx context.Context, project *v1alpha1.Project, policies [][]keepRule, deleted func([]keepRule) []string) {
+func (s *stage) judge(ctx context.Context, project *v1alpha1.Project, policies [][]keepRule, deleted func(rules []keepRule, tiesStay bool) []string) {
 	GinkgoHelper()
 	if os.Getenv("HARBOR_URL") == "" {
 		return
@@ -163,7 +171,9 @@ func (s *stage) judge(ctx context.Context, project *v1alpha1.Project, policies [
 			"trigger": fakeharbor.Object{"kind": "Schedule", "settings": fakeharbor.Object{"cron": ""}},
 		}, nil)
 		Expect(err).NotTo(HaveOccurred())
-		Expect(s.dryRun(ctx)).To(Equal(deleted(rules)), asJSON(rules))
+		named := s.dryRun(ctx)
+		Expect(named).To(ContainElements(deleted(rules, true)), asJSON(rules))
+		Expect(deleted(rules, false)).To(ContainElements(named), asJSON(rules))
 		s.harbor.Remove("retentions")
 	}
 }

@@ -35,7 +35,9 @@ var _ = Describe("On any Harbor", func() {
 			for len(policies) < 8 {
 				policies = append(policies, run.edited(policies[len(policies)-1]))
 			}
-			run.judge(ctx, run.alpha, policies, func(rules []keepRule) []string { return run.deleted(rules, "") })
+			run.judge(ctx, run.alpha, policies, func(rules []keepRule, tiesStay bool) []string {
+				return deletedBy(rules, run.images, run.immutable, 0, tiesStay)
+			})
 			for _, rules := range policies {
 				run.change(ctx, rules)
 			}
@@ -124,10 +126,18 @@ func newRetentionRun(ctx context.Context, seed uint64) *retentionRun {
 	return run
 }
 
-// deleted returns what the next run of a schedule deletes, or without one a run now.
+// deleted returns what the next run of a schedule may delete, or without one a run now.
 func (run *retentionRun) deleted(rules []keepRule, cron string) []string {
-	wait := time.Duration(slices.Index(run.schedules, cron)+1) * 24 * time.Hour
-	return deletedBy(rules, run.images, run.immutable, wait)
+	return deletedBy(rules, run.images, run.immutable, run.untilRun(cron), false)
+}
+
+func (run *retentionRun) untilRun(cron string) time.Duration {
+	return time.Duration(slices.Index(run.schedules, cron)+1) * 24 * time.Hour
+}
+
+// without returns the names that others do not have.
+func without(names, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }
 
 func (run *retentionRun) rule() keepRule {
@@ -167,11 +177,13 @@ func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
 	GinkgoWriter.Println(fields)
 
 	before, wasArmed := run.storedRetention()
-	inEffect := run.deleted(before, cron)
+	inEffect := before
 	if wasArmed == "" && cron != "" {
 		inEffect = nil
 	}
-	more := slices.DeleteFunc(run.deleted(rules, cron), func(name string) bool { return slices.Contains(inEffect, name) })
+	// The earlier rules kept more for certain, and perhapsMore if they won a tie.
+	more := without(run.deleted(rules, cron), run.deleted(inEffect, cron))
+	perhapsMore := without(run.deleted(rules, cron), deletedBy(inEffect, run.images, run.immutable, run.untilRun(cron), true))
 	run.drainEvents()
 	toldBefore := conditionOf(o, v1alpha1.ConditionDeletesMore).Message
 	patch(ctx, o, `{"spec":{`+fields+`}}`)
@@ -182,7 +194,7 @@ func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
 	after, armed := run.storedRetention()
 
 	applied := asJSON(after) == asJSON(rules)
-	if len(more) == 0 && !dryRun {
+	if (len(perhapsMore) == 0 || asJSON(inEffect) == asJSON(rules)) && !dryRun {
 		Expect(applied).To(BeTrue(), "a change that deletes nothing more is never held: %s", conditionOf(o, "Ready").Message)
 	}
 	if cron == "" {
@@ -191,7 +203,11 @@ func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
 	if len(more) > 0 && applied && armed != "" {
 		Expect(run.toldFirst.Load()).To(BeTrue(), "what is newly deleted is told before it is armed")
 		Expect(sortedTags(o.Status.Forecast.NewlyDeletedArtifacts)).To(ContainElements(more))
-		Expect(run.drainEvents() + toldBefore).To(ContainSubstring(fmt.Sprintf("; %d of them were kept", len(more))))
+		var counts []string
+		for n := len(more); n <= len(perhapsMore); n++ {
+			counts = append(counts, strconv.Itoa(n))
+		}
+		Expect(run.drainEvents() + toldBefore).To(MatchRegexp("; (%s) of them were kept", strings.Join(counts, "|")))
 	}
 	if o.Status.Held != nil && !applied {
 		Expect(sortedTags(o.Status.Held.Artifacts)).To(Equal(run.deleted(rules, cron)))
@@ -199,7 +215,7 @@ func (run *retentionRun) change(ctx context.Context, rules []keepRule) {
 	if run.expectScheduleShown(o); armed != "" {
 		Expect(sortedTags(o.Status.Forecast.Artifacts)).To(Equal(run.deleted(after, armed)), "the status shows what the next run deletes")
 		if o.Spec.MaxDeletions != nil {
-			Expect(len(run.deleted(after, armed))).To(BeNumerically("<=", *o.Spec.MaxDeletions))
+			Expect(o.Status.Forecast.MostDeleted()).To(BeNumerically("<=", *o.Spec.MaxDeletions))
 		}
 	}
 	AddReportEntry("retention", strings.Join([]string{conditionOf(o, "Ready").Reason, conditionOf(o, v1alpha1.ConditionDeletesMore).Reason}, " "), ReportEntryVisibilityFailureOrVerbose)

@@ -446,10 +446,20 @@ spec:
                       at that time.
                     format: int64
                     type: integer
+                  readSeconds:
+                    description: ReadSeconds is how long that took.
+                    format: int64
+                    type: integer
                   schedule:
                     description: Schedule is the cron of the run. Absent means by
                       hand.
                     type: string
+                  tiesRetained:
+                    description: |-
+                      TiesRetained is how many of the artifacts in wouldDelete stay at least. They tie for the last places of a rule that counts, and Harbor
+                      chooses among them. maxDeletions is compared with the difference.
+                    format: int64
+                    type: integer
                   time:
                     description: Time is when the artifacts were read.
                     format: date-time
@@ -655,10 +665,20 @@ spec:
                           at that time.
                         format: int64
                         type: integer
+                      readSeconds:
+                        description: ReadSeconds is how long that took.
+                        format: int64
+                        type: integer
                       schedule:
                         description: Schedule is the cron of the run. Absent means
                           by hand.
                         type: string
+                      tiesRetained:
+                        description: |-
+                          TiesRetained is how many of the artifacts in wouldDelete stay at least. They tie for the last places of a rule that counts, and Harbor
+                          chooses among them. maxDeletions is compared with the difference.
+                        format: int64
+                        type: integer
                       time:
                         description: Time is when the artifacts were read.
                         format: date-time

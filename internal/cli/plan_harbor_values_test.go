@@ -1,0 +1,107 @@
+package cli_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+)
+
+// shopHarbor has the project shop with an image, a member, a webhook and an immutable tag rule, and a registry. Secrets are MARKED.
+func shopHarbor(t *testing.T) *fakeharbor.Harbor {
+	t.Helper()
+	type object = fakeharbor.Object
+	selector := func(decoration, pattern string) []any {
+		return []any{object{"kind": "doublestar", "decoration": decoration, "pattern": pattern}}
+	}
+	harbor := fakeharbor.Start(t)
+	harbor.Add("projects", object{"name": "shop", "project_id": 1.0, "metadata": object{"public": "false"}})
+	harbor.Add("artifacts", object{"repository": "shop/app", "digest": "sha256:1"})
+	harbor.Add("users", object{"username": "bob", "user_id": 2.0, "email": "bob@example.com", "realname": "bob"})
+	harbor.Add("members", object{"project": 1.0, "role_id": 3.0, "entity_type": "u", "entity_id": 2.0, "entity_name": "bob"})
+	harbor.Add("tagrules", object{"project": 1.0, "tag_selectors": selector("matches", "v*"), "scope_selectors": object{"repository": selector("repoMatches", "**")}})
+	harbor.Add("webhooks", object{"project": 1.0, "name": "chat", "enabled": true, "event_types": []any{"PUSH_ARTIFACT"}, "targets": []any{
+		object{"type": "http", "address": "https://chat.example.com/hooks/MARKED", "auth_header": "Bearer MARKED", "payload_format": "Default"},
+	}})
+	harbor.Add("registries", object{"name": "hub", "type": "harbor", "url": "https://a:MARKED@hub.example.com", "credential": object{"type": "basic", "access_key": "MARKED"}})
+	harbor.Change("configurations", func(o object) { o["uaa_client_secret"] = "MARKED" })
+	return harbor
+}
+
+func TestAPlanShowsValuesButNoSecret(t *testing.T) {
+	harbor, shop := shopHarbor(t), harborYAML("Project", "shop", "")
+	member := func(role string) string {
+		return harborYAML("Member", "bob", "projectRef: {name: shop}, memberUser: {username: bob}, role: "+role)
+	}
+	secret := "apiVersion: v1\nkind: Secret\nmetadata: {name: values, namespace: registry}\ndata: {value: TUFSS0VELTI=}\n"
+	for _, c := range []struct {
+		resources, args string
+		code            int
+		want            string
+	}{
+		{resources: member("admin"), want: "changes: role\n             ~ role: guest -> admin\n"},
+		{resources: member("admin"), args: "-o markdown", want: "| `~ role: guest -> admin` |"},
+		{resources: member("admin"), args: "-o json", want: `"new": "admin"`},
+		{resources: member("admin"), args: "--detailed-exitcode", code: 3},
+		{resources: member("guest"), args: "--detailed-exitcode", want: "2 unchanged"},
+		{resources: member("owner") + harborYAML("Project", "web", ""), args: "--detailed-exitcode", code: 1},
+		{
+			resources: harborYAML("WebhookPolicy", "chat", "projectRef: {name: shop}, eventTypes: [PUSH_ARTIFACT], "+
+				"targets: [{type: http, address: 'https://u:MARKED@other.example.com/MARKED?t=MARKED', skipCertVerify: true}]"),
+			want: "- targets: http https://chat.example.com/[masked] Default authHeader=[masked]\n" +
+				"             + targets: http https://other.example.com/[masked] Default skipCertVerify\n",
+		},
+		{resources: harborYAML("Registry", "hub", "type: harbor, url: 'https://hub.example.org'"), want: `"https://[masked]@hub.example.com" -> "https://hub.example.org"`},
+		{
+			resources: harborYAML("Configuration", "settings", "settings: {session_timeout: {value: 5}, uaa_client_secret: {value: MARKED-2}}"),
+			want:      "~ settings.session_timeout: 60 -> 5\n             ~ settings.uaa_client_secret: [masked] -> [masked]\n",
+		},
+		{
+			resources: harborYAML("Configuration", "settings", "settings: {robot_name_prefix: {valueFrom: {secretKeyRef: {name: values}}}}"),
+			args:      "--existing DIR/secret.yaml --default-creation-policy CreateOrAdopt", want: "~ settings.robot_name_prefix: [masked] -> [masked]",
+		},
+	} {
+		code, out := runHarbor(t, map[string]string{"git/harbor.yaml": shop + c.resources, "secret.yaml": secret}, nil, "plan harbor DIR/git --url "+harbor.URL+" "+c.args)
+		if code != c.code || !strings.Contains(out, c.want) || strings.Contains(out, "MARKED") {
+			t.Errorf("exit %d, want %d and %q:\n%s", code, c.code, c.want, out)
+		}
+	}
+}
+
+func TestPruningListsEveryDeletionOrNamesTheNamespace(t *testing.T) {
+	harbor := shopHarbor(t)
+	bound := "resolvedHarborConnection: {kind: HarborConnection, namespace: registry, name: harbor, uid: a}"
+	team := func(status func(string) string) string {
+		return harborYAML("Project", "shop", "deletionPolicy: Delete", status("harborProjectID: 1")) +
+			harborYAML("ImmutableTagRule", "releases", "deletionPolicy: Delete, projectRef: {name: shop}, tagSelectors: [{pattern: 'v*'}]",
+				status("harborProjectID: 1, harborImmutableRuleID: 1"))
+	}
+	existing := team(func(ids string) string { return fmt.Sprintf("status: {%s, %s}", ids, bound) })
+	for i := 0; strings.Contains(existing, "namespace: registry}"); i++ {
+		existing = strings.Replace(existing, "namespace: registry}", fmt.Sprintf("namespace: registry, uid: u%d}", i), 1)
+	}
+	elsewhere := func(text string) string { return strings.ReplaceAll(text, "namespace: registry", "namespace: team") }
+	moved := elsewhere(team(func(string) string { return "" }))
+	other := elsewhere(harborYAML("Project", "web", "suspend: true"))
+	deletions := "delete     ImmutableTagRule registry/releases\n             warning: the rule is kept while project \"shop\" is being deleted"
+	for _, c := range []struct {
+		resources, args string
+		code            int
+		want            string
+	}{
+		{resources: moved, code: 1, want: deletions},
+		{resources: moved, code: 1, want: "delete     Project registry/shop\n             warning: Harbor refuses to delete the project"},
+		{resources: other, want: "were not pruned: registry."},
+		{resources: other, args: "-o json", want: `"namespacesNotPruned": [`},
+		{resources: other, args: "--detailed-exitcode", code: 2, want: "cannot tell that nothing changes"},
+		{resources: other, args: "-A --detailed-exitcode", code: 3, want: deletions},
+		{resources: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n", args: "-A", want: deletions},
+	} {
+		files := map[string]string{"git/harbor.yaml": c.resources, "existing.yaml": existing}
+		code, out := runHarbor(t, files, nil, "plan harbor DIR/git --prune --existing DIR/existing.yaml --url "+harbor.URL+" "+c.args)
+		if code != c.code || !strings.Contains(out, c.want) {
+			t.Errorf("%s: exit %d, want %d and %q:\n%s", c.args, code, c.code, c.want, out)
+		}
+	}
+}

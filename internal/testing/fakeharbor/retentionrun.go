@@ -1,0 +1,138 @@
+package fakeharbor
+
+import (
+	"encoding/json"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/bmatcuk/doublestar"
+)
+
+// runRetention deletes what a run of a policy deletes in Harbor. The suite test/envtest/harbor compares it with real runs.
+func (h *Harbor) runRetention(policy Object) {
+	project := h.objects["projects"][whole(policy, "project")]
+	done := map[string]bool{}
+	for _, o := range h.sorted("artifacts") {
+		repository := text(o, "repository")
+		name, ours := strings.CutPrefix(repository, text(project, "name")+"/")
+		if !ours || done[repository] {
+			continue
+		}
+		done[repository] = true
+		rules := slices.DeleteFunc(entriesOf(policy, "rules"), func(rule Object) bool { return rule["disabled"] == true || !inScope(rule, name) })
+		if len(rules) == 0 {
+			continue
+		}
+		listed, retained := h.listed(repository), map[any]bool{}
+		for _, rule := range rules {
+			for _, kept := range h.retainedBy(rule, slices.Clone(listed)) {
+				retained[kept["digest"]] = true
+			}
+		}
+		immutable := func(tags []string) bool { return h.isImmutable(whole(policy, "project"), name, tags) }
+		for _, artifact := range listed {
+			gone := map[int64]bool{}
+			if retained[artifact["digest"]] || immutable(texts(artifact, "tags", "name")) || !h.collect(artifact, gone, immutable) {
+				continue
+			}
+			for id := range gone {
+				delete(h.objects["artifacts"], id)
+			}
+		}
+	}
+}
+
+// collect adds an artifact and its parts to what is deleted in one transaction, and reports whether Harbor allows that.
+func (h *Harbor) collect(o Object, gone map[int64]bool, immutable func(tags []string) bool) bool {
+	if tags := texts(o, "tags", "name"); h.hasParent(o, gone) || len(tags) > 0 && immutable(tags) {
+		return false
+	}
+	gone[whole(o, "id")] = true
+	for _, digest := range texts(o, "accessories", "digest") {
+		if accessory := h.artifact(text(o, "repository"), digest); accessory != nil && !h.collect(accessory, gone, immutable) {
+			return false
+		}
+	}
+	for _, digest := range texts(o, "references", "child_digest") {
+		child := h.artifact(text(o, "repository"), digest)
+		if child != nil && len(texts(child, "tags", "name")) == 0 && !h.hasParent(child, gone) && !h.collect(child, gone, immutable) {
+			return false
+		}
+	}
+	return true
+}
+
+func (h *Harbor) hasParent(child Object, gone map[int64]bool) bool {
+	for id, o := range h.objects["artifacts"] {
+		if !gone[id] && o["repository"] == child["repository"] && slices.Contains(texts(o, "references", "child_digest"), text(child, "digest")) {
+			return true
+		}
+	}
+	return false
+}
+
+func (h *Harbor) isImmutable(project int64, repository string, tags []string) bool {
+	return slices.ContainsFunc(h.sorted("tagrules"), func(rule Object) bool {
+		selectors := entriesOf(rule, "tag_selectors")
+		return whole(rule, "project") == project && rule["disabled"] != true && len(selectors) > 0 && inScope(rule, repository) &&
+			passes(selectors[0], tags, `{"untagged":false}`)
+	})
+}
+
+func (h *Harbor) retainedBy(rule Object, artifacts []Object) []Object {
+	for _, selector := range entriesOf(rule, "tag_selectors") {
+		artifacts = slices.DeleteFunc(artifacts, func(o Object) bool { return !passes(selector, texts(o, "tags", "name"), text(selector, "extras")) })
+	}
+	template := text(rule, "template")
+	params, _ := rule["params"].(Object)
+	n := whole(params, template)
+	used := func(o Object) int64 {
+		switch template {
+		case "latestPulledN", "nDaysSinceLastPull":
+			return latest(o, "pull_time")
+		case "latestActiveK":
+			return max(latest(o, "pull_time"), latest(o, "push_time"))
+		}
+		return latest(o, "push_time")
+	}
+	switch {
+	case template == "always":
+		return artifacts
+	case strings.HasPrefix(template, "latest"):
+		// Harbor sorts with this function, which is not stable.
+		sort.Slice(artifacts, func(i, j int) bool { return used(artifacts[i]) > used(artifacts[j]) })
+		return artifacts[:min(int(n), len(artifacts))]
+	}
+	return slices.DeleteFunc(artifacts, func(o Object) bool { return used(o) < h.now().Unix()-n*24*60*60 })
+}
+
+// latest is the last time in a field of an artifact or of its tags, in seconds.
+func latest(o Object, field string) int64 {
+	seconds := time.Time{}.Unix()
+	for _, written := range append(texts(o, "tags", field), text(o, field)) {
+		if at, err := time.Parse(time.RFC3339, written); err == nil {
+			seconds = max(seconds, at.Unix())
+		}
+	}
+	return seconds
+}
+
+func inScope(rule Object, repository string) bool {
+	scope, _ := rule["scope_selectors"].(Object)
+	return !slices.ContainsFunc(entriesOf(scope, "repository"), func(selector Object) bool { return !passes(selector, []string{repository}, "") })
+}
+
+// passes reports whether a selector chooses something with these names. Without a name, the extras decide.
+func passes(selector Object, names []string, extras string) bool {
+	excludes := strings.HasSuffix(text(selector, "decoration"), "xcludes")
+	if len(names) == 0 {
+		var given struct{ Untagged bool }
+		return json.Unmarshal([]byte(extras), &given) != nil || given.Untagged != excludes
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		matched, err := doublestar.Match(text(selector, "pattern"), name)
+		return err == nil && matched != excludes
+	})
+}
