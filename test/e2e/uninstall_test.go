@@ -29,7 +29,7 @@ metadata: {name: keep-finalizers}
 spec:
   matchConstraints:
     resourceRules: [{apiGroups: [apps.gitlab.com], apiVersions: ["*"], operations: [UPDATE], resources: [gitlabcores]}]
-  validations: [{expression: "has(object.metadata.finalizers)", message: the finalizer stays}]
+  validations: [{expression: "has(object.metadata.finalizers) && size(object.metadata.finalizers) > 0", message: the finalizer stays}]
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
