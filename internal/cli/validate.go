@@ -31,7 +31,7 @@ func (c *command) validateCommand() *cobra.Command {
 	cmd.Flags().Bool("no-cache", false, "neither reuse nor store results; downloaded charts are still used")
 	cmd.Flags().StringArrayVar(&c.Policies, "policies", nil, "`PATH` of a file or directory of ReleasePolicies to enforce")
 	cmd.Flags().BoolVar(&c.allowUnchecked, "allow-unchecked", false, "exit with 0 even if something could not be checked")
-	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped")
+	cmd.Flags().BoolVar(&c.failOnWarning, "fail-on-warning", false, "treat warnings as failures, except ObjectSkipped and IgnoreUnused")
 	cmd.Flags().BoolVar(&c.AllWarnings, "all-warnings", false, "list minor warnings also when the whole repository is checked; implied by --fail-on-warning")
 	c.addReportFlags(cmd)
 	return cmd

@@ -200,6 +200,7 @@ func (a application) release(source argosource.Source, field string, from Source
 		APIVersions: helm.texts("apiVersions"),
 		Fields:      chartcheck.Fields{Spec: field, Chart: field + "." + chartField(source.Spec)},
 		ValuesField: field + ".helm.valuesObject",
+		Unread:      a.unreadFiles(source),
 		overrides:   source.Overrides,
 		layers: func(c *chart.Chart) layers {
 			return argoValues{application: a, source: source, helm: helm, field: field + ".helm", chart: c, from: from}.layers()

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io/fs"
 	"path"
+	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -23,6 +25,7 @@ func gitChart(tree remote.Tree, err error, folder string) Source {
 		source.Unresolved = err.Error()
 	case err != nil:
 		source.Unresolved, source.Cause, source.Remedy = err.Error(), remote.Cause, remote.Remedy(err)
+		source.unavailable = !errors.Is(err, remote.ErrPinned)
 		source.ByName = errors.Is(err, remote.ErrNotCloned) && !errors.Is(err, remote.ErrPinned)
 	case !exists(tree.Files, folder) && !tree.Lacks(folder) || remote.EmptySubmodule(tree.Files, folder) != "":
 		source.Unresolved, source.Cause, source.Remedy = "folder "+tree.Label(folder)+" not found", remote.CauseNotCheckedOut, remote.RemedyCheckOut
@@ -33,6 +36,49 @@ func gitChart(tree remote.Tree, err error, folder string) Source {
 		}
 	}
 	return source
+}
+
+// unread returns the paths of a source that is not available.
+func (s Source) unread() []string {
+	if !s.unavailable {
+		return nil
+	}
+	out := []string{s.Path}
+	for _, name := range s.ValuesFiles {
+		out = append(out, relative(name))
+	}
+	return out
+}
+
+// unreadFiles returns the values files of a source that lie in a repository which is not available.
+func (a application) unreadFiles(source argosource.Source) []string {
+	unavailable := func(err error) bool { return err != nil && !errors.Is(err, remote.ErrPinned) }
+	helm := fields(source.Spec).sub("helm")
+	names := helm.texts("valueFiles")
+	for _, parameter := range helm.maps("fileParameters") {
+		names = append(names, parameter.text("path"))
+	}
+	var out []string
+	for _, name := range names {
+		if file, _, ok := secretsFile(name); ok {
+			name = file
+		}
+		name = source.Expand(a.resource.Object, name)
+		ref, below, _ := strings.Cut(name, "/")
+		i := slices.IndexFunc(a.sources, func(s argosource.Source) bool { return "$"+fields(s.Spec).text("ref") == ref })
+		switch {
+		case i >= 0:
+			if _, err := a.sources[i].Repository(a.facts.Repository); unavailable(err) {
+				out = append(out, relative(below))
+			}
+		case !unavailable(source.Err):
+		case path.IsAbs(name):
+			out = append(out, relative(name))
+		default:
+			out = append(out, path.Join(source.Dir, name))
+		}
+	}
+	return out
 }
 
 // label returns the name of one of the Files in findings.

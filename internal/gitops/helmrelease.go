@@ -159,9 +159,10 @@ func chartOfTemplate(spec fields, namespace string, facts Facts) (source Source,
 	case ref == nil:
 		source.Unresolved = "sourceRef is not set"
 	case resource == nil:
-		source = Source{Name: path.Base(folder), Path: folder, Unresolved: unknownResource(kind, in, name)}
+		source = Source{Name: path.Base(folder), Path: folder, Unresolved: unknownResource(kind, in, name), unavailable: true}
 	default:
 		source = Source{Name: path.Base(folder), Path: folder, ByName: true, Unresolved: "the files of " + kind + " " + in + "/" + name + " are not known here"}
+		source.unavailable = true
 	}
 	source.ValuesFiles, source.IgnoreMissingFiles = spec.texts("valuesFiles"), spec.is("ignoreMissingValuesFiles")
 	return source, refused

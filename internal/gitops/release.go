@@ -51,6 +51,10 @@ type Release struct {
 	// PostRender changes what the chart renders.
 	PostRender PostRender
 
+	// Unread are the chart folder and the patterns of values files that lie in a Git repository which is not available. That may be the
+	// checkout under another address.
+	Unread []string
+
 	// overrides are the files that change the source of an Application.
 	overrides []argosource.Override
 	// written reads the chart folder once, for all findings of what it renders.
@@ -95,6 +99,8 @@ type Source struct {
 	// Label names a file of Files in findings. It is nil if they are the work tree that is being checked.
 	Label func(file string) string
 
+	// unavailable says that the chart lies in a repository or another source that is not known to differ from the work tree.
+	unavailable bool
 	// standalone says that no resource installs the chart folder.
 	standalone bool
 }
@@ -200,6 +206,7 @@ func Releases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.F
 	for i := range releases {
 		// In a repository of Argo CD, its Helm also renders the charts of kustomization files and the chart folders.
 		releases[i].Helm3 = releases[i].Applier != chartcheck.Flux && ArgoCDOf(facts).ArgoCDHasHelm3()
+		releases[i].Unread = append(releases[i].Unread, releases[i].Chart.unread()...)
 		releases[i].written = sync.OnceValue(releases[i].Chart.written)
 	}
 	return releases, faults

@@ -20,6 +20,11 @@ import (
 // Applier returns the resource that applies the document of an entry, or nil.
 func (e *Entry) Applier() *unstructured.Unstructured { return e.Document.AppliedBy().Unstructured() }
 
+// UnavailablePaths returns what the resource of an entry reads from repositories of Argo CD that are not available.
+func (e *Entry) UnavailablePaths() []string {
+	return e.snapshot.UnavailablePaths(e.Object.Object["spec"])
+}
+
 // Literal reports whether Flux applies the document of an entry without replacing its variables.
 func (e *Entry) Literal() bool {
 	by, d := e.Applier(), e.Document

@@ -25,7 +25,8 @@ type Built struct {
 
 // Build builds and renders the named destinations, or all if none is named. It runs no checks across a cluster.
 func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destinations []string) (*Built, error) {
-	leftovers := slices.DeleteFunc(snapshot.Leftovers(), func(name string) bool { return slices.Contains(destinations, name) })
+	byFolder := clustersByFolder(snapshot, destinations)
+	leftovers := slices.DeleteFunc(snapshot.Leftovers(), func(name string) bool { return slices.Contains(destinations, name) || byFolder[name] })
 	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
 	var (
 		lock    sync.Mutex
@@ -54,7 +55,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	options.Keep = true
 	fleet := NewFleet(snapshot, options)
 	mayApply := fleet.mayApplyTo(destinations)
-	if err := fleet.Check(ctx, func(name string) bool { return mayApply(name) && !slices.Contains(leftovers, name) }); err != nil {
+	if err := fleet.Check(ctx, func(name string) bool { return (mayApply(name) || byFolder[name]) && !slices.Contains(leftovers, name) }); err != nil {
 		return nil, err
 	}
 	for name := range fleet.clusters {
@@ -75,12 +76,13 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	for _, name := range slices.Sorted(maps.Keys(objects)) {
 		built.Objects = append(built.Objects, objects[name]...)
 	}
-	built.Objects = slices.DeleteFunc(built.Objects, func(a Applied) bool {
+	all := built.Objects
+	for _, a := range all {
 		known[a.Destination] = true
-		return !wanted(a.Destination)
-	})
+	}
+	built.Objects = slices.DeleteFunc(slices.Clone(all), func(a Applied) bool { return !wanted(a.Destination) })
 	for _, name := range destinations {
-		if !known[name] {
+		if !known[name] && !built.addFolder(name, all, related) {
 			return nil, fmt.Errorf("cluster %q not found; available: %q", name, slices.Sorted(maps.Keys(known)))
 		}
 	}
@@ -90,6 +92,36 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		e.onlyGaps()
 	}
 	return built, nil
+}
+
+// clustersByFolder returns the clusters that build the folders which some names stand for, unless those are the names of clusters.
+func clustersByFolder(snapshot *repo.Snapshot, names []string) map[string]bool {
+	out := map[string]bool{}
+	for _, name := range names {
+		if name == "" || slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool { return d.Cluster == name }) {
+			continue
+		}
+		for _, d := range snapshot.Documents {
+			out[d.Cluster] = out[d.Cluster] || d.StartsFrom(name)
+		}
+	}
+	return out
+}
+
+// addFolder adds what is built from a folder as a cluster of that name, and reports whether anything is.
+func (b *Built) addFolder(name string, all []Applied, related map[*Entry]bool) (found bool) {
+	for _, e := range b.Result.Entries {
+		if name != "" && e.Document.StartsFrom(name) {
+			related[e], found = true, true
+		}
+	}
+	for _, a := range all {
+		if found && a.Source.Entry.Document.StartsFrom(name) {
+			a.Destination = name
+			b.Objects = append(b.Objects, a)
+		}
+	}
+	return found
 }
 
 // isLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies, beside others that something does.

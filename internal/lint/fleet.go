@@ -176,6 +176,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			r.softenGuesses(e)
 			r.skipUndeployedDefaults(e)
 		}
+		e.LeftOver = c.Layout.Managed && c.isLeftOver(e) && !c.mayBeGenerated(e.Document)
 		r.skipLocked(e)
 		e.countUnrendered()
 		c.allowForOverlays(e)

@@ -101,18 +101,20 @@ func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
 	return f
 }
 
-// addWritten adds the documents that have a field from a path. If it leaves no trace in a build that reads it, as a patch that only
-// removes, or if it is the kustomization, the whole build is added.
+// addWritten adds the documents that have a field from a path, or from what its overlays include. If it leaves no trace in a build that
+// reads it, as a patch that only removes, or if the build starts from it, the whole build is added.
 func (f *Focus) addWritten(p string, text []byte) {
 	type buildName struct{ cluster, by, firstInput string }
 	builds, traced := map[buildName][]*repo.Document{}, map[buildName]bool{}
 	inPath := func(name string) bool { return Below(name, p) }
+	included := f.snapshot.FilesOfOverlays(p)
+	isUsed := func(name string) bool { return inPath(name) || included[name] }
 	reads := map[buildName]bool{} // The resources of a build share their inputs.
 	for _, d := range f.snapshot.Documents {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			name := f.name(d.Position("").File)
 			failedBuild := slices.ContainsFunc(d.Suspects, inPath) || d.Problem != nil && isKustomization(name) && Below(p, path.Dir(name))
-			f.documents[d] = f.documents[d] || failedBuild || Below(name, p)
+			f.documents[d] = f.documents[d] || failedBuild || Below(name, p) || d.FailedBuild != "" && included[name]
 			continue
 		}
 		id := buildName{d.Cluster, d.Built.BuiltBy, d.Built.Inputs[0]}
@@ -124,8 +126,9 @@ func (f *Focus) addWritten(p string, text []byte) {
 		}
 		builds[id] = append(builds[id], d)
 		named := bytes.Contains(text, []byte("\n  name: "+d.GetName()+"\n")) && bytes.Contains(text, []byte("\nkind: "+d.GetKind()+"\n"))
-		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool { return values.IsScalar(v) && Below(f.name(d.At(at).File), p) }) {
-			f.documents[d], traced[id] = true, !isKustomization(p)
+		if named || values.Any(d.Object, nil, func(at values.Path, v any) bool { return values.IsScalar(v) && isUsed(f.name(d.At(at).File)) }) {
+			startsInPath := d.Built.Folder() != "" && inPath(d.Built.Folder())
+			f.documents[d], traced[id] = true, !isKustomization(p) && !startsInPath
 		}
 	}
 	for id, documents := range builds {

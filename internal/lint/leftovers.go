@@ -55,6 +55,11 @@ func (c *Cluster) isLeftOver(e *Entry) bool {
 	return c.Layout.leftovers[c.Name] || isPlainFile && !mayBeRoot
 }
 
+// mayBeGenerated reports whether a plain file lies in a folder that the templated path of an ApplicationSet can match.
+func (c *Cluster) mayBeGenerated(d *repo.Document) bool {
+	return d.Built == nil && c.snapshot.MayBeGenerated(firstFile(c.snapshot, d))
+}
+
 // isLeafOfFlux reports whether a document is a release or an image automation of Flux. Neither leads to other files.
 func isLeafOfFlux(d *repo.Document) bool {
 	return slices.Contains([]string{flux.GroupHelm, "image." + flux.Domain}, d.GroupVersionKind().Group)

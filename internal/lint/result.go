@@ -46,6 +46,8 @@ type Entry struct {
 	State    State
 	// Failure says why the check did not finish.
 	Failure error
+	// LeftOver says that the repository shows what its clusters get, and that none of them gets the document.
+	LeftOver bool
 
 	snapshot *repo.Snapshot
 	siblings siblings
@@ -75,6 +77,8 @@ type Finding struct {
 	Fingerprint string
 	// Topic is equal for findings at one position that say the same about different releases.
 	Topic string
+	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
+	StaysWarning bool
 
 	// reported is the fault before it was traced through parent releases.
 	reported finding.Fault
@@ -171,7 +175,9 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{
 		e.fingerprintedCluster(), fmt.Sprint(e.Resource), e.Application(), release, string(f.Code), subject, o.Kind, o.Namespace, o.Name, o.Field,
 	}))
-	e.Findings = append(e.Findings, Finding{f.Position, f.Fault, hex.EncodeToString(sum[:16]), field + "\x00" + message, reported})
+	e.Findings = append(e.Findings, Finding{
+		Position: f.Position, Fault: f.Fault, Fingerprint: hex.EncodeToString(sum[:16]), Topic: field + "\x00" + message, reported: reported,
+	})
 }
 
 // fingerprintedCluster is empty for a file that is applied as it is. Its findings stay the same when its root gets or loses a cluster.

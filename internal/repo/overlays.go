@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/kustomize/api/konfig"
@@ -52,6 +53,19 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 
 // Gaps returns the parts of each cluster that were not built.
 func (r *Snapshot) Gaps() []build.Gap { return r.built.Gaps }
+
+// FilesOfOverlays returns all that the overlays at or below a path read.
+func (r *Snapshot) FilesOfOverlays(name string) map[string]bool { return r.built.FilesOfOverlays(name) }
+
+// MayBeGenerated reports whether an ApplicationSet may apply a folder that holds a file, from parameters that are not known.
+func (r *Snapshot) MayBeGenerated(file string) bool {
+	for dir := path.Dir(file); dir != "." && dir != "/"; dir = path.Dir(dir) {
+		if r.built.MayGenerate(dir) {
+			return true
+		}
+	}
+	return false
+}
 
 // Guesses returns the Applications that may be in one cluster, and are not taken for that.
 func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }
@@ -132,12 +146,23 @@ func (r *Snapshot) builtDocuments(built *build.Result) []*Document {
 	return out
 }
 
-// StartsFrom reports whether a folder is built for a document or for one of its owners, or holds its root. An ignore may name a
-// cluster by such a folder, and so outlives a change in how the roots are sorted into clusters.
-func (d *Document) StartsFrom(folder string) bool {
+// StartsFrom reports whether a name is that of a folder which is built for a document or for one of its owners, or which holds its root.
+// An ignore and --cluster may name a cluster by such a folder, and so outlive a change in how the roots are sorted into clusters.
+// The form "FOLDER (APPLICATION)" chooses one of the Applications that build a folder.
+func (d *Document) StartsFrom(name string) bool {
 	for at := cmp.Or(d.Built, d.AppliedBy()); at != nil; at = at.AppliedBy {
-		holdsRoot := at.AppliedBy == nil && len(at.Inputs) == 1 && path.Dir(at.Inputs[0]) == folder
-		if at.Folder() == folder || holdsRoot {
+		folders := []string{at.Folder()}
+		if at.AppliedBy == nil && len(at.Inputs) == 1 {
+			folders = append(folders, path.Dir(at.Inputs[0]))
+		}
+		wanted := name
+		if at.AppliedBy != nil {
+			wanted = strings.TrimSuffix(name, " ("+at.AppliedBy.Unstructured().GetName()+")")
+		}
+		isNamed := func(folder string) bool {
+			return folder == wanted || folder != "" && d.snapshot != nil && d.snapshot.built.NameOf(folder) == wanted
+		}
+		if slices.ContainsFunc(folders, isNamed) {
 			return true
 		}
 	}

@@ -116,6 +116,9 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 		return nil, err
 	}
 	r.Documents = append(r.Documents, r.builtDocuments(built)...)
+	for _, d := range r.Documents {
+		d.snapshot = r
+	}
 	r.inspect(built)
 	r.addRefused(built)
 	r.skipLocked()

@@ -32,6 +32,18 @@ func (r *Snapshot) uses() []remote.Use {
 	return out
 }
 
+// UnavailablePaths returns the files and folders that the spec of an Application or ApplicationSet names in repositories that are not
+// available. One of those may be the checkout under another address.
+func (r *Snapshot) UnavailablePaths(spec any) []string {
+	var out []string
+	for _, use := range argoUses(spec) {
+		if _, err := r.options.Repositories.Open(use.URL, ""); err != nil {
+			out = append(out, use.FixedPath())
+		}
+	}
+	return out
+}
+
 // withoutSamples returns the documents that are neither examples nor excluded.
 func (r *Snapshot) withoutSamples(documents []*Document) []*Document {
 	return slices.DeleteFunc(slices.Clone(documents), func(d *Document) bool {

@@ -51,6 +51,11 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 	if !d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
 		f.Remedy = k.remedy(n, d.Keep, f.Remedy+syncOfHeir(n, d))
 	}
+	if d.LeftOver() {
+		unapplied := harm(n, at, f, cmp.Or(d.Unless, "it is not applied, as the files suggest"))
+		unapplied.StaysWarning = true
+		return []Finding{unapplied}
+	}
 	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)), d.Race)}
 }
 

@@ -111,6 +111,7 @@ func merge(c *compare.Comparison, found []Finding) {
 			add(c, f)
 			last := &f.Entry.Findings[len(f.Entry.Findings)-1]
 			last.Fingerprint = cmp.Or(inherited[i], last.Fingerprint)
+			last.StaysWarning = f.StaysWarning
 		}
 	}
 	for _, r := range c.Head.Releases {

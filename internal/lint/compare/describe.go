@@ -146,7 +146,7 @@ func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 	bumped := false
 	for _, r := range n.Installs {
 		u := c.Upgrades[r]
-		if u == nil {
+		if u == nil || !slices.Equal(u.Before.Missing, u.After.Missing) { // No render shows what unknown values do.
 			return false
 		}
 		bumped = bumped || u.ChartChanged()

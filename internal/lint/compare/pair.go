@@ -18,8 +18,22 @@ import (
 func alignClusters(base, head *Side) {
 	before, after := base.clusterSizes(), head.clusterSizes()
 	base.renamed = map[string]string{}
+	for _, n := range base.Nodes { // A root that stays in its file tells, also beside a copy with the same objects.
+		old := n.Entry.Cluster
+		if n.Owner != nil || !tools.IsOwner(n.Kind) || after[old] > 0 || old == "" || base.renamed[old] != "" {
+			continue
+		}
+		for _, other := range head.Named[n.ID] {
+			name := other.Entry.Cluster
+			if before[name] == 0 && name != "" && other.Owner == nil && other.rootFile() == n.rootFile() {
+				base.renamed[old] = name
+				before[name]++ // The name is taken.
+				break
+			}
+		}
+	}
 	for _, old := range slices.Sorted(maps.Keys(before)) {
-		if after[old] > 0 || old == "" {
+		if after[old] > 0 || old == "" || base.renamed[old] != "" {
 			continue
 		}
 		shared, best := map[string]int{}, before[old]/2
@@ -36,6 +50,14 @@ func alignClusters(base, head *Side) {
 		}
 		before[base.renamed[old]]++ // The name is taken.
 	}
+}
+
+// rootFile returns the file of a resource that nothing applies, or the first one of its build.
+func (n *Node) rootFile() string {
+	if built := n.Entry.Document.Built; built != nil && len(built.Inputs) > 0 {
+		return n.Side.Snapshot.Display(built.Inputs[0])
+	}
+	return n.Entry.Document.File
 }
 
 func (s *Side) clusterSizes() map[string]int {
@@ -159,7 +181,7 @@ func (s *Side) markUnknown() {
 		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved() && !n.Owner.uninstalled():
 			n.unknown = true
 		case n.Release == nil:
-			adopted := n.Owner == nil && n.adopted(builds, inputs)
+			adopted := n.Owner == nil && (n.adopted(builds, inputs) || n.startsBeingApplied())
 			n.unknown = adopted || slices.ContainsFunc(problems, n.hiddenBy)
 		}
 	}

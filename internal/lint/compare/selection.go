@@ -3,7 +3,6 @@ package compare
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"io/fs"
 	"path"
 	"reflect"
@@ -108,46 +107,12 @@ func (f *fileChanges) changedIn(folder string) bool {
 	})
 }
 
-// signature identifies the inputs of a release. Own has its resource, values, chart and the chain of resources that apply it.
-// Shared has what it gets from its cluster, including the version of Helm that renders it.
-type signature struct{ own, shared memo.Digest }
-
-func (s signature) String() string { return string(s.own[:]) + string(s.shared[:]) }
-
-func (r Revision) signature(e *lint.Entry) signature {
-	return r.signatures.Get(e, func() signature {
-		namespace := r.Snapshot.Cluster(e.Cluster).Resource("", "Namespace", "", e.Release.Key.Namespace)
-		return signature{ownInputs(e), memo.Sum(e.Cluster, r.target(e.Cluster), namespace, rendersWithHelm3(e.Release))}
-	})
-}
-
-func rendersWithHelm3(r *lint.Release) bool { return r.GitOps != nil && r.GitOps.Helm3 }
-
-func ownInputs(e *lint.Entry) memo.Digest {
-	release := e.Release
-	inputs := []any{e.Installer().Object, release.Effective.Values(), release.Missing}
-	for at := e; at != nil; at = at.Parent {
-		inputs = append(inputs, at.Resource, at.Release.Key)
-	}
-	for by := e.Document.AppliedBy(); by != nil; by = by.AppliedBy {
-		inputs = append(inputs, fmt.Sprint(identify(by.Object)))
-	}
-	if release.Chart != nil {
-		inputs = append(inputs, release.Chart.Digest)
-	} else if release.GitOps != nil {
-		from := release.GitOps.Chart
-		inputs = append(inputs, from.Repository, from.Name, from.Version)
-		inputs = append(inputs, folderContents(from.Files, from.Path)...)
-	}
-	return memo.Sum(inputs...)
-}
-
 // target returns a digest of what is known about the API server of a cluster.
 func (r Revision) target(cluster string) memo.Digest {
 	return r.targets.Get(cluster, func() memo.Digest { return memo.Sum(r.Options.Cluster(cluster)) })
 }
 
-// folderContents stands in for the digest of a chart that cannot be opened, such as one whose dependencies are missing.
+// folderContents returns the name and the text of each file at or below a path.
 func folderContents(files fs.FS, folder string) (contents []any) {
 	if files == nil {
 		return nil

@@ -71,7 +71,9 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 			written[e.Document] = s.addDocument(e)
 		}
 		resource := written[e.Document]
-		if parent := releases[e.Parent]; parent != nil {
+		if parent := releases[e.Parent]; e.Parent != nil && (parent == nil || parent.Rendered == nil) {
+			continue // The controller does not get as far as the check did.
+		} else if parent != nil {
 			resource = s.child(parent.Resource, e.Object, e, parent.Key.Namespace)
 		}
 		if resource.Checks = append(resource.Checks, e); e.Release != nil {
@@ -125,7 +127,7 @@ func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
 		resource = s.child(resource, generated, e, resource.ID.Namespace)
 		s.register(resource, s.owners.OfRelease(e))
 	}
-	r := &ReleaseNode{Release: e.Release, Entry: e, Resource: resource, signature: s.signature(e), Edited: true}
+	r := &ReleaseNode{Release: asApplied(e), Entry: e, Resource: resource, signature: s.signature(e), Edited: true}
 	s.Releases, resource.Installs = append(s.Releases, r), append(resource.Installs, r)
 	if r.Rendered != nil {
 		for _, n := range r.nodesOf(r.Rendered) {

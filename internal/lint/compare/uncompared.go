@@ -1,10 +1,12 @@
 package compare
 
 import (
-	"encoding/json"
 	"io/fs"
+	"maps"
 	"path"
+	"reflect"
 	"slices"
+	"strings"
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
@@ -12,7 +14,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -57,6 +62,10 @@ func (c *Comparison) Gaps() []Gap {
 		if r.Rendered == nil && r.matters() {
 			still := r.Counterpart != nil && r.Counterpart.Rendered == nil
 			out = append(out, Gap{Entry: r.Entry, Problem: r.Obstacle(), Release: r, Still: still, owners: []*Node{r.Resource}})
+		} else if r.editedBehindStandIn() {
+			from := r.GitOps.Chart
+			problem := finding.Fault{Severity: finding.Warning, Message: from.Unresolved, Unchecked: remote.Cause, Remedy: from.Remedy}
+			out = append(out, Gap{Entry: r.Entry, Problem: problem, Release: r, Still: true, owners: []*Node{r.Resource}})
 		}
 	}
 	return append(out, c.Base.sourceGaps()...)
@@ -69,6 +78,16 @@ func (r *ReleaseNode) matters() bool {
 	}
 	repaired := r.Entry.Refused() && r.Counterpart.Rendered != nil
 	return r.Edited || repaired
+}
+
+// editedBehindStandIn reports whether the change edits the real chart of a release, while one chart of that name stands in for it in both
+// revisions.
+func (r *ReleaseNode) editedBehindStandIn() bool {
+	next := r.Counterpart
+	if next == nil || r.Rendered == nil || next.Rendered == nil || r.GitOps == nil || next.GitOps == nil {
+		return false
+	}
+	return r.GitOps.Chart.ByName && next.GitOps.Chart.ByName && r.Chart.Digest == next.Chart.Digest && r.signature.unread != next.signature.unread
 }
 
 // Covers reports whether an object of any revision is a part of the gap, or a resource that applies it.
@@ -103,13 +122,51 @@ func (c *Comparison) affects(failed *repo.Document, still bool) bool {
 	}
 	owners, _ := c.Base.ownersOf(failed)
 	repaired, _ := c.Head.builds()
-	return repaired[failed.FailedBuild] || slices.ContainsFunc(owners, func(n *Node) bool { return n.Counterpart != nil || n.Deletion() != nil })
+	if repaired[failed.FailedBuild] || slices.ContainsFunc(owners, (*Node).staysOrIsDeleted) {
+		return true
+	}
+	return len(owners) == 0 && c.Base.dropsSkippedPart(failed)
+}
+
+func (n *Node) staysOrIsDeleted() bool { return n.Counterpart != nil || n.Deletion() != nil }
+
+// usesOf returns a gap for each build that has a skipped part of an overlay. Builds that something applies come before all others.
+func (s *Side) usesOf(skipped *repo.Document) []build.Gap {
+	uses := slices.DeleteFunc(slices.Clone(s.Snapshot.Gaps()), func(g build.Gap) bool {
+		return g.Name != skipped.FailedBuild || g.File == "" || s.Snapshot.Display(g.File) != skipped.Problem.File
+	})
+	return Prefer(uses, func(g build.Gap) bool { return g.Owner != nil })
+}
+
+// editsSkippedPart reports whether the builds of the two revisions would make other objects of a part that both skip.
+func (s *Side) editsSkippedPart(skipped *repo.Document) bool {
+	inputs := func(of *Side) map[memo.Digest]bool {
+		out := map[memo.Digest]bool{}
+		for _, use := range of.usesOf(skipped) {
+			out[use.Inputs] = true
+		}
+		return out
+	}
+	return !maps.Equal(inputs(s), inputs(s.Other))
+}
+
+// dropsSkippedPart reports whether a build of the base loses a skipped part while it goes on, or is deleted with its owner.
+func (s *Side) dropsSkippedPart(skipped *repo.Document) bool {
+	return slices.ContainsFunc(s.usesOf(skipped), func(use build.Gap) bool {
+		if use.Owner == nil {
+			return s.Other.Has(use.File)
+		}
+		return slices.ContainsFunc(s.Named[identify(use.Owner.Object)], (*Node).staysOrIsDeleted)
+	})
 }
 
 // editsBuild reports whether the change edits something that a failed or skipped build is known to read.
 func (s *Side) editsBuild(failed *repo.Document) bool {
 	file, _ := s.Snapshot.Inside(failed.Problem.File)
 	owners, partial := s.ownersOf(failed)
+	if len(s.usesOf(failed)) > 0 && s.editsSkippedPart(failed) {
+		return true
+	}
 	if partial { // The rest of it is compared.
 		return s.files.changed(file) && !slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(file))
 	}
@@ -125,10 +182,14 @@ func (n *Node) sourceChanged() bool {
 		return false
 	}
 	source := n.source("sourceRef")
-	otherSource := source != nil && source.Counterpart != nil && source.SpecChanged()
+	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	return n.SpecChanged() || otherVariables || otherSource || slices.ContainsFunc(sourceFolders(n.Object), n.Side.files.changedIn)
+	return n.relevantSpecChanged() || otherVariables || otherSource || n.Side.files.changedBelow(sourceFolders(n.Object))
+}
+
+func (n *Node) relevantSpecChanged() bool {
+	return !reflect.DeepEqual(deploy.RelevantSpec(n.Object), deploy.RelevantSpec(n.Counterpart.Object))
 }
 
 // sourceFolders returns the folders that a Kustomization or an Application reads.
@@ -152,26 +213,37 @@ func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
 			folders = append(folders, sourceFolders(application)...)
 		}
 	}
+	if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt && f.Unchecked == remote.Cause }) {
+		folders = append(folders, e.UnavailablePaths()...)
+	}
+	return f.changedBelow(folders)
+}
+
+// changedBelow reports whether some folders have changed, or what they include.
+func (f *fileChanges) changedBelow(folders []string) bool {
 	return slices.ContainsFunc(withBases(f.head, folders), f.changedIn)
 }
 
-// withBases returns some folders and what their kustomization files include, since a plugin usually runs Kustomize.
+// withBases returns some folders, and all that their kustomization files and the dependencies of their charts name outside of them.
 func withBases(files fs.FS, folders []string) []string {
 	out := slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return folder == "" })
-	for next := 0; next < len(out); {
+	for next := 0; next < len(out); next++ {
 		folder := out[next]
-		next++
-		for _, name := range konfig.RecognizedKustomizationFileNames() {
-			var listed struct{ Resources, Components, Bases []string }
+		for _, name := range append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml") {
 			text, err := fs.ReadFile(files, path.Join(folder, name))
 			if err != nil {
 				continue
 			}
-			if text, err = values.YAMLToJSON(text); err != nil || json.Unmarshal(text, &listed) != nil {
-				continue
+			content, _ := values.Decode(text) // An edit of a file that cannot be read still counts.
+			var named []string
+			for at, entry := range values.All[string](content, nil) {
+				entry = strings.TrimPrefix(entry[strings.Index(entry, "=")+1:], "file://")
+				if strings.HasPrefix(entry, "../") || slices.Contains([]string{"resources", "components", "bases"}, at[0]) {
+					named = append(named, path.Join(folder, entry))
+				}
 			}
-			for _, entry := range slices.Concat(listed.Resources, listed.Components, listed.Bases) {
-				out = appendNew(out, path.Join(folder, entry))
+			for _, entry := range slices.Sorted(slices.Values(named)) {
+				out = appendNew(out, entry)
 			}
 		}
 	}

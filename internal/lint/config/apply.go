@@ -99,7 +99,7 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 		return ignored
 	})
 	for i, f := range e.Findings {
-		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.levelOf(f)]; set {
+		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.levelOf(f)]; set && !f.StaysWarning {
 			e.Findings[i].Severity = severity
 		}
 	}

@@ -93,7 +93,7 @@ func (v verdict) causes() []Line {
 	for _, f := range v.results {
 		if f.Severity == finding.Error.String() {
 			errors = append(errors, f)
-		} else if f.Code != finding.ObjectSkipped {
+		} else if warningFails(f.Code) {
 			warnings = append(warnings, f)
 		}
 	}

@@ -104,10 +104,15 @@ func (s *Summary) addGaps(e *lint.Entry) bool {
 	return unchecked
 }
 
-// fails never counts ObjectSkipped: most charts cause it whatever their values are.
+// warningFails is false for ObjectSkipped, which most charts cause whatever their values are, and for IgnoreUnused, which any release
+// causes that narrows a warning.
+func warningFails(code finding.Code) bool {
+	return code != finding.ObjectSkipped && code != finding.IgnoreUnused
+}
+
 func (o Options) fails(e *lint.Entry) bool {
 	return e.Refused() || o.FailOnWarning && e.State != lint.Skipped && slices.ContainsFunc(e.Findings, func(f lint.Finding) bool {
-		return f.Code != finding.ObjectSkipped && f.Unchecked == ""
+		return warningFails(f.Code) && f.Unchecked == ""
 	})
 }
 

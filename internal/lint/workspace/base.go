@@ -75,17 +75,16 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if paths, err = w.withUsers(ctx, paths); err != nil { // Only what changed is checked, so no focus is needed.
 		return err
 	}
-	var head compare.Revision
-	if head.Snapshot, err = w.load(ctx, paths); err != nil {
-		return err
-	}
-	if head.Options, err = w.lintOptions(ctx, head.Snapshot); err != nil {
-		return err
-	}
-	head.CRDs = w.crds
-	base, err := w.loadBase(ctx, files, head.Snapshot.Location, paths)
+	base, head, err := w.loadRevisions(ctx, files, paths)
 	if err != nil {
-		return fmt.Errorf("--base: %w", err)
+		return err
+	}
+	if w.copiedRoots = slices.Concat(head.Snapshot.CopiedRoots(base.Snapshot), base.Snapshot.CopiedRoots(head.Snapshot)); len(w.copiedRoots) > 0 {
+		defer func() { w.copiedRoots = nil }()
+		w.Logf("skipped %q: it is a copy of a root that both revisions have (%d in all)", head.Snapshot.Display(w.copiedRoots[0]), len(w.copiedRoots))
+		if base, head, err = w.loadRevisions(ctx, files, paths); err != nil {
+			return err
+		}
 	}
 	if err := w.keepFormerRoots(ctx, &head, base); err != nil {
 		return err
@@ -102,6 +101,20 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	}
 	w.applyConfig(comparison.Result, head.Snapshot, false)
 	return use(comparison)
+}
+
+func (w *Workspace) loadRevisions(ctx context.Context, files fs.FS, paths []string) (base, head compare.Revision, err error) {
+	if head.Snapshot, err = w.load(ctx, paths); err != nil {
+		return base, head, err
+	}
+	if head.Options, err = w.lintOptions(ctx, head.Snapshot); err != nil {
+		return base, head, err
+	}
+	head.CRDs = w.crds
+	if base, err = w.loadBase(ctx, files, head.Snapshot.Location, paths); err != nil {
+		return base, head, fmt.Errorf("--base: %w", err)
+	}
+	return base, head, nil
 }
 
 // openBase prefers a revision to a folder of the repository with the same name, such as "production".

@@ -83,9 +83,11 @@ func (w *Workspace) repoOptions(ctx context.Context, paths []string) repo.Option
 			w.loaded = append(w.loaded, name)
 		}
 	}
+	configured, copies := w.config.Excluded(), w.copiedRoots
+	excluded := func(name string) bool { return configured(name) || slices.Contains(copies, name) }
 	return repo.Options{
 		Location: location, Repositories: w.repositories(location), Stdin: w.Stdin, Fetch: w.fetcher(ctx),
-		Clusters: w.config.Builds(w.loaded), Exclude: w.config.Excluded(), Cache: w.builds, ArgoCD: w.config.ArgoCD.Settings(),
+		Clusters: w.config.Builds(w.loaded), Exclude: excluded, Cache: w.builds, ArgoCD: w.config.ArgoCD.Settings(),
 	}
 }
 

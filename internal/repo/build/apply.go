@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -176,6 +177,7 @@ func (r *run) buildFlux(cluster string, k *fluxKustomization) {
 	}
 	b, variables := r.kustomizedFlux(from, k), r.objects.variables(cluster, k)
 	variables.open = variables.open || k.unpatched
+	r.building.Inputs = memo.Sum(variables.known, variables.unknown)
 	common := Resource{BuiltBy: k.name(), Cluster: cluster, Substituted: variables.apply(), Inputs: b.inputs, dir: from.dir}
 	if !k.unpatched {
 		common.AppliedBy = k.resource

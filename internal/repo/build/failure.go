@@ -10,6 +10,7 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -148,15 +149,24 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 }
 
 // gap notes that the build in progress lacks a part.
-func (r *run) gap(name string) {
-	gap := Gap{r.building.Cluster, r.building.Owner, name}
-	if r.repository.files.relabel(&gap.Name); !r.gaps[gap] {
+func (r *run) gap(name string) { r.addGap(Gap{Name: name}) }
+
+func (r *run) addGap(gap Gap) {
+	gap.Cluster, gap.Owner = r.building.Cluster, r.building.Owner
+	if r.repository.files.relabel(&gap.Name, &gap.File); !r.gaps[gap] {
 		r.gaps[gap], r.result.Gaps = true, append(r.result.Gaps, gap)
 	}
 }
 
-func (r *run) skip(s Skipped) {
-	if r.gap(s.Name); !r.skipped[s] {
+func (r *run) skip(s Skipped) { r.skipPart(s, memo.Digest{}) }
+
+// skipPart is skip for a part of an overlay whose inputs may be known.
+func (r *run) skipPart(s Skipped, inputs memo.Digest) {
+	gap := Gap{Name: s.Name, Inputs: inputs}
+	if inputs != (memo.Digest{}) {
+		gap.File = s.File
+	}
+	if r.addGap(gap); !r.skipped[s] {
 		r.skipped[s] = true
 		r.repository.files.relabel(&s.File, &s.Name, &s.Reason)
 		r.result.Skipped = append(r.result.Skipped, s)

@@ -68,6 +68,9 @@ type folder struct {
 	// inflators are its HelmChartInflationGenerators.
 	inflators []built
 	skipped   []Skipped
+	// unread is the content that only its skipped parts read, and secretPlugins are the parts that make nothing but Secrets.
+	unread        []any
+	secretPlugins []string
 	// charts are those that Kustomize would install from here.
 	charts []string
 	// problems are faults that stop Kustomize, but are left out of the copy.
@@ -182,6 +185,7 @@ func (f *folder) clone() *folder {
 	out.copied = maps.Clone(f.copied)
 	out.bases, out.reads, out.skipped = slices.Clone(f.bases), slices.Clone(f.reads), slices.Clone(f.skipped)
 	out.problems, out.patchFiles = slices.Clone(f.problems), slices.Clone(f.patchFiles)
+	out.unread = slices.Clone(f.unread)
 	k := &out.kustomization
 	k.Patches, k.Images, k.Components = slices.Clone(k.Patches), slices.Clone(k.Images), slices.Clone(k.Components)
 	k.Replicas, k.Labels, k.CommonAnnotations = slices.Clone(k.Replicas), slices.Clone(k.Labels), maps.Clone(k.CommonAnnotations)

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -184,6 +185,10 @@ func dropGenerator(folders []*folder, err error) (dropped bool) {
 				return false
 			}
 			dropped = true
+			for _, source := range slices.Concat(args.FileSources, args.EnvSources) {
+				key, stored, _ := strings.Cut(source, "=")
+				f.unread = append(f.unread, key, f.copied[cmp.Or(stored, key)].text)
+			}
 			f.skipped = append(f.skipped, Skipped{
 				File: f.file, Line: 1, Name: name, Reason: "it merges into an object of a remote base, chart or plugin that is not built", Cause: causeIncomplete,
 			})

@@ -16,6 +16,7 @@ import (
 	nodes "go.yaml.in/yaml/v3"
 
 	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -101,6 +102,9 @@ type Gap struct {
 	Owner *Resource
 	// Name is as in Skipped and Problem, or a file or folder.
 	Name string
+	// Inputs identifies what a skipped part of an overlay is made from in this build, and File lists that part. Both are zero for other gaps.
+	Inputs memo.Digest
+	File   string
 }
 
 // Skipped is something that was not built.

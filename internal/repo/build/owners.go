@@ -1,6 +1,7 @@
 package build
 
 import (
+	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -40,6 +41,35 @@ func (r *Resource) EntryPoint() string {
 
 // Folder returns the one that the build of a resource starts from, empty for none.
 func (r *Resource) Folder() string { return r.dir }
+
+// FilesOfOverlays returns all that the overlays at or below a path read, also through their bases and components.
+func (r *Result) FilesOfOverlays(name string) map[string]bool {
+	out := map[string]bool{}
+	r.run.lock.Lock()
+	defer r.run.lock.Unlock()
+	for _, f := range slices.Collect(maps.Values(r.run.folders)) {
+		if f.file == "" || !isBelow(f.file, name) {
+			continue
+		}
+		folders, _ := r.run.closure(f) // A build that fails has read these too.
+		for _, included := range folders {
+			out[included.file] = true
+			for _, read := range included.reads {
+				out[read] = true
+			}
+		}
+	}
+	delete(out, "")
+	return out
+}
+
+// NameOf returns the name that a cluster has if it starts from a folder.
+func (r *Result) NameOf(folder string) string {
+	if !r.run.wasAsked(folder) {
+		return r.run.repository.files.label(folder)
+	}
+	return r.run.relative(folder)
+}
 
 // APIServer names the one that an owner sends its objects to. It is empty for that of the root, and for nil.
 func (r *Resource) APIServer() string {

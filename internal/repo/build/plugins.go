@@ -32,6 +32,7 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 			continue
 		}
 		if err != nil || !areHarmless(roots) {
+			w.notePlugin(name, text, roots)
 			w.skip(Skipped{Name: name, Reason: "only built-in transformers without files of their own are run", Cause: causePlugin}, field, index(i))
 			continue
 		}

@@ -54,7 +54,7 @@ type progress struct {
 	// applications are all that were met, and chartUses the builds of theirs that include each folder with charts.
 	applications []*Resource
 	chartUses    map[string][]chartUse
-	// building is the cluster and the owner of the build in progress.
+	// building has the cluster, the owner and the variables of the build in progress.
 	building Gap
 }
 
@@ -290,7 +290,7 @@ func (r *run) consume(b kustomized) {
 			r.ignored[name] = true
 		}
 		for _, s := range f.skipped {
-			r.skip(s)
+			r.skipPart(s, r.inputsOfSkipped(b, f, s))
 		}
 		for _, problem := range f.problems {
 			r.problem(problem)

@@ -12,6 +12,9 @@ import (
 // Use is a file or folder that a resource reads from a repository.
 type Use struct{ URL, Path string }
 
+// FixedPath returns the path up to its first pattern, parameter or variable.
+func (u Use) FixedPath() string { return fixedPart(u.Path) }
+
 // evidence is what says that a repository is the checkout.
 type evidence struct {
 	// found are the paths that the checkout has. Only their number counts: a private twin often repeats the layout, even around a root.

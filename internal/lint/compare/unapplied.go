@@ -1,0 +1,54 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+)
+
+// asApplied returns the release of an entry as its controller has it. One whose values the controller cannot read renders nothing,
+// although the check goes on with the rest of them.
+func asApplied(e *lint.Entry) *lint.Release {
+	stopsController := func(f lint.Finding) bool {
+		ofValues := f.Code == finding.ReferenceMissing || f.Code == finding.ValuesReferenceInvalid
+		return ofValues && f.Severity == finding.Error && f.Object == finding.Object{}
+	}
+	if r := e.Release; r.GitOps == nil || r.Rendered == nil || len(r.Missing) == 0 || !slices.ContainsFunc(e.Findings, stopsController) {
+		return e.Release
+	}
+	unrendered := *e.Release
+	unrendered.Rendered = nil
+	return &unrendered
+}
+
+// startsBeingApplied reports whether nothing applies an object of the base, and an owner of the new revision applies one of its name.
+func (n *Node) startsBeingApplied() bool {
+	if !n.Side.IsBase || !n.Entry.LeftOver {
+		return false
+	}
+	return slices.ContainsFunc(n.Side.Other.Nodes, func(other *Node) bool {
+		if other.Owner == nil || other.Counterpart != nil || other.Kind != n.Kind || other.ID.Name != n.ID.Name {
+			return false
+		}
+		return n.ID.Namespace == "" || other.ID.Namespace == n.ID.Namespace
+	})
+}
+
+// LeftOver reports whether the base applies nothing that a deletion could take, as far as its files tell: the trigger is in a file or
+// an overlay that no cluster gets, or is an Application that only stands beside the app of apps.
+func (d *Deletion) LeftOver() bool {
+	t := d.Trigger
+	if t.Entry.LeftOver {
+		return true
+	}
+	if t.Owner != nil || t.AppliesItself() || !argocd.IsOwner(t.Kind) {
+		return false
+	}
+	file, _ := t.Side.Snapshot.Inside(t.Entry.Document.File)
+	isOriginal := func(other *Node) bool {
+		return other != t && other.Counterpart != nil && other.Target() == t.Target() && other.sourcePath() == t.sourcePath() && t.sourcePath() != "."
+	}
+	return slices.Contains(t.Side.Snapshot.Guesses().Loose, file) || slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
+}
