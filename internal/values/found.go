@@ -14,6 +14,8 @@ type Credentials struct {
 	found map[string]evidence
 	// names are those of objects and of what they refer to, and words are keys, images and settings.
 	names, words map[string]bool
+	// identifiers are the keys, and the values that name or refer to anything, such as a variable or a volume.
+	identifiers map[string]bool
 	// read are the strings that were searched already: clusters share most of them.
 	read map[readText]bool
 }
@@ -25,15 +27,27 @@ type readText struct {
 
 func (c *Credentials) init() {
 	if c.found == nil {
-		*c = Credentials{map[string]evidence{}, map[string]bool{}, map[string]bool{}, map[readText]bool{}}
+		*c = Credentials{
+			found: map[string]evidence{}, names: map[string]bool{}, words: map[string]bool{}, identifiers: map[string]bool{}, read: map[readText]bool{},
+		}
 	}
 }
 
 // Add collects from an object or from chart values.
 func (c *Credentials) Add(value any) {
 	c.init()
-	place{}.visit(value, c.addScalar, func(key string) { c.words[key] = true })
+	place{}.visit(value, c.addScalar, c.addKey)
 }
+
+func (c *Credentials) addKey(key string) {
+	c.words[key] = true
+	if isOneName(key) {
+		c.identifiers[key] = true
+	}
+}
+
+// isOneName is false for a text that can hold a credential beside other things, as an address or a line of a file does.
+func isOneName(text string) bool { return !strings.ContainsAny(text, ":=@ \n") }
 
 // AddFromSecret adds a text that was read from a Secret.
 func (c *Credentials) AddFromSecret(text string) {
@@ -58,7 +72,7 @@ func (c *Credentials) AddValues(e Effective) {
 				p.setting = false // What a Secret holds is not in the open.
 			}
 			c.addScalar(p, scalar)
-		}, func(key string) { c.words[key] = true })
+		}, c.addKey)
 	}
 }
 
@@ -101,6 +115,9 @@ func (c *Credentials) addScalar(p place, scalar any) {
 			c.add(s.secret, s.evidence)
 		}
 	}
+	if !p.secretData && whole == harmless && p.namesAnything(text) && isOneName(text) {
+		c.identifiers[text] = true
+	}
 	switch {
 	case p.secretData, whole != harmless, !p.setting:
 	case p.namesObject(), enumOrQuantity.MatchString(text):
@@ -124,6 +141,14 @@ func (p place) namesObject() bool {
 	return false
 }
 
+// namesAnything reports whether a value is a name or a reference. The value of a variable is neither, whatever the variable is called.
+func (p place) namesAnything(text string) bool {
+	if !p.setting || p.key == "value" {
+		return false
+	}
+	return p.reference || p.namesObject() || slices.Contains([]string{"name", "names", "namespace"}, p.last) || hyphenatedWords.MatchString(text)
+}
+
 // decoded returns the data of a Secret as it is used.
 func (p place) decoded(text string) string {
 	if p.encoded || p.binary {
@@ -142,7 +167,7 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 	r.open = slices.Clip(r.open)
 	for _, c := range sources {
 		all := slices.Concat(slices.Collect(maps.Keys(c.names)), slices.Collect(maps.Keys(c.words)))
-		r.open = append(r.open, openTexts{c.names, strings.Join(all, "\x00")})
+		r.open = append(r.open, openTexts{c.names, strings.Join(all, "\x00"), strings.Join(slices.Collect(maps.Keys(c.identifiers)), "\x00")})
 	}
 	texts := map[string]bool{}
 	for _, c := range sources {
@@ -166,10 +191,17 @@ func (r Redactor) secretLines(text string, e evidence) []string {
 	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return e == fromSecret && r.isName(strings.TrimSpace(line)) })
 }
 
-// openTexts are the names of a source, and all its names and words in one string.
+// openTexts are the names of a source, all its names and words in one string, and its identifiers in another.
 type openTexts struct {
-	names map[string]bool
-	all   string
+	names            map[string]bool
+	all, identifiers string
+}
+
+// isInIdentifier reports whether a text is made of words and is a part of a name. Masking it there would rewrite the name, and tell the
+// reader the value.
+func (r Redactor) isInIdentifier(text string) bool {
+	isWords := hyphenatedWords.MatchString(text) || !strings.ContainsAny(text, "0123456789") && !looksRandom(text)
+	return isWords && slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.identifiers, text) })
 }
 
 func (r Redactor) isName(text string) bool {
@@ -204,7 +236,7 @@ func (r Redactor) searches(text string, e evidence) bool {
 		return false
 	case e == fromSecret:
 		return !r.isName(text) && !placeholder.MatchString(text) && (!word || len(text) >= 2*minSecret || !r.isOpen(text))
-	case e == nameOrSecret && r.startsWithName(text):
+	case e == nameOrSecret && r.startsWithName(text), r.isInIdentifier(text):
 		return false
 	case e == certain && hyphenatedWords.MatchString(text) && r.isName(text): // A made-up key for a server that checks none.
 		return false

@@ -5,10 +5,14 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
+	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // inputs turns all that generators read into files of the copy: each value has a mark of its own.
@@ -48,15 +52,42 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 		if source := w.input(entry, append(field, "envs", index(j))); source != nil {
 			text := source.text
 			if field[0] == "secretGenerator" {
-				text = withoutSOPSKeys(text)
+				text = w.withoutMalformedLines(source, withoutSOPSKeys(text))
 			}
 			target := w.store(text, func(m *marker) []byte { return m.environment(source.label, text, data) })
-			if environments = append(environments, target); len(text) != len(source.text) {
+			if environments = append(environments, target); len(text) != len(source.text) && flux.IsEncryptedEnv(string(source.text)) {
 				w.folder.encryptedEnvs = append(w.folder.encryptedEnvs, encryptedEnv{target, source.text})
 			}
 		}
 	}
 	pairs.FileSources, pairs.LiteralSources, pairs.EnvSources = files, nil, environments
+}
+
+// withoutMalformedLines reports the first line of a Secret's env file whose key the API server refuses. Kustomize takes all before the
+// first "=" for the key, secret or not. So such lines are left out, and then those without a value, which may continue one.
+func (w *rewriter) withoutMalformedLines(source *file, text []byte) []byte {
+	if !utf8.Valid(text) || values.IsLocked(text) || flux.HasCiphertext(string(text)) {
+		return text
+	}
+	lines, first := strings.Split(string(UTF8(text)), "\n"), 0
+	for i, line := range lines {
+		key, value, _ := strings.Cut(strings.TrimLeftFunc(strings.TrimSuffix(line, "\r"), unicode.IsSpace), "=")
+		malformed := key != "" && key[0] != '#' && !values.HasVariable(key) && len(validation.IsConfigMapKey(key)) > 0
+		if malformed && first == 0 {
+			first = i + 1
+		}
+		if malformed || strings.Trim(value, "=") == "" {
+			lines[i] = ""
+		}
+	}
+	if first == 0 {
+		return text
+	}
+	w.folder.problems = append(w.folder.problems, Problem{
+		File: source.label, Line: first, Name: w.folder.dir,
+		Message: "the line gives the Secret an invalid key; write KEY=VALUE, with only letters, digits, '-', '_' and '.' in the key",
+	})
+	return []byte(strings.Join(lines, "\n"))
 }
 
 // withoutSOPSKeys blanks the lines of an env file that Flux drops when it decrypts the file before the build.
