@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -81,7 +80,7 @@ func (v argoValues) addParameter(out *layers, field string, p fields) {
 	}
 	text := v.expand(p.text("value"))
 	if !strings.HasPrefix(text, "{") || !strings.HasSuffix(text, "}") {
-		text = regexp.MustCompile(`(^|[^\\]),`).ReplaceAllString(text, `$1\,`)
+		text = strings.NewReplacer(`\,`, `\,`, `,`, `\,`).Replace(text)
 	}
 	v.assign(out, field, p.text("name"), p.text("name")+"="+text, typing, set)
 }

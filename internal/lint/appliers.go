@@ -25,6 +25,11 @@ func (e *Entry) UnavailablePaths() []string {
 	return e.snapshot.UnavailablePaths(e.Object.Object["spec"])
 }
 
+// ReadsThisRepository reports whether the resource of an entry makes Argo CD read the repository that is being checked.
+func (e *Entry) ReadsThisRepository() bool {
+	return isArgoOwner(e.Document) && e.Parent == nil && e.snapshot.ReadByArgoCD(e.Object.Object["spec"])
+}
+
 // Literal reports whether Flux applies the document of an entry without replacing its variables.
 func (e *Entry) Literal() bool {
 	by, d := e.Applier(), e.Document

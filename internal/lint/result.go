@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -77,11 +78,20 @@ type Finding struct {
 	Fingerprint string
 	// Topic is equal for findings at one position that say the same about different releases.
 	Topic string
+	// Late is set for an object that comes after one that needs it.
+	Late *Late
 	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
 	StaysWarning bool
 
 	// reported is the fault before it was traced through parent releases.
 	reported finding.Fault
+}
+
+// Late is what a comparison needs to know of a wrong order.
+type Late struct {
+	Needed object.ID
+	// MessageIfNew replaces the message if no cluster has the object yet. It is not masked.
+	MessageIfNew string
 }
 
 // Reported returns the fault as its check gave it, before it was traced through parent releases.

@@ -19,6 +19,8 @@ type Layout struct {
 	Managed bool
 	// Terraformed is what the repository makes besides. It is only read if it is Managed.
 	Terraformed repo.Terraformed
+	// Links stop Argo CD from reading the repository. They are only looked for if it does.
+	Links []repo.Position
 	// releases are the folders with a chart or a resource of Flux or Argo CD.
 	releases map[string]bool
 	// releasesOfItsOwn says that one of those lies outside the folders of samples.
@@ -44,6 +46,11 @@ func layoutOf(snapshot *repo.Snapshot) Layout {
 		if d.ChartFolder != "" || tools.IsResource(&d.Unstructured) {
 			l.releases[path.Dir(d.File)] = true
 			l.releasesOfItsOwn = l.releasesOfItsOwn || !isSample(firstFile(snapshot, d))
+		}
+	}
+	if slices.ContainsFunc(documents, func(d *repo.Document) bool { return isArgoOwner(d) && snapshot.ReadByArgoCD(d.Object["spec"]) }) {
+		for _, link := range snapshot.LinksThatStopArgoCD() {
+			l.Links = append(l.Links, repo.Position{File: snapshot.Display(link), Line: 1, Column: 1})
 		}
 	}
 	if l.Managed {

@@ -67,6 +67,9 @@ func (r *Snapshot) MayBeGenerated(file string) bool {
 	return false
 }
 
+// NotIncludedBy returns an Application whose directory.include leaves out a file of its folder, or nil.
+func (r *Snapshot) NotIncludedBy(name string) *build.Resource { return r.built.NotIncluded[name] }
+
 // Guesses returns the Applications that may be in one cluster, and are not taken for that.
 func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }
 

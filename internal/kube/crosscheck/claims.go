@@ -31,6 +31,7 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 		}
 		onePod, oneNode := modes[0] == "ReadWriteOncePod", modes[0] == "ReadWriteOnce"
 		var effect string
+		unproven := false
 		remedy := "use the strategy Recreate"
 		switch {
 		case onePod && replicas > 1:
@@ -39,13 +40,14 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 			continue
 		case onePod:
 			effect = "in a rolling update a new pod and the old pod wait for each other"
-		case oneNode && !onOneNode(n.pod) && c.movesBetweenNodes(claims[0]):
+		case oneNode && !onOneNode(n.pod) && !c.needsNoAttachment(claims[0]):
+			unproven = !c.isNetworkDisk(claims[0])
 			effect = "in a rolling update a new pod on another node and the old pod wait for each other"
 		default:
 			continue
 		}
 		return []Problem{{
-			Code: finding.RolloutBlocked, Path: need.Path, Subject: need.Name, Other: claims[0].Unstructured,
+			Code: finding.RolloutBlocked, Path: need.Path, Subject: need.Name, Other: claims[0].Unstructured, Unproven: unproven,
 			Rule: fmt.Sprintf("names the %s claim %q, so %s", modes[0], need.Name, effect), Remedy: remedy,
 		}}
 	}
@@ -73,18 +75,21 @@ func onOneNode(pod references.Pod) bool {
 	})
 }
 
-// movesBetweenNodes reports whether the volume of a claim is a network disk. The files do not say how many nodes there are, and only such
-// storage suggests several. A file share needs no attachment, and a local disk keeps all its pods on one node.
-func (c *Cluster) movesBetweenNodes(claim *node) bool {
+// needsNoAttachment reports whether the volume of a claim is known to be a file share, or a local disk that keeps all its pods on one node.
+func (c *Cluster) needsNoAttachment(claim *node) bool {
+	return c.storageMentions(claim, "local hostpath nfs smb cephfs filesystem nodeaffinity") || unknown(strings.Join(c.storageOf(claim), " "))
+}
+
+// isNetworkDisk reports whether the volume of a claim moves between nodes. The files do not say how many nodes there are, and only such
+// storage suggests several.
+func (c *Cluster) isNetworkDisk(claim *node) bool {
+	return c.storageMentions(claim,
+		"longhorn rbd block iscsi linstor piraeus mayastor portworx vsphere cinder hcloud ebs.csi aws-ebs gp2 gp3 pd.csi gce-pd -rwo disk.csi managed-")
+}
+
+func (c *Cluster) storageMentions(claim *node, words string) bool {
 	storage := strings.ToLower(strings.Join(c.storageOf(claim), " "))
-	mentions := func(words string) bool {
-		return slices.ContainsFunc(strings.Fields(words), func(word string) bool { return strings.Contains(storage, word) })
-	}
-	const (
-		disks  = "longhorn rbd block iscsi linstor piraeus mayastor portworx vsphere cinder hcloud ebs.csi aws-ebs gp2 gp3 pd.csi gce-pd -rwo disk.csi managed-"
-		others = "local hostpath nfs smb cephfs filesystem"
-	)
-	return mentions(disks) && !mentions(others) && !unknown(storage)
+	return slices.ContainsFunc(strings.Fields(words), func(word string) bool { return strings.Contains(storage, word) })
 }
 
 // storageOf returns the names that say what kind of storage a claim has: those of its class, provisioner and driver.
@@ -105,7 +110,7 @@ func (c *Cluster) storageOf(claim *node) []string {
 		}
 		for _, source := range []string{"hostPath", "local", "nfs", "nodeAffinity"} {
 			if volume.at("spec", source) != nil {
-				return nil
+				return []string{source}
 			}
 		}
 		names = append(names, references.Text(volume.at("spec", "csi", "driver")))

@@ -38,6 +38,13 @@ func (t *teller) typeAt(path string) string {
 	return ""
 }
 
+func (t *teller) formatAt(path string) string {
+	if s := schemaAt(t.kind.structural, path); s != nil && s.ValueValidation != nil {
+		return s.ValueValidation.Format
+	}
+	return ""
+}
+
 // allowedAt lists the values of an enum as a person writes them: «ce», «one of ce, ee».
 func (t *teller) allowedAt(path string) string {
 	s := schemaAt(t.kind.structural, path)

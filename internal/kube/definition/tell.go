@@ -139,6 +139,9 @@ func (t *teller) sentence(e *field.Error, name string, value any, present bool) 
 		}
 		return "is required and missing"
 	case field.ErrorTypeTypeInvalid:
+		if _, isText := value.(string); isText && t.typeAt(name) == "string" {
+			return notInFormat(t.formatAt(name))
+		}
 		return notA(t.typeAt(name), value)
 	case field.ErrorTypeNotSupported:
 		return "must be " + t.allowedAt(name) + t.found(name, value)
@@ -186,6 +189,14 @@ func notA(want string, value any) string {
 		return text + ": write it in quotes"
 	}
 	return text
+}
+
+// notInFormat says that a string does not have the format that the definition wants.
+func notInFormat(format string) string {
+	if format == "byte" {
+		return "must be base64, not plain text"
+	}
+	return "must be a string in the format " + format + ", not other text"
 }
 
 func typeWord(want string) string {

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -166,9 +167,9 @@ func Procedure(u *unstructured.Unstructured, r Refusal) string {
 
 // Target names an object in the arguments of kubectl.
 func Target(u *unstructured.Unstructured) string {
-	target := strings.ToLower(u.GetKind()) + " " + u.GetName()
+	target := strings.ToLower(u.GetKind()) + " " + deploy.ShellWord(u.GetName())
 	if u.GetNamespace() != "" {
-		target += " -n " + u.GetNamespace()
+		target += " -n " + deploy.ShellWord(u.GetNamespace())
 	}
 	return target
 }

@@ -24,7 +24,8 @@ func (s Schema) isBehind(u *unstructured.Unstructured) bool {
 	return s.Bundled && strings.HasSuffix(u.GroupVersionKind().Group, "external-secrets.io")
 }
 
-// withoutNewerFields drops the problems of fields that are neither misspelled nor misplaced, and so most likely newer than the schema.
+// withoutNewerFields drops the problems of fields that are neither misspelled nor misplaced, and so most likely newer than the schema,
+// and those of newer values.
 func withoutNewerFields(problems []Problem, u *unstructured.Unstructured, set *definition.Set) []Problem {
 	isNewer := func(p Problem) bool {
 		return p.Code == finding.FieldUnknown && p.Severity != finding.Error && len(p.Path) > 1 && !isSlip(p) &&
@@ -35,8 +36,23 @@ func withoutNewerFields(problems []Problem, u *unstructured.Unstructured, set *d
 		holdsNewer := p.Severity != finding.Error && slices.ContainsFunc(problems, func(other Problem) bool {
 			return isNewer(other) && slices.Equal(other.Path[:len(other.Path)-1], p.Path)
 		})
-		return isNewer(p) || holdsNewer
+		return isNewer(p) || holdsNewer || hasNewerValue(u, p)
 	})
+}
+
+// hasNewerValue reports whether a field has a value that External Secrets added to its enum after the bundled release, up to 2.9.
+func hasNewerValue(u *unstructured.Unstructured, p Problem) bool {
+	if p.Code != finding.FieldInvalid || len(p.Path) == 0 {
+		return false
+	}
+	added := map[string][]string{
+		"creationPolicy": {"CreateOrMerge"},
+		"service":        {"CertificateManager"},
+		"kind":           {"BeyondtrustWorkloadCredentialsDynamicSecret", "GitlabDeployToken", "MFA"},
+	}
+	value, _ := values.Nearest(u.Object, p.Path)
+	text, _ := value.(string)
+	return slices.Contains(added[p.Path[len(p.Path)-1]], text)
 }
 
 // addOnSeverity keeps as an error only what no release of an add-on accepts. Within one API version their CRDs add and remove

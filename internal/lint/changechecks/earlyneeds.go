@@ -43,6 +43,23 @@ func earlyNeeds(ctx context.Context, c *compare.Comparison) []Finding {
 	return out
 }
 
+// rewordLateAdditions corrects the findings of a wrong order that the running cluster is not spared, because the change adds the object.
+func rewordLateAdditions(c *compare.Comparison) {
+	for _, e := range c.Head.Entries {
+		for i, f := range e.Findings {
+			if f.Late == nil {
+				continue
+			}
+			isAdded := func(n *compare.Node) bool {
+				return n.Entry.Cluster == e.Cluster && n.Counterpart == nil && n.Compared() && n.Owner != nil && n.Owner.Counterpart != nil
+			}
+			if slices.ContainsFunc(c.Head.Named[f.Late.Needed], isAdded) {
+				e.Findings[i].Message = c.Masker().Known(f.Late.MessageIfNew)
+			}
+		}
+	}
+}
+
 // earlyNeedsOf returns the first object of an owner that needs what a change of another one adds.
 func earlyNeedsOf(ctx context.Context, c *compare.Comparison, table *references.Table, ch *compare.Change) []Finding {
 	n := ch.After

@@ -99,6 +99,7 @@ func outcomeOf(f Finding, at field, other lint.Finding, wanted ...outcome) (outc
 // merge is the last pass: it hides old findings, and puts those of the checks into the result.
 func merge(c *compare.Comparison, found []Finding) {
 	c.HideExisting()
+	rewordLateAdditions(c)
 	inherited := make([]string, len(found))
 	for i, f := range found {
 		inherited[i] = removeReplaced(f)

@@ -44,7 +44,7 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	found := map[topic][]breakage{}
 	for _, p := range changedPlaces(ctx, c) {
-		out = slices.Concat(out, p.similarNames(ctx, c), p.retargetedPorts(ctx, c))
+		out = slices.Concat(out, p.similarNames(ctx, c), p.retargetedPorts(ctx, c), p.blockedRollouts(ctx, c))
 		for _, n := range p.nodes {
 			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostPods(n)) {
 				key := topic{b.cause, b.Code, b.Subject}

@@ -26,7 +26,7 @@ func remediations(ctx context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		unless := ""
-		if failure.Severity != finding.Error {
+		if failure.Severity != finding.Error || dependsOnInstallMethod(r, failure) {
 			unless = "the upgrade succeeds"
 		}
 		out = append(out, uninstall(c, r, compare.EditAt(failure.Position, false), unless)...)
@@ -53,12 +53,13 @@ func upgradeFailure(r *compare.ReleaseNode, all []lint.Finding, predicted []Find
 	if len(all) == 0 {
 		return lint.Finding{}, false
 	}
+	all = compare.Prefer(all, func(f lint.Finding) bool { return !dependsOnInstallMethod(r, f) })
 	return slices.MinFunc(all, func(a, b lint.Finding) int { return cmp.Compare(a.Severity, b.Severity) }), true
 }
 
 // failsUpgrade is false for the crds folder, which is applied before the upgrade starts.
 func failsUpgrade(r *compare.ReleaseNode, f lint.Finding) bool {
-	invalid := f.Code == finding.ObjectInvalid && f.Severity == finding.Error && !onlyAtInstall(r, f) && !dependsOnInstallMethod(r, f)
+	invalid := f.Code == finding.ObjectInvalid && (f.Severity == finding.Error || dependsOnInstallMethod(r, f)) && !onlyAtInstall(r, f)
 	refused := invalid || f.Code == finding.UpdateRefused
 	return refused && !slices.ContainsFunc(r.Objects, func(n *compare.Node) bool { return n.Role == deploy.CRDFolder && isSubjectOf(n, f) })
 }

@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
@@ -20,7 +21,8 @@ import (
 // notForClusters matches the names of files and folders that are kept beside manifests to be copied or applied by hand.
 var notForClusters = regexp.MustCompile(`(?i)(^|[/._-])(examples?|samples?|templates?|tmpl|tests?|disabled|archived?|bootstrap|manual)([/._-]|$)`)
 
-// unlistedManifests finds the manifests and overlays that the change adds beside a kustomization file which does not list them.
+// unlistedManifests finds the manifests and overlays that the change adds beside a kustomization file which does not list them,
+// or to the folder of an Application that does not include them.
 func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	seen := map[string]bool{}
@@ -40,7 +42,13 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 		if c.Base.Has(cmp.Or(kustomizationIn(c.Head.Snapshot.Files, name), name)) {
 			continue
 		}
-		if file, entry := omittedBy(c.Head.Snapshot.Files, name); file != "" {
+		if by := c.Head.Snapshot.NotIncludedBy(name); by != nil && !notForClusters.MatchString(path.Base(name)) && !tools.IsOwner(n.Kind) {
+			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+				Severity: finding.Warning, Code: finding.ManifestNotListed,
+				Message: fmt.Sprintf("%s is never applied: directory.include of Application %s does not match it", path.Base(name), by.Unstructured().GetName()),
+				Remedy:  "rename the file or widen the pattern, or list it under directory.exclude if it is left out on purpose",
+			}))
+		} else if file, entry := omittedBy(c.Head.Snapshot.Files, name); file != "" {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
@@ -61,9 +69,9 @@ func unreadPath(s *compare.Side, n *compare.Node) string {
 		return d.Built.BuiltBy
 	}
 	// These tools read files in the form of manifests.
-	tools := []string{"backstage.io", "cli.kyverno.io", "chainsaw.kyverno.io", "kuttl.dev", "k3d.io", "eksctl.io", "kpt.dev", "skaffold"}
+	groups := []string{"backstage.io", "cli.kyverno.io", "chainsaw.kyverno.io", "kuttl.dev", "k3d.io", "eksctl.io", "kpt.dev", "skaffold"}
 	name, inside := s.Snapshot.Inside(d.File)
-	if !inside || n.GetName() == "" || slices.Contains(tools, n.GroupVersionKind().Group) || !(lint.Layout{}).Applies(n.Entry) {
+	if !inside || n.GetName() == "" || slices.Contains(groups, n.GroupVersionKind().Group) || !(lint.Layout{}).Applies(n.Entry) {
 		return ""
 	}
 	return name

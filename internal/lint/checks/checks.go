@@ -52,6 +52,7 @@ func All() []lint.Check {
 		argocdchecks.ObjectsWithoutNamespace,
 		argocdchecks.RepeatedObjects,
 		argocdchecks.IgnoredOptions,
+		argocdchecks.Links,
 		objectsFit,
 		projectLimits,
 		admissionpolicy.NewChecker().Check,

@@ -43,9 +43,23 @@ func order(ctx context.Context, c *lint.Cluster) error {
 			continue
 		}
 		reported[key] = true
-		reportAtCause(ctx, r.by, s.problem(r), finding.Digest(key.owner.String()+" "+key.what))
+		p := s.problem(r)
+		reportAtCause(ctx, r.by, p, finding.Digest(key.owner.String()+" "+key.what))
+		if !r.binds {
+			noteForNewObject(r, p)
+		}
 	}
 	return nil
+}
+
+// noteForNewObject gives the finding that was just added the message for a change that adds what is needed.
+func noteForNewObject(r *requirement, p objectcheck.Problem) {
+	p.Note = "this change adds it, so the running cluster stops too"
+	fault, e := p.Fault(r.by.Unstructured), r.by.Entry
+	if r.by.Rendered {
+		fault = e.Release.Check.FaultOf(r.by.Unstructured, p, *e.Release.Rendered)
+	}
+	e.Findings[len(e.Findings)-1].Late = &lint.Late{Needed: r.id, MessageIfNew: fault.Message}
 }
 
 // mayBeForArgoCD reports whether an entry is a chart that nothing known installs, beside Applications. Its order need not be Helm's.

@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Decryption reports what SOPS has encrypted and a Kustomization cannot decrypt, or does not try to.
@@ -26,6 +27,7 @@ func Decryption(_ context.Context, c *lint.Cluster) error {
 			reportNotDecrypted(k, manifests)
 		} else {
 			reportEditedByHand(k, manifests)
+			reportEncryptedConfigMaps(k, manifests)
 		}
 	}
 	return nil
@@ -44,6 +46,30 @@ func reportEditedByHand(k *lint.Owner, manifests []lint.Object) {
 				Rule:   fmt.Sprintf("is a plain or incomplete value in the encrypted part of a SOPS file, so %s cannot decrypt it and applies nothing", k),
 				Remedy: "restore the file, and add the value with sops edit",
 			}))
+		}
+	}
+}
+
+// reportEncryptedConfigMaps reports the whole SOPS files in ConfigMaps. Flux decrypts the inputs of a secretGenerator only.
+func reportEncryptedConfigMaps(k *lint.Owner, manifests []lint.Object) {
+	for _, o := range manifests {
+		d := o.Entry.Document
+		if deploy.KindOf(o.Unstructured) != "ConfigMap" || d.Built.Encrypted {
+			continue
+		}
+		for _, key := range slices.Sorted(maps.Keys(d.Data)) {
+			if !flux.HasCiphertext(d.Data[key]) {
+				continue
+			}
+			content, _ := values.Decode([]byte(d.Data[key])) // An env file gives single values.
+			if key == "sops_mac" || values.At(content, "sops", "mac") != nil {
+				o.Report(objectcheck.Problem{
+					Severity: finding.Warning, Code: finding.ManifestInvalid, Path: values.Path{"data", key}, Local: true,
+					Rule:   fmt.Sprintf("is encrypted with SOPS, and %s sends it to the cluster without decrypting it", k),
+					Remedy: "read the file with a secretGenerator, unless the program decrypts it itself",
+				})
+				break
+			}
 		}
 	}
 }

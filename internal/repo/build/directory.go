@@ -49,7 +49,9 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 			return err
 		case entry.IsDir() && options["recurse"] != true:
 			return fs.SkipDir
-		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name) || values.StringAt(options, "include") != "" && !matches("include", name):
+		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name):
+		case values.StringAt(options, "include") != "" && !matches("include", name):
+			r.result.NotIncluded[name] = common.AppliedBy
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):

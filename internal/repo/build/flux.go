@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -114,6 +115,8 @@ func (p *planner) edited(f *folder, by edits, namespace string, images []types.I
 			w.skip(Skipped{Name: "component " + name, Reason: "its path has a variable", Cause: causeVariable, Remedy: remedyVariable}, "components", index(i))
 		case isRemote(name):
 			w.remoteFolder(name, w.component, "components", index(i))
+		case ok && p.repository.isDir(component) && w.complete(component): // Only a folder that is absent is optional.
+			w.problem(fmt.Sprintf("component %q has no kustomization.yaml", name), "components", index(i))
 		case !by.IgnoreMissingComponents:
 			w.missing("component", name, "components", index(i))
 		}

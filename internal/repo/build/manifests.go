@@ -64,6 +64,8 @@ type Result struct {
 	Ignored map[string]bool
 	// Files holds the cluster and the owner of each file that is applied as it is, and so is not among Resources. They have no Object.
 	Files map[string]Resource
+	// NotIncluded holds the files that directory.include leaves out, with their Application. Another one may apply them.
+	NotIncluded map[string]*Resource
 	// Refused are the files that fail a directory source of Argo CD.
 	Refused []RefusedFile
 	// Skipped is what was not built, in the order of files and lines.

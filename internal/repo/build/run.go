@@ -170,6 +170,7 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		done:   map[string]bool{}, failed: map[string]bool{}, finished: map[string]bool{}, premature: map[string]bool{},
 		skipped: map[Skipped]bool{}, problems: map[Problem]bool{}, gaps: map[Gap]bool{},
 	}
+	r.result.NotIncluded = map[string]*Resource{}
 	r.ahead.resources = 0
 	r.chartUses, r.rendered = map[string][]chartUse{}, map[memo.Digest][]Rendered{}
 	for _, rendered := range r.options.Rendered {
