@@ -120,8 +120,7 @@ func (r Release) misfits(ctx context.Context, rendered render.Result, cluster *c
 			break
 		}
 		for _, p := range cluster.Check(u) {
-			provable := !p.Unproven || r.mayBeSwitchedOff(p.Missing)
-			if provable && !r.mayBePatched(p.Path) {
+			if !p.Unproven || r.mayBeSwitchedOff(p.Missing) {
 				out = append(out, p)
 			}
 		}

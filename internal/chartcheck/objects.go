@@ -189,28 +189,15 @@ func (r Release) withoutGuesses(p objectProblem, traced, copied bool, rendered r
 	switch {
 	case slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return h.Object == p.object && !slices.ContainsFunc(r.Events(h), deploys) }):
 		return p.Warn("the hook runs only on deletion or rollback")
-	case r.mayBePatched(p.Path):
-		return p.Warn("a patch of an overlay may correct it")
 	case copied && !p.Missing:
 	case r.Applier == Helm && mayLackValues:
 		return p.Warn("the chart may be installed with further values")
-	case r.Applier == Kustomize:
-		return p.Warn("a patch of the kustomization may correct it")
 	case r.Applier != ArgoCD && mayNeedLookup:
 		return p.Warn("this may change with what lookup finds in the cluster")
 	case r.Applier != Operator && p.Missing && p.object.GetKind() == "Secret":
 		return p.Warn("the API server accepts the key with a null value") // The render has dropped such keys.
 	}
 	return p.Problem
-}
-
-// mayBePatched reports whether a later patch deletes something, or names a field or a map around it. Nearly all name the outer ones.
-func (r Release) mayBePatched(field values.Path) bool {
-	outer := []string{"metadata", "spec", "template", "containers", "0"}
-	return slices.ContainsFunc(r.PatchedLater, func(key string) bool {
-		namesField := slices.Contains(field, key) && !slices.Contains(outer, key)
-		return key == "$patch" || namesField
-	})
 }
 
 func deploys(event string) bool {

@@ -37,8 +37,6 @@ type Release struct {
 	Helm3 bool
 	// Target says how it applies them.
 	Target objectcheck.Target
-	// PatchedLater are the keys named by patches that the applier adds and a render does not.
-	PatchedLater []string
 	// SkippedHooks are the events whose hooks the applier does not run, such as pre-install.
 	SkippedHooks []string
 	// Moment is zero for an install.

@@ -54,8 +54,8 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	}
 	release := chartcheck.Release{
 		Key: r.Key, Chart: req.Chart, Effective: out.Effective, Capabilities: r.capabilities(req.Capabilities), Fields: r.Fields,
-		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource), PatchedLater: r.PostRender.Later,
-		Published: r.Chart.Files == nil, Patched: len(r.PostRender.Steps) > 0,
+		Applier: r.Applier, Helm3: r.Helm3, Target: targetUnder(req.Flux, r.Resource),
+		Published: r.Chart.Files == nil, Patched: r.PostRender.patches(),
 	}
 	if r.Applier == chartcheck.Flux {
 		release.SkippedHooks = flux.HelmRelease{Resource: r.Resource}.SkippedHooks()

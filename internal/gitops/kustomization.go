@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -27,19 +28,25 @@ type kustomizedChart struct {
 	folder string
 	// tree is its repository, empty where that is not known.
 	tree remote.Tree
+	// around is nil if the build changes nothing that the chart renders, or is not known.
+	around *build.Inflation
 }
 
 // kustomizationReleases returns a release for each chart of a kustomization file.
 func kustomizationReleases(u *unstructured.Unstructured, facts Facts) []Release {
 	file := fields(u.Object)
 	tree, _ := facts.Repository(file.sub("repository").text("url"), file.sub("repository").text("ref")) // The build has opened it.
+	var around *build.Inflation
+	if built, ok := facts.(interface{ Inflation() *build.Inflation }); ok {
+		around = built.Inflation()
+	}
 	out := make([]Release, 0, len(file.maps("helmCharts")))
 	for i, entry := range file.maps("helmCharts") {
-		k := kustomizedChart{entry: entry, field: item("helmCharts", i), folder: u.GetName(), tree: tree}
+		k := kustomizedChart{entry: entry, field: item("helmCharts", i), folder: u.GetName(), tree: tree, around: around}
 		out = append(out, k.release(u, file.text("namespace"), file.sub("helmGlobals").text("chartHome")))
 	}
 	for i, entry := range file.maps("generators") {
-		k := kustomizedChart{entry: entry, field: item("generators", i), folder: u.GetName(), tree: tree}
+		k := kustomizedChart{entry: entry, field: item("generators", i), folder: u.GetName(), tree: tree, around: around}
 		out = append(out, k.release(u, "", entry.text("chartHome")))
 	}
 	return out
@@ -59,8 +66,10 @@ func (k kustomizedChart) release(u *unstructured.Unstructured, namespace, home s
 		ValuesField: k.field + ".valuesInline",
 		Applier:     chartcheck.Kustomize,
 		Resource:    u,
-		PostRender:  kustomizePostRender(u.Object, entry),
 		layers:      k.layers,
+		PostRender: PostRender{
+			Inflation: k.around, ChartField: k.field, SkipsHooks: entry.is("skipHooks"), IncludesCRDs: entry.is("includeCRDs"),
+		},
 	}
 }
 

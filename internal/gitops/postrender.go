@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -31,12 +30,11 @@ type PostRender struct {
 	Metadata build.CommonMetadata
 	// SkipsHooks says that hooks stay as they are, and HooksForCertain that they do not, whatever release of Flux the cluster runs.
 	SkipsHooks, HooksForCertain bool
-	// Partial says that the applier runs other steps before these, so a step that fails here may work there.
-	Partial bool
-	// Later are the keys named by the patches of the overlays around the chart, which are not applied here.
-	Later []string
-	// KnowsLabels says that the steps have the labels of the Kustomize build around the chart.
-	KnowsLabels bool
+	// Inflation takes the place of the steps for the chart in ChartField of a kustomization file. IncludesCRDs says that it gets the
+	// crds folders too.
+	Inflation    *build.Inflation
+	ChartField   string
+	IncludesCRDs bool
 	// Replaced are the objects that Argo CD takes from a later source instead.
 	Replaced Replaced
 }
@@ -49,20 +47,10 @@ type PostRenderStep struct {
 	Field string `json:"-"`
 }
 
-func (p PostRender) changes() bool { return len(p.Steps) > 0 || !p.Metadata.Empty() }
+// patches reports whether Kustomize runs on the objects.
+func (p PostRender) patches() bool { return len(p.Steps) > 0 || p.Inflation != nil }
 
-// LabelsIncomparable reports whether the steps of the next revision differ while the labels of only one of the two builds are known.
-func (p PostRender) LabelsIncomparable(next PostRender) bool {
-	return p.KnowsLabels != next.KnowsLabels && !reflect.DeepEqual(p.Steps, next.Steps)
-}
-
-// PatchMayKeepLabels reports whether the next revision may set the same labels although its steps differ: only one of the two has a patch
-// of a selector that is not applied here.
-func (p PostRender) PatchMayKeepLabels(next PostRender) bool {
-	const selector = "matchLabels"
-	patchedInOne := slices.Contains(p.Later, selector) != slices.Contains(next.Later, selector)
-	return patchedInOne && !reflect.DeepEqual(p.Steps, next.Steps)
-}
+func (p PostRender) changes() bool { return p.patches() || !p.Metadata.Empty() }
 
 func fluxPostRender(release flux.HelmRelease) PostRender {
 	spec, hooks := fields(release.Resource.Object).sub("spec"), release.PostRendersHooks()
@@ -73,18 +61,6 @@ func fluxPostRender(release flux.HelmRelease) PostRender {
 	}
 	for i, renderer := range spec.maps("postRenderers") {
 		out.add(item("spec.postRenderers", i)+".kustomize.patches", renderer.sub("kustomize"))
-	}
-	return out
-}
-
-func kustomizePostRender(file, entry fields) PostRender {
-	out := PostRender{Partial: file["components"] != nil || file["patchesStrategicMerge"] != nil || file["patchesJson6902"] != nil}
-	out.SkipsHooks, out.Later = entry.is("skipHooks"), file.texts("patchedLater")
-	out.add("patches", fields{"patches": file["patches"], "images": file["images"]})
-	out.KnowsLabels = file["labelsOfBuild"] != nil
-	labelling := PostRenderStep{Field: "labels"}
-	if data, err := json.Marshal(file["labelsOfBuild"]); err == nil && json.Unmarshal(data, &labelling.Labels) == nil && len(labelling.Labels) > 0 {
-		out.Steps = append(out.Steps, labelling)
 	}
 	return out
 }
@@ -100,44 +76,93 @@ func (p *PostRender) add(field string, settings fields) {
 // indexKey follows an object through Kustomize. An annotation would create a map that a patch may depend on.
 const indexKey = "portcullisIndex"
 
-// apply returns a render after the steps. If one fails, it returns the render unchanged and the finding.
-func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault) {
-	out, all := rendered, slices.Clone(rendered.Objects)
+// Inputs returns the objects of a render that go to Kustomize.
+func (p PostRender) Inputs(rendered render.Result) []map[string]any {
+	p.SkipsHooks = p.SkipsHooks || sharesNames(rendered)
+	var out []map[string]any
+	for _, u := range p.inputs(rendered) {
+		out = append(out, u.Object)
+	}
+	return out
+}
+
+// inputs returns the objects, then the hooks, then the definitions.
+func (p PostRender) inputs(rendered render.Result) []*unstructured.Unstructured {
+	all := slices.Clone(rendered.Objects)
 	if !p.SkipsHooks {
 		for _, hook := range rendered.Hooks {
 			all = append(all, hook.Object)
 		}
-		out.Hooks = nil
 	}
+	if p.IncludesCRDs {
+		all = append(all, rendered.Definitions...)
+	}
+	return all
+}
+
+// apply returns a render after the steps. If one fails, it returns the render unchanged and the finding.
+func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault) {
+	all := p.inputs(rendered)
 	objects := make([]map[string]any, len(all))
 	for i, u := range all {
 		objects[i] = maps.Clone(u.Object)
 		objects[i][indexKey] = int64(i)
 	}
+	objects, failure := p.run(objects)
+	if failure != nil {
+		return rendered, failure
+	}
+	out, firstDefinition := rendered, len(all)
+	out.Objects, out.Templates = nil, map[object.Ref]string{}
+	maps.Copy(out.Templates, rendered.Templates)
+	if !p.SkipsHooks {
+		out.Hooks = nil
+	}
+	if p.IncludesCRDs {
+		out.Definitions = nil
+		firstDefinition -= len(rendered.Definitions)
+	}
+	for _, content := range objects {
+		index, _ := content[indexKey].(int64)
+		delete(content, indexKey)
+		u := &unstructured.Unstructured{Object: p.Metadata.AddTo(content)}
+		i := min(max(int(index), 0), len(all)-1) // A patch can write any field.
+		out.Templates[object.RefOf(u)] = rendered.Templates[object.RefOf(all[i])]
+		switch {
+		case i < len(rendered.Objects):
+			out.Objects = append(out.Objects, u)
+		case i < firstDefinition:
+			hook := rendered.Hooks[i-len(rendered.Objects)]
+			hook.Object = u
+			out.Hooks = append(out.Hooks, hook)
+		default:
+			out.Definitions = append(out.Definitions, u)
+		}
+	}
+	return out, nil
+}
+
+// run passes objects through Kustomize.
+func (p PostRender) run(objects []map[string]any) ([]map[string]any, *finding.Fault) {
+	failure := func(field string, err error) *finding.Fault {
+		return &finding.Fault{Code: finding.PostRenderFailed, Field: field, Message: "Kustomize cannot patch what the chart renders: " + err.Error()}
+	}
+	var err error
+	if p.Inflation != nil {
+		if objects, err = p.Inflation.Apply(p.ChartField, objects); err != nil {
+			return nil, failure(p.ChartField, err)
+		}
+	}
 	for _, step := range p.Steps {
-		var err error
 		if objects, err = step.Apply(objects); err != nil {
 			field := step.Field
 			if failed, ok := errors.AsType[*build.PatchError](err); ok && failed.Index >= 0 {
 				field = item(field, failed.Index)
 			}
-			return rendered, &finding.Fault{Code: finding.PostRenderFailed, Field: field, Message: "Kustomize cannot patch what the chart renders: " + err.Error()}
+			return nil, failure(field, err)
 		}
 	}
-	out.Objects = nil
-	for _, content := range objects {
-		index, _ := content[indexKey].(int64)
-		delete(content, indexKey)
-		content = p.Metadata.AddTo(content)
-		if i := int(index) - len(rendered.Objects); i >= 0 && i < len(rendered.Hooks) {
-			hook := rendered.Hooks[i]
-			hook.Object = &unstructured.Unstructured{Object: content}
-			out.Hooks = append(out.Hooks, hook)
-		} else {
-			out.Objects = append(out.Objects, &unstructured.Unstructured{Object: content})
-		}
-	}
-	return out, nil
+	return objects, nil
 }
 
 // postRenderer patches every render of a release, so that whatever checks and traces objects sees what the cluster gets.
@@ -157,7 +182,7 @@ func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.R
 		return rendered, err
 	}
 	steps := p.steps
-	steps.SkipsHooks = steps.SkipsHooks || (len(steps.Steps) > 0 && sharesNames(rendered))
+	steps.SkipsHooks = steps.SkipsHooks || (steps.patches() && sharesNames(rendered))
 	rendered, failure := steps.apply(steps.Replaced.drop(rendered))
 	for _, u := range rendered.Objects {
 		object.DropNulls(u)
@@ -223,7 +248,8 @@ func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, e
 		return out, nil
 	}
 	failure := *renderer.failure
-	if undecided || r.PostRender.Partial || len(out.Missing) > 0 || mayRenderMore(req, out, failure) {
+	incomplete := r.PostRender.Inflation != nil && r.PostRender.Inflation.Incomplete
+	if undecided || incomplete || len(out.Missing) > 0 || mayRenderMore(req, out, failure) {
 		failure.Severity, failure.Unchecked = finding.Warning, "patch depends on the cluster"
 	}
 	out.Rendered = nil

@@ -46,7 +46,7 @@ func unassignedGaps(documents []*repo.Document) []Gap {
 			owner := "the release " + r.Name + " in " + d.File
 			out = append(out, Gap{Gap: references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil), Anywhere: true})
 		}
-		if repo.GroupOf(d.GetAPIVersion()) != groupKustomize {
+		if repo.GroupOf(d.GetAPIVersion()) != groupKustomize || d.Built != nil && d.Built.Folder() != "" { // A build has its charts.
 			continue
 		}
 		for _, entry := range slices.Concat(values.MapsAt(d.Object, "helmCharts"), values.MapsAt(d.Object, "generators")) {

@@ -195,6 +195,9 @@ func (e *Entry) fingerprintedCluster() string {
 	if e.Document.Built == nil && e.Document.ChartFolder == "" {
 		return ""
 	}
+	if repo.GroupOf(e.Document.GetAPIVersion()) == groupKustomize && e.Document.AppliedBy() == nil {
+		return "" // So do those of the charts in an overlay that nothing applies.
+	}
 	return e.Cluster
 }
 

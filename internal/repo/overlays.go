@@ -35,7 +35,7 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 	}
 	built, err := build.Build(ctx, r.Files, dirs, build.Options{
 		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
-		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots,
+		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots, Charts: r.options.charts,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)

@@ -31,8 +31,8 @@ func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []
 		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
 		built: built, helms: r.helms, controller: r.controller,
 	}
-	out.reload = func(ctx context.Context, rendered []build.Rendered, _ []*build.Resource) (*Snapshot, error) {
-		return r.reapply(ctx, resource, held, rendered)
+	out.reload = func(ctx context.Context, next Options) (*Snapshot, error) {
+		return r.reapply(ctx, resource, held, next.rendered)
 	}
 	out.Documents = out.builtDocuments(built)
 	out.addRefused(built)

@@ -49,6 +49,7 @@ type Options struct {
 	rendered []build.Rendered
 	// formerRoots are those that the base revision has and this one no longer shows.
 	formerRoots []*build.Resource
+	charts      map[build.ChartKey][]map[string]any
 }
 
 // Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
@@ -60,8 +61,8 @@ type Snapshot struct {
 	Documents []*Document
 
 	options Options
-	// reload makes the snapshot again with other rendered resources and former roots.
-	reload   func(ctx context.Context, rendered []build.Rendered, formerRoots []*build.Resource) (*Snapshot, error)
+	// reload makes the snapshot again with the unexported options of another one.
+	reload   func(ctx context.Context, next Options) (*Snapshot, error)
 	secrets  *secrets
 	followed map[memo.Digest]bool
 	built    *build.Result
@@ -94,10 +95,10 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	r.hideIgnored(files)
 	var input bytes.Buffer
 	r.options.Stdin = io.TeeReader(options.Stdin, &input)
-	r.reload = func(ctx context.Context, rendered []build.Rendered, formerRoots []*build.Resource) (*Snapshot, error) {
+	r.reload = func(ctx context.Context, next Options) (*Snapshot, error) {
 		again := options
 		again.Stdin, again.Logf = bytes.NewReader(input.Bytes()), nil
-		again.rendered, again.formerRoots = rendered, formerRoots
+		again.rendered, again.formerRoots, again.charts = next.rendered, next.formerRoots, next.charts
 		return Load(ctx, files, paths, again)
 	}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
@@ -130,7 +131,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 
 // WithRendered returns the snapshot as it is if some Applications and ApplicationSets that charts render are followed too.
 func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) (*Snapshot, error) {
-	out, err := r.reload(ctx, rendered, r.options.formerRoots)
+	out, err := r.reload(ctx, Options{rendered: rendered, formerRoots: r.options.formerRoots})
 	if err != nil {
 		return nil, err
 	}
@@ -141,6 +142,16 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 	return out, nil
 }
 
+// WithCharts returns the snapshot as it is if the objects of some charts are built together with those around them.
+func (r *Snapshot) WithCharts(ctx context.Context, charts map[build.ChartKey][]map[string]any) (*Snapshot, error) {
+	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, charts: charts})
+	if err != nil {
+		return nil, err
+	}
+	out.followed = r.followed
+	return out, nil
+}
+
 // WithRootsOf returns the snapshot as it is if the roots of an earlier one still read their folders, which the files alone may not tell.
 // It is nil if that changes nothing.
 func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, error) {
@@ -148,7 +159,7 @@ func (r *Snapshot) WithRootsOf(ctx context.Context, base *Snapshot) (*Snapshot, 
 	if len(lost) == 0 {
 		return nil, nil
 	}
-	return r.reload(ctx, nil, lost)
+	return r.reload(ctx, Options{formerRoots: lost})
 }
 
 // Follows reports whether a rendered object was given to WithRendered.

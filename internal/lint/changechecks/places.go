@@ -7,7 +7,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
@@ -120,7 +119,7 @@ func isApplied(n *compare.Node) bool {
 	case n.Implied || n.Entry.Guessed():
 		return false
 	case n.Release != nil:
-		return n.Release.Applier != chartcheck.Kustomize // Its names are not final.
+		return true
 	}
 	leftover := n.Owner == nil && n.Entry.Document.Built == nil && n.Side.AppliedByFlux()
 	return lint.Layout{}.Applies(n.Entry) && !leftover

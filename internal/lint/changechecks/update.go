@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -148,7 +147,6 @@ func catalog(c *compare.Comparison, cluster string) *definition.Catalog {
 func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Change, r hazard.Refusal) []Finding {
 	n, apply := ch.After, ch.After.Apply()
 	fields := slices.DeleteFunc(slices.Clone(ch.Fields), func(f diff.Field) bool { return len(r.Changed) > 0 && !diff.Touches(r.Changed, f.Name) })
-	fields, labelsKept := allowForUnseenLabels(ch, fields)
 	if applied := slices.DeleteFunc(slices.Clone(fields), compare.IgnoredDifferences(n)); len(applied) > 0 {
 		fields = applied
 	} else if len(fields) == 0 || argocd.SyncOptions(n.Owner.Unstructured).Has("RespectIgnoreDifferences=true") {
@@ -159,7 +157,7 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 	if r.ServerSideOnly && apply.OnlyServerSide && n.Counterpart.Apply().OnlyServerSide {
 		r.Unless = ""
 	}
-	unless := cmp.Or(labelsKept, r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
+	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
 	r.Remedy = refusalRemedy(ch, r)
 	f, at := refusal(n, r), func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
 	if apply.RecreatesRefused && !r.Forbidden {
@@ -170,26 +168,6 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 		f.Remedy += ", or add the annotation " + apply.ForceAnnotation + " on " + n.String()
 	}
 	return []Finding{harm(n, at(), f, unless)}
-}
-
-// allowForUnseenLabels allows for labels of a rendered object that may only move to or from a place that no render has. It returns the
-// changed fields that still count, and the condition under which they stay as they are.
-func allowForUnseenLabels(ch *compare.Change, fields []diff.Field) ([]diff.Field, string) {
-	before, after := ch.Before.Release, ch.After.Release
-	if before == nil || after == nil || before.GitOps == nil || after.GitOps == nil {
-		return fields, ""
-	}
-	old, next := before.GitOps.PostRender, after.GitOps.PostRender
-	others := slices.DeleteFunc(slices.Clone(fields), func(f diff.Field) bool { return strings.Contains(strings.ToLower(f.Name), "labels") })
-	switch {
-	case old.LabelsIncomparable(next):
-		return others, ""
-	case !old.PatchMayKeepLabels(next):
-		return fields, ""
-	case len(others) > 0:
-		return others, ""
-	}
-	return fields, "a patch or transformer of the overlay keeps the labels as they were"
 }
 
 // mayNotBeUpdated returns a condition under which the tool of an object sends no update.

@@ -29,7 +29,7 @@ func objectsFit(ctx context.Context, c *lint.Cluster) error {
 		}
 	}
 	return c.EachRendered(ctx, func(e *lint.Entry) {
-		if r := e.Release; !e.Guessed() && !transformedLater(r) {
+		if r := e.Release; !e.Guessed() {
 			faults := r.Check.CrossCheck(ctx, r.Tools, *r.Rendered, servers[c.APIServerOfRelease(e)])
 			for _, f := range slices.DeleteFunc(faults, func(f finding.Fault) bool { return isReported(e, f) || dependsOnUnknownValues(r, f) }) {
 				e.AddRendered(atNamespaceField(e, f))
@@ -70,9 +70,6 @@ func isAppliedAsWritten(c *lint.Cluster, o lint.Object) bool {
 	}
 	return o.Owner != nil || d.Built != nil || (!convention.IsPatch(d.File) && !c.BelowKustomization(d))
 }
-
-// transformedLater reports whether Kustomize renames the rendered objects and rewrites their references, which the render does not show.
-func transformedLater(r *lint.Release) bool { return r.Applier == chartcheck.Kustomize }
 
 // isReported reports whether the check of the resource has found the same, as that of the operator's kinds does.
 func isReported(e *lint.Entry, f finding.Fault) bool {

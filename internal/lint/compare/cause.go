@@ -95,7 +95,8 @@ func (u *Upgrade) probed(ctx context.Context) []probe {
 			u.probes = append(u.probes, probe{inputs: []Input{{}}})
 		}
 		u.settings = slices.DeleteFunc(diff.Fields(u.Before.Resource.Object, u.After.Resource.Object), func(f diff.Field) bool { return !shapesOutput(f) })
-		for i := 0; i < len(u.probes) && len(u.probes)+len(u.settings) > 1; i++ {
+		severalSuspects := len(u.probes)+len(u.settings) > 1 || u.buildChanged()
+		for i := 0; i < len(u.probes) && severalSuspects; i++ {
 			u.probes[i].effect = u.revert(ctx, u.probes[i].inputs)
 		}
 	})
@@ -168,6 +169,9 @@ func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
 	if len(out) > 0 {
 		return out
 	}
+	if at, found := u.buildEdit(n, field); found {
+		return []Edit{at}
+	}
 	for _, setting := range u.settings {
 		e := u.After.FieldEdit(setting.Path.String())
 		e.Cause.What = setting.Path.String()
@@ -178,6 +182,21 @@ func (u *Upgrade) causes(ctx context.Context, n *Node, f *diff.Field) []Edit {
 		out[0].Cause.What = "settings of the release or its cluster"
 	}
 	return out
+}
+
+// buildChanged reports whether the Kustomize build around the chart differs.
+func (u *Upgrade) buildChanged() bool {
+	return inflationOf(u.Before.Release) != inflationOf(u.After.Release)
+}
+
+// buildEdit returns the line of the Kustomize build around the chart that most likely changes an object.
+func (u *Upgrade) buildEdit(n *Node, f diff.Field) (Edit, bool) {
+	if !u.buildChanged() {
+		return Edit{}, false
+	}
+	text := fmt.Sprint(f.After)
+	files := slices.Concat(u.After.Resource.inputs(), u.Before.Resource.inputs(), []string{n.Owner.Entry.Document.Position("kind").File})
+	return u.After.Resource.Side.search(files, text, text[strings.LastIndex(text, ":")+1:], n.ID.Name, "namePrefix", "nameSuffix", "")
 }
 
 // rendererEdit returns the cause for a release that Argo CD now renders with another major version of Helm.
@@ -225,7 +244,7 @@ func (u *Upgrade) responsible(ctx context.Context, n *Node, f *diff.Field) []pro
 			out, inChart = append(out, p), inChart || p.inputs[0].isDefault || p.inputs[0].file != ""
 		}
 	}
-	if len(out) > 0 || len(u.settings) > 0 {
+	if len(out) > 0 || len(u.settings) > 0 || u.buildChanged() {
 		return out
 	}
 	return Prefer(u.probes, func(p probe) bool { return p.effect == nil })

@@ -197,7 +197,7 @@ func (n *Node) unresolved() bool {
 	if n.Release != nil && len(n.Installs) == 0 && !n.OwnEntry().Followed() {
 		return true
 	}
-	if slices.ContainsFunc(n.Installs, func(r *ReleaseNode) bool { return r.Rendered == nil && !r.Same }) {
+	if slices.ContainsFunc(n.Side.unrendered(), func(r *ReleaseNode) bool { return r.Resource == n || r.applier() == n }) {
 		return true
 	}
 	for _, e := range n.Checks {

@@ -43,6 +43,8 @@ type Side struct {
 	owners  *lint.Owners
 	byOwner map[*lint.Owner]*Node
 	below   func() map[*Node][]*Node
+	// unrendered are the releases that differ from the other revision and are not rendered. It is valid once they are paired.
+	unrendered func() []*ReleaseNode
 	// builders are the buildersOf the nodes.
 	builders func() []builder
 }
@@ -55,6 +57,9 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 		})
 	})
 	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
+	s.unrendered = sync.OnceValue(func() []*ReleaseNode {
+		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Rendered != nil || r.Same })
+	})
 	s.below = sync.OnceValue(func() map[*Node][]*Node {
 		out := map[*Node][]*Node{}
 		for _, n := range s.Nodes {
@@ -85,7 +90,20 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 			s.setOwner(n, s.owners.OfDocument(e))
 		}
 	}
+	for _, r := range s.Releases {
+		for _, n := range r.Objects {
+			n.Owner = r.applier()
+		}
+	}
 	return s
+}
+
+// applier returns the owner of the rendered objects. Those of a kustomization file belong to what applies that file, if that is known.
+func (r *ReleaseNode) applier() *Node {
+	if r.Applier == chartcheck.Kustomize {
+		return cmp.Or(r.Resource.Owner, r.Resource)
+	}
+	return r.Resource
 }
 
 // Children returns the objects that a resource applies.
@@ -179,11 +197,15 @@ func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
 		objects = append(objects, h.Object)
 	}
 	objects = append(objects, rendered.Objects...)
+	namespace := r.Key.Namespace
+	if by := r.Entry.Applier(); r.Applier == chartcheck.Kustomize && by != nil { // Helm's namespace reaches only the templates that write it.
+		namespace = tools.Of(by).Destination().Namespace
+	}
 	out := make([]*Node, len(objects))
 	for i, u := range objects {
-		n := newNode(u, r.Entry, r.Key.Namespace)
+		n := newNode(u, r.Entry, namespace)
 		n.Role = tool.Role(deploy.Object{Unstructured: u, InCRDFolder: i < len(rendered.Definitions)})
-		n.Release, n.Owner, out[i] = r, r.Resource, n
+		n.Release, n.Owner, out[i] = r, r.applier(), n
 	}
 	return out
 }
@@ -208,7 +230,7 @@ func (s *Side) Request(e *lint.Entry) lint.Request {
 
 // SkippedNodes renders an unchanged release whose cluster the change does not reach. Each object is its own counterpart.
 func (r *ReleaseNode) SkippedNodes(ctx context.Context) []*Node {
-	if r.Entry.Guessed() || r.Applier == chartcheck.Kustomize {
+	if r.Entry.Guessed() {
 		return nil
 	}
 	rendered := r.RenderSkipped(ctx)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -28,18 +29,32 @@ func (r Revision) signature(e *lint.Entry) signature {
 		unread := r.unreadInputs(e)
 		return signature{
 			own: memo.Sum(ownInputs(e), unread), unread: unread,
-			shared: memo.Sum(e.Cluster, r.target(e.Cluster), namespace, rendersWithHelm3(e.Release)),
+			shared: memo.Sum(e.Cluster, r.target(e.Cluster), namespace, rendersWithHelm3(e.Release), inflationOf(e.Release)),
 		}
 	})
 }
 
 func rendersWithHelm3(r *lint.Release) bool { return r.GitOps != nil && r.GitOps.Helm3 }
 
+// inflationOf identifies the build around the chart of a kustomization file, which the other objects of that build share.
+func inflationOf(r *lint.Release) memo.Digest {
+	if r.GitOps == nil || r.GitOps.PostRender.Inflation == nil {
+		return memo.Digest{}
+	}
+	return r.GitOps.PostRender.Inflation.ID
+}
+
 func ownInputs(e *lint.Entry) memo.Digest {
 	release, installer := e.Release, e.Installer().Object
 	if release.Chart == nil && release.GitOps != nil {
 		installer = maps.Clone(installer)
 		installer["spec"] = deploy.RelevantSpec(installer)
+	}
+	if release.Applier == chartcheck.Kustomize { // Its field transformations has what of these can reach the chart.
+		installer = maps.Clone(installer)
+		for _, field := range []string{"resources", "components", "patches", "configMapGenerator", "secretGenerator"} {
+			delete(installer, field)
+		}
 	}
 	inputs := []any{installer, release.Effective.Values(), release.Missing}
 	for at := e; at != nil; at = at.Parent {

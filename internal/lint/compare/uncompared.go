@@ -92,6 +92,9 @@ func (r *ReleaseNode) editedBehindStandIn() bool {
 
 // Covers reports whether an object of any revision is a part of the gap, or a resource that applies it.
 func (g Gap) Covers(n *Node) bool {
+	if n.Release != nil && n.Release.Resource != n.Owner && g.Covers(n.Release.Resource) {
+		return true
+	}
 	for at := range n.Chain() {
 		isOwner := func(owner *Node) bool { return owner.ID == at.ID && sameOrNoCluster(owner.Cluster(), at.Cluster()) }
 		if slices.ContainsFunc(g.owners, isOwner) {

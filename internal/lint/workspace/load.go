@@ -42,9 +42,12 @@ func (w *Workspace) load(ctx context.Context, paths []string) (*repo.Snapshot, e
 }
 
 func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot) (*repo.Snapshot, error) {
-	return lint.FollowRendered(ctx, snapshot, lint.Options{
-		Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded), Cache: w.cache,
-	})
+	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded), Cache: w.cache}
+	snapshot, err := lint.FollowRendered(ctx, snapshot, options)
+	if err != nil {
+		return nil, err
+	}
+	return lint.InflateCharts(ctx, snapshot, options)
 }
 
 // keepFormerRoots loads the new revision again if it no longer shows where a root of the base reads.

@@ -21,6 +21,8 @@ import (
 
 // kustomized is one build of Kustomize, which several clusters and passes share.
 type kustomized struct {
+	// root is the folder that it starts from, as it was prepared.
+	root      *folder
 	resources []built
 	folders   []*folder
 	inputs    []string
@@ -32,8 +34,8 @@ func (r *run) kustomized(key string, prepare func() *folder) kustomized {
 	if b, ok := r.builds[key]; ok {
 		return b
 	}
-	var b kustomized
-	b.resources, b.folders, b.err = r.kustomize(prepare())
+	b := kustomized{root: prepare()}
+	b.resources, b.folders, b.err = r.kustomize(b.root)
 	for _, f := range b.folders {
 		b.inputs = append(b.inputs, f.reads...)
 	}
@@ -75,7 +77,11 @@ func (r *run) buildOverlay(cluster, dir string) {
 	if r.first(cluster + " " + dir) {
 		root := r.impliedRoot(cluster, dir, b)
 		r.building = Gap{Cluster: cluster, Owner: root}
-		r.addOverlay(b, Resource{BuiltBy: dir, Cluster: cluster, AppliedBy: root, Substituted: root != nil, dir: dir}, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
+		common := Resource{BuiltBy: dir, Cluster: cluster, AppliedBy: root, Substituted: root != nil, dir: dir}
+		if root == nil {
+			r.useCharts(b, common)
+		}
+		r.addOverlay(b, common, func() Position { return Position{File: cmp.Or(f.file, dir), Line: 1} })
 	}
 }
 

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"encoding/hex"
 	"io/fs"
 	"maps"
 	"path"
@@ -14,7 +15,27 @@ import (
 // Charted returns a kustomization file as a resource, so that the charts in its helmCharts can be checked. Its name is its folder. It is
 // false for any other file, and for one without charts.
 func Charted(files fs.FS, name string) (Resource, bool) {
-	return newRun(files, Options{}).charted(name)
+	r := newRun(files, Options{})
+	resource, ok := r.charted(name)
+	if ok {
+		r.addInflation(&resource, r.alone(path.Dir(name)), path.Dir(name))
+	}
+	return resource, ok
+}
+
+// alone returns the build of a folder with charts that nothing is known to include.
+func (r *run) alone(dir string) kustomized {
+	b := kustomized{root: r.folder(dir)}
+	b.folders, b.err = r.closure(b.root)
+	return b
+}
+
+// addInflation gives a kustomization file the build around its charts. Its field "transformations" changes with all of that build
+// that may reach their objects.
+func (r *run) addInflation(resource *Resource, b kustomized, dir string) {
+	resource.Inflation = r.inflation(b, dir)
+	digest := b.transformations(r.folder(dir), false)
+	resource.Object["transformations"] = hex.EncodeToString(digest[:])
 }
 
 func (r *run) charted(name string) (Resource, bool) {
@@ -41,7 +62,7 @@ func (r *run) charted(name string) (Resource, bool) {
 	}
 	tree, dir := r.repository.files.split(f.dir)
 	object["apiVersion"], object["metadata"] = types.KustomizationVersion, map[string]any{"name": dir}
-	object["repository"], object["patches"] = map[string]any{"url": tree.url, "ref": tree.ref}, f.chartPatches()
+	object["repository"] = map[string]any{"url": tree.url, "ref": tree.ref}
 	if object["kind"] == types.ComponentKind {
 		object["apiVersion"] = types.ComponentVersion
 	} else {
@@ -51,22 +72,21 @@ func (r *run) charted(name string) (Resource, bool) {
 	return Resource{Object: object, BuiltBy: tree.Label(dir), Inputs: f.reads, origins: written}, true
 }
 
-// chartUse is a build of an Application that includes a folder with charts.
+// chartUse is a build that includes a folder with charts.
 type chartUse struct {
 	common Resource
-	// folders are all those of the build, its root first.
-	folders []*folder
+	kustomized
 }
 
 func (r *run) useCharts(b kustomized, common Resource) {
 	for _, f := range b.folders {
 		if len(f.charts) > 0 {
-			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b.folders})
+			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b})
 		}
 	}
 }
 
-// addCharted adds every kustomization file with charts, whatever became of its build: for each Application that has it, or else once
+// addCharted adds every kustomization file with charts, whatever became of its build: for each build that has it, or else once
 // without a cluster.
 func (r *run) addCharted() {
 	dirs := slices.Sorted(maps.Keys(r.folders))
@@ -79,14 +99,19 @@ func (r *run) addCharted() {
 		if len(f.charts) == 0 && f.err == nil || r.result.Ignored[f.file] {
 			continue
 		}
-		for _, use := range r.chartUses[dir] {
-			own := map[string]string{}
-			r.inheritNamespace(use.folders[0], "", own)
-			r.addCharts(f, own[dir], use)
-		}
+		r.addUsedCharts(dir)
 		if len(r.chartUses[dir]) == 0 {
-			r.addCharts(f, namespaces[dir], chartUse{})
+			r.addCharts(f, namespaces[dir], chartUse{kustomized: r.alone(dir)})
 		}
+	}
+}
+
+// addUsedCharts adds the kustomization file of a folder for each build that has it.
+func (r *run) addUsedCharts(dir string) {
+	for _, use := range r.chartUses[dir] {
+		namespaces := map[string]string{}
+		r.inheritNamespace(use.folders[0], "", namespaces)
+		r.addCharts(r.folder(dir), namespaces[dir], use)
 	}
 }
 
@@ -98,11 +123,9 @@ func (r *run) addCharts(f *folder, namespace string, use chartUse) {
 	if namespace != "" {
 		resource.Object["namespace"] = namespace
 	}
-	if keys := laterKeys(f, r.foldersAround(f, use)); len(keys) > 0 {
-		resource.Object["patchedLater"] = keys
-	}
-	if len(use.folders) > 0 { // Otherwise it is not known which overlay labels the objects.
-		r.addChartLabels(&resource, use.folders[0], f.dir)
+	r.addInflation(&resource, use.kustomized, f.dir)
+	if use.common.BuiltBy != "" {
+		resource.BuiltBy, resource.Inputs, resource.dir = use.common.BuiltBy, use.inputs, use.common.dir
 	}
 	resource.Cluster, resource.AppliedBy, resource.Source = use.common.Cluster, use.common.AppliedBy, use.common.Source
 	r.result.Resources = append(r.result.Resources, resource)
@@ -120,21 +143,4 @@ func (r *run) inheritNamespace(f *folder, inherited string, namespaces map[strin
 	for _, dir := range f.bases {
 		r.inheritNamespace(r.folder(dir), namespace, namespaces)
 	}
-}
-
-// chartPatches returns the patches of a folder with their text, each with a target: they may be meant for other resources than a chart's.
-func (f *folder) chartPatches() []any {
-	var out []any
-	if f.err != nil {
-		return nil
-	}
-	f = optionalPatches([]*folder{f})[0]
-	for _, patch := range f.kustomization.Patches {
-		patch.Patch, patch.Path = string(f.copied[patch.Path].text), ""
-		var entry map[string]any
-		if convert(patch, &entry) == nil {
-			out = append(out, entry)
-		}
-	}
-	return out
 }

@@ -102,7 +102,7 @@ func (r *run) undecrypted(b kustomized, name, remedy string) kustomized {
 		}
 	}
 	if _, err := r.repository.cache.build(folders[0], folders, asWritten); err != nil {
-		return kustomized{folders: folders, inputs: b.inputs, err: fmt.Errorf("%w; its env files are encrypted with SOPS and are not decrypted; %s", err, remedy)}
+		return kustomized{root: b.root, folders: folders, inputs: b.inputs, err: fmt.Errorf("%w; its env files are encrypted with SOPS and are not decrypted; %s", err, remedy)}
 	}
 	return b
 }

@@ -73,6 +73,8 @@ type folder struct {
 	secretPlugins []string
 	// charts are those that Kustomize would install from here.
 	charts []string
+	// inflated counts those whose objects the copy has.
+	inflated int
 	// problems are faults that stop Kustomize, but are left out of the copy.
 	problems []Problem
 	// err says why the folder cannot be built.
@@ -88,6 +90,8 @@ type planner struct {
 	// generated are the folders without a kustomization file, and ignores the patterns of each mount.
 	generated map[location]*folder
 	ignores   map[location]*remote.Ignore
+	// charts are the Options.Charts.
+	charts map[ChartKey][]map[string]any
 	// lock guards all of it once the builds are done and positions are asked for.
 	lock sync.Mutex
 }

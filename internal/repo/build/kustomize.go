@@ -38,26 +38,34 @@ func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	if plain, ok := p.untransformed(folders); ok {
 		return plain, folders, nil
 	}
-	cache := p.repository.cache
-	resources, err := cache.build(root, folders, asWritten)
-	if err != nil && slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
-		folders = optionalPatches(folders)
-		root = folders[0]
-		for dropGenerator(folders, err); ; {
-			if resources, err = cache.build(root, folders, asWritten); err == nil || !dropGenerator(folders, err) {
-				break
-			}
-		}
-	}
+	resources, folders, err := buildTolerantly(p.withCharts(folders), func(folders []*folder) ([]resource, error) {
+		return p.repository.cache.build(folders[0], folders, asWritten)
+	})
 	if err != nil {
 		return nil, folders, err
 	}
-	second := &markedBuild{planner: p, root: root, folders: folders}
+	second := &markedBuild{planner: p, root: folders[0], folders: folders}
 	out := make([]built, 0, len(resources))
 	for i, r := range resources {
-		out = append(out, built{r.shared, &resourceOrigins{build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
+		if r.object[chartMark] == nil {
+			out = append(out, built{r.shared, &resourceOrigins{build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
+		}
 	}
 	return out, folders, nil
+}
+
+// buildTolerantly builds some folders, the root first. If that fails and a part is absent, it goes on without what needs that part.
+func buildTolerantly(folders []*folder, build func([]*folder) ([]resource, error)) ([]resource, []*folder, error) {
+	resources, err := build(folders)
+	if err == nil || !slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
+		return resources, folders, err
+	}
+	folders = optionalPatches(folders)
+	for dropGenerator(folders, err); ; {
+		if resources, err = build(folders); err == nil || !dropGenerator(folders, err) {
+			return resources, folders, err
+		}
+	}
 }
 
 // resource is an object as Kustomize returns it, with the kind and the name it had in its file.

@@ -13,8 +13,6 @@ import (
 type Transformation struct {
 	Patches []types.Patch `json:"patches"`
 	Images  []types.Image `json:"images"`
-	// Labels are those of kustomization files. A post-renderer of Flux has no such field.
-	Labels []types.Label `json:"-"`
 }
 
 // PatchError says that Kustomize refuses a transformation.
@@ -55,7 +53,7 @@ func (t Transformation) Apply(objects []map[string]any) ([]map[string]any, error
 
 func (t Transformation) build(text []byte) ([]resource, error) {
 	name := copyPath(repositoryRoot, "rendered.yaml")
-	k := types.Kustomization{Resources: []string{name}, Images: t.Images, Labels: t.Labels}
+	k := types.Kustomization{Resources: []string{name}, Images: t.Images}
 	f := &folder{dir: ".", kustomization: k, copied: map[string]copied{name: {text: text}}}
 	for _, patch := range t.Patches {
 		(&rewriter{planner: &planner{}, folder: f}).inline(patch, func() *origin { return &origin{} })

@@ -22,6 +22,9 @@ func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[stri
 	if err := again.pass(ctx, []*start{{resource: &resource}}); err != nil {
 		return nil, err
 	}
+	for _, dir := range slices.Sorted(maps.Keys(again.chartUses)) {
+		again.addUsedCharts(dir)
+	}
 	out := again.result
 	out.run = again
 	isUpdate := func(found Resource) bool { return found.updates(&resource) }

@@ -51,7 +51,7 @@ type progress struct {
 	skipped             map[Skipped]bool
 	problems            map[Problem]bool
 	gaps                map[Gap]bool
-	// applications are all that were met, and chartUses the builds of theirs that include each folder with charts.
+	// applications are all that were met, and chartUses the builds that include each folder with charts.
 	applications []*Resource
 	chartUses    map[string][]chartUse
 	// building has the cluster, the owner and the variables of the build in progress.
@@ -79,6 +79,7 @@ func newRun(files fs.FS, options Options) *run {
 		planner: planner{
 			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}, cache: options.Cache},
 			folders:    map[string]*folder{}, generated: map[location]*folder{}, ignores: map[location]*remote.Ignore{},
+			charts: options.Charts,
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
 		objects: &objects{
@@ -121,8 +122,8 @@ func (r *run) build(ctx context.Context, dirs []string) (*Result, error) {
 	}
 	maps.Copy(r.result.Consumed, r.patchFiles())
 	maps.DeleteFunc(r.result.Consumed, func(name string, _ bool) bool { return r.result.Files[name].AppliedBy != nil })
-	r.dropTakenOver()
 	r.addCharted()
+	r.dropTakenOver()
 	r.result.SecretVariables = slices.Sorted(maps.Keys(r.objects.secrets))
 	r.result.Guesses = r.guesses
 	r.result.sort()
