@@ -53,5 +53,5 @@ func (r *Snapshot) leavesRepository(link string) bool {
 
 // ReadByArgoCD reports whether the spec of an Application or ApplicationSet names a path in the files of the snapshot.
 func (r *Snapshot) ReadByArgoCD(spec any) bool {
-	return slices.ContainsFunc(argoUses(spec), func(use remote.Use) bool { return r.options.Repositories.Is(use.URL) })
+	return slices.ContainsFunc(argoUses(spec), func(use remote.Use) bool { return r.options.Repositories.MayBe(use.URL) })
 }

@@ -115,7 +115,7 @@ func (c *Credentials) addScalar(p place, scalar any) {
 			c.add(s.secret, s.evidence)
 		}
 	}
-	if !p.secretData && whole == harmless && p.namesAnything(text) && isOneName(text) {
+	if !p.secretData && whole == harmless && p.namesAnything() && isOneName(text) {
 		c.identifiers[text] = true
 	}
 	switch {
@@ -142,11 +142,11 @@ func (p place) namesObject() bool {
 }
 
 // namesAnything reports whether a value is a name or a reference. The value of a variable is neither, whatever the variable is called.
-func (p place) namesAnything(text string) bool {
+func (p place) namesAnything() bool {
 	if !p.setting || p.key == "value" {
 		return false
 	}
-	return p.reference || p.namesObject() || slices.Contains([]string{"name", "names", "namespace"}, p.last) || hyphenatedWords.MatchString(text)
+	return p.reference || p.namesObject() || slices.Contains([]string{"name", "namespace", "audience", "service", "role"}, strings.TrimSuffix(p.last, "s"))
 }
 
 // decoded returns the data of a Secret as it is used.

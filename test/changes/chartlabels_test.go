@@ -62,7 +62,7 @@ func TestALabelWithAVarIsNotInvalidInAChart(t *testing.T) {
 	}
 }
 
-const unlessPatched = `warning: .*Deployment.*spec.selector.*unless a patch or transformer.*UpdateRefused`
+const refusedSelector = `error: .*Deployment.*spec.selector.*UpdateRefused`
 
 func TestAPatchWithMatchLabelsHidesNoChangedSelector(t *testing.T) {
 	const changed = "commonLabels: {env: <<prod|live>>}\n"
@@ -72,8 +72,8 @@ func TestAPatchWithMatchLabelsHidesNoChangedSelector(t *testing.T) {
 	applied := Files{"app.yaml": Application("web", "prod", "")}
 	other := applied.With(Files{"test.yaml": Application("test", "test", ""), "test/kustomization.yaml": "namespace: test\nresources: [../base]\n" + spread})
 	for name, v := range map[string]verdict{
-		"in another overlay":    {labelledChart(changed, "", "web").With(other), 0, `Deployment.*spec.selector.*UpdateRefused`, unlessPatched},
-		"in the same overlay":   {labelledChart(changed+spread, "", "web").With(applied), 0, unlessPatched, ""},
+		"in another overlay":    {labelledChart(changed, "", "web").With(other), 1, refusedSelector, ""},
+		"in the same overlay":   {labelledChart(changed+spread, "", "web").With(applied), 1, refusedSelector, ""},
 		"with labels that stay": {labelledChart("commonLabels: {env: prod}\n"+spread, "", "web").With(applied), 0, "", anyFinding},
 	} {
 		t.Run(name, v.check)
@@ -89,11 +89,11 @@ func TestALabelOfAnOverlayChangesTheSelectorOfAChart(t *testing.T) {
 			"- {kind: Deployment, path: spec/selector/matchLabels}\n- {kind: Deployment, path: spec/template/metadata/labels}\n>>",
 	})
 	for name, v := range map[string]verdict{
-		"a changed label":                     {labelledChart("commonLabels: {env: <<prod|live>>}\n", "", "web").With(applied), 0, `Deployment.*spec.selector.*UpdateRefused`, ""},
+		"a changed label":                     {labelledChart("commonLabels: {env: <<prod|live>>}\n", "", "web").With(applied), 1, refusedSelector, ""},
 		"a label that moves to the overlay":   {moved.With(applied), 0, "", anyFinding},
 		"the same without an Application":     {moved, 0, "", anyFinding},
 		"a removed Application":               {labelledChart(common, "", "web").With(Files{"app.yaml": "<<" + Application("web", "prod", "") + "|>>"}), 0, "", "UpdateRefused"},
-		"a label that moves to a transformer": {transformed.With(applied), 0, unlessPatched, ""},
+		"a label that moves to a transformer": {transformed.With(applied), 0, "", "UpdateRefused"},
 	} {
 		t.Run(name, v.check)
 	}

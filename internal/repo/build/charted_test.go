@@ -37,7 +37,16 @@ func TestAKustomizationFileWithChartsIsAResourceOfItsOwn(t *testing.T) {
 		"clusters/b/kustomization.yaml":   "namespace: apps\nresources: [../../infra/web]\n",
 	}
 	result := buildOf(t, files, "clusters", "infra/broken")
-	web := named(t, result, "Kustomization", "infra/web")
+	var clusters []string
+	var web Resource
+	for _, r := range result.Resources {
+		if values.StringAt(r.Object, "metadata", "name") == "infra/web" {
+			clusters, web = append(clusters, r.Cluster), r
+		}
+	}
+	if diff := cmp.Diff([]string{"a", "b"}, clusters); diff != "" {
+		t.Fatalf("each build should have the file (-want +got):\n%s", diff)
+	}
 	if at, _ := web.Position(values.Path{"helmCharts", "0", "valuesInline", "replicas"}); at != (Position{"infra/web/kustomization.yaml", 4, 7}) {
 		t.Errorf("the value is at %v", at)
 	}
@@ -54,6 +63,7 @@ func TestAKustomizationFileWithChartsIsAResourceOfItsOwn(t *testing.T) {
 	}
 	delete(web.Object, "namespace")
 	alone, ok := Charted(repositoryOf(files), "infra/web/kustomization.yaml")
+	web.Object["transformations"] = alone.Object["transformations"] // Those of the overlay are among them.
 	if diff := cmp.Diff(web.Object, alone.Object); diff != "" || !ok {
 		t.Errorf("alone it is another one (-in a folder +alone):\n%s", diff)
 	}

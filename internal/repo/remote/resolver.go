@@ -182,6 +182,12 @@ func (r *Resolver) other(url string) *Checkout {
 	return nil
 }
 
+// MayBe reports whether a URL is taken for that of the checkout that is being checked. It opens nothing.
+func (r *Resolver) MayBe(url string) bool {
+	found, _ := r.checkout(url)
+	return found == &r.Own
+}
+
 // Is reports whether a URL is certainly that of the checkout that is being checked.
 func (r *Resolver) Is(url string) bool {
 	found, guessed := r.checkout(url)

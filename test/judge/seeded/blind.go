@@ -3,6 +3,7 @@ package seeded
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"path"
 	"regexp"
 	"slices"
@@ -170,4 +171,15 @@ func valuesOfKey(files flux.Files, key string) []any {
 		}
 	}
 	return found
+}
+
+// EditBlindly returns a copy of any files with one blind edit, and says which.
+func EditBlindly(seed int, files flux.Files) (flux.Files, string) {
+	f := &fleet{Rand: rand.New(rand.NewPCG(uint64(seed), 3))}
+	for {
+		edited := maps.Clone(files)
+		if what := f.editBlindly(edited); what != "" && !maps.Equal(edited, files) {
+			return edited, what
+		}
+	}
 }
