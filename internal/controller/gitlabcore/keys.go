@@ -33,8 +33,9 @@ func (r *Reconciler) guardLoss(ctx context.Context, p *pass, in plan.Inputs) out
 		return outcome.Continue{}
 	}
 	keys, err := r.observeKeys(ctx, p, in)
+	var generator *v2alpha1.GitLabSecrets
 	if err == nil {
-		err = r.observeGenerator(ctx, p, &keys)
+		generator, err = r.observeGenerator(ctx, p, &keys)
 	}
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
@@ -63,8 +64,13 @@ func (r *Reconciler) guardLoss(ctx context.Context, p *pass, in plan.Inputs) out
 	if err := r.recordKeys(ctx, p, keys, verdict.Known); err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
 	}
-	if p.recovered {
+	switch {
+	case p.recovered:
 		return outcome.Continue{} // Its spec is checked first, and storeRecovered stops it.
+	case generator != nil && waitForSecrets(generator).Stops():
+		return outcome.Continue{} // The pass waits for the GitLabSecrets, and reports its words.
+	case generator != nil:
+		return verdict.Outcome // It has not noticed yet. Initialized stays as it is until it has.
 	}
 	return p.awaitKeys()
 }
@@ -87,23 +93,29 @@ func (p *pass) lossAccepted() bool {
 
 func (p *pass) keysLost() bool { return p.lostKeys != nil && p.lostKeys.Stops() }
 
-// observeGenerator looks for the GitLabSecrets of a release that has one and misses a Secret.
-func (r *Reconciler) observeGenerator(ctx context.Context, p *pass, keys *decision.Keys) error {
+// observeGenerator returns the GitLabSecrets of a release if that declares every Secret that is missing, and else nil.
+func (r *Reconciler) observeGenerator(ctx context.Context, p *pass, keys *decision.Keys) (*v2alpha1.GitLabSecrets, error) {
+	missing := slices.DeleteFunc(slices.Clone(keys.Secrets), func(s decision.KeySecret) bool { return s.Present || !s.Recorded })
 	generated := slices.Contains(p.OldStatus.RenderedKinds, object.KindKey(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets)))
-	if !generated || p.OldStatus.HooksVersion == "" || !slices.ContainsFunc(keys.Secrets, func(s decision.KeySecret) bool { return s.Recorded && !s.Present }) {
-		return nil
+	if !generated || p.OldStatus.HooksVersion == "" || len(missing) == 0 {
+		return nil, nil
 	}
 	var list v2alpha1.GitLabSecretsList
 	if err := r.Engine.Client.List(ctx, &list, client.InNamespace(p.core.Namespace)); err != nil {
-		return fmt.Errorf("list the GitLabSecrets of the release: %w", err)
+		return nil, fmt.Errorf("list the GitLabSecrets of the release: %w", err)
 	}
-	for i := range list.Items {
-		if found := &list.Items[i]; metav1.IsControlledBy(found, p.core) && found.DeletionTimestamp.IsZero() {
-			keys.Generator = found.Name
-		}
+	at := slices.IndexFunc(list.Items, func(s v2alpha1.GitLabSecrets) bool { return metav1.IsControlledBy(&s, p.core) && s.DeletionTimestamp.IsZero() })
+	if at < 0 {
+		keys.GeneratorDeleted = true
+		return nil, nil
 	}
-	keys.GeneratorDeleted = keys.Generator == ""
-	return nil
+	generator := &list.Items[at]
+	declared := persistentIn(&generator.Spec)
+	if slices.ContainsFunc(missing, func(s decision.KeySecret) bool { return !slices.Contains(declared, s.Name) }) {
+		return nil, nil
+	}
+	keys.Generator = generator.Name
+	return generator, nil
 }
 
 // deleteHooks deletes the Jobs of hooks that have not ended, since they would replace a lost Secret. With all, it deletes the others

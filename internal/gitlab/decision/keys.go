@@ -30,7 +30,7 @@ type Keys struct {
 	Secrets []KeySecret
 	// Listed says that the version record has a list of Secrets. One that was deleted, and a release of Helm, have none.
 	Listed bool
-	// Generator is the GitLabSecrets of the release, empty for none. GeneratorDeleted says that it was deleted, which asks for new keys.
+	// Generator is the GitLabSecrets that declares the missing ones, if any. GeneratorDeleted says that it was deleted, which asks for new keys.
 	Generator        string
 	GeneratorDeleted bool
 }
