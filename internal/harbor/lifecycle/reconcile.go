@@ -164,7 +164,7 @@ func (r *Reconciler[P, R]) connect(ctx context.Context, p *pass[P, R]) outcome.O
 		return outcome.Refuse{Reason: v1alpha1.ReasonHarborConnectionChanged, Message: fmt.Sprintf(
 			"this was reconciled with %s %s (UID %s), and %s %s (UID %s) is another one; if both are the same Harbor, allow it: kubectl annotate --overwrite -n %s %s %s %s=%s",
 			bound.Kind, bound.Name, bound.UID, found.Kind, found.Name, found.UID,
-			p.object.GetNamespace(), r.Kind.Name, p.object.GetName(), v1alpha1.AnnotationRebind, found.UID)}
+			p.object.GetNamespace(), r.Kind.Name+"."+v1alpha1.GroupName, p.object.GetName(), v1alpha1.AnnotationRebind, found.UID)}
 	}
 	p.adapter = r.Kind.Adapter(p.harbor.Client)
 	p.refs = &References{settings: &r.Settings, namespace: p.object.GetNamespace(), harbor: p.harbor, contained: r.project(p.object) != ""}
