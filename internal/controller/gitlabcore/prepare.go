@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -36,8 +37,12 @@ func (u *upgrader) startPreflight(ctx context.Context) (o outcome.Outcome, ends 
 	if o.Stops() {
 		return u.cannotStart(step, o)
 	}
+	running, err := u.runningServers(ctx, u.p.core.Annotations[binding.AnnotationAccept])
+	if err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
+	}
 	job, err := upgrade.Preflight{
-		Preparation: u.preparation(step), GitLabVersion: cmp.Or(pl.Migrates(), pl.Rendered.AppVersion), SkipBatched: u.p.skipsBatched(), Running: u.workloads,
+		Preparation: u.preparation(step), GitLabVersion: cmp.Or(pl.Migrates(), pl.Rendered.AppVersion), SkipBatched: u.p.skipsBatched(), Running: running,
 	}.Job(pl.Rendered.WithHooks())
 	if err != nil {
 		u.results[step] = upgrade.Result{At: u.p.Now, Unchecked: []string{"the image, PostgreSQL and Redis, because " + u.p.Secrets.Clean(err.Error())}}
@@ -60,11 +65,13 @@ func (u *upgrader) startBackup(ctx context.Context) (o outcome.Outcome, ends boo
 	}
 	backup := upgrade.Backup{Preparation: u.preparation(step), Args: p.core.Spec.Upgrade.Backup.ExtraArgs, Next: pl.Rendered.Objects}
 	ofToolbox, err := u.listOfInstance(ctx, p, map[string]string{upgrade.LabelComponent: upgrade.ComponentToolbox},
-		batchv1.SchemeGroupVersion.WithKind("CronJobList"), corev1.SchemeGroupVersion.WithKind("ConfigMapList"))
+		batchv1.SchemeGroupVersion.WithKind("CronJobList"))
+	if err == nil {
+		backup.Running, err = u.runningServers(ctx, "") // No entry accepts a backup that is lost with the hop.
+	}
 	if err != nil {
 		return outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}, true
 	}
-	backup.Running = slices.Concat(u.workloads, ofToolbox)
 	if schedule := slices.IndexFunc(ofToolbox, upgrade.IsBackupCronJob); schedule >= 0 {
 		backup.CronJob = ofToolbox[schedule]
 	}

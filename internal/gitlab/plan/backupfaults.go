@@ -52,9 +52,10 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 		return []finding.Fault{chartcheck.Fault(finding.Error, finding.BackupUnusable, fieldBackup, message).Advise(remedy)}
 	}
 	if len(p.Path) > 0 && running().Rendered != nil {
-		switch before := upgrade.BackupSetupOf(running().Rendered.Objects, spec.ExtraArgs); {
-		case before.ByEndpoint && !target.HasMinIO:
-			return refuse("the backup before this upgrade goes to the bundled MinIO, which the upgrade removes", upgrade.EndpointRemedy)
+		before := upgrade.BackupSetupOf(running().Rendered.Objects, spec.ExtraArgs)
+		switch removed := upgrade.RemovedServer(running().Rendered.Objects, p.Rendered.Objects, before.Endpoint); {
+		case removed != "":
+			return refuse("the backup before this upgrade goes to "+removed+", which the upgrade removes", upgrade.EndpointRemedy)
 		case before.Bundled && !target.HasMinIO:
 			return refuse("the backup before this upgrade goes to the bundled MinIO, which the upgrade removes", upgrade.StorageFirstRemedy)
 		case before.NoStorage:

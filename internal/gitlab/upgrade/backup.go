@@ -48,7 +48,7 @@ type Backup struct {
 	CronJob *unstructured.Unstructured
 	// Next are the objects of the hop's chart, nil where they are not known.
 	Next []*unstructured.Unstructured
-	// Running are the live workloads of the release, and the ConfigMaps of its toolbox.
+	// Running are the live workloads and Services of the release, and the ConfigMaps of its toolbox.
 	Running []*unstructured.Unstructured
 }
 
@@ -67,16 +67,14 @@ func (b Backup) Job(toolbox *unstructured.Unstructured) (*unstructured.Unstructu
 	if endsWithoutMinIO && needsS3Config(pod.Spec, *main) && !usesOtherTool(*main, b.Args) {
 		return nil, errors.New("the running toolbox has no backup storage that outlasts the upgrade; " + StorageFirstRemedy)
 	}
-	if endsWithoutMinIO && endpointIsMinIO(b.Running, *main, b.Args) {
-		return nil, errors.New("the backup goes to the bundled MinIO, which the upgrade removes; " + EndpointRemedy)
+	if server := RemovedServer(b.Running, b.Next, endpointHost(*main, b.Args)); server != "" {
+		return nil, errors.New("the backup goes to " + server + ", which the upgrade removes; " + EndpointRemedy)
 	}
 	main.Name = ComponentToolbox
 	main.Args = append([]string{"/bin/bash", "-c", fmt.Sprintf(backupShell, command), "backup", corev1.TerminationMessagePathDefault}, b.Args...)
 	main.Env = append(main.Env, corev1.EnvVar{Name: scriptVariable, Value: backupScript}) // The image logs its arguments.
 	main.Env = append(main.Env, corev1.EnvVar{Name: optionsVariable, Value: strings.Join(optionsWithValue(), " ")})
-	if hosts := minIOHosts(b.Running); endsWithoutMinIO && len(hosts) > 0 {
-		main.Env = append(main.Env, corev1.EnvVar{Name: removedVariable, Value: strings.Join(hosts, " ")})
-	}
+	main.Env = append(main.Env, removedEnv(b.Running, b.Next)...)
 	reports(pod, main)
 	selector, _, _ := unstructured.NestedStringMap(toolbox.Object, "spec", "selector", "matchLabels")
 	placeByClaims(pod, held, selector)

@@ -14,7 +14,7 @@ import (
 const (
 	// StorageFirstRemedy is for a running release without lasting backup storage.
 	StorageFirstRemedy = "set gitlab.toolbox.backups.objectStorage.config with the running version first, and change the version once that is applied"
-	// EndpointRemedy is for an endpoint of awscli that names the bundled MinIO.
+	// EndpointRemedy is for an endpoint of awscli that names a server which the upgrade removes.
 	EndpointRemedy = "set --aws-s3-endpoint-url in spec.upgrade.backup.extraArgs to a store that outlasts the upgrade"
 	// PoolerRemedy is for a database behind PgBouncer.
 	PoolerRemedy = "set GITLAB_BACKUP_PGHOST and GITLAB_BACKUP_PGPORT in gitlab.toolbox.extraEnv to PostgreSQL itself"
@@ -95,8 +95,8 @@ func checkBackupOption(option, value string) string {
 type BackupSetup struct {
 	// NoStorage says that it has nowhere to go, and Bundled that it goes to the MinIO of the release.
 	NoStorage, Bundled bool
-	// ByEndpoint says that it is Bundled because the endpoint of awscli names that MinIO.
-	ByEndpoint bool
+	// Endpoint is the host that awscli is sent to, or empty.
+	Endpoint string
 	// HasMinIO says that the release has that MinIO, whether or not backups go there.
 	HasMinIO bool
 	// MayDumpDirectly says that its variables may give pg_dump another address than GitLab's.
@@ -129,8 +129,7 @@ func BackupSetupOf(objects []*unstructured.Unstructured, args []string) BackupSe
 		setup.Bundled = setup.HasMinIO && !other
 		setup.NoStorage = !setup.HasMinIO && (!other || !written)
 	}
-	setup.ByEndpoint = endpointIsMinIO(objects, *main, args)
-	setup.Bundled = setup.Bundled || setup.ByEndpoint
+	setup.Endpoint = endpointHost(*main, args)
 	setup.MayDumpDirectly = len(main.EnvFrom) > 0 || slices.ContainsFunc(main.Env, func(e corev1.EnvVar) bool {
 		return strings.HasPrefix(e.Name, "GITLAB_BACKUP_") && (strings.HasSuffix(e.Name, "PGHOST") || strings.HasSuffix(e.Name, "PGPORT"))
 	})

@@ -48,7 +48,7 @@ func (r *Result) readBackup(job *unstructured.Unstructured, pods []corev1.Pod) {
 		case "unknown-output":
 			r.NotVerified = cmp.Or(r.NotVerified, "the output of backup-utility suggests that it left something out, so read the log of the Job")
 		case "removed-store":
-			r.Failures = append(r.Failures, "the backup would go to the bundled MinIO, which the upgrade removes: "+
+			r.Failures = append(r.Failures, "the backup would go to the bundled MinIO or another server that the upgrade removes: "+
 				"set host_base in its s3cfg, or the endpoint of awscli, to a store that outlasts the upgrade")
 		case "archive-unchecked":
 			r.Unchecked = append(r.Unchecked, "the arrival of the archive, because its bucket cannot be listed")

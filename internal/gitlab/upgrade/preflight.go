@@ -31,7 +31,7 @@ type Preflight struct {
 	GitLabVersion string
 	// SkipBatched leaves out the check for pending batched background migrations.
 	SkipBatched bool
-	// Running are the live workloads. Their images are not pulled again.
+	// Running are the live workloads, whose images are not pulled again, with the Services and the ConfigMaps of the toolbox.
 	Running []*unstructured.Unstructured
 }
 
@@ -86,6 +86,7 @@ func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unst
 	// The image's entry point stays: it renders the configuration.
 	main.Args = []string{"ruby", "-e", preflightScript, corev1.TerminationMessagePathDefault, minimum, batched, strconv.Itoa(minimumRedis(c.GitLabVersion))}
 	main.Env = append(main.Env, databaseEnv(otherDatabases(objects))...)
+	main.Env = append(main.Env, removedEnv(c.Running, objects)...)
 	reports(pod, main)
 	addPulls(pod, *main, objects, c.Running)
 	for i := range pod.Spec.Volumes {

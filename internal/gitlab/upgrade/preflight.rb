@@ -3,6 +3,7 @@
 #
 # Arguments: REPORT_FILE MINIMUM_POSTGRESQL check-batched|skip-batched [MINIMUM_REDIS]
 # PREFLIGHT_DATABASES has the settings of other databases as JSON, and PREFLIGHT_PASSWORD_<NAME> their passwords.
+# PORTCULLIS_REMOVED_STORE has the hostnames that the upgrade removes, and PREFLIGHT_STORES is the folder of the connections to object stores.
 # Each line of the report is CODE SUBJECT NUMBER, so that it can hold no secret. Details go to the log.
 require 'json'
 require 'net/http'
@@ -42,6 +43,7 @@ class Preflight
     unchecked('redis', 'override', 'redis.yml is not read') if File.exist?(File.join(@directory, 'redis.yml'))
     attempt('clickhouse', 'main') { check_clickhouses }
     JSON.parse(ENV.fetch('PREFLIGHT_DATABASES', '{}')).each { |name, config| attempt('postgresql', name) { check_other(name, config) } }
+    attempt('store', 'main') { check_stores }
     File.write(report, (@failures + @warnings).join("\n"))
     @failures.empty? ? 0 : EXIT_FAILED
   end
@@ -81,6 +83,22 @@ class Preflight
 
   def settings(file)
     YAML.safe_load(File.read(File.join(@directory, file)), aliases: true).fetch('production')
+  end
+
+  # Only a pod sees which server the Secret of an object store names. A name that ends in .svc also stands for itself with any cluster domain.
+  def check_stores
+    removed = ENV.fetch('PORTCULLIS_REMOVED_STORE', '').split
+    return if removed.empty?
+
+    Dir.glob(File.join(ENV.fetch('PREFLIGHT_STORES', '/etc/gitlab/objectstorage'), '*')).sort.each do |file|
+      name = File.basename(file) == 'object_store' ? 'main' : File.basename(file)
+      attempt('store', name) do
+        connection = YAML.safe_load(File.read(file), aliases: true)
+        host = (connection['endpoint'] || connection['host']).to_s.sub(%r{\A\w+://}, '')[%r{\A[^:/]*}].downcase.chomp('.')
+        gone = removed.find { |other| host == other || (other.end_with?('.svc') && host.start_with?("#{other}.")) }
+        failed('store-removed', name, "the upgrade removes #{gone}") if gone
+      end
+    end
   end
 
   def check_databases

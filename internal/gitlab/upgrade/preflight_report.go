@@ -42,6 +42,8 @@ func Findings(job *unstructured.Unstructured, report string) (failures, unchecke
 			unchecked = append(unchecked, "the version of Redis"+which)
 		case "clickhouse-unchecked":
 			unchecked = append(unchecked, "ClickHouse"+which)
+		case "store-unchecked":
+			unchecked = append(unchecked, "the server of the object store"+which)
 		case "batched-unchecked":
 			unchecked = append(unchecked, "batched background migrations"+which)
 		}
@@ -71,6 +73,9 @@ func failure(code, which, number string, minimum int) string {
 		return "ClickHouse" + which + " has no database of the configured name: correct the name or the URL"
 	case "clickhouse-unreachable":
 		return "ClickHouse" + which + " does not answer: check its URL, certificates and network policies"
+	case "store-removed":
+		return "the connection of the object store" + which + " names a server that the upgrade removes: copy the objects to another store, " +
+			"and change the Secret with the running version first"
 	case "batched-pending":
 		return fmt.Sprintf("batched background migrations%s are pending (%s): %s", which, number, BatchedPendingRemedy)
 	case "batched-failed":

@@ -23,24 +23,27 @@ func withMinIO(t *testing.T) []*unstructured.Unstructured {
 		manifest(t, toolboxYAML),
 		manifest(t, `{apiVersion: v1, kind: ConfigMap, data: {configure: "[default]\nhost_base = minio.example.com\n"}}`),
 		manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-minio, namespace: git, labels: {app: minio}}}`),
+		manifest(t, `{apiVersion: v1, kind: Service, metadata: {name: gitlab-minio-svc, namespace: git}, spec: {selector: {app: minio}}}`),
+		manifest(t, `{apiVersion: v1, kind: Service, metadata: {name: garage, namespace: git}}`),
 	}
 }
 
 var bundledHosts = map[string]bool{
 	"gitlab-minio-svc:9000":                       true,
 	"gitlab-minio-svc.git.svc.cluster.local:9000": true,
+	"garage.git.svc:3900":                         true,
 	"MinIO.example.com.":                          true,
 	"gitlab-minio-svc.other:9000":                 false,
 	"minio.example.com.example.org":               false,
 }
 
-func TestAnEndpointThatNamesTheBundledMinIOIsThatStore(t *testing.T) {
+func TestAnEndpointMayNotNameAServerThatTheHopRemoves(t *testing.T) {
 	running := withMinIO(t)
 	for host, want := range bundledHosts {
 		args := []string{"--s3tool", "awscli", "--aws-s3-endpoint-url", "https://" + host}
 		_, err := upgrade.Backup{Args: args, Running: running, Next: running[:2]}.Job(running[0])
-		if setup := upgrade.BackupSetupOf(running, args); setup.Bundled != want || (err != nil) != want {
-			t.Errorf("%s: got %+v and %v", host, setup, err)
+		if server := upgrade.RemovedServer(running, running[:2], upgrade.BackupSetupOf(running, args).Endpoint); (server != "") != want || (err != nil) != want {
+			t.Errorf("%s: got %q and %v", host, server, err)
 		}
 		backupJob(t, upgrade.Backup{Args: args, Running: running, Next: running})
 		backupJob(t, upgrade.Backup{Args: args, Running: running[:2], Next: running[:2]})
@@ -91,4 +94,31 @@ func TestThePodFindsTheBundledMinIOInWhatSecretsSay(t *testing.T) {
 	check("another backend", runBackup(t, removed, bundled, "BACKUP_BACKEND=gcs"), false)
 	check("awscli with another store", runBackup(t, removed, bundled, "S3_TOOL=awscli"), false)
 	check("awscli with a variable", runBackup(t, removed, "", "S3_TOOL=awscli", "AWS_ENDPOINT_URL=https://minio.example.com/"), true)
+}
+
+func TestThePreflightFindsARemovedServerInTheSecretOfAnObjectStore(t *testing.T) {
+	if _, err := exec.LookPath("ruby"); err != nil {
+		t.Skip("ruby is not on the PATH")
+	}
+	job := preflightJob(t, upgrade.Preflight{Running: withMinIO(t)})
+	main := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1]
+	for host, want := range bundledHosts {
+		home, stores := t.TempDir(), t.TempDir()
+		if err := os.WriteFile(filepath.Join(stores, "object_store"), []byte("{provider: AWS, endpoint: 'http://"+host+"'}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		args := slices.Clone(main.Args)
+		args[slices.Index(args, corev1.TerminationMessagePathDefault)] = filepath.Join(home, "report")
+		cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
+		cmd.Env = []string{"CONFIG_DIRECTORY=" + home, "PREFLIGHT_STORES=" + stores, "PATH=" + os.Getenv("PATH")}
+		for _, e := range main.Env {
+			cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
+		}
+		log, failed := cmd.CombinedOutput()
+		report, err := os.ReadFile(filepath.Join(home, "report"))
+		failures, _ := upgrade.Findings(job, string(report))
+		if err != nil || (failed != nil) != want || strings.Contains(strings.Join(failures, ""), "the upgrade removes") != want {
+			t.Errorf("%s: got %q (%v, %v)\n%s", host, failures, failed, err, log)
+		}
+	}
 }
