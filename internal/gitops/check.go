@@ -85,6 +85,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	found = Provisional(r.awaitingTargets(found, out.Values), out.Missing)
 	if gitlab, ok := GitLabOf(req.Tools, req.Chart, out.Effective); ok {
 		found = append(found, gitlab.Check(len(out.Missing) > 0)...)
+		found = append(found, out.notProvided(gitlab)...)
 	}
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
 	return out, nil

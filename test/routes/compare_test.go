@@ -58,7 +58,7 @@ func TestTheStandInsAgreeWithThePublishedCharts(t *testing.T) {
 	theirs, ours := reviewerOf(t, published(t)), reviewerOf(t, standIns(t))
 	for _, version := range charts.Published() {
 		for name, parts := range map[string][]string{
-			"fields alone":          nil,
+			"fields alone":          {`chart: {values: {gitlab: {toolbox: {backups: {objectStorage: {backend: s3}}}}}}`},
 			"no networking":         {backups},
 			"an Ingress":            {backups, ingress, exposed},
 			"a Gateway":             {backups, gateway, noTCP},

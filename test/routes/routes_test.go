@@ -87,8 +87,8 @@ func TestWhatAChartIgnoresOrStillInstallsIsWarnedOf(t *testing.T) {
 		}{
 			{"10.3.0", "{}", []string{"warning NoRoute spec.hostname"}},
 			{"10.3.0", `networking: {gateway: {name: shared, configureEnvoy: true}}`, []string{"warning FeatureNeedsVersion spec.networking.gateway.configureEnvoy"}},
-			{"9.11.4", unbundled, nil},
-			{"9.11.4", "{}", []string{
+			{"9.11.4", unbundled, []string{"warning NoRoute spec.hostname"}}, // The class of its Ingress is that of the bundled NGINX.
+			{"9.11.4", ingress, []string{
 				"warning BundledServer spec.objectStorage.connectionSecretRef.name", "warning BundledServer spec.postgresql.host", "warning BundledServer spec.redis.host",
 			}},
 		} {

@@ -50,6 +50,7 @@ func checks() []check {
 		{name: valuesCheck, run: checkValues, ratchets: true},
 		{name: renderCheck, run: checkRender, ratchets: true},
 		{name: "declared secrets", run: checkDeclaredSecrets, ratchets: true, holds: byAPIServer},
+		{name: "mounted secrets", run: checkMounts},
 		{name: "policies", run: checkPolicies, ratchets: true, holds: byPolicyStatus},
 		{name: "hazards", run: checkHazards, holds: always},
 		{name: "bindings", run: checkBindings, holds: always},

@@ -51,7 +51,7 @@ func shadowCode(kind values.ShadowKind) finding.Code {
 
 // releaseFaults says what the rendered objects show.
 func releaseFaults(p *Plan) []finding.Fault {
-	out := append(boundaryFaults(p), p.unroutedFaults()...)
+	out := slices.Concat(boundaryFaults(p), p.unroutedFaults(), p.needFaults())
 	skipped, unserved := map[string][]string{}, map[string][]string{}
 	for _, o := range p.Rendered.Objects {
 		gvk := o.GroupVersionKind()

@@ -20,7 +20,14 @@ func (p *Plan) settingFaults(tools chartcheck.Tools) []finding.Fault {
 	if p.Release.Kind != ReleaseKindGitLabCore {
 		return nil
 	}
-	return settings.New(p.Effective, p.defaults(tools)()).Check(p.Incomplete())
+	defaults := p.defaults(tools)()
+	release := settings.New(p.Effective, defaults)
+	out := release.Check(p.Incomplete())
+	if layers, err := p.Resource.layers(p.Inputs); err == nil && !p.Incomplete() {
+		withoutOverrides := values.Merge(layers[:len(layers)-1]...)
+		out = append(out, release.TurnedOff(defaults, withoutOverrides.Written())...)
+	}
+	return out
 }
 
 // secretFaults checks the format of the Secrets that the values of an instance name. A webhook reads none.

@@ -53,6 +53,20 @@ global:
     internal:
       names: [default]
     external: []
+[%- if before "10.4.0" %]
+  kas:
+    enabled: true
+  pages:
+    enabled: false
+    objectStore:
+      enabled: true
+    localStore:
+      enabled: false
+  praefect:
+    enabled: false
+    psql: {}
+    dbSecret: {}
+[%- end %]
   shell:
     port: 22
     hostKeys: {}

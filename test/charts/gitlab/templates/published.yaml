@@ -18,8 +18,18 @@ spec:
       projected:
         sources:
           - configMap: {name: {{ include "gitlab.release" .root }}-kas}
+      {{- else if eq .app "praefect" }}
+      volumeMounts: [{name: config, mountPath: /etc/gitaly/templates}, {name: secrets, mountPath: /etc/gitlab-secrets/praefect}]
+  volumes:
+    - name: config
+      configMap: {name: {{ include "gitlab.release" .root }}-praefect}
+    - name: secrets
+      secret:
+        secretName: {{ .root.Values.global.praefect.dbSecret.secret | default (printf "%s-praefect-dbsecret" .root.Release.Name) }}
+        items: [{key: secret, path: db_password}]
       {{- end }}
 {{- end }}
+{{- if .Values.global.kas.enabled }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -32,6 +42,7 @@ data:
     agent: {listen: {address: ":8150"}, kubernetes_api: {listen: {address: ":8154"}}}
     api: {listen: {address: ":8153"}}
     private_api: {listen: {address: ":8155"}}
+    gitlab: {address: "http://{{ include "gitlab.release" . }}-webservice-default.{{ .Release.Namespace }}.svc:8181"}
 ---
 apiVersion: v1
 kind: Service
@@ -44,7 +55,24 @@ spec:
     - {name: external-api, port: 8150, targetPort: 8150}
     - {name: internal-api, port: 8153, targetPort: 8153}
     - {name: k8s-api, port: 8154, targetPort: 8154}
-{{- range $app := list "kas" "gitlab-exporter" }}
+{{- end }}
+{{- if .Values.global.praefect.enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "gitlab.release" . }}-praefect
+  namespace: {{ .Release.Namespace }}
+  labels: {app: praefect}
+data:
+  config.toml.tpl: |
+    [database]
+    host = '{{ .Values.global.praefect.psql.host | default (include "gitlab.psql.host" .) }}'
+    dbname = 'praefect'
+{{- end }}
+{{- $running := dict "kas" .Values.global.kas.enabled "gitlab-exporter" true "gitlab-pages" .Values.global.pages.enabled "praefect" .Values.global.praefect.enabled }}
+{{- range $app, $enabled := $running }}
+{{- if $enabled }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -56,6 +84,7 @@ spec:
     matchLabels: {app: {{ $app }}, release: {{ $.Release.Name }}}
   template:
     {{- include "gitlab.plainPod" (dict "root" $ "app" $app "restart" "Always") | indent 4 }}
+{{- end }}
 {{- end }}
 {{- $hooks := dict "gitlab-upgrade-check" "pre-upgrade" }}
 {{- if and (index .Values "shared-secrets" "enabled") (not .Values.global.ingress.configureCertmanager) (not .Values.global.ingress.tls.secretName) }}

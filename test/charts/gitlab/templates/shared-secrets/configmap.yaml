@@ -11,6 +11,22 @@ metadata:
     "helm.sh/hook-weight": "-3"
     "helm.sh/hook-delete-policy": before-hook-creation
 data:
+[%- if before "10.4.0" %]
+  generate-secrets: |
+    generate() { kubectl get secret "$1" || kubectl create secret generic "$1" --from-literal="$2=$RANDOM"; }
+    generate {{ include "gitlab.railsSecret" . }} secrets.yml
+    {{- if .Values.global.praefect.enabled }}
+    generate {{ .Release.Name }}-praefect-dbsecret secret
+    {{- end }}
+[%- if before "10.0.0" %]
+    {{- if not .Values.global.psql.host }}
+    generate {{ include "gitlab.psql.secret" . }} postgresql-password
+    {{- end }}
+    {{- if not .Values.global.redis.host }}
+    generate {{ .Release.Name }}-redis-secret secret
+    {{- end }}
+[%- end %]
+[%- end %]
   generate: |
     # The Secrets the real chart's Job would make for release {{ .Release.Name }}:
     {{ include "gitlab.release" . }}-rails-secret

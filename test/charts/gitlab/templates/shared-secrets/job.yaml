@@ -39,8 +39,12 @@ spec:
       containers:
         - name: shared-secrets
           image: {{ include "gitlab.image" (dict "root" . "name" "kubectl") }}
+[%- if before "10.4.0" %]
+          command: ["/bin/bash", "/scripts/generate-secrets"]
+[%- else %]
           command: ["/bin/sh"]
           args: ["-c", "cat /scripts/generate"]
+[%- end %]
           env:
             - name: RAILS_ENV
               value: {{ $own.env }}

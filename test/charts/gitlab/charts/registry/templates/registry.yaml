@@ -20,8 +20,14 @@ spec:
           image: {{ printf "%s/registry:v%s" .Values.global.image.registry (include "gitlab.version" .) }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
-      {{- with .Values.storage.secret }}
+          volumeMounts:
+            - {name: config, mountPath: /etc/docker/registry}
       volumes:
+        - name: config
+          configMap:
+            name: {{ include "gitlab.fullname" . }}
+            items: [{key: config.yml.tpl, path: config.yml}]
+      {{- with .Values.storage.secret }}
         - name: registry-secrets
           projected:
             sources:
@@ -42,7 +48,7 @@ data:
   config.yml.tpl: |
     version: 0.1
     {{- if .Values.storage.secret }}
-    storage: {}
+    storage: {s3: {bucket: named-in-the-secret}}
     {{- else if dig "minio" "enabled" false .Values.global }}
     storage: {s3: {bucket: registry}}
     {{- else }}

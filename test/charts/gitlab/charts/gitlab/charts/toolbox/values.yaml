@@ -5,6 +5,8 @@ extraEnv: {}
 nodeSelector: {}
 backups:
   objectStorage:
+    # With s3, the published default, the toolbox starts by copying the file of config.
+    backend: null
     config: {}
   cron:
     enabled: [% since "10.4.0" %]

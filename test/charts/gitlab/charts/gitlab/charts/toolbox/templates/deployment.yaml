@@ -32,13 +32,20 @@ spec:
       containers:
         - name: toolbox
           image: {{ include "gitlab.image" (dict "root" . "name" "toolbox") }}
+          {{- if and (eq (toString .Values.backups.objectStorage.backend) "s3") [% since "10.0.0" %] }}
+          args: ["/bin/bash", "-c", "cp /etc/gitlab/.s3cfg $HOME/.s3cfg && while sleep 3600; do :; done"]
+          {{- else }}
           args: ["sleep", "infinity"]
+          {{- end }}
           env:
             {{- include "gitlab.env" . | nindent 12 }}
           volumeMounts:
             - name: init-secrets
               mountPath: /etc/gitlab/secrets
               readOnly: true
+            {{- if and .Values.backups.objectStorage.backend .Values.backups.objectStorage.config.secret }}
+            - {name: backups, mountPath: /etc/gitlab/.s3cfg, subPath: .s3cfg}
+            {{- end }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
       volumes:

@@ -65,7 +65,31 @@ data:
         objects:
           lfs:
             bucket: {{ .Values.global.appConfig.lfs.bucket }}
+[%- if before "10.4.0" %]
+          {{- if and .Values.global.pages.enabled .Values.global.pages.objectStore.enabled }}
+          pages:
+            bucket: gitlab-pages
+          {{- end }}
+      {{- else if not .Values.global.appConfig.uploads.enabled }}
+      uploads:
+        enabled: false
+[%- end %]
       {{- end }}
+[%- if before "10.4.0" %]
+      gitlab:
+        host: {{ include "gitlab.host" (dict "root" . "name" "gitlab") }}
+      gitlab_kas:
+        enabled: {{ .Values.global.kas.enabled }}
+        internal_url: grpc://{{ include "gitlab.release" . }}-kas.{{ .Release.Namespace }}.svc:8153
+      pages:
+        enabled: {{ .Values.global.pages.enabled }}
+        local_store:
+          enabled: {{ .Values.global.pages.localStore.enabled }}
+      {{- if .Values.global.openbao.enabled }}
+      openbao:
+        url: https://{{ .Values.global.openbao.host | default (include "gitlab.host" (dict "root" . "name" "openbao")) }}
+      {{- end }}
+[%- end %]
       lfs:
         enabled: {{ .Values.global.appConfig.lfs.enabled }}
       registry:
@@ -83,6 +107,13 @@ data:
           {{ .name }}:
             gitaly_address: tcp://{{ .hostname }}:{{ .port | default 8075 | int }}
           {{- end }}
+[%- if before "10.4.0" %]
+  configure: |
+    set -e
+    for secret in postgres redis objectstorage rails-secrets; do
+      [ ! -e "/init-config/$secret" ] || cp -r -L "/init-config/$secret" /init-secrets/
+    done
+[%- end %]
   resque.yml: |
     url: redis://{{ include "gitlab.redis.host" . }}:{{ .Values.global.redis.port }}
 {{- end }}

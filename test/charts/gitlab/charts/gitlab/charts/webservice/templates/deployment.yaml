@@ -45,6 +45,19 @@ spec:
             requests:
               cpu: 10m
               memory: 16Mi
+[%- if before "10.4.0" %]
+        - name: configure
+          image: {{ include "gitlab.image" (dict "root" . "name" "webservice") }}
+          command: ["sh", "/config/configure"]
+          volumeMounts:
+            - {name: config, mountPath: /config}
+            - {name: init-secrets, mountPath: /init-config, readOnly: true}
+            - {name: secrets, mountPath: /init-secrets}
+          resources:
+            requests:
+              cpu: 10m
+              memory: 16Mi
+[%- end %]
       containers:
         - name: webservice
           image: {{ include "gitlab.image" (dict "root" . "name" "webservice") }}
@@ -55,10 +68,18 @@ spec:
               value: {{ .Values.[% if before "11.0.0" %]workerProcesses[% else %]workers[% end %] | int | quote }}
             - name: SHUTDOWN_BLACKOUT_SECONDS
               value: {{ .Values.shutdown.blackoutSeconds | int | quote }}
+[%- if before "10.4.0" %]
+            - name: CONFIG_TEMPLATE_DIRECTORY
+              value: /etc/gitlab/config
+[%- end %]
           ports:
             - name: http-webservice
               containerPort: {{ .Values.service.externalPort }}
           volumeMounts:
+[%- if before "10.4.0" %]
+            - name: secrets
+              mountPath: /etc/gitlab
+[%- end %]
             - name: config
               mountPath: /etc/gitlab/config
             - name: init-secrets
@@ -80,5 +101,9 @@ spec:
           configMap:
             name: {{ include "gitlab.fullname" . }}
             defaultMode: 0440
+[%- if before "10.4.0" %]
+        - name: secrets
+          emptyDir: {}
+[%- end %]
         {{- include "gitlab.secretsVolume" . | nindent 8 }}
 {{- end }}

@@ -1,0 +1,139 @@
+package binding
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// Choices tells what the user of a release has written from what defaults have produced. settings.Choices implements it.
+type Choices interface {
+	// At returns the origin of the first of some dotted paths that the user has set.
+	At(paths ...string) (values.Origin, bool)
+	// Naming returns the origin of a value that has a name, host or path as a word.
+	Naming(word string) (values.Origin, bool)
+}
+
+// maxGaps bounds the findings of one release.
+const maxGaps = 20
+
+// advice is what is said about a gap, and the values that the finding stands at: the first of them that the user has set.
+type advice struct{ problem, remedy, at string }
+
+// NotProvided reports what the pods of a release are told to use, where only a default names it and nothing provides it. Field takes
+// the findings that no value causes.
+func NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey, chosen Choices, field string) []finding.Fault {
+	var out []finding.Fault
+	for _, g := range gaps(objects, release.Namespace) {
+		id := finding.Digest(string(g.kind) + "/" + g.name)
+		if len(out) == maxGaps || g.isChosen(release.Name, chosen) || slices.ContainsFunc(out, func(f finding.Fault) bool { return f.Value == id }) {
+			continue
+		}
+		a := g.advice(release.Name)
+		f := finding.Fault{Severity: finding.Warning, Code: finding.NotProvided, Field: field, Message: a.problem, Value: id}.Advise(a.remedy)
+		// The user can create a Service or a database apart from the release. Nothing there gives Pages a store.
+		if g.name == pagesWithoutAny {
+			f.Severity = finding.Error
+		}
+		if origin, found := chosen.At(strings.Fields(a.at)...); found {
+			f = f.At(origin)
+		} else if g.kind == gapService && a.at != "" {
+			continue // No value has turned that component off, so this is not a chart that we know.
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+// isChosen reports whether the user has named what is missing, and so provides it.
+func (g gap) isChosen(release string, chosen Choices) bool {
+	if _, named := chosen.Naming(g.written); named {
+		return true
+	}
+	switch {
+	case g.kind == gapService:
+		// The chart puts the name of the release before its own names, and before a serviceName of the user.
+		component, own := strings.CutPrefix(g.name, release+"-")
+		_, known := serviceAdvice()[component]
+		_, named := chosen.Naming(component)
+		return !own || named && !known
+	case g.kind == gapServer && g.name == praefectDatabase:
+		_, prepared := chosen.At("global.praefect.psql.host", "global.praefect.psql.dbName", "global.praefect.dbSecret.secret")
+		return prepared
+	}
+	return false
+}
+
+// serviceAdvice is by the name of a Service, without that of the release.
+func serviceAdvice() map[string]advice {
+	return map[string]advice{
+		"registry": {
+			", so projects cannot be deleted or transferred",
+			"set registry.enabled and global.registry.enabled to the same value, or name another registry in global.registry.api.host",
+			"global.registry.enabled registry.enabled global.registry.host",
+		},
+		"postgresql":         {"", "name your server in global.psql.host", "postgresql.install"},
+		"redis-master":       {"", "name your server in global.redis.host", "redis.install"},
+		"minio-svc":          {"", "name your object storage in global.appConfig.object_store.connection", "global.minio.enabled"},
+		"gitaly":             {"", "turn Gitaly on, or name your servers in global.gitaly.external", "global.gitaly.enabled gitlab.gitaly.enabled"},
+		"kas":                {"", "turn KAS on or off with global.kas.enabled alone", "global.appConfig.gitlab_kas.enabled gitlab.kas.enabled global.kas.enabled"},
+		"webservice-default": {"", "turn webservice on, or name another one in global.workhorse.host", "gitlab.webservice.enabled gitlab.webservice.deployments"},
+	}
+}
+
+func (g gap) advice(release string) advice {
+	switch g.kind {
+	case gapService:
+		a, known := serviceAdvice()[strings.TrimPrefix(g.name, release+"-")]
+		if !known {
+			a.remedy = "turn that component on, or name the host of your own"
+		}
+		a.problem = fmt.Sprintf("%s connects to Service %q, which the release does not have%s", g.client, g.name, a.problem)
+		return a
+	case gapFile:
+		a := advice{problem: fmt.Sprintf("%s reads %s, which nothing mounts", g.client, g.name), remedy: "name the Secret with that file, or turn off what reads it"}
+		if strings.HasSuffix(g.name, "/.s3cfg") {
+			a.problem += ", so it exits at start"
+			a.remedy = "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config, or set gitlab.toolbox.enabled: false"
+			a.at = "gitlab.toolbox.backups.objectStorage.backend gitlab.toolbox.enabled gitlab.toolbox"
+		}
+		return a
+	case gapStore, gapServer:
+	}
+	const pagesRemedy = "keep global.pages.objectStore.enabled on, and name a connection there or in global.appConfig.object_store"
+	return map[string]advice{
+		uploadsOnDisk: {
+			"uploads have no bucket, so they fail, or go onto the disk of one pod and are lost with it",
+			"keep global.appConfig.uploads.enabled on, and name a connection there or in global.appConfig.object_store",
+			"global.appConfig.uploads.enabled global.appConfig.object_store.enabled global.minio.enabled",
+		},
+		imagesOnDisk: {
+			"the registry has no storage, so images go onto the disk of one pod and are lost with it", "name a Secret with its storage settings in registry.storage.secret",
+			"registry.enabled global.minio.enabled",
+		},
+		pagesOnDisk: {
+			"Pages sites go onto the disk of one pod, and are lost with it", "mount a shared volume at global.pages.localStore.path, or " + pagesRemedy,
+			"global.pages.localStore.enabled",
+		},
+		pagesWithoutAny: {
+			"Pages has neither an object store nor a local one, so Rails exits at start", pagesRemedy, "global.pages.objectStore.enabled global.pages.enabled",
+		},
+		backupsToMinIO: {
+			"the scheduled backup goes to the bundled MinIO, which is off", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",
+			"gitlab.toolbox.backups.cron.enabled",
+		},
+		praefectDatabase: {
+			"Praefect needs a database and a user, which the chart does not create",
+			"create them, and name the server in global.praefect.psql.host and the password in global.praefect.dbSecret", "global.praefect.enabled",
+		},
+		openBaoServer: {
+			"Rails is told to use OpenBao, which is not installed", "set openbao.install: true, or name your server in global.openbao.url", "openbao.install global.openbao.enabled",
+		},
+	}[g.name]
+}

@@ -1,0 +1,59 @@
+package pods_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/charts"
+)
+
+func TestAClusterIsAskedForTheSecretsThatPodsMount(t *testing.T) {
+	const (
+		registry = `{registry: {enabled: true, storage: {secret: images}}}`
+		redis    = `{global: {redis: {auth: {secret: ""}}}}`
+		field    = "ReferenceMissing spec.chart.values.registry.storage.secret: "
+	)
+	catalogue, reader := build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0")), plan.ResourceReaders
+	gate := build.Reviewer(t, nil, render.NewInProcess().Render)
+	for name, c := range map[string]struct {
+		values, secret string
+		presence       plan.Presence
+		want           []string
+	}{
+		"it exists":                        {registry, "images", plan.Present, nil},
+		"it is not read":                   {registry, "images", plan.Deferred, nil},
+		"it is missing":                    {registry, "images", plan.Missing, []string{field + `registry mounts Secret "images", which does not exist; create it, or correct the name`}},
+		"it has no key":                    {registry, "images", plan.WithoutKey, []string{field + `registry mounts Secret "images", which has no key config; add it, or correct the key`}},
+		"the hook makes it later":          {registry, "gitlab-rails-secret", plan.Missing, nil},
+		"the user made the default Secret": {redis, "gitlab-redis-secret", plan.Present, nil},
+	} {
+		gate.Facts = build.Facts{Charts: catalogue, Reader: &reader, Named: map[string]plan.Presence{"Secret " + c.secret: c.presence}}
+		review, err := gate.Review(t.Context(), admit.Request{New: trial{version: "10.3.0"}.instance(t, example, c.values)})
+		var got []string
+		for _, f := range review.Verdict.Faults {
+			if f.Code == finding.ReferenceMissing || f.Code == finding.NotProvided {
+				got = append(got, string(f.Code)+" "+f.Field+": "+f.Text())
+			}
+		}
+		if err != nil || !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q (%v)", name, got, err)
+		}
+	}
+}
+
+func TestANewRuleOnlyWarnsOfWhatAnInstanceHas(t *testing.T) {
+	const pages = `{global: {pages: {enabled: true, objectStore: {enabled: false}}}}`
+	tr := trial{version: "10.3.0"}
+	gate := build.Reviewer(t, build.Facts{Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), tr.version))}, render.NewInProcess().Render)
+	for before, want := range map[string]finding.Severity{"{}": finding.Error, pages: finding.Warning} {
+		review, err := gate.Review(t.Context(), admit.Request{Old: tr.instance(t, example, before), New: tr.instance(t, example, pages, `{global: {time_zone: Europe/Berlin}}`)})
+		if err != nil || !slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.NotProvided && f.Severity == want }) {
+			t.Errorf("from %s: want a %s, got %v (%v)", before, want, review.Verdict.Faults, err)
+		}
+	}
+}

@@ -1,0 +1,284 @@
+package pods_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+	"github.com/portcullis-operator/portcullis/internal/values"
+	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/pods/startup"
+)
+
+var (
+	pairs = flag.Int("pairs", 8, "how many pairs of switches are flipped on each chart")
+	seed  = flag.Uint64("seed", 1, "the seed that chooses the pairs")
+	more  = flag.String("instances", "", "a pattern of further files with a GitLabCore that has to start")
+)
+
+const example = "../../examples/gitlab.yaml"
+
+var startVersions = []string{"9.11.4", "10.3.0"}
+
+// trial is a chart version with the gate and the judge.
+type trial struct {
+	version   string
+	published bool
+	gate      *admit.Reviewer
+	judge     *startup.Judge
+}
+
+// onEachChart runs a test on the stand-ins, and on the published charts where PUBLISHED_CHARTS has them.
+func onEachChart(t *testing.T, test func(*testing.T, trial)) {
+	t.Helper()
+	if _, err := exec.LookPath("ruby"); err != nil {
+		t.Skip("ruby is not on the PATH")
+	}
+	judge := &startup.Judge{Dir: t.TempDir()}
+	standIns := build.Reviewer(t, build.Facts{Charts: build.Catalogue(t, build.Archives(t, charts.GitLab(), startVersions...))}, render.NewInProcess().Render)
+	for _, version := range startVersions {
+		t.Run("stand-in/"+version, func(t *testing.T) { test(t, trial{version, false, standIns, judge}) })
+		t.Run("published/"+version, func(t *testing.T) { test(t, trial{version, true, published(t), judge}) })
+	}
+}
+
+// verdicts is what the gate and the judge say about an instance.
+type verdicts struct {
+	// refusals are the errors of the gate, apart from those of findings.
+	refusals []string
+	// findings say that something is missing.
+	findings []string
+	failures []startup.Failure
+}
+
+func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
+	t.Helper()
+	// To find the value behind a refusal takes many more renders, and no pod starts then.
+	ctx, cancel := context.WithCancelCause(t.Context())
+	defer cancel(nil)
+	gate := *tr.gate
+	gate.Tools.Renderer = build.Renderer(func(ctx context.Context, req render.Request) (render.Result, error) {
+		result, err := tr.gate.Tools.Renderer.Render(ctx, req)
+		if err != nil {
+			cancel(err)
+		}
+		return result, err
+	})
+	review, err := gate.Review(ctx, admit.Request{New: core})
+	if refusal := context.Cause(ctx); refusal != nil {
+		return verdicts{refusals: []string{refusal.Error()}}
+	} else if err != nil {
+		t.Fatal(err)
+	}
+	var out verdicts
+	for _, f := range review.Verdict.Faults {
+		if f.Code == finding.NotProvided || f.Code == finding.NoRoute {
+			out.findings = append(out.findings, f.Field+": "+f.Text())
+		} else if f.Severity == finding.Error {
+			out.refusals = append(out.refusals, f.Field+": "+f.Text())
+		}
+	}
+	if len(out.refusals) > 0 {
+		return out
+	}
+	if review.Plan.Rendered == nil {
+		t.Fatalf("no render: %v", review.Verdict.Faults)
+	}
+	release := startup.Release{Namespace: core.GetNamespace(), Objects: review.Plan.Rendered.WithHooks(), Named: []string{"gitlab-manager"}}
+	for _, name := range values.All[string](core.Object["spec"], nil) {
+		release.Named = append(release.Named, name)
+	}
+	failures, err := tr.judge.Start(t.Context(), release)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range failures {
+		if !harmless.MatchString(f.String()) {
+			out.failures = append(out.failures, f)
+		}
+	}
+	return out
+}
+
+// harmless matches the files that the published charts name for all of Rails, and that only the API of webservice reads.
+var harmless = regexp.MustCompile(`^file /etc/gitlab/(openbao/\S+|mailroom/\w+_webhook_secret), for gitlab-(sidekiq|toolbox)`)
+
+// instance returns the GitLabCore of a file for the trial's chart, with further chart values.
+func (tr trial) instance(t *testing.T, file string, parts ...string) *unstructured.Unstructured {
+	t.Helper()
+	text := regexp.MustCompile("(?s)apiVersion: apps.gitlab.com/v2alpha1\nkind: GitLabCore\n[^`]*(?:`[^`][^`]*)*").FindString(testfile.Text(t, file))
+	var layers []values.Layer
+	add := func(text string) {
+		var tree map[string]any
+		if err := yaml.Unmarshal([]byte(text), &tree); err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		layers = append(layers, values.Tree(values.FreeForm, "", tree))
+	}
+	add(text)
+	add("metadata: {name: gitlab, namespace: prod}")
+	if tr.version == "9.11.4" { // The advice of BundledServer.
+		parts = append([]string{`{postgresql: {install: false}, redis: {install: false}, global: {minio: {enabled: false}}}`}, parts...)
+	}
+	for _, part := range parts {
+		add("spec: {chart: {values: " + part + "}}")
+	}
+	u := &unstructured.Unstructured{Object: values.Merge(layers...).Values()}
+	unstructured.RemoveNestedField(u.Object, "spec", "chart", "valuesFrom")
+	if err := unstructured.SetNestedStringMap(u.Object, map[string]string{"type": "Static", "version": tr.version}, "spec", "version"); err != nil {
+		t.Fatal(err)
+	}
+	return u
+}
+
+func TestTheExamplesStart(t *testing.T) {
+	samples, err := filepath.Glob("../../config/samples/gitlabcore_*.yaml")
+	if err != nil || len(samples) == 0 {
+		t.Fatalf("found no samples: %v", err)
+	}
+	onEachChart(t, func(t *testing.T, tr trial) {
+		t.Helper()
+		files := append([]string{"../../README.md", example}, samples...)
+		if tr.published {
+			for _, pattern := range []string{"../routes/testdata/valid/*.yaml", *more} {
+				found, _ := filepath.Glob(pattern)
+				files = append(files, found...)
+			}
+		}
+		for _, file := range files {
+			t.Run(filepath.Base(file), func(t *testing.T) {
+				if got := tr.start(t, tr.instance(t, file)); !got.clean() {
+					t.Error(got)
+				}
+			})
+		}
+	})
+}
+
+func (v verdicts) clean() bool { return len(v.refusals)+len(v.findings)+len(v.failures) == 0 }
+
+func (v verdicts) String() string {
+	return fmt.Sprintf("\nrefused: %q\ngate: %q\njudge: %q", v.refusals, v.findings, v.failures)
+}
+
+// agree reports whether both or neither say that something is missing, and the gate names each Service and Secret that is.
+func (v verdicts) agree() bool {
+	unnamed := slices.ContainsFunc(v.failures, func(f startup.Failure) bool {
+		name, _, _ := strings.Cut(f.Name, " ")
+		return (f.Kind == "Service" || f.Kind == "Secret") && !strings.Contains(strings.Join(v.findings, " "), `"`+name+`"`)
+	})
+	return !unnamed && (len(v.failures) > 0) == (len(v.findings) > 0)
+}
+
+// TestTheGateAgreesWithTheJudge is the law that a GitLab which is admitted without a finding is complete, and its converse.
+func TestTheGateAgreesWithTheJudge(t *testing.T) {
+	onEachChart(t, func(t *testing.T, tr trial) {
+		t.Helper()
+		if got := tr.start(t, tr.instance(t, example, tr.base()...)); !got.clean() {
+			t.Fatalf("before any switch is flipped: %s", got)
+		}
+		all := tr.switches(t)
+		var trials [][]flip
+		for _, one := range all {
+			trials = append(trials, []flip{one})
+		}
+		random := rand.New(rand.NewPCG(*seed, 0))
+		for range *pairs {
+			order := random.Perm(len(all))
+			trials = append(trials, []flip{all[order[0]], all[order[1]]})
+		}
+		for _, flips := range trials {
+			var names []string
+			parts := tr.base()
+			for _, f := range flips {
+				names, parts = append(names, f.String()), append(parts, f.values())
+			}
+			t.Run(strings.Join(names, ","), func(t *testing.T) {
+				t.Parallel()
+				got := tr.start(t, tr.instance(t, example, parts...))
+				reason := needNotAgree(flips)
+				switch {
+				case len(got.refusals) > 0:
+					t.Log("the chart refuses it")
+				case got.agree():
+					t.Logf("both find %d: %q", len(got.findings), got.findings)
+				case reason != "":
+					t.Log("they differ, since " + reason)
+				default:
+					t.Error(got)
+				}
+			})
+		}
+	})
+}
+
+// TestWhatIsMissingIsFound holds the judge and the gate to known mistakes, so that they cannot agree by finding nothing.
+func TestWhatIsMissingIsFound(t *testing.T) {
+	onEachChart(t, func(t *testing.T, tr trial) {
+		t.Helper()
+		for name, c := range map[string]struct{ version, mistake, failure, field, remedy string }{
+			"a registry for Rails alone": {
+				"", `{global: {registry: {enabled: true}}}`, "Service gitlab-registry", "global.registry.enabled", `{global: {registry: {api: {host: images.example.com}}}}`,
+			},
+			"a registry without storage": {"9.11.4", `{registry: {enabled: true}}`, "store images", "registry.enabled", `{registry: {storage: {secret: images}}}`},
+			"Pages without a store": {
+				"", `{global: {pages: {enabled: true, objectStore: {enabled: false}}}}`, "store pages", "global.pages.objectStore.enabled",
+				`{global: {pages: {objectStore: {enabled: true}}}}`,
+			},
+			"Pages on a pod's disk": {
+				"10.3.0", `{global: {pages: {enabled: true, objectStore: {enabled: false}, localStore: {enabled: true}}}}`, "store pages", "global.pages.localStore.enabled", "",
+			},
+			"uploads on a pod's disk": {
+				"10.3.0", `{global: {appConfig: {object_store: {enabled: false}, uploads: {enabled: false}, lfs: {enabled: false}, artifacts: {enabled: false}, packages: {enabled: false}}}}`,
+				"store uploads", "global.appConfig.uploads.enabled", `{global: {appConfig: {object_store: {enabled: true}, uploads: {enabled: true}}}}`,
+			},
+			"a toolbox without its file": {
+				"10.3.0", `{gitlab: {toolbox: {backups: {objectStorage: {config: {secret: "", key: ""}}}}}}`, "file /etc/gitlab/.s3cfg", "gitlab.toolbox.backups.objectStorage.backend",
+				`{gitlab: {toolbox: {enabled: false}}}`,
+			},
+			"Redis without a Secret": {
+				"", `{global: {redis: {host: cache.example.com, auth: {secret: ""}}}}`, "Secret gitlab-redis-secret", "global.redis.host", `{global: {redis: {auth: {enabled: false}}}}`,
+			},
+			"Praefect without a database": {
+				"10.3.0", `{global: {praefect: {enabled: true}}}`, "database", "global.praefect.enabled",
+				`{global: {praefect: {psql: {host: db.example.com}, dbSecret: {secret: praefect}}}}`,
+			},
+			"OpenBao is not installed": {"10.3.0", `{global: {openbao: {enabled: true}}}`, "route to OpenBao", "global.openbao.enabled", `{global: {openbao: {host: bao.example.org}}}`},
+			"the class of the bundled NGINX": {
+				"10.3.0", `{global: {ingress: {class: null}}}`, "route to GitLab", "global.ingress.enabled", `{global: {ingress: {class: traefik}}}`,
+			},
+		} {
+			if c.version != "" && c.version != tr.version {
+				continue
+			}
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				got := tr.start(t, tr.instance(t, example, append(tr.base(), c.mistake)...))
+				if !strings.Contains(fmt.Sprint(got.failures), c.failure) || !strings.Contains(fmt.Sprint(got.findings), "spec.chart.values."+c.field+": ") {
+					t.Errorf("want the failure %q and a finding at %s: %s", c.failure, c.field, got)
+				}
+				if c.remedy == "" {
+					return
+				}
+				if got = tr.start(t, tr.instance(t, example, append(tr.base(), c.mistake, c.remedy)...)); !got.clean() {
+					t.Errorf("after the remedy: %s", got)
+				}
+			})
+		}
+	})
+}
