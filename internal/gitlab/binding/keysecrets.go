@@ -2,13 +2,13 @@ package binding
 
 import "regexp"
 
-var secretName = regexp.MustCompile(`Secret "([^"]+)"`)
+var quotedSecret = regexp.MustCompile(`Secret "([^"]+)"`)
 
 // KeySecrets returns the names of the Secrets with the Rails keys, the SSH host keys and OpenBao's unseal key. Rails is the first
 // of them, and is empty if the set does not have it.
 func (s Set) KeySecrets() (rails string, all []string) {
 	for _, kind := range []Kind{RailsKeys, HostKeys, UnsealKey} {
-		found := secretName.FindStringSubmatch(s.Places[key(kind, "")])
+		found := quotedSecret.FindStringSubmatch(s.Places[key(kind, "")])
 		if found == nil {
 			continue
 		}
