@@ -46,7 +46,8 @@
 
 {{- /* A quantity of Kubernetes as a plain number. */}}
 {{- define "portcullis.quantity" -}}
-{{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+{{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776
+  "Pi" 1125899906842624 "Ei" 1152921504606846976 }}
 {{- $text := toString (. | default 0) }}
 {{- $unit := regexFind "[a-zA-Z]*$" $text }}
 {{- mulf (float64 (trimSuffix $unit $text)) (get $units $unit | default 0) }}
@@ -77,7 +78,14 @@
 {{- if and $cpu (lt $cpu (float64 (include "portcullis.quantity" $requests.cpu))) }}
 {{- $_ := set $requests "cpu" $own.limits.cpu }}
 {{- end }}
-{{- toYaml (mergeOverwrite (dict "requests" $requests "limits" (dict "memory" (printf "%dMi" $memory))) (deepCopy $own)) }}
+{{- $resources := mergeOverwrite (dict "requests" $requests "limits" (dict "memory" (printf "%dMi" $memory))) (deepCopy $own) }}
+{{- range $name, $limit := $resources.limits }}
+{{- $request := get ($resources.requests | default dict) $name }}
+{{- if and $limit (gt (float64 (include "portcullis.quantity" $request)) (float64 (include "portcullis.quantity" $limit))) }}
+{{- fail (printf "%s.resources: the %s request %v is above its limit %v; raise %s.resources.limits.%s" $.key $name $request $limit $.key $name) }}
+{{- end }}
+{{- end }}
+{{- toYaml $resources }}
 {{- end }}
 
 {{- /* A probe: the settings of the user over a request for path. */}}
@@ -97,12 +105,28 @@
 {{- if and .webhooks (regexMatch "^(localhost|127\\.[0-9.]+|::1)$" (include "portcullis.flag" (dict "args" .settings.args "name" "webhook-host"))) }}
 {{- fail (printf "%s.args: the API server cannot reach a --webhook-host on loopback; remove the flag" .key) }}
 {{- end }}
+{{- range $probe := list "startupProbe" "livenessProbe" }}
+{{- if gt (int (get $.settings $probe | default dict).successThreshold) 1 }}
+{{- fail (printf "%s.%s.successThreshold must be 1" $.key $probe) }}
+{{- end }}
+{{- end }}
+{{- $onNodes := dict }}
+{{- range $key, $runs := dict "manager" true "webhooks" (include "portcullis.gated" .root) "releases" .root.Values.releases.enabled }}
+{{- if and $runs (ne $key $.key) (get $.root.Values $key).hostNetwork }}
+{{- range include "portcullis.ports" (dict "root" $.root "key" $key) | fromYaml }}
+{{- $_ := set $onNodes (toString .) $key }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $taken := dict }}
 {{- range $name, $port := include "portcullis.ports" . | fromYaml }}
 {{- with get $taken (toString $port) }}
 {{- fail (printf "%s.ports: %s and %s are both %v; give each a port of its own" $.key . $name $port) }}
 {{- end }}
 {{- $_ := set $taken (toString $port) $name }}
+{{- if and $.settings.hostNetwork (hasKey $onNodes (toString $port)) }}
+{{- fail (printf "%s.ports.%s: with hostNetwork, port %v is also one of %s.ports; give each a port of its own" $.key $name $port (get $onNodes (toString $port))) }}
+{{- end }}
 {{- if and $.settings.hostNetwork (eq (int $port) 10250) }}
 {{- fail (printf "%s.ports.%s: with hostNetwork, port 10250 belongs to the kubelet; choose another, such as 10260" $.key $name) }}
 {{- end }}
