@@ -56,8 +56,8 @@ func (p *Plan) classFaults(chosen settings.Choices) []finding.Fault {
 		return nil
 	}
 	var out []finding.Fault
-	warn := func(route, class, toggle, remedy string) {
-		origin, _ := chosen.At(toggle)
+	warn := func(route, class, toggles, remedy string) {
+		origin, _ := chosen.At(strings.Fields(toggles)...)
 		origin.Field = cmp.Or(origin.Field, "spec.hostname")
 		out = append(out, chartcheck.Fault(finding.Warning, finding.NoRoute, "", fmt.Sprintf(
 			"the %s has the class %q of the chart's bundled controller, which the operator does not run", route, class)).Advise(remedy).At(origin))
@@ -65,7 +65,7 @@ func (p *Plan) classFaults(chosen settings.Choices) []finding.Fault {
 	// Chart 9 renders its Ingress beside any other route.
 	otherRoute := slices.ContainsFunc(p.Routes().HTTP, func(kind string) bool { return kind != "Ingress" })
 	if class := p.missingClass("Ingress", "ingressClassName", chosen); class != "" && !otherRoute {
-		warn("Ingress", class, "global.ingress.enabled", "name the class of your controller in global.ingress.class")
+		warn("Ingress", class, "gitlab.webservice.ingress.enabled global.ingress.enabled", "name the class of your controller in global.ingress.class")
 	}
 	if class := p.missingClass("Gateway", "gatewayClassName", chosen); class != "" && class != p.Release.ClusterName() {
 		warn("Gateway", class, "global.gatewayApi.enabled", "set spec.networking, or name your class in gatewayApiResources.class.name")

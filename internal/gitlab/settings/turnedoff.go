@@ -29,7 +29,7 @@ func components() []component {
 		},
 		{"the bundled Runner", "gitlab-runner.install", "gitlab-runner", "", separately},
 		{"the bundled NGINX", "nginx-ingress.enabled", "nginx-ingress", "", separately},
-		{"the bundled cert-manager", "installCertmanager", "certmanager", "", separately},
+		{"the bundled cert-manager", "installCertmanager", "certmanager", "certmanager.install", separately},
 		{"the bundled Envoy Gateway", "global.gatewayApi.installEnvoy", "envoy-gateway", "", separately},
 	}
 }
