@@ -145,7 +145,7 @@ func (m *Model) Situation() string {
 		}
 	}
 	slices.Sort(causes)
-	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", m.lost, m.rejects, m.recovered, m.workloadGone())
+	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", len(m.lost) > 0, m.rejects, m.workloadGone())
 	if u := m.core.Status.Upgrade; u != nil {
 		heldForRelease := u.ValuesHeld && m.core.Spec.Version.Type != v2alpha1.VersionStatic
 		situation += fmt.Sprint(u.Step, u.ValuesHeld, heldForRelease, m.reason, m.core.Spec.Suspend, m.copyKept)

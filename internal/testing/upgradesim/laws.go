@@ -172,7 +172,8 @@ func (m *Model) bothAreNew(values int) bool {
 	status, target := &m.core.Status, m.target()
 	newValues := values != m.values && strconv.Itoa(values) != status.EffectiveValuesDigest
 	seen := target == status.Version || target == status.TargetVersion || target == status.RejectedVersion
-	return newValues && status.RanVersion() == status.Version && !seen && !m.facts.unapplied
+	known := status.EffectiveValuesDigest != "" && !m.facts.unapplied // After a restore, nothing says which values ran.
+	return newValues && status.RanVersion() == status.Version && !seen && known
 }
 
 // checkValuesFit is called before the running version gets the values of the spec.
