@@ -163,8 +163,8 @@ func (r *Reconciler) recordKeys(ctx context.Context, p *pass, keys decision.Keys
 }
 
 // withKeySecrets keeps on the list of a record the Secrets with keys that the release mounts and does not generate.
-func withKeySecrets(merged, stored version.Database) version.Database {
-	_, mounted := binding.Set{Places: merged.Bindings}.KeySecrets()
+func withKeySecrets(merged, stored, planned version.Database) version.Database {
+	_, mounted := binding.Set{Places: planned.Bindings}.KeySecrets()
 	for _, name := range mounted {
 		if slices.Contains(stored.Secrets, name) && !slices.Contains(merged.Secrets, name) {
 			merged.Secrets = append(merged.Secrets, name)

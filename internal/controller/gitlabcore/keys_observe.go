@@ -140,22 +140,24 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 	return seen, nil
 }
 
-// keySecretNames returns the Secrets with keys that the pods mount. Where the record does not say, the live workloads do, and without
-// those the values.
+// keySecretNames returns the Secrets with keys that the live workloads mount, so none of a component that is switched off. The Rails
+// Secret counts without them too: the record names it, or else the values.
 func (r *Reconciler) keySecretNames(ctx context.Context, p *pass, in plan.Inputs, recorded version.Database) (rails string, all []string, err error) {
-	if len(recorded.Bindings) > 0 {
-		rails, all = binding.Set{Places: recorded.Bindings}.KeySecrets()
-		return rails, all, nil
-	}
 	workloads, err := r.listOfInstance(ctx, p, nil, workloadLists()...)
 	if err != nil {
 		return "", nil, err
 	}
-	if rails, all = binding.Of(workloads, p.core.Namespace).KeySecrets(); rails != "" || in.Resource == nil || in.Incomplete() {
-		return rails, all, nil
+	mounted, all := binding.Of(workloads, p.core.Namespace).KeySecrets()
+	rails, _ = binding.Set{Places: recorded.Bindings}.KeySecrets()
+	if rails = cmp.Or(rails, mounted); rails == "" && len(recorded.Bindings) == 0 && in.Resource != nil && !in.Incomplete() {
+		named, _ := in.Merged().Lookup(values.Path{"global", "railsSecrets", "secret"})
+		rails, _ = named.(string)
+		rails = cmp.Or(rails, p.core.Name+"-rails-secret")
 	}
-	named, _ := in.Merged().Lookup(values.Path{"global", "railsSecrets", "secret"})
-	rails, _ = named.(string)
-	rails = cmp.Or(rails, p.core.Name+"-rails-secret")
-	return rails, append([]string{rails}, all...), nil
+	// Until a change is rolled out, the workloads mount the Rails Secret that it replaces.
+	all = slices.DeleteFunc(all, func(name string) bool { return name == mounted })
+	if rails != "" {
+		all = slices.Insert(all, 0, rails)
+	}
+	return rails, all, nil
 }

@@ -71,7 +71,7 @@ func (r *Reconciler) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore,
 		if err != nil {
 			return err
 		}
-		database = withKeySecrets(merged, database)
+		database = withKeySecrets(merged, database, *planned)
 	}
 	next := live.DeepCopy()
 	next.Data = record.Data()

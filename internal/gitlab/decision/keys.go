@@ -89,7 +89,8 @@ func CheckKeys(k Keys) KeysVerdict {
 		return verdict
 	}
 	verdict.Condition.Reason = v2alpha1.ReasonLossAccepted
-	verdict.Condition.Message = "the loss of Secret " + strings.Join(lost, ", ") + " is accepted; there are no new keys yet"
+	verdict.Condition.Message = "the loss of Secret " + strings.Join(lost, ", ") + " is accepted; there are no new keys yet. " +
+		"If it exists and is empty, delete it"
 	verdict.Regenerate = before == nil || before.Reason != v2alpha1.ReasonLossAccepted
 	return verdict
 }

@@ -5,6 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
@@ -58,17 +59,9 @@ func (r Refusal) holdsValues() bool {
 		return status.RejectedVersion != r.Version
 	}
 	before := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
-	return before == nil || before.Reason != string(reasonOf(r.Why))
-}
-
-func reasonOf(o outcome.Outcome) outcome.Reason {
-	switch o := o.(type) {
-	case outcome.Wait:
-		return o.Reason
-	case outcome.Refuse:
-		return o.Reason
-	}
-	return ""
+	now := condition.Rule{}.From(r.Why)
+	// The status does not have the version, but another one is refused in other words.
+	return before == nil || before.Reason != now.Reason || r.Core.Spec.Version.Type == v2alpha1.VersionStatic && before.Message != condition.Truncate(now.Message)
 }
 
 // applyFirst says how held values reach the running chart.

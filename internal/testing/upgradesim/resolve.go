@@ -40,7 +40,7 @@ func (p *pass) refuseDowngrade() outcome.Outcome {
 	if asked.Type != v2alpha1.VersionStatic || asked.Version == p.status.Version {
 		return outcome.Continue{}
 	}
-	return p.refuse(asked.Version, outcome.Refuse{Reason: v2alpha1.ReasonDowngradeRefused, Message: "a lower version is refused"})
+	return p.refuse(asked.Version, outcome.Refuse{Reason: v2alpha1.ReasonDowngradeRefused, Message: "chart " + asked.Version + " is a downgrade"})
 }
 
 func (p *pass) reject() outcome.Outcome {

@@ -91,6 +91,18 @@ var _ = Describe("A lost Rails Secret", func() {
 		i.lost(ctx)
 	})
 
+	It("is not joined by the Secret of a component that is switched off", func(ctx context.Context) {
+		i := old(ctx)
+		keys := i.railsSecret("instance-gitlab-shell-host-keys")
+		Expect(w.Live.Create(ctx, keys)).To(Succeed())
+		says(i.pass(ctx), v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
+		i.setValues(ctx, `{"gitlab":{"gitlab-shell":{"enabled":false}}}`)
+		i.pass(ctx)
+		i.pass(ctx)
+		Expect(w.Live.Delete(ctx, keys)).To(Succeed())
+		says(i.pass(ctx), v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
+	})
+
 	It("is reported where the user provided it after the installation, also while the resource is suspended", func(ctx context.Context) {
 		i := old(ctx)
 		Expect(w.Live.Create(ctx, i.railsSecret(railsKeys))).To(Succeed())
@@ -215,6 +227,15 @@ var _ = Describe("Values that come with a version that cannot be gone to", func(
 	},
 		Entry("a rejected one", "10.4.1", v2alpha1.ReasonPreflightRejected),
 		Entry("one without a chart", "10.4.9", v2alpha1.ReasonChartUnavailable))
+
+	It("wait also where it follows another that is refused for the same reason", func(ctx context.Context) {
+		i := old(ctx)
+		i.asks(ctx, "10.4.8")
+		i.blocked(ctx, v2alpha1.ReasonChartUnavailable)
+		i.asks(ctx, "10.4.9")
+		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
+		says(i.pass(ctx), v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonValuesHeld)
+	})
 })
 
 func (i *instance) event(ctx context.Context, about client.Object, eventType, reason, message string) {
