@@ -62,11 +62,12 @@ func (b *bridge) openCharts() error {
 
 // keyAdvice is the command that makes the operator trust GitLab's key. Every installation mounts the ConfigMap as its keyring.
 func keyAdvice(keyring, namespace string) string {
-	export := fmt.Sprintf("to trust GitLab's key, run: gpg --keyserver hkps://keys.openpgp.org --recv-keys %[1]s && gpg --export %[1]s", pull.GitLabFingerprint)
+	export := fmt.Sprintf("gpg --keyserver hkps://keys.openpgp.org --recv-keys %[1]s && gpg --export %[1]s", pull.GitLabFingerprint)
 	if keyring == "" {
-		return export + " > FILE, and set DYNAMIC_CHART_KEYRING to FILE"
+		return "to trust GitLab's key, set DYNAMIC_CHART_KEYRING to a FILE, and run: " + export + " > FILE"
 	}
-	return fmt.Sprintf("%s | kubectl -n %s create configmap portcullis-chart-keys --from-file=keyring=/dev/stdin", export, namespace)
+	return fmt.Sprintf("to put GitLab's key into the ConfigMap that the chart value chartKeys names, run: %s | "+
+		"kubectl -n %s create configmap portcullis-chart-keys --from-file=keyring=/dev/stdin --dry-run=client -o yaml | kubectl apply -f -", export, namespace)
 }
 
 // warmCharts compiles the schemas of all charts, so that no request pays for it, and drops those of charts that went.

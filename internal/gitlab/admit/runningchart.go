@@ -17,8 +17,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 )
 
-// checkWithoutChart is for a write whose chart has not arrived. The reconciler applies its values with the running chart meanwhile,
-// so they are checked against that one. The last finding says which checks were not made.
+// checkWithoutChart is for a write whose chart has not arrived. Most values mean the same to the running chart, so changed ones are
+// checked against that. The last finding says which checks were not made.
 func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) []finding.Fault {
 	if s.request.Inputs != nil || s.request.Baseline != nil || s.plan.Resource == nil || s.core() == nil || !awaitsChart(s.plan.Inputs) {
 		return nil
@@ -89,7 +89,9 @@ func withVersion(u *unstructured.Unstructured, version string) *unstructured.Uns
 // ofRunningChart returns the findings of the running chart that are not known yet. An invalid object or a danger to data stays an
 // error. Any other is a warning, since the values may be written for the newer chart.
 func ofRunningChart(known, found []finding.Fault, running string) []finding.Fault {
-	refusing := []finding.Code{finding.ObjectInvalid, finding.UpdateRefused, finding.DataLoss, finding.DataDetached, finding.InstanceConflict}
+	refusing := []finding.Code{
+		finding.ObjectInvalid, finding.UpdateRefused, finding.DataLoss, finding.DataDetached, finding.ServerRemoved, finding.InstanceConflict,
+	}
 	ofVersion := []finding.Code{finding.VersionDowngrade, finding.UpgradePathBroken}
 	var out []finding.Fault
 	for i, repeated := range finding.Existing(known, found) {
