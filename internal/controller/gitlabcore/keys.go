@@ -104,7 +104,9 @@ func (r *Reconciler) observeGenerator(ctx context.Context, p *pass, keys *decisi
 	if err := r.Engine.Client.List(ctx, &list, client.InNamespace(p.core.Namespace)); err != nil {
 		return nil, fmt.Errorf("list the GitLabSecrets of the release: %w", err)
 	}
-	at := slices.IndexFunc(list.Items, func(s v2alpha1.GitLabSecrets) bool { return metav1.IsControlledBy(&s, p.core) && s.DeletionTimestamp.IsZero() })
+	at := slices.IndexFunc(list.Items, func(s v2alpha1.GitLabSecrets) bool {
+		return metav1.IsControlledBy(&s, p.core) && s.DeletionTimestamp.IsZero()
+	})
 	if at < 0 {
 		keys.GeneratorDeleted = true
 		return nil, nil
