@@ -24,8 +24,8 @@ func HasExternalGitaly(e values.Effective) bool {
 	if storages, _ := external.([]any); len(storages) > 0 {
 		return true
 	}
-	host, _ := e.Lookup(values.Path{"global", "gitaly", "host"})
-	return host != nil && host != ""
+	host, found := e.Lookup(values.Path{"global", "gitaly", "host"})
+	return found && host != nil && host != ""
 }
 
 // ExternalGitalyFaults warns of a GitLabCore that goes to a new minor, now or by itself, while nothing upgrades its Gitaly.
