@@ -81,7 +81,7 @@ func (p *Plan) placeHazard(f finding.Fault, path values.Path) finding.Fault {
 	}
 	if p.Audience == FileOwner {
 		secrets := p.Effective.Secrets(p.Release.Name, p.Release.Namespace)
-		f.Message, f.Remedy = secrets.Clean(f.Message), secrets.Clean(f.Remedy)
+		f.Message, f.Remedy, f.Object.Name = secrets.Clean(f.Message), secrets.Clean(f.Remedy), secrets.Clean(f.Object.Name)
 	}
 	return f
 }
@@ -150,6 +150,9 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 		}
 		if applied.stored(next) != nil {
 			f.Severity = finding.Warning
+		}
+		if p.Audience == FileOwner { // An ignore may name it.
+			f.Object = finding.Object{APIVersion: next.GetAPIVersion(), Kind: next.GetKind(), Namespace: p.Release.Namespace, Name: next.GetName()}
 		}
 		persists := func(other render.Result) bool { return counterpart(other.Objects, next) != nil }
 		return []suspicion{{f, chartcheck.Symptom{Object: next, Field: values.Path{"metadata", "name"}, Persists: persists}}}

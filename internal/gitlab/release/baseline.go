@@ -6,9 +6,11 @@ import (
 	"slices"
 	"sync"
 
+	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -64,17 +66,23 @@ func (b *Baseline) Bindings(ctx context.Context, next *plan.Plan, record plan.Hi
 	return binding.Of(live, next.Release.Namespace), err
 }
 
-// Tolerance returns the errors that the release was last applied with. Without a record of them, only the status can tell that the
-// values are the same.
+// Tolerance returns the errors that the release was last applied with. Without a record of them, the status tells whether the values
+// are the same, and that there were none: ConfigWarning would list them.
 func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Tolerance, error) {
 	if !b.pass.Ran() {
 		return plan.Tolerance{}, nil
 	}
 	last, err := b.read(ctx)
-	if last.Checked == nil {
-		return plan.Tolerance{Unchanged: b.pass.OldStatus.EffectiveValuesDigest == next.ValuesDigest()}, err
+	if last.Checked != nil {
+		return last.Checked.Tolerance(next), nil
 	}
-	return last.Checked.Tolerance(next), nil
+	status := b.pass.OldStatus
+	// A copy without the record is an earlier operator's, which had other rules.
+	lost := b.pass.LastApplied != nil && len(last.Objects) == 0 && status.EffectiveValuesDigest != ""
+	return plan.Tolerance{
+		Unchanged: status.EffectiveValuesDigest == next.ValuesDigest(),
+		Known:     lost && apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionConfigWarning) == nil,
+	}, err
 }
 
 // liveCounterparts returns the live ConfigMaps and workloads that have the name of a rendered one.

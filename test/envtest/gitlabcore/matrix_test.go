@@ -28,6 +28,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/charts"
@@ -37,6 +38,7 @@ import (
 const (
 	byUpdate      = "an update at the webhook"
 	byCreation    = "a creation over the running instance"
+	bySuspended   = "an update of a suspended resource at the webhook"
 	byValuesFrom  = "a change of valuesFrom"
 	byUnseenWrite = "a write that no webhook checked"
 	byLateChart   = "a version whose chart came after admission"
@@ -68,19 +70,20 @@ func statefulSet(name string) string {
 
 func gateEdits() []gateEdit {
 	asHelm := difference{"refused without the code", "the specification gives what Helm refuses the reason RenderFailed"}
+	stored := map[string]difference{bySuspended: {"warned", "nothing is applied during a suspension, and the reconciler holds the change afterwards"}}
 	return []gateEdit{
 		{name: "a harmless edit", after: "global: {time_zone: Europe/Berlin}", want: "passed"},
 		{
 			name: "a renamed StatefulSet", before: statefulSet("postgresql"), after: statefulSet("db"), ofChange: true,
-			code: "DataLoss", says: "empty volumes", want: "refused",
+			code: "DataLoss", says: "empty volumes", want: "refused", differs: stored,
 		},
 		{
 			name: "a larger volume", after: "gitlab: {gitaly: {persistence: {size: 900Gi}}}", ofChange: true,
-			code: "UpdateRefused", says: "cannot be updated", want: "refused",
+			code: "UpdateRefused", says: "cannot be updated", want: "refused", differs: stored,
 		},
 		{
 			name: "other Rails keys", after: "global: {railsSecrets: {secret: other}}", ofChange: true,
-			code: "DataDetached", says: "second factors", want: "refused",
+			code: "DataDetached", says: "second factors", want: "refused", differs: stored,
 		},
 		{
 			name: "another database", after: "global: {psql: {database: moved}}", ofChange: true,
@@ -254,8 +257,8 @@ func command(ctx context.Context, folder string, args ...string) []gateFinding {
 		}
 	}
 	Expect(json.Unmarshal(stdout.Bytes(), &answer)).To(Succeed(), stderr.String())
-	for _, plan := range answer.Plans {
-		for _, hop := range plan.Hops {
+	for _, upgrade := range answer.Plans {
+		for _, hop := range upgrade.Hops {
 			answer.Results = append(answer.Results, hop.Results...)
 		}
 	}
@@ -313,6 +316,9 @@ var _ = Describe("The gate", func() {
 			next := gateCore(i.namespace, "10.3.0", e.after)
 			got[byUpdate] = e.verdictOf(i.admitted(ctx, next, i.read(ctx)))
 			got[byCreation] = e.verdictOf(i.admitted(ctx, next, nil))
+			suspended := next.DeepCopy()
+			suspended.Spec.Suspend = true
+			got[bySuspended] = e.verdictOf(i.admitted(ctx, suspended, i.read(ctx)))
 			i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec = next.Spec })
 			got[byUnseenWrite] = e.reconciled(ctx, i)
 
@@ -381,7 +387,8 @@ var _ = Describe("The gate", func() {
 
 	It("keeps an instance editable that runs with an error, and holds only the next error", func(ctx context.Context) {
 		i := gateEdit{}.runs(ctx, true)
-		// Without the copy of what was applied, nothing is known of the age of an error.
+		// Without the copy of what was applied, nothing is known of the age of an error, unless the status had no warning at all.
+		says(i.read(ctx), v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "NoRoute")
 		Expect(w.Live.Delete(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "instance-last-applied"}})).To(Succeed())
 		e := gateEdit{code: "SettingInvalid", says: "time zone"}
 		for _, step := range [][2]string{
@@ -394,6 +401,17 @@ var _ = Describe("The gate", func() {
 			i.refer(ctx, step[0])
 			Expect(e.reconciled(ctx, i)).To(Equal(step[1]), step[0])
 		}
+	})
+
+	It("holds a new error of an instance without warnings, although the copy of what was applied is lost", func(ctx context.Context) {
+		i := gateEdit{}.runs(ctx, true)
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			metav1.SetMetaDataAnnotation(&core.ObjectMeta, plan.AnnotationExternalRoutes, "http")
+		})
+		Expect(apimeta.FindStatusCondition(i.pass(ctx).Status.Conditions, v2alpha1.ConditionConfigWarning)).To(BeNil())
+		Expect(w.Live.Delete(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "instance-last-applied"}})).To(Succeed())
+		i.refer(ctx, "global: {time_zone: Mars}")
+		Expect(gateEdit{code: "SettingInvalid", says: "time zone"}.reconciled(ctx, i)).To(Equal("refused"))
 	})
 
 	It("keeps the warning of a change until the next change", func(ctx context.Context) {
