@@ -3,7 +3,7 @@ package binding
 import (
 	"cmp"
 	"maps"
-	"net"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -179,7 +179,7 @@ func lastKey(path values.Path) string {
 // serviceOf returns the Service of the release's namespace that a host name leads to, or "".
 func (r *reader) serviceOf(host string) string {
 	short := r.host(host)
-	if net.ParseIP(host) != nil || short == "localhost" || short == "unknown" {
+	if _, err := netip.ParseAddr(host); err == nil || short == "localhost" || short == "unknown" {
 		return ""
 	}
 	pod, service, isPod := strings.Cut(short, ".")
