@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -72,9 +73,10 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	defer cancel(nil)
 	gate := *tr.gate
+	var renders atomic.Int32
 	gate.Tools.Renderer = build.Renderer(func(ctx context.Context, req render.Request) (render.Result, error) {
 		result, err := tr.gate.Tools.Renderer.Render(ctx, req)
-		if err != nil {
+		if renders.Add(1) == 1 && err != nil {
 			cancel(err)
 		}
 		return result, err
@@ -118,17 +120,17 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 // harmless matches the files that the published charts name for all of Rails, and that only the API of webservice reads.
 var harmless = regexp.MustCompile(`^file /etc/gitlab/(openbao/\S+|mailroom/\w+_webhook_secret), for gitlab-(sidekiq|toolbox)`)
 
-// instance returns the GitLabCore of a file for the trial's chart, with further chart values.
+// instance returns the GitLabCore of a file for the trial's chart, with further chart values. A null removes a value.
 func (tr trial) instance(t *testing.T, file string, parts ...string) *unstructured.Unstructured {
 	t.Helper()
 	text := regexp.MustCompile("(?s)apiVersion: apps.gitlab.com/v2alpha1\nkind: GitLabCore\n[^`]*(?:`[^`][^`]*)*").FindString(testfile.Text(t, file))
-	var layers []values.Layer
+	u := &unstructured.Unstructured{}
 	add := func(text string) {
 		var tree map[string]any
 		if err := yaml.Unmarshal([]byte(text), &tree); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}
-		layers = append(layers, values.Tree(values.FreeForm, "", tree))
+		u.Object = values.MergePatch(u.Object, tree)
 	}
 	add(text)
 	add("metadata: {name: gitlab, namespace: prod}")
@@ -138,7 +140,6 @@ func (tr trial) instance(t *testing.T, file string, parts ...string) *unstructur
 	for _, part := range parts {
 		add("spec: {chart: {values: " + part + "}}")
 	}
-	u := &unstructured.Unstructured{Object: values.Merge(layers...).Values()}
 	unstructured.RemoveNestedField(u.Object, "spec", "chart", "valuesFrom")
 	if err := unstructured.SetNestedStringMap(u.Object, map[string]string{"type": "Static", "version": tr.version}, "spec", "version"); err != nil {
 		t.Fatal(err)
@@ -248,7 +249,7 @@ func TestWhatIsMissingIsFound(t *testing.T) {
 				"store uploads", "global.appConfig.uploads.enabled", `{global: {appConfig: {object_store: {enabled: true}, uploads: {enabled: true}}}}`,
 			},
 			"a toolbox without its file": {
-				"10.3.0", `{gitlab: {toolbox: {backups: {objectStorage: {config: {secret: "", key: ""}}}}}}`, "file /etc/gitlab/.s3cfg", "gitlab.toolbox.backups.objectStorage.backend",
+				"10.3.0", `{gitlab: {toolbox: {backups: {objectStorage: {config: null}}}}}`, "file /etc/gitlab/.s3cfg", "gitlab.toolbox.backups.objectStorage.backend",
 				`{gitlab: {toolbox: {enabled: false}}}`,
 			},
 			"Redis without a Secret": {
