@@ -27,6 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/manual"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/flux"
@@ -142,7 +143,10 @@ var _ = Describe("The operator, installed as the manual says", func() {
 		by.copy(os.Getenv("PREVIOUS_CHART"), "previous")
 		by.run(ctx, "helm install portcullis previous --namespace portcullis-system --take-ownership --wait --values small.yaml "+
 			"--set gitlab.enabled=true --set harbor.enabled=true --set image.tag="+previousTag)
-		by.works(ctx, ns)
+		core := instance(ns)
+		// The operator's default for this switch has changed, which restarts an instance that leaves it out.
+		core.Spec.Chart.Values = build.Values(`{"gitlab":{"gitaly":{"persistence":{"enabled":false}}},"global":{"registry":{"enabled":false}}}`)
+		Expect(answer(ctx, func() error { return cluster.Create(ctx, core) })).To(Succeed())
 		before := atRest(ctx, ready(ctx, ns))
 
 		by.run(ctx, manual.Command(GinkgoTB(), installPage, "helm upgrade"))

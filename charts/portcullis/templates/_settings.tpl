@@ -69,7 +69,7 @@
 {{- $memory = max $needed (add 400 (mul 768 (int .settings.renderWorkers))) }}
 {{- $_ := set $requests "memory" "512Mi" }}
 {{- if .webhooks }}
-{{- /* A render has to end before the API server stops waiting; docs/operator/configure.md has the measurement. */}}
+{{- /* A render has to end before the API server stops waiting; see docs/operator/configure.md#cpu. */}}
 {{- $_ := set $requests "cpu" "500m" }}
 {{- end }}
 {{- end }}
