@@ -116,7 +116,7 @@ func (p *Plan) MountFaults(ctx context.Context, facts Objects) []finding.Fault {
 		case presence == WithoutKey:
 			f.Message, f.Remedy = fmt.Sprintf("%s mounts %s, which has no key %s", m.Client, secret, key), "add it, or correct the key"
 		case presence != Present && byDefault:
-			f.Code, f.Message = finding.NotProvided, fmt.Sprintf("%s mounts %s, which nothing generates, so its pods do not start", m.Client, secret)
+			f.Code, f.Message = finding.NotProvided, fmt.Sprintf("%s mounts %s, which nothing generates, so its pods start only if you create it", m.Client, secret)
 			origin, f.Remedy = secretAdvice(m, chosen)
 		case presence == Missing:
 			f.Message, f.Remedy = fmt.Sprintf("%s mounts %s, which does not exist", m.Client, secret), "create it, or correct the name"
