@@ -96,7 +96,7 @@ func gateEdits() []gateEdit {
 			code: "ObjectInvalid", says: "Not_A_Name", want: "refused",
 		},
 		{
-			name: "a value against the schema", after: "gitlab: {webservice: {minReplicas: many}}", code: "SchemaViolation", says: "integer", want: "refused",
+			name: "a value against the schema", after: "gitlab: {webservice: {minReplicas: many}}", code: "SchemaViolation", says: "whole number", want: "refused",
 			differs: map[string]difference{byValuesFrom: asHelm, byUnseenWrite: asHelm, byLateChart: asHelm},
 		},
 		{name: "an unknown key", after: "gitlab: {gitaly: {persistance: {size: 1Gi}}}", code: "UnknownValue", says: "persistence", want: "warned"},
@@ -137,6 +137,7 @@ func (e gateEdit) runs(ctx context.Context, referenced bool) *instance {
 	})
 	Expect(w.Live.Create(ctx, i.configMap("more", map[string]string{"values.yaml": string(merged(e.before))}))).To(Succeed())
 	i.serverSecrets(ctx)
+	i.patchSecret(ctx, "storage", `{"stringData": {"password": "provider: AWS"}}`)
 	i.pass(ctx)
 	i.ended(ctx, nil)
 	i.rolledOut(ctx)
