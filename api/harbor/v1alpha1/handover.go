@@ -13,3 +13,6 @@ const (
 
 // AnnotationTokenMovedTo on an earlier Secret of a Robot names the Secret that took its place. The earlier one is no longer updated.
 const AnnotationTokenMovedTo = "harbor.harbor-operator.io/token-moved-to"
+
+// AnnotationTokenRevoked on a Secret of a deleted Robot says that its account was deleted too, so that another Robot may take it over.
+const AnnotationTokenRevoked = "harbor.harbor-operator.io/token-revoked"

@@ -56,11 +56,15 @@ func renewalOf(f *v1alpha1.RetentionForecast) time.Time {
 			}
 		}
 	}
+	renewal = beforeRun(f, renewal, readingLead(f))
 	if earliest := freshUntil(f); renewal.Before(earliest) {
-		renewal = earliest
+		return earliest
 	}
-	return beforeRun(f, renewal, 30*time.Second+2*readTime(f))
+	return renewal
 }
+
+// readingLead is how long before a run a reading starts that has to end in time.
+func readingLead(f *v1alpha1.RetentionForecast) time.Duration { return 30*time.Second + 2*readTime(f) }
 
 // beforeRun moves a renewal forward to a lead before a run, unless the reading of the forecast itself lasted until then.
 func beforeRun(f *v1alpha1.RetentionForecast, renewal time.Time, lead time.Duration) time.Time {
@@ -88,6 +92,7 @@ func noteReadTime(f *v1alpha1.RetentionForecast, end time.Time) {
 }
 
 // freshUntil is the time before which a project is not read again for the same rules, however often the resource is reconciled.
+// Only a run with a limit has it read earlier.
 func freshUntil(f *v1alpha1.RetentionForecast) time.Time {
 	return f.Time.Add(time.Duration(f.Total/100) * 2 * time.Second)
 }

@@ -110,6 +110,7 @@ func keepForecast(s *retentionScope, f *v1alpha1.RetentionForecast) {
 	status := &s.Object.Status
 	renewal := renewalOf(f)
 	if limited(s.Object) {
+		renewal = beforeRun(f, renewal, readingLead(f))
 		renewal = beforeRun(f, renewal, finalLead)
 	}
 	status.Forecast, status.NextForecast = f, &metav1.Time{Time: renewal}

@@ -16,11 +16,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// maxLogins bounds the logins of a Secret that are tried. The operator writes one.
-const maxLogins = 4
-
-// inheritSecret takes over a Secret that ownSecret refused, if the operator wrote it for a Robot that no longer exists. The only copy of a
-// working token of another account, such as an orphaned one, is never overwritten.
+// inheritSecret takes over a Secret that ownSecret refused, if the operator wrote it for a Robot that no longer exists. Its token must be
+// revoked, or be for this Robot's own account name: that of an orphaned account may be the only copy, and a refused login proves nothing.
 func inheritSecret(ctx context.Context, s *robotScope, secret *corev1.Secret, kind corev1.SecretType, refused outcome.Outcome) (*corev1.Secret, outcome.Outcome) {
 	if secret == nil || !refused.Stops() || secret.Type != kind {
 		return secret, refused
@@ -35,25 +32,19 @@ func inheritSecret(ctx context.Context, s *robotScope, secret *corev1.Secret, ki
 	} else if !apierrors.IsNotFound(err) {
 		return nil, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("read Robot %s: %w", owner.Name, err)}
 	}
-	logins := loginsIn(secret)
-	if len(logins) > maxLogins {
+	revoked := secret.Annotations[v1alpha1.AnnotationTokenRevoked] != ""
+	if !revoked && !isFor(secret, s.Object.Status.Username) {
 		return secret, refused
-	}
-	works := false
-	for _, login := range logins {
-		accepted, err := s.Harbor.Client.Accepts(ctx, login.Username, login.Password)
-		if err != nil {
-			return nil, connection.Outcome(err)
-		}
-		if accepted && login.Username != s.Object.Status.Username {
-			return secret, refused
-		}
-		works = works || accepted
 	}
 	next := secret.DeepCopy()
 	next.Annotations[v1alpha1.AnnotationOwnerName] = s.Object.Name
-	if !works && kind == corev1.SecretTypeOpaque {
-		next.Data = nil // A disabled account cannot try its token, and would keep this one.
+	if kind == corev1.SecretTypeOpaque {
+		// A disabled account cannot try its token later, and would keep a dead one.
+		if works, err := hasWorkingToken(ctx, s, secret); err != nil {
+			return nil, connection.Outcome(err)
+		} else if !works {
+			next.Data = nil
+		}
 	}
 	if err := s.Client.Patch(ctx, next, client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{})); err != nil {
 		return nil, outcome.Fail{Reason: v1alpha1.ReasonDependencyNotReady, Err: fmt.Errorf("take over Secret %s: %w", secret.Name, err)}
@@ -62,21 +53,30 @@ func inheritSecret(ctx context.Context, s *robotScope, secret *corev1.Secret, ki
 	return next, outcome.Continue{}
 }
 
-// loginsIn returns the different logins of a token Secret or a pull Secret.
-func loginsIn(secret *corev1.Secret) []dockerLogin {
-	found := map[dockerLogin]bool{}
-	if secret.Type == corev1.SecretTypeDockerConfigJson {
-		var config dockerConfig
-		_ = json.Unmarshal(secret.Data[corev1.DockerConfigJsonKey], &config)
-		for _, login := range config.Auths {
-			found[login] = true
-		}
-	} else {
-		for key, token := range secret.Data {
-			if key != usernameKey {
-				found[dockerLogin{Username: string(secret.Data[usernameKey]), Password: string(token)}] = true
-			}
+// isFor reports whether a token Secret or a pull Secret has the login of one account name, and no other.
+func isFor(secret *corev1.Secret, username string) bool {
+	if secret.Type != corev1.SecretTypeDockerConfigJson {
+		return string(secret.Data[usernameKey]) == username
+	}
+	var config dockerConfig
+	_ = json.Unmarshal(secret.Data[corev1.DockerConfigJsonKey], &config)
+	for _, login := range config.Auths {
+		if login.Username != username {
+			return false
 		}
 	}
-	return slices.DeleteFunc(slices.Collect(maps.Keys(found)), func(login dockerLogin) bool { return login.Username == "" || login.Password == "" })
+	return len(config.Auths) > 0
+}
+
+// hasWorkingToken reports whether the Robot's account accepts the token in a Secret, under whichever key it is.
+func hasWorkingToken(ctx context.Context, s *robotScope, secret *corev1.Secret) (bool, error) {
+	if secret.Annotations[v1alpha1.AnnotationTokenRevoked] != "" {
+		return false, nil
+	}
+	for _, key := range slices.Sorted(maps.Keys(secret.Data)) {
+		if key != usernameKey {
+			return s.Harbor.Client.Accepts(ctx, s.Object.Status.Username, string(secret.Data[key]))
+		}
+	}
+	return false, nil
 }

@@ -44,11 +44,11 @@ func annotate(ctx context.Context, c client.Client, secret *corev1.Secret, key, 
 	return nil
 }
 
-// handOverSecrets gives the Secrets of a Robot to its successor. Where the account was deleted, a Secret goes to a Robot that names it too:
-// its token is revoked, so nothing is given away.
+// handOverSecrets gives the Secrets of a Robot to its successor. Where the account was deleted, a Secret goes to a Robot that names it too,
+// or is marked for a later one: its token is revoked, so nothing is given away.
 func handOverSecrets(ctx context.Context, d lifecycle.Departure[*v1alpha1.Robot]) error {
 	heirs, err := secretHeirs(ctx, d)
-	if err != nil || d.Successor == "" && len(heirs) == 0 {
+	if err != nil {
 		return err
 	}
 	secrets, err := secretsOf(ctx, d.Client, d.Object)
@@ -59,6 +59,8 @@ func handOverSecrets(ctx context.Context, d lifecycle.Departure[*v1alpha1.Robot]
 		}
 		if heir != "" {
 			err = annotate(ctx, d.Client, &secrets[i], v1alpha1.AnnotationOwnerName, heir)
+		} else {
+			err = annotate(ctx, d.Client, &secrets[i], v1alpha1.AnnotationTokenRevoked, "true")
 		}
 	}
 	return err

@@ -44,11 +44,13 @@ func ownSecret(ctx context.Context, s *robotScope, name string, kind corev1.Secr
 
 // writeSecret gives a Secret these data. It writes over what it has read, and nothing newer.
 func writeSecret(ctx context.Context, c client.Client, before *corev1.Secret, data map[string][]byte, nonce string) outcome.Outcome {
-	if reflect.DeepEqual(before.Data, data) && before.Annotations[v1alpha1.AnnotationTokenMovedTo] == "" {
+	outdated := before.Annotations[v1alpha1.AnnotationTokenMovedTo] != "" || before.Annotations[v1alpha1.AnnotationTokenRevoked] != ""
+	if reflect.DeepEqual(before.Data, data) && !outdated {
 		return outcome.Continue{}
 	}
 	secret := before.DeepCopy()
 	delete(secret.Annotations, v1alpha1.AnnotationTokenMovedTo)
+	delete(secret.Annotations, v1alpha1.AnnotationTokenRevoked)
 	if nonce != "" {
 		secret.Annotations[v1alpha1.AnnotationTokenNonce] = nonce
 	}

@@ -39,7 +39,8 @@ func (p *planner) prune(namespaces map[string]bool, usedConnections map[key]bool
 		}
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(moved), key.compare) {
-		p.notes = append(p.notes, fmt.Sprintf("Project %s/%s is taken to move, since the resources name its project; it is pruned with what refers to it.", k.namespace, k.name))
+		p.notes = append(p.notes, fmt.Sprintf("Project %s/%s is taken to move, since the resources name its project; it is pruned with what refers to it. "+
+			"If it stays, the new Project reports OwnedByAnother.", k.namespace, k.name))
 	}
 	if p.notPruned = slices.Sorted(maps.Keys(left)); len(left) > 0 {
 		p.notes = append(p.notes, fmt.Sprintf("Namespaces that the resources do not use were not pruned: %s. "+

@@ -129,8 +129,8 @@ func removal(u *unstructured.Unstructured, withProject bool) []finding.Fault {
 			"to rename the resource, keep its namespace and project and set spec.name to %q; "+orphan, harborName(u))
 	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled") && withProject:
 		return advise(warn(finding.ImmutabilityRemoved, "", "the rule is removed with its project, which Harbor refuses to delete while it has images; "+
-			"until then both resources stay with DeletionBlocked"),
-			"to move the project or keep its images, first deploy deletionPolicy: Orphan for the project and its resources")
+			"the rule then stays too, unless it is pruned before the Project"),
+			"to keep the project, first deploy deletionPolicy: Orphan for it and its resources; to move it, then adopt them with creationPolicy: Adopt")
 	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled"):
 		return advise(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
 	}

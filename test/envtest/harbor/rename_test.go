@@ -181,6 +181,25 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		Entry("with a disabled account", `,"disable":true`),
 	)
 
+	It("takes over a Secret that an earlier version left for its account name", func(ctx context.Context) {
+		s, o, token := established(ctx, "")
+		s.discard(ctx, o)
+		patch(ctx, s.secret(ctx, "puller-secret"), `{"metadata":{"annotations":{"`+v1alpha1.AnnotationTokenRevoked+`":null}}}`)
+		s.establish(ctx, s.successor(`,"secretRef":{"name":"puller-secret"}`))
+		Expect(s.tokenWorks(ctx)).NotTo(Equal(token))
+	})
+
+	It("leaves the Secret of an orphaned account that is disabled, also after it was once revoked", func(ctx context.Context) {
+		s, o, _ := established(ctx, "")
+		s.discard(ctx, o)
+		again := withSpec(s.robot("puller"), `"deletionPolicy":"Orphan","disable":true`)
+		s.establish(ctx, again)
+		kept := s.secret(ctx, "puller-secret").Data
+		s.discard(ctx, again)
+		Expect(s.attempt(ctx, withSpec(s.robot("another"), `"secretRef":{"name":"puller-secret"}`))).To(Equal(v1alpha1.ReasonConflict))
+		Expect(s.secret(ctx, "puller-secret").Data).To(Equal(kept))
+	})
+
 	It("takes no Secret that a person wrote", func(ctx context.Context) {
 		s, o, token := established(ctx, "")
 		s.discard(ctx, o)
