@@ -142,7 +142,7 @@ func privateRepository(c clone) string {
 	Expect(key.Serialize(&keyring)).To(Succeed())
 	c.write("keyring", keyring.String())
 	c.write("repository/"+filepath.Base(file)+".prov", signature)
-	c.write("repository/index.yaml", fmt.Sprintf("{apiVersion: v1, entries: {gitlab: [{name: gitlab, version: %s, digest: '%x', urls: [%s]}]}}",
+	c.write("repository/index.yaml", fmt.Sprintf("apiVersion: v1\nentries:\n  gitlab:\n  - version: %s\n    digest: '%x'\n    urls: [%s]\n",
 		privateVersion, sha256.Sum256(archive), filepath.Base(file)))
 
 	server := httptest.NewTLSServer(http.FileServer(http.Dir(folder)))

@@ -101,7 +101,8 @@ var _ = Describe("The chart, installed by Helm 4", func() {
 		}
 		ns := namespace(ctx)
 		by := newClone(ctx, startNode(ctx), helm)
-		by.install(ctx, "--values small.yaml")
+		// The CRDs of this cluster belong to kubectl, which other specs apply them with.
+		by.install(ctx, "--values small.yaml --set gitlab.definitions=false --set harbor.definitions=false")
 		Expect(answer(ctx, func() error { return cluster.Create(ctx, instance(ns)) })).To(Succeed())
 		awaitFinalizer(ctx, ns)
 		by.recoverFromFailedUninstall(ctx, ns)
