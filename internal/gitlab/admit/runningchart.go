@@ -37,9 +37,12 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 		notice.Message += fmt.Sprintf("; the values could not be checked against the running chart %s either", running)
 		return []finding.Fault{notice}
 	}
-	if second.Plan.Rendered == nil {
+	switch {
+	case second.Plan.Rendered == nil:
 		notice.Message += fmt.Sprintf("; the running chart %s gave no render of the values either", running)
-	} else {
+	case second.unread != nil || ctx.Err() != nil:
+		notice.Message += fmt.Sprintf("; the check against the running chart %s did not finish either", running)
+	default:
 		notice.Message += fmt.Sprintf("; the values were checked against the running chart %s instead", running)
 	}
 	return append(ofRunningChart(known.Faults, second.Verdict.Faults, running), notice)
