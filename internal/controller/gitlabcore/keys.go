@@ -166,8 +166,7 @@ func (r *Reconciler) recordKeys(ctx context.Context, p *pass, keys decision.Keys
 
 // withKeySecrets keeps on the list of a record the Secrets with keys that the release mounts and does not generate.
 func withKeySecrets(merged, stored, planned version.Database) version.Database {
-	_, mounted := binding.Set{Places: planned.Bindings}.KeySecrets()
-	for _, name := range mounted {
+	for _, name := range keyNamesOf(binding.Set{Places: planned.Bindings}).all() {
 		if slices.Contains(stored.Secrets, name) && !slices.Contains(merged.Secrets, name) {
 			merged.Secrets = append(merged.Secrets, name)
 		}

@@ -115,12 +115,12 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 		return seenKeys{}, err
 	}
 	database := version.ParseDatabase(record.Data)
-	rails, names, err := r.keySecretNames(ctx, p, in, database)
+	names, err := r.keySecretNames(ctx, p, in, database)
 	if err != nil {
 		return seenKeys{}, err
 	}
 	seen := seenKeys{listed: database.Secrets != nil, record: record.ResourceVersion, versions: map[string]string{}}
-	for _, name := range slices.Concat(names, database.Secrets) {
+	for _, name := range slices.Concat(names.all(), database.Secrets) {
 		if _, read := seen.versions[name]; read || len(validation.IsDNS1123Subdomain(name)) > 0 || len(seen.secrets) == maxKeySecrets {
 			continue
 		}
@@ -128,7 +128,7 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 		if err := r.Engine.Client.Get(ctx, client.ObjectKey{Namespace: p.core.Namespace, Name: name}, &live); client.IgnoreNotFound(err) != nil {
 			return seenKeys{}, fmt.Errorf("look for Secret %s: %w", name, err)
 		}
-		secret := decision.KeySecret{Name: name, Rails: name == rails, Recorded: slices.Contains(database.Secrets, name)}
+		secret := decision.KeySecret{Name: name, Rails: name == names.rails, HostKeys: name == names.hostKeys, Recorded: slices.Contains(database.Secrets, name)}
 		for key, value := range live.Data {
 			if len(value) > 0 && (!secret.Rails || key == railsKeysFile) {
 				secret.Present = true
@@ -140,24 +140,30 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 	return seen, nil
 }
 
-// keySecretNames returns the Secrets with keys that the live workloads mount, so none of a component that is switched off. The Rails
-// Secret counts without them too: the record names it, or else the values.
-func (r *Reconciler) keySecretNames(ctx context.Context, p *pass, in plan.Inputs, recorded version.Database) (rails string, all []string, err error) {
+// keyNames are the Secrets that pods mount their keys from. Each is empty for none.
+type keyNames struct{ rails, hostKeys, unseal string }
+
+func keyNamesOf(set binding.Set) keyNames {
+	return keyNames{rails: set.SecretOf(binding.RailsKeys), hostKeys: set.SecretOf(binding.HostKeys), unseal: set.SecretOf(binding.UnsealKey)}
+}
+
+func (n keyNames) all() []string {
+	return slices.DeleteFunc([]string{n.rails, n.hostKeys, n.unseal}, func(name string) bool { return name == "" })
+}
+
+// keySecretNames returns those of the live workloads, so none of a component that is switched off. The Rails Secret counts without
+// them too: the record names it, or else the values.
+func (r *Reconciler) keySecretNames(ctx context.Context, p *pass, in plan.Inputs, recorded version.Database) (keyNames, error) {
 	workloads, err := r.listOfInstance(ctx, p, nil, workloadLists()...)
 	if err != nil {
-		return "", nil, err
+		return keyNames{}, err
 	}
-	mounted, all := binding.Of(workloads, p.core.Namespace).KeySecrets()
-	rails, _ = binding.Set{Places: recorded.Bindings}.KeySecrets()
-	if rails = cmp.Or(rails, mounted); rails == "" && len(recorded.Bindings) == 0 && in.Resource != nil && !in.Incomplete() {
+	names := keyNamesOf(binding.Of(workloads, p.core.Namespace))
+	names.rails = cmp.Or(binding.Set{Places: recorded.Bindings}.SecretOf(binding.RailsKeys), names.rails)
+	if names.rails == "" && len(recorded.Bindings) == 0 && in.Resource != nil && !in.Incomplete() {
 		named, _ := in.Merged().Lookup(values.Path{"global", "railsSecrets", "secret"})
-		rails, _ = named.(string)
-		rails = cmp.Or(rails, p.core.Name+"-rails-secret")
+		written, _ := named.(string)
+		names.rails = cmp.Or(written, p.core.Name+"-rails-secret")
 	}
-	// Until a change is rolled out, the workloads mount the Rails Secret that it replaces.
-	all = slices.DeleteFunc(all, func(name string) bool { return name == mounted })
-	if rails != "" {
-		all = slices.Insert(all, 0, rails)
-	}
-	return rails, all, nil
+	return names, nil
 }

@@ -17,8 +17,8 @@ import (
 // KeySecret is a Secret that stored data or clients depend on.
 type KeySecret struct {
 	Name string
-	// Rails says that it holds the Rails keys.
-	Rails bool
+	// Rails says that it holds the Rails keys, and HostKeys that it holds those of SSH.
+	Rails, HostKeys bool
 	// Present says that it exists and has its keys, and Recorded that the version record lists it as seen.
 	Present, Recorded bool
 }
@@ -96,13 +96,13 @@ func CheckKeys(k Keys) KeysVerdict {
 }
 
 // existed reports whether a missing Secret was there before. Without a list in the record, the condition shows that the keys were
-// generated, and so does any other of these Secrets.
+// generated, and so do the host keys, which the same hook makes.
 func (k Keys) existed(secret KeySecret, before *metav1.Condition) bool {
 	switch {
 	case k.Listed:
 		return secret.Recorded
 	case secret.Rails:
-		return before != nil || slices.ContainsFunc(k.Secrets, func(other KeySecret) bool { return other.Present })
+		return before != nil || slices.ContainsFunc(k.Secrets, func(other KeySecret) bool { return other.HostKeys && other.Present })
 	}
 	return before != nil && before.Status == metav1.ConditionFalse
 }

@@ -66,7 +66,8 @@ func (p *pass) guardLoss() outcome.Outcome {
 	keys := decision.Keys{Core: p.core, Now: p.now, Listed: p.recorded != nil}
 	for _, name := range []string{railsSecret, hostKeys} {
 		keys.Secrets = append(keys.Secrets, decision.KeySecret{
-			Name: name, Rails: name == railsSecret, Present: !slices.Contains(p.lost, name), Recorded: slices.Contains(p.recorded, name),
+			Name: name, Rails: name == railsSecret, HostKeys: name == hostKeys,
+			Present: !slices.Contains(p.lost, name), Recorded: slices.Contains(p.recorded, name),
 		})
 	}
 	verdict := decision.CheckKeys(keys)
