@@ -8,7 +8,7 @@ spec:
     version: 10.4.1
   postgresql:
     host: postgresql.example.com
-    port: 5432
+    timeout: 30
     passwordSecretRef:
       name: gitlab-postgresql
       key: password
