@@ -49,6 +49,11 @@ func (c *Credentials) addKey(key string) {
 // isOneName is false for a text that can hold a credential beside other things, as an address or a line of a file does.
 func isOneName(text string) bool { return !strings.ContainsAny(text, ":=@ \n") }
 
+// isEncodedLine reports whether a key is a line of base64. An env file makes a key of each further line of a wrapped value.
+func isEncodedLine(key string) bool {
+	return looksRandom(key) && strings.ContainsAny(key, "0123456789") && !strings.ContainsAny(key, "_-")
+}
+
 // AddFromSecret adds a text that was read from a Secret.
 func (c *Credentials) AddFromSecret(text string) {
 	c.init()
@@ -107,6 +112,9 @@ func (c *Credentials) addScalar(p place, scalar any) {
 		c.read[key] = true
 	}
 	text = p.decoded(text)
+	if p.secretData && strings.Trim(text, "=") == "" && isEncodedLine(p.key) {
+		c.add(p.key, certain)
+	}
 	whole := p.about(text)
 	c.add(text, whole)
 	for _, s := range p.inText(text) {

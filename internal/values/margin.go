@@ -75,6 +75,13 @@ func (e Effective) nearCredentials(names []string) *textSet {
 		}
 	}
 	for _, layer := range e.writtenLayers() {
+		for _, table := range All[map[string]any](layer.root.plain(), nil) {
+			if key := textOf(table["key"]); textOf(table["secret"]) != "" && plainWord.MatchString(key) {
+				words[key] = true // It names a key of that Secret.
+			}
+		}
+	}
+	for _, layer := range e.writtenLayers() {
 		nearCredential(layer.root.plain(), false, func(scalar any, near bool) any {
 			text := textOf(scalar)
 			if len(text) >= minSecret && (layer.sensitive || near && !words[text]) {
