@@ -198,8 +198,8 @@ func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
 	}
 	objects = append(objects, rendered.Objects...)
 	namespace := r.Key.Namespace
-	if by := r.Entry.Applier(); r.Applier == chartcheck.Kustomize && by != nil { // Helm's namespace reaches only the templates that write it.
-		namespace = tools.Of(by).Destination().Namespace
+	if r.Applier == chartcheck.Kustomize { // Helm's namespace reaches only the templates that write it.
+		namespace = tools.Of(r.Entry.Applier()).Destination().Namespace
 	}
 	out := make([]*Node, len(objects))
 	for i, u := range objects {
