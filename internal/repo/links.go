@@ -11,15 +11,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// LinksThatStopArgoCD returns the symbolic links that are absolute or lead out of the repository, unless a file lets Argo CD accept those.
+// LinksThatStopArgoCD returns the symbolic links in the loaded folders that are absolute or lead out of the repository, unless a file lets
+// Argo CD accept those.
 func (r *Snapshot) LinksThatStopArgoCD() []string {
 	var links []string
-	_ = fs.WalkDir(r.Files, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.Type()&fs.ModeSymlink != 0 && r.leavesRepository(name) {
-			links = append(links, name)
-		}
-		return nil
-	})
+	for _, dir := range r.dirs {
+		_ = fs.WalkDir(r.Files, dir, func(name string, entry fs.DirEntry, err error) error {
+			if err == nil && entry.Type()&fs.ModeSymlink != 0 && r.leavesRepository(name) && !slices.Contains(links, name) {
+				links = append(links, name)
+			}
+			return nil
+		})
+	}
 	if len(links) == 0 {
 		return nil
 	}

@@ -33,6 +33,7 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 			single = append(single, name)
 		}
 	}
+	r.dirs = dirs
 	built, err := build.Build(ctx, r.Files, dirs, build.Options{
 		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
 		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots, Charts: r.options.charts,

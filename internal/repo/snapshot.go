@@ -61,6 +61,8 @@ type Snapshot struct {
 	Documents []*Document
 
 	options Options
+	// dirs are the loaded paths that are folders.
+	dirs []string
 	// reload makes the snapshot again with the unexported options of another one.
 	reload   func(ctx context.Context, next Options) (*Snapshot, error)
 	secrets  *secrets
