@@ -63,13 +63,13 @@ func (a application) unreadFiles(source argosource.Source) []string {
 		if file, _, ok := secretsFile(name); ok {
 			name = file
 		}
-		name = source.Expand(a.resource.Object, name)
 		ref, below, _ := strings.Cut(name, "/")
+		name = source.Expand(a.resource.Object, name)
 		i := slices.IndexFunc(a.sources, func(s argosource.Source) bool { return "$"+fields(s.Spec).text("ref") == ref })
 		switch {
 		case i >= 0:
 			if _, err := a.sources[i].Repository(a.facts.Repository); unavailable(err) {
-				out = append(out, relative(below))
+				out = append(out, relative(source.Expand(a.resource.Object, below)))
 			}
 		case !unavailable(source.Err):
 		case path.IsAbs(name):

@@ -91,7 +91,7 @@ func TestAnOverlayChangesWhatAChartRenders(t *testing.T) {
 		return inflated("", overlay).With(applied).With(Files{"base/kustomization.yaml": "helmCharts: [{name: other, repo: 'https://charts.example.com', version: 1.0.0}]\n"})
 	}
 	for name, v := range map[string]verdict{
-		"a name prefix":                  {inflated("", "<<|namePrefix: a-\n>>").With(applied), 1, `prod/kustomization.yaml:2:\d+: error: .*web/data is deleted`, "ReferenceMissing"},
+		"a name prefix":                  {inflated("", "<<|namePrefix: a-\n>>namespace: web\n").With(applied), 1, `prod/kustomization.yaml:2:\d+: error: .*web/data is deleted`, "ReferenceMissing"},
 		"the namespace of the app":       {inflated("", "<<|namespace: web\n>>").With(applied), 0, "", "DataLoss"},
 		"a new overlay without an owner": {inflated("", "").With(Files{"prod/kustomization.yaml": "<<|resources: [../base]\n>>"}), 0, "", "DataLoss"},
 		"an image of a missing chart":    {unavailable("images: [{name: web, newTag: '<<1|2>>'}]\n"), 2, "ChartPending", ""},

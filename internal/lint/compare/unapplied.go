@@ -1,11 +1,13 @@
 package compare
 
 import (
+	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // asApplied returns the release of an entry as its controller has it. One whose values the controller cannot read renders nothing,
@@ -46,9 +48,19 @@ func (d *Deletion) LeftOver() bool {
 	if t.Owner != nil || t.AppliesItself() || !argocd.IsOwner(t.Kind) {
 		return false
 	}
-	file, _ := t.Side.Snapshot.Inside(t.Entry.Document.File)
 	isOriginal := func(other *Node) bool {
 		return other != t && other.Counterpart != nil && other.Target() == t.Target() && other.sourcePath() == t.sourcePath() && t.sourcePath() != "."
 	}
-	return slices.Contains(t.Side.Snapshot.Guesses().Loose, file) || slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
+	return t.isLoose() || slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
+}
+
+// isLoose reports whether a root of Argo CD is in no cluster and no environment's folder, while an app of apps applies others.
+func (n *Node) isLoose() bool {
+	file, _ := n.Side.Snapshot.Inside(n.Entry.Document.File)
+	if n.Entry.Cluster != "" || n.Entry.Document.ChartFolder != "" || len(convention.EnvironmentsOf([]string{path.Dir(file)})) > 0 {
+		return false
+	}
+	return slices.ContainsFunc(n.Side.Nodes, func(other *Node) bool {
+		return argocd.IsOwner(other.Kind) && other.OwnedBy(argocd.KindApplication) && other.Entry.Cluster != ""
+	})
 }
