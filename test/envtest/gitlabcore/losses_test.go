@@ -25,10 +25,11 @@ func (i *instance) lost(ctx context.Context) string {
 	return says(core, v2alpha1.ConditionKeysPresent, metav1.ConditionFalse, v2alpha1.ReasonSecretLost)
 }
 
-// healthyWithKeys is installedWithSecrets once it is rolled out, and its hook is deleted.
+// healthyWithKeys is installedWithSecrets once it is rolled out.
 func healthyWithKeys(ctx context.Context) *instance {
 	GinkgoHelper()
 	i := installedWithSecrets(ctx)
+	Expect(w.Live.Create(ctx, i.railsSecret("instance-gitlab-shell-host-keys"))).To(Succeed()) // The hook makes both.
 	i.serverSecrets(ctx)
 	i.ended(ctx, nil)
 	i.rolledOut(ctx)
