@@ -41,7 +41,7 @@ func TestWhichFailuresAreRemediated(t *testing.T) {
 		"beside a crds folder":        {Flux(dataClaim("")+invalid("j"), uninstalls).With(Files{"charts/web/crds/a.yaml": CRD("example.com", "")}), lost, ""},
 		"refused only server-side": {Flux(dataClaim("")+InWeb("ConfigMap", "a", added("extra: 1")), uninstalls).With(Files{
 			".portcullis.yaml": `{version: 1, fluxVersion: "2.9"}`,
-		}), "", "before 2.8"},
+		}), atRisk, "(?s)unless the upgrade succeeds.*before 2.8"},
 		"another error":         {Flux(dataClaim(""), uninstalls+"\n  values: {a: <<1|2>>}").With(Files{"apps/a.yaml": added(HelmRelease("a", ""))}), "", "error: .*OwnerConflict"},
 		"a reinstall fails too": {Flux(invalid("j")+filler("a"), "upgrade: {remediation: {strategy: uninstall, retries: 1}}"), "", "error: .*ObjectInvalid"},
 		"perhaps invalid":       {Flux(dataClaim("")+InWeb("ConfigMap", "a", added("extra: 1")), uninstalls), "", "warning: .*ObjectInvalid"},
