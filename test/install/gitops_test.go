@@ -31,7 +31,7 @@ func TestTheCommandPassesTheManualsReleases(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(manual.Example(t, installPage, name)), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		for verb, want := range map[string]string{"validate": " passed, 0 failed, 0 skipped", "render": "registry.example.com/portcullis-gitlab:0.0.0-snapshot"} {
+		for verb, want := range map[string]string{"validate": " passed, 0 failed, 0 warnings, 0 skipped", "render": "registry.example.com/portcullis-gitlab:0.0.0-snapshot"} {
 			cmd := exec.CommandContext(t.Context(), command, verb, "--charts", charts, name)
 			cmd.Dir, cmd.Env = folder, []string{"HOME=" + t.TempDir()}
 			if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), want) {
