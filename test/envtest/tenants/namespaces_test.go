@@ -78,9 +78,11 @@ var _ = Describe("A release that names another namespace", func() {
 		t.becomes(ctx, "gitlab", v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 		values.Data["values.yaml"] = backdoor
 		Expect(w.Live.Update(ctx, values)).To(Succeed())
-		Eventually(func() string {
-			return t.becomes(ctx, "gitlab", v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
-		}, patience, poll).Should(ContainSubstring("not applied: "))
+		message = t.becomes(ctx, "gitlab", v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonAdmissionRefused)
+		Expect(message).To(ContainSubstring("[" + string(finding.ObjectRefused) + "]"))
+		hosts := &corev1.ConfigMap{ObjectMeta: t.meta("gitlab-hosts")}
+		Expect(w.Live.Delete(ctx, hosts)).To(Succeed())
+		Eventually(func() error { return w.Live.Get(ctx, client.ObjectKeyFromObject(hosts), hosts) }, patience, poll).Should(Succeed())
 		untouched(ctx)
 	})
 })
