@@ -20,9 +20,9 @@ var shifting = regexp.MustCompile(`\[\d+\]|(?:line |:)\d+|\d+\.\d+\.\d+`)
 
 // Identities returns for each finding a digest that it shares with those that Existing takes for the same.
 func Identities(faults []Fault) []string {
-	var out []string
-	for _, f := range faults {
-		out = append(out, Digest(f.identity()))
+	out := make([]string, len(faults))
+	for i, f := range faults {
+		out[i] = Digest(f.identity())
 	}
 	return out
 }

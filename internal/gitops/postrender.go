@@ -79,8 +79,9 @@ const indexKey = "portcullisIndex"
 // Inputs returns the objects of a render that go to Kustomize.
 func (p PostRender) Inputs(rendered render.Result) []map[string]any {
 	p.SkipsHooks = p.SkipsHooks || sharesNames(rendered)
-	var out []map[string]any
-	for _, u := range p.inputs(rendered) {
+	objects := p.inputs(rendered)
+	out := make([]map[string]any, 0, len(objects))
+	for _, u := range objects {
 		out = append(out, u.Object)
 	}
 	return out

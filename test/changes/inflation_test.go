@@ -45,11 +45,12 @@ func TestTheObjectsOfAChartAreThoseThatKustomizeBuilds(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 9))
-			some := func(word string, count int) (text string) {
+			some := func(word string, count int) string {
+				var text strings.Builder
 				for _, i := range random.Perm(len(settings))[:count] {
-					text += strings.ReplaceAll(settings[i], "@", word)
+					text.WriteString(strings.ReplaceAll(settings[i], "@", word))
 				}
-				return text
+				return text.String()
 			}
 			files := inflated(some("inner", 1), some("outer", 3))
 			dir := filepath.Join(files.Write(t), "new")

@@ -76,14 +76,14 @@ var noData = map[string]string{
 	`\.(metrics|monitoring|observability|health_checks|healthcheckListener|debug|\w+Probe|puma)\.`:                   "monitoring",
 	`\.(service|ingress|gatewayRoute|gatewayApi|traefik|hosts)\.`:                                                    "how a component is reached",
 	`^global\.(shell\.port|pages\.(host|port|path|namespaceInPath)|registry\.(api\..*|host|port))$`:                  "the same",
-	`^global\.praefect\.serviceName$`:                                                                       "the same",
-	`(?i)(className|\.affinity\..*|serviceAccount\.name|iamRoleName|mountName|sidekiq\.pods\.\d+\.name)$`:            "how pods run",
-	`(?i)\.(e?mail|smtp|incomingEmail|serviceDeskEmail|\w+_mailer)\.`:                                                "mail",
-	`^global\.(appConfig\.(extra|gitlab_docs|ciIdTokens|cell)\.|praefect\.ntpHost$)`:                                 "a service that stores nothing of the instance",
-	`\.ldap\.servers\.\w+\.(host|port)$`:                                                                             "identities have the key of an LDAP server, not its address",
-	`^global\.redis\.cache\.|\.tmpBucket$|^gitlab\.toolbox\..*persistence\.`:                                         "a cache or scratch space",
-	`^global\.pages\.localStore\.`: "not used beside an object store",
-	`^global\.registry\.bucket$`:   "only tells the backup where to look, since the registry's Secret names its bucket",
+	`^global\.praefect\.serviceName$`: "the same",
+	`(?i)(className|\.affinity\..*|serviceAccount\.name|iamRoleName|mountName|sidekiq\.pods\.\d+\.name)$`: "how pods run",
+	`(?i)\.(e?mail|smtp|incomingEmail|serviceDeskEmail|\w+_mailer)\.`:                                     "mail",
+	`^global\.(appConfig\.(extra|gitlab_docs|ciIdTokens|cell)\.|praefect\.ntpHost$)`:                      "a service that stores nothing of the instance",
+	`\.ldap\.servers\.\w+\.(host|port)$`:                                                                  "identities have the key of an LDAP server, not its address",
+	`^global\.redis\.cache\.|\.tmpBucket$|^gitlab\.toolbox\..*persistence\.`:                              "a cache or scratch space",
+	`^global\.pages\.localStore\.`:                                                                        "not used beside an object store",
+	`^global\.registry\.bucket$`:                                                                          "only tells the backup where to look, since the registry's Secret names its bucket",
 }
 
 func knownHarmless(path string) bool {

@@ -16,4 +16,4 @@ const (
 
 // AnnotationAcceptLostSecrets lists, separated by commas, the lost Secrets that may get new keys. Each entry is NAME@TIME, as the
 // condition KeysPresent has it, so that one that is left behind does not accept a later loss.
-const AnnotationAcceptLostSecrets = "operator.gitlab.com/accept-lost-secrets" //nolint:gosec // the name of an annotation
+const AnnotationAcceptLostSecrets = "operator.gitlab.com/accept-lost-secrets"

@@ -19,7 +19,7 @@ func backUp(t *testing.T, output string, args ...string) upgrade.Result {
 	t.Helper()
 	dir := t.TempDir()
 	for name, script := range map[string]string{"backup-utility": `printf '%s\n' "$OUTPUT"`, "s3cmd": `echo "$2"`} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil { //nolint:gosec // it has to run
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -40,7 +40,7 @@ func backUp(t *testing.T, output string, args ...string) upgrade.Result {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, log)
 	}
-	state := exited(int32(ruby.ProcessState.ExitCode()), string(report)) //nolint:gosec // an exit code
+	state := exited(int32(ruby.ProcessState.ExitCode()), string(report))
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	return upgrade.ResultOf(job, []corev1.Pod{podOf(map[string]corev1.ContainerState{"toolbox": state, "proxy": running})})
 }

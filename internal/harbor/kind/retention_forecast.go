@@ -43,7 +43,7 @@ func forecastRun(
 	if scheduled {
 		f.NextRun = &metav1.Time{Time: runAt}
 	}
-	return &f, cmp.Or(err, signatures.err, t.matcher.Err())
+	return &f, cmp.Or(err, signatures.err, t.matcher.Err()) //nolint:wrapcheck // all three are our own errors
 }
 
 // renewalOf returns when to renew a forecast: hourly, shortly before the run, and after it. A large project is read less often.

@@ -261,38 +261,6 @@ func (p *pass) apply(version, phase string, jobs []job) {
 	p.repair()
 }
 
-// keepUp looks after the running version in a pass that has applied nothing.
-func (p *pass) keepUp() {
-	switch decision.UpkeepAfter(p.stopped) {
-	case decision.Repair:
-		p.repair()
-	case decision.ReportMissing:
-		p.outage = !p.service || p.workloadGone()
-	case decision.LeaveAlone:
-	}
-}
-
-// repair recreates what is missing of the copy, or reports the outage.
-func (p *pass) repair() {
-	if !p.copyKept {
-		p.outage = !p.service || p.workloadGone()
-		return
-	}
-	for i, w := range p.workloads {
-		if w.gone {
-			p.write(func() { p.workloads[i].gone = false })
-		}
-	}
-	if !p.service {
-		p.write(func() { p.service = true })
-	}
-	for _, wanted := range p.appliedJobs {
-		if !p.hasJob(wanted.name) {
-			p.create(wanted)
-		}
-	}
-}
-
 func (m *Model) hasJob(name string) bool {
 	return slices.ContainsFunc(m.jobs, func(j job) bool { return j.name == name })
 }

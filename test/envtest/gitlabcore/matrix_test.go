@@ -99,7 +99,7 @@ func gateEdits() []gateEdit {
 			name: "a value against the schema", after: "gitlab: {webservice: {minReplicas: many}}", code: "SchemaViolation", says: "whole number", want: "refused",
 			differs: map[string]difference{byValuesFrom: asHelm, byUnseenWrite: asHelm, byLateChart: asHelm},
 		},
-		{name: "an unknown key", after: "gitlab: {gitaly: {persistance: {size: 1Gi}}}", code: "UnknownValue", says: "persistence", want: "warned"},
+		{name: "an unknown key", after: "gitlab: {gitaly: {persistenc: {size: 1Gi}}}", code: "UnknownValue", says: "persistence", want: "warned"},
 	}
 }
 

@@ -1,0 +1,150 @@
+package compare
+
+import (
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+)
+
+// markUnknown marks the objects that the other revision lacks only because it could not be rendered or built.
+func (s *Side) markUnknown() {
+	problems := s.Other.OwnProblems()
+	builds, inputs := s.Other.builds()
+	failed := s.Other.failedOwners(problems)
+	for _, n := range s.Nodes {
+		lostOwner := n.Owner != nil && n.Counterpart != nil && n.Counterpart.Owner == nil
+		switch {
+		case s.IsBase && n.Owner != nil && failed[n.Owner.Counterpart] && !n.staysWith(n.Owner.Counterpart):
+			n.unknown = true
+		case n.Counterpart != nil && !lostOwner:
+		case n.Release != nil && n.Release.Counterpart != nil:
+			n.unknown = n.Release.Counterpart.Rendered == nil
+		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved() && !n.Owner.uninstalled():
+			n.unknown = true
+		case n.Release == nil:
+			adopted := n.Owner == nil && (n.adopted(builds, inputs) || n.startsBeingApplied())
+			n.unknown = adopted || slices.ContainsFunc(problems, n.hiddenBy)
+		}
+	}
+}
+
+// uninstalled reports whether a resource of the base is rendered in the new revision only because its chart is checked by itself.
+func (n *Node) uninstalled() bool {
+	return n.Side.IsBase && !n.Entry.Guessed() && n.Counterpart.Entry.Guessed()
+}
+
+// unresolved reports whether a resource may apply objects that this run does not have.
+func (n *Node) unresolved() bool {
+	if n.Release != nil && len(n.Installs) == 0 && !n.OwnEntry().Followed() {
+		return true
+	}
+	if slices.ContainsFunc(n.Side.unrendered(), func(r *ReleaseNode) bool { return r.Resource == n || r.applier() == n }) {
+		return true
+	}
+	for _, e := range n.Checks {
+		for _, f := range e.Findings {
+			appliesNothing := f.Severity == finding.Error && len(n.Children()) == 0
+			incomplete := appliesNothing || f.Unchecked != ""
+			ofResource := incomplete && e.Release == nil
+			if ofResource || f.Code == finding.NotBuilt {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// OwnProblems returns the files and builds that fail in this revision and not in the other.
+func (s *Side) OwnProblems() []*repo.Document {
+	shared := map[string]bool{}
+	for _, d := range s.Other.Snapshot.Documents {
+		if d.Problem != nil {
+			shared[d.Problem.File+d.Problem.Message] = true
+		}
+	}
+	var out []*repo.Document
+	for _, d := range s.Snapshot.Documents {
+		if d.Problem != nil && !shared[d.Problem.File+d.Problem.Message] {
+			out = append(out, d)
+		}
+	}
+	return out
+}
+
+// hiddenBy reports whether a problem of the other revision concerns the file or build of a written object.
+func (n *Node) hiddenBy(failed *repo.Document) bool {
+	d, problem := n.Entry.Document, failed.Problem
+	if n.Owner != nil && n.apartFrom(failed.FailedBuild) {
+		return false
+	}
+	if n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.Entry.Document.Position("").File == problem.File {
+		return true
+	}
+	sameBuild := d.Built != nil && d.Built.BuiltBy == failed.FailedBuild
+	return sameBuild || d.File == problem.File || n.builtFrom(problem.File)
+}
+
+// apartFrom reports whether a build is that of a resource which is none of the object's owners. Its problem stands at that resource,
+// in a file that the build of the object may read too.
+func (n *Node) apartFrom(build string) bool {
+	if built := n.Entry.Document.Built; built != nil && built.BuiltBy == build {
+		return false
+	}
+	return namesOwner(build) && !slices.ContainsFunc(slices.Collect(n.Chain()), func(at *Node) bool { return at.Builds(build) })
+}
+
+// namesOwner tells the build of a resource from that of an overlay, which is named after its folder.
+func namesOwner(build string) bool {
+	kind, _, _ := strings.Cut(build, " ")
+	return slices.ContainsFunc(tools.APIs(), func(api deploy.API) bool { return slices.Contains(api.Kinds, kind) })
+}
+
+// Builds reports whether a build is named after the resource.
+func (n *Node) Builds(build string) bool {
+	kind, name, _ := strings.Cut(build, " ")
+	return n.ID.Kind == kind && n.ID.Name == path.Base(name) && tools.IsOwner(n.Kind)
+}
+
+// builds returns the names of the builds and the files that they read.
+func (s *Side) builds() (names, inputs map[string]bool) {
+	names, inputs = map[string]bool{}, map[string]bool{}
+	seen := map[[2]string]bool{}
+	for _, d := range s.Snapshot.Documents {
+		if d.Built == nil || seen[[2]string{d.Cluster, d.Built.BuiltBy}] {
+			continue
+		}
+		names[d.Built.BuiltBy], seen[[2]string{d.Cluster, d.Built.BuiltBy}] = true, true
+		for _, name := range d.Built.Inputs {
+			inputs[name] = true
+		}
+	}
+	return names, inputs
+}
+
+// adopted reports whether an object without an owner is missing from the other revision only because a build or release uses its
+// file there. Enabling an application does not remove its files.
+func (n *Node) adopted(builds, inputs map[string]bool) bool {
+	d, other := n.Entry.Document, n.Side.Other
+	switch {
+	case d.ChartFolder != "":
+		return other.Has(d.ChartFolder + "/Chart.yaml")
+	case d.Built != nil:
+		return !builds[d.Built.BuiltBy] && slices.ContainsFunc(d.Built.Inputs, func(name string) bool {
+			return inputs[name] && path.Dir(name) == d.Built.BuiltBy
+		})
+	}
+	name, _ := n.Side.Snapshot.Inside(d.File)
+	return inputs[name]
+}
+
+// Has reports whether the revision has a file or folder.
+func (s *Side) Has(name string) bool {
+	_, err := fs.Stat(s.Snapshot.Files, name)
+	return err == nil
+}
