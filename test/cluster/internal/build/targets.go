@@ -72,10 +72,10 @@ func together(targets []Target) [][]Target {
 }
 
 // arguments are those of the go command for targets that are built together. Each flag that a
-// GOFLAGS variable of the user could spoil is set here. There is no -trimpath: with the flags of the
+// GOFLAGS variable of the user could spoil is set here. -trimpath is left to it: with the flags of the
 // operator's own build, what both are made of is compiled once.
 func arguments(group []Target, folder string) []string {
-	args := []string{"build", "-mod=readonly", "-trimpath=false", "-race=false", "-buildvcs=false", "-ldflags", group[0].Flags, "-o", folder + "/"}
+	args := []string{"build", "-mod=readonly", "-race=false", "-buildvcs=false", "-ldflags", group[0].Flags, "-o", folder + "/"}
 	for _, t := range group {
 		args = append(args, t.Package)
 	}
