@@ -117,7 +117,8 @@ func (s *Shelf) startOptional(key string, pull optionalPull) {
 		next = next.Add(reviewPause - pullPause)
 	}
 	// Until the instances are listed, any chart in the cache may be one that runs.
-	if a.waits || pull.at.Before(next) || !s.withinQuota(pull) || !s.priorities.runningKnown() && !s.hasRoomBelow(priorityReviewed) {
+	mayEvictRunning := func() bool { return !s.priorities.runningKnown() && !s.hasRoomBelow(priorityReviewed) }
+	if a.waits || pull.at.Before(next) || !s.withinQuota(pull) || mayEvictRunning() {
 		return
 	}
 	select {

@@ -129,7 +129,9 @@ func (r *Reconciler) deleteHooks(ctx context.Context, p *pass, all bool) error {
 	}
 	for _, job := range jobs {
 		state, _ := readiness.CheckJob(job)
-		if job.GetAnnotations()["helm.sh/hook"] == "" || apply.HelmOwns(p.Owner.Release, job) || state != readiness.Running && !all {
+		ownHook := job.GetAnnotations()["helm.sh/hook"] != "" && !apply.HelmOwns(p.Owner.Release, job)
+		selected := all || state == readiness.Running
+		if !ownHook || !selected {
 			continue
 		}
 		if err := r.deleteJob(ctx, p, job); err != nil {

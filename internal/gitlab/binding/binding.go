@@ -143,7 +143,8 @@ func (s Set) drops(kind Kind) bool {
 // Restores reports whether a change leads to what the set has.
 func (s Set) Restores(c Change) bool {
 	place := s.Places[key(c.Kind, c.Name)]
-	return len(s.Places) > 0 && (place == c.To || s.Places[keyFormat] == "" && place != "" && place == c.formerTo)
+	inFormerFormat := s.Places[keyFormat] == "" && place != "" && place == c.formerTo
+	return len(s.Places) > 0 && (place == c.To || inFormerFormat)
 }
 
 // Over returns the places to remember once the set is applied over recorded ones. Those of a component that is switched off
