@@ -15,6 +15,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -22,7 +23,7 @@ import (
 func fleet(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../test/cases/cluster/images-flux")); err != nil {
+	if err := casefile.Unpack("../../test/cases/cluster/images-flux", dir); err != nil {
 		t.Fatal(err)
 	}
 	for name, text := range files {

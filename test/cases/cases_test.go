@@ -1,10 +1,10 @@
-// Package cases_test runs the built command on small repositories. Each folder GROUP/NAME has a case.json with the arguments and
-// the expected result, which is model-labelled. Names that end in -ok are harmless look-alikes of a mistake.
+// Package cases_test runs the built command on small repositories. README.md describes them.
 package cases_test
 
 import (
 	"encoding/json"
 	"errors"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,8 +12,11 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
+
+var unpack = flag.String("unpack", "", "write the cases below this folder instead of running them")
 
 type testCase struct {
 	Why    string            `json:"why"`
@@ -26,29 +29,38 @@ type testCase struct {
 }
 
 func TestCases(t *testing.T) {
-	files, err := filepath.Glob("*/*/case.json")
-	if err != nil || len(files) == 0 {
+	paths, err := casefile.List("*")
+	if err != nil || len(paths) == 0 {
 		t.Fatalf("no cases: %v", err)
 	}
-	binary := program.Command(t)
-	for _, file := range files {
-		t.Run(filepath.Dir(file), func(t *testing.T) {
+	var binary string
+	if *unpack == "" {
+		binary = program.Command(t)
+	}
+	for _, path := range paths {
+		t.Run(path, func(t *testing.T) {
 			t.Parallel()
-			text, err := os.ReadFile(file)
-			must(t, err)
-			var c testCase
-			must(t, json.Unmarshal(text, &c))
-			c.check(t, binary, c.checkout(t, filepath.Dir(file)))
+			if *unpack != "" {
+				work := filepath.Join(*unpack, path)
+				t.Logf("in %s, run the command with %q", work, checkout(t, path, work).Args)
+				return
+			}
+			work := filepath.Join(t.TempDir(), "case")
+			checkout(t, path, work).check(t, binary, work)
 		})
 	}
 }
 
-// checkout copies the case into a Git repository of its own.
-func (c testCase) checkout(t *testing.T, folder string) string {
+// checkout makes the folder work a Git repository with the files of a case, and returns its case.json.
+func checkout(t *testing.T, path, work string) testCase {
 	t.Helper()
-	work := filepath.Join(t.TempDir(), "case")
-	must(t, os.CopyFS(work, os.DirFS(folder)))
-	must(t, os.Remove(filepath.Join(work, "case.json")))
+	must(t, casefile.Unpack(path, work))
+	file := filepath.Join(work, "case.json")
+	text, err := os.ReadFile(file)
+	must(t, err)
+	var c testCase
+	must(t, json.Unmarshal(text, &c))
+	must(t, os.Remove(file))
 	for name, target := range c.Links {
 		link := filepath.Join(work, name)
 		must(t, os.MkdirAll(filepath.Dir(link), 0o755))
@@ -58,7 +70,7 @@ func (c testCase) checkout(t *testing.T, folder string) string {
 	if c.Origin != "" {
 		run(t, work, "git", "remote", "add", "origin", c.Origin)
 	}
-	return work
+	return c
 }
 
 func (c testCase) check(t *testing.T, binary, work string) {

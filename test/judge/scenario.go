@@ -14,7 +14,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/flux"
 )
@@ -32,35 +34,45 @@ type Scenario struct {
 
 // ReadCases reads the cases of a folder that have two revisions.
 func ReadCases(folder string) ([]Scenario, error) {
-	bases, err := filepath.Glob(filepath.Join(folder, "*", "old"))
+	paths, err := casefile.List(folder)
 	if err != nil {
-		return nil, fmt.Errorf("list the cases of %s: %w", folder, err)
+		return nil, err
 	}
 	var scenarios []Scenario
-	for _, base := range bases {
-		s, err := readCase(filepath.Dir(base))
+	for _, name := range paths {
+		stored, err := casefile.Open(name)
 		if err != nil {
-			return nil, fmt.Errorf("read the case %s: %w", filepath.Dir(base), err)
+			return nil, err
+		}
+		if _, err := fs.Stat(stored, "old"); errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		s, err := readCase(filepath.Base(name), stored)
+		if err != nil {
+			return nil, fmt.Errorf("read the case %s: %w", name, err)
 		}
 		scenarios = append(scenarios, s)
 	}
 	return scenarios, nil
 }
 
-func readCase(folder string) (Scenario, error) {
-	s := Scenario{Name: filepath.Base(folder)}
-	if err := readJSON(filepath.Join(folder, "case.json"), &s); err != nil {
+func readCase(name string, stored fs.FS) (Scenario, error) {
+	s := Scenario{Name: name}
+	description, err := fs.ReadFile(stored, "case.json")
+	if err != nil {
 		return s, err
 	}
-	for name, files := range s.folders() {
+	if err := json.Unmarshal(description, &s); err != nil {
+		return s, err
+	}
+	for folder, files := range s.folders() {
 		*files = flux.Files{}
-		root := os.DirFS(filepath.Join(folder, name))
-		err := fs.WalkDir(root, ".", func(file string, entry fs.DirEntry, err error) error {
+		err := fs.WalkDir(stored, folder, func(file string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.IsDir() {
 				return err
 			}
-			text, err := fs.ReadFile(root, file)
-			(*files)[file] = string(text)
+			text, err := fs.ReadFile(stored, file)
+			(*files)[strings.TrimPrefix(file, folder+"/")] = string(text)
 			return err
 		})
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

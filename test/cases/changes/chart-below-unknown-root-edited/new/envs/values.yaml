@@ -1,2 +1,0 @@
-env: ""
-team: shop

@@ -1,1 +1,0 @@
-host: qa.example.com

@@ -1,4 +1,0 @@
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: web}
-data: {host: {{ required "host must be set" .Values.host }}}

@@ -1,3 +1,0 @@
-version: 1
-providers:
-  - {kind: ConfigMap, name: "till-*", namespace: shop}

@@ -1,3 +1,0 @@
-version: 1
-providers:
-  - {kind: Configmap, name: till-config}

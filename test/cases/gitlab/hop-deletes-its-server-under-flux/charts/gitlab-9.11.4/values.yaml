@@ -1,8 +1,0 @@
-global:
-  appConfig: {enableUsagePing: true}
-  psql: {host: ""}
-  redis: {host: ""}
-  registry: {enabled: true, api: {host: ""}}
-registry: {enabled: true}
-postgresql: {install: true}
-redis: {install: true}

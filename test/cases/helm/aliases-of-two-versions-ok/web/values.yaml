@@ -1,2 +1,0 @@
-one: {a: x}
-two: {b: x}

@@ -1,1 +1,0 @@
-{{- define "labels" }}app: shop{{ end }}

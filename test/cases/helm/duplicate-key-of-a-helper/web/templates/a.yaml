@@ -1,7 +1,0 @@
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: a
-  labels:
-    app: web
-    {{- include "labels" . | nindent 4 }}

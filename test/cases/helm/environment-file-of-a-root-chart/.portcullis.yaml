@@ -1,3 +1,0 @@
-version: 1
-clusters:
-- {name: prod, rootCharts: [{path: root, valuesFiles: [root/values-prod.yaml]}]}

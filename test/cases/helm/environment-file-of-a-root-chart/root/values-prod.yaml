@@ -1,2 +1,0 @@
-billing: team
-domian: b

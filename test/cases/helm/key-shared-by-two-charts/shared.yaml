@@ -1,2 +1,0 @@
-region: north
-zone: a

@@ -1,2 +1,0 @@
-token:
-  if: vault.shared

@@ -1,1 +1,0 @@
-vault: {path: a, shared: true}

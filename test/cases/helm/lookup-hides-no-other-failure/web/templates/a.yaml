@@ -1,1 +1,0 @@
-{{ required "set host" .Values.host }}

@@ -1,1 +1,0 @@
-{build: "", printed: true, exact: "", cpu: 100m, converted: ""}

@@ -1,1 +1,0 @@
-sub: {a: null}

@@ -1,1 +1,0 @@
-cache: {size: huge}

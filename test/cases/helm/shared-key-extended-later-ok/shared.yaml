@@ -1,3 +1,0 @@
-cache: {size: large}
-queue: {size: large}
-nobody: {size: large}

@@ -1,3 +1,0 @@
-apiVersion: v2
-name: sub
-version: 1.0.0

@@ -1,5 +1,0 @@
-shared:
-  name: &name x
-a: *name
-issuer: x
-legacy: 1

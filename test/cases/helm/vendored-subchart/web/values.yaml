@@ -1,2 +1,0 @@
-sub:
-  replica: 2

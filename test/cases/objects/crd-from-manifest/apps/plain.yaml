@@ -1,4 +1,0 @@
-apiVersion: typed.example.com/v1
-kind: Monitor
-metadata: {name: plain, namespace: web}
-spec: {}

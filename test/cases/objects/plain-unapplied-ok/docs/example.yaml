@@ -1,3 +1,0 @@
-apiVersion: v1
-kind: Service
-metadata: {name: Your Name}

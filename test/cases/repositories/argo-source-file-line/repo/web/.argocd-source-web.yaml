@@ -1,6 +1,0 @@
-helm:
-  parameters:
-  - name: commit
-    value: abc
-  - name: replicas
-    value: "50"

@@ -1,7 +1,0 @@
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: old}
-data:
-  a: b
-oops
-more: x

@@ -1,1 +1,0 @@
-host: dev.example.com

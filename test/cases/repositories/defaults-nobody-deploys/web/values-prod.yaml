@@ -1,1 +1,0 @@
-host: prod.example.com

@@ -1,1 +1,0 @@
-host: stage.example.com

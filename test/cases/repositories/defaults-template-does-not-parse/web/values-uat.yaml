@@ -1,1 +1,0 @@
-host: uat.example.com

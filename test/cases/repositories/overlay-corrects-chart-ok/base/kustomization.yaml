@@ -1,5 +1,0 @@
-helmCharts:
-  - name: web
-    releaseName: web
-    valuesInline:
-      pullPolicy: always

@@ -1,4 +1,0 @@
-version: 1
-clusters:
-  - name: prod
-    rootCharts: [{path: platform, valuesFiles: [prod.yaml]}]

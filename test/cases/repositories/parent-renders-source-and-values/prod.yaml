@@ -1,2 +1,0 @@
-web:
-  pullPolicy: always

@@ -1,8 +1,0 @@
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: hosts}
-data:
-  db: "{{ .Values.db.host }}"
-  {{- range .Values.hosts }}
-  {{ .name }}: "{{ .timeout }}"
-  {{- end }}

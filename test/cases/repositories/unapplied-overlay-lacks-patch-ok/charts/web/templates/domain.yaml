@@ -1,1 +1,0 @@
-{{ $_ := required "set the domain" .Values.domain }}
