@@ -86,7 +86,9 @@ func (c Preflight) Job(objects []*unstructured.Unstructured) (*unstructured.Unst
 	// The image's entry point stays: it renders the configuration.
 	main.Args = []string{"ruby", "-e", preflightScript, corev1.TerminationMessagePathDefault, minimum, batched, strconv.Itoa(minimumRedis(c.GitLabVersion))}
 	main.Env = append(main.Env, databaseEnv(otherDatabases(objects))...)
-	main.Env = append(main.Env, removedEnv(c.Running, objects)...)
+	if removed := removedEnv(c.Running, objects); removed != nil {
+		main.Env = slices.Concat(main.Env, removed, registryStorageEnv(objects))
+	}
 	reports(pod, main)
 	addPulls(pod, *main, objects, c.Running)
 	for i := range pod.Spec.Volumes {

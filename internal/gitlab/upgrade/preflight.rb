@@ -3,7 +3,8 @@
 #
 # Arguments: REPORT_FILE MINIMUM_POSTGRESQL check-batched|skip-batched [MINIMUM_REDIS]
 # PREFLIGHT_DATABASES has the settings of other databases as JSON, and PREFLIGHT_PASSWORD_<NAME> their passwords.
-# PORTCULLIS_REMOVED_STORE has the hostnames that the upgrade removes, and PREFLIGHT_STORES is the folder of the connections to object stores.
+# PORTCULLIS_REMOVED_STORE has the hostnames that the upgrade removes, PREFLIGHT_STORES is the folder of Rails' connections to object stores,
+# and PREFLIGHT_REGISTRY_STORAGE has the storage settings of the registry.
 # Each line of the report is CODE SUBJECT NUMBER, so that it can hold no secret. Details go to the log.
 require 'json'
 require 'net/http'
@@ -85,20 +86,32 @@ class Preflight
     YAML.safe_load(File.read(File.join(@directory, file)), aliases: true).fetch('production')
   end
 
-  # Only a pod sees which server the Secret of an object store names. A name that ends in .svc also stands for itself with any cluster domain.
+  # Only a pod sees which server the Secret of an object store names.
   def check_stores
-    removed = ENV.fetch('PORTCULLIS_REMOVED_STORE', '').split
-    return if removed.empty?
+    return if removed_hosts.empty?
 
     Dir.glob(File.join(ENV.fetch('PREFLIGHT_STORES', '/etc/gitlab/objectstorage'), '*')).sort.each do |file|
       name = File.basename(file) == 'object_store' ? 'main' : File.basename(file)
       attempt('store', name) do
         connection = YAML.safe_load(File.read(file), aliases: true)
-        host = (connection['endpoint'] || connection['host']).to_s.sub(%r{\A\w+://}, '')[%r{\A[^:/]*}].downcase.chomp('.')
-        gone = removed.find { |other| host == other || (other.end_with?('.svc') && host.start_with?("#{other}.")) }
-        failed('store-removed', name, "the upgrade removes #{gone}") if gone
+        check_endpoint(name, connection['endpoint'] || connection['host'])
       end
     end
+    attempt('store', 'registry') do
+      drivers = YAML.safe_load(ENV.fetch('PREFLIGHT_REGISTRY_STORAGE', '{}'), aliases: true)
+      drivers.values_at('s3', 's3_v2').compact.each { |driver| check_endpoint('registry', driver['regionendpoint']) }
+    end
+  end
+
+  def removed_hosts
+    ENV.fetch('PORTCULLIS_REMOVED_STORE', '').split
+  end
+
+  # A removed name that ends in .svc also stands for itself with any cluster domain.
+  def check_endpoint(name, endpoint)
+    host = endpoint.to_s.sub(%r{\A\w+://}, '')[%r{\A[^:/]*}].downcase.chomp('.')
+    gone = removed_hosts.find { |other| host == other || (other.end_with?('.svc') && host.start_with?("#{other}.")) }
+    failed('store-removed', name, "the upgrade removes #{gone}") if gone
   end
 
   def check_databases

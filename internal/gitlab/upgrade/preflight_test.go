@@ -26,16 +26,16 @@ func manifest(t *testing.T, text string) *unstructured.Unstructured {
 	return u
 }
 
-func preflightJob(t *testing.T, check upgrade.Preflight) *unstructured.Unstructured {
+func preflightJob(t *testing.T, check upgrade.Preflight, more ...*unstructured.Unstructured) *unstructured.Unstructured {
 	t.Helper()
-	job, err := check.Job([]*unstructured.Unstructured{
+	job, err := check.Job(append([]*unstructured.Unstructured{
 		manifest(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: config},
   data: {configure: a, database.yml.erb: b, resque.yml.erb: c, redis.cache.yml.erb: d, gitlab.yml.erb: e}}`),
 		manifest(t, `{apiVersion: batch/v1, kind: Job, metadata: {name: gitlab-migrations-abc, labels: {app: migrations, team: a}},
   spec: {activeDeadlineSeconds: 60, template: {metadata: {labels: {app: migrations}}, spec: {restartPolicy: OnFailure,
     containers: [{name: proxy}, {name: migrations, image: "toolbox:new", args: [/scripts/db-migrate]}],
     volumes: [{name: config, configMap: {name: config}}, {name: secrets, projected: {sources: [{secret: {name: generated-later}}]}}]}}}}`),
-	})
+	}, more...))
 	if err != nil {
 		t.Fatal(err)
 	}

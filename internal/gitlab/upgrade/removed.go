@@ -63,6 +63,20 @@ func removedEnv(running, next []*unstructured.Unstructured) []corev1.EnvVar {
 	return []corev1.EnvVar{{Name: removedVariable, Value: strings.Join(hosts, " ")}}
 }
 
+// registryStorageEnv hands the preflight the Secret of the registry's storage, which the pod of the migrations does not mount.
+func registryStorageEnv(objects []*unstructured.Unstructured) []corev1.EnvVar {
+	registry := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return componentOf(o) != "registry" })
+	for _, spec := range podSpecs(registry) {
+		for _, file := range secretFiles(spec) {
+			if file.path == "storage/config" {
+				file.source.Optional = new(true)
+				return []corev1.EnvVar{{Name: "PREFLIGHT_REGISTRY_STORAGE", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &file.source}}}
+			}
+		}
+	}
+	return nil
+}
+
 // RemovedServer describes the server at a host if a hop removes it, and is empty otherwise.
 func RemovedServer(running, next []*unstructured.Unstructured, host string) string {
 	for name, description := range removedHosts(running, next) {

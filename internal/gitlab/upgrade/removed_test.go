@@ -96,29 +96,49 @@ func TestThePodFindsTheBundledMinIOInWhatSecretsSay(t *testing.T) {
 	check("awscli with a variable", runBackup(t, removed, "", "S3_TOOL=awscli", "AWS_ENDPOINT_URL=https://minio.example.com/"), true)
 }
 
+// runPreflight runs the script of a preflight Job without any server, and returns its failures. Secrets has what its variables read, by NAME/KEY.
+func runPreflight(t *testing.T, job *unstructured.Unstructured, connection string, secrets map[string]string) string {
+	t.Helper()
+	main := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1]
+	home, stores := t.TempDir(), t.TempDir()
+	if err := os.WriteFile(filepath.Join(stores, "object_store"), []byte(connection), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	main.Args[slices.Index(main.Args, corev1.TerminationMessagePathDefault)] = filepath.Join(home, "report")
+	cmd := exec.CommandContext(t.Context(), main.Args[0], main.Args[1:]...)
+	cmd.Env = []string{"CONFIG_DIRECTORY=" + home, "PREFLIGHT_STORES=" + stores, "PATH=" + os.Getenv("PATH")}
+	for _, e := range main.Env {
+		if e.ValueFrom != nil {
+			e.Value = secrets[e.ValueFrom.SecretKeyRef.Name+"/"+e.ValueFrom.SecretKeyRef.Key]
+		}
+		cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
+	}
+	log, failed := cmd.CombinedOutput()
+	report, err := os.ReadFile(filepath.Join(home, "report"))
+	failures, _ := upgrade.Findings(job, string(report))
+	if err != nil || (failed != nil) != (len(failures) > 0) {
+		t.Fatalf("it ends with %v and reports %q (%v)\n%s", failed, failures, err, log)
+	}
+	return strings.Join(failures, "; ")
+}
+
 func TestThePreflightFindsARemovedServerInTheSecretOfAnObjectStore(t *testing.T) {
 	if _, err := exec.LookPath("ruby"); err != nil {
 		t.Skip("ruby is not on the PATH")
 	}
-	job := preflightJob(t, upgrade.Preflight{Running: withMinIO(t)})
-	main := typed[batchv1.Job](t, job).Spec.Template.Spec.Containers[1]
+	registry := manifest(t, `{apiVersion: apps/v1, kind: Deployment, metadata: {name: gitlab-registry, labels: {app: registry}},
+  spec: {template: {spec: {volumes: [{name: secrets, projected: {sources: [{secret: {name: images, items: [{key: s3, path: storage/config}]}}]}}]}}}}`)
+	job := preflightJob(t, upgrade.Preflight{Running: withMinIO(t)}, registry)
 	for host, want := range bundledHosts {
-		home, stores := t.TempDir(), t.TempDir()
-		if err := os.WriteFile(filepath.Join(stores, "object_store"), []byte("{provider: AWS, endpoint: 'http://"+host+"'}"), 0o600); err != nil {
-			t.Fatal(err)
+		storage := map[string]string{"images/s3": "s3_v2: {bucket: registry, regionendpoint: 'http://" + host + "'}"}
+		got := runPreflight(t, job, "{provider: AWS, endpoint: 'http://"+host+"'}", storage)
+		for _, store := range []string{"object store", "object store (registry)"} {
+			if strings.Contains(got, store+" names a server that the upgrade removes") != want {
+				t.Errorf("%s as the %s: got %q", host, store, got)
+			}
 		}
-		args := slices.Clone(main.Args)
-		args[slices.Index(args, corev1.TerminationMessagePathDefault)] = filepath.Join(home, "report")
-		cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
-		cmd.Env = []string{"CONFIG_DIRECTORY=" + home, "PREFLIGHT_STORES=" + stores, "PATH=" + os.Getenv("PATH")}
-		for _, e := range main.Env {
-			cmd.Env = append(cmd.Env, e.Name+"="+e.Value)
-		}
-		log, failed := cmd.CombinedOutput()
-		report, err := os.ReadFile(filepath.Join(home, "report"))
-		failures, _ := upgrade.Findings(job, string(report))
-		if err != nil || (failed != nil) != want || strings.Contains(strings.Join(failures, ""), "the upgrade removes") != want {
-			t.Errorf("%s: got %q (%v, %v)\n%s", host, failures, failed, err, log)
-		}
+	}
+	if got := runPreflight(t, job, "{provider: Google}", map[string]string{"images/s3": "gcs: {bucket: registry}"}); got != "" {
+		t.Errorf("stores without an endpoint: got %q", got)
 	}
 }
