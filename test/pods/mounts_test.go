@@ -46,6 +46,29 @@ func TestAClusterIsAskedForTheSecretsThatPodsMount(t *testing.T) {
 	}
 }
 
+func TestTheChartsIssuerNeedsCertManager(t *testing.T) {
+	const issued = `{certmanager-issuer: {email: admin@example.com}, global: {gatewayApi: {enabled: true, configureCertmanager: true}}}`
+	catalogue := build.Catalogue(t, build.Archives(t, charts.GitLab(), "10.3.0"))
+	gate := build.Reviewer(t, nil, render.NewInProcess().Render)
+	for name, c := range map[string]struct {
+		served []string
+		warned bool
+	}{
+		"the cluster lacks it":     {[]string{"example.com/v1"}, true},
+		"the cluster serves it":    {[]string{"cert-manager.io/v1", "cert-manager.io/v1/Issuer"}, false},
+		"the cluster is not known": {nil, false},
+	} {
+		gate.Facts = build.Facts{Charts: catalogue, Served: c.served}
+		review, err := gate.Review(t.Context(), admit.Request{New: trial{version: "10.3.0"}.instance(t, example, issued)})
+		warned := slices.ContainsFunc(review.Verdict.Faults, func(f finding.Fault) bool {
+			return f.Code == finding.NotProvided && f.Field == "spec.chart.values.certmanager-issuer.email"
+		})
+		if err != nil || warned != c.warned {
+			t.Errorf("%s: got %v (%v)", name, review.Verdict.Faults, err)
+		}
+	}
+}
+
 func TestANewRuleOnlyWarnsOfWhatAnInstanceHas(t *testing.T) {
 	const pages = `{global: {pages: {enabled: true, objectStore: {enabled: false}}}}`
 	tr := trial{version: "10.3.0"}

@@ -92,7 +92,11 @@ func TestWhatAChartIgnoresOrStillInstallsIsWarnedOf(t *testing.T) {
 				"warning BundledServer spec.objectStorage.connectionSecretRef.name", "warning BundledServer spec.postgresql.host", "warning BundledServer spec.redis.host",
 			}},
 		} {
-			if diff := cmp.Diff(c.want, verdict(review(t, r, nil, core(t, c.version, backups, c.part)).Verdict.Faults)); diff != "" {
+			// Only the published chart 9 announces in its notes that the bundled servers will go.
+			faults := slices.DeleteFunc(review(t, r, nil, core(t, c.version, backups, c.part)).Verdict.Faults, func(f finding.Fault) bool {
+				return f.Code == finding.ValueDeprecated && c.version == "9.11.4"
+			})
+			if diff := cmp.Diff(c.want, verdict(faults)); diff != "" {
 				t.Errorf("%s with %s (-want +got):\n%s", c.version, c.part, diff)
 			}
 		}
