@@ -57,9 +57,9 @@ func TestTheBackupPod(t *testing.T) {
 		t.Helper()
 		return install(t, r, s3.Config, core(t, version, append([]string{storage, pooled}, parts...)...))
 	}
-	unused := []string{"external_diffs", "terraform_state", "pages", "ci_secure_files"}
+	unused := []string{"registry", "external_diffs", "terraform_state", "pages", "ci_secure_files"}
 	// only leaves one bucket to the cases that are not about buckets: each costs two runs of s3cmd.
-	only := []string{"--skip", "registry,artifacts,lfs,packages," + strings.Join(unused, ",")}
+	only := []string{"--skip", "artifacts,lfs,packages," + strings.Join(unused, ",")}
 
 	t.Run("is restored from", func(t *testing.T) {
 		const object = "s3://gitlab-uploads/avatars/one"
