@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/install"
@@ -25,6 +27,44 @@ func TestTheChartKnowsEveryFlag(t *testing.T) {
 	listed := slices.Sorted(strings.FieldsSeq(testfile.Text(t, "../../charts/portcullis/files/flags.txt")))
 	if diff := cmp.Diff(want, listed); diff != "" {
 		t.Errorf("charts/portcullis/files/flags.txt, -flags +file:\n%s", diff)
+	}
+}
+
+func TestTheChartRefusesTheValuesOfFlagsAndVariablesThatTheManagerRefuses(t *testing.T) {
+	var formats map[string]struct {
+		Pattern string
+		Names   []string
+	}
+	if err := yaml.Unmarshal([]byte(testfile.Text(t, "../../charts/portcullis/files/formats.yaml")), &formats); err != nil {
+		t.Fatal(err)
+	}
+	patterns := map[string][]*regexp.Regexp{}
+	for _, format := range formats {
+		for _, name := range format.Names {
+			patterns[name] = append(patterns[name], regexp.MustCompile("^(?:"+format.Pattern+")$"))
+		}
+	}
+	names := []string{envBridge, envServiceAccount, envNamespace, envPull, envRepository, envPullHTTP, envPullVerify, envCacheTTL}
+	(&settings{}).flags().VisitAll(func(f *flag.Flag) { names = append(names, f.Name) })
+	// The chart cannot know which files a pod has.
+	files := []string{"kubeconfig", "metrics-cert-dir", "webhook-cert-dir", "webhook-client-ca"}
+	values := strings.Fields(`true False yes 0 1 100 101 -1 1.5 65535 65536 0s 30s 1h30m 1.5h -5m 1d 10M Adopt adopt json Console debug INFO warn
+		nano nanos millis iso8601 RFC3339 team-a team.a Team a,b a,,b a;b example.com:443 *.example.com https://example.com/a oci://example.com/a https:///a`)
+	environment := map[string]string{envCharts: t.TempDir(), envCacheDirectory: t.TempDir()}
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return slices.Contains(files, name) }) {
+		for _, value := range values {
+			var args []string
+			if name == strings.ToLower(name) {
+				args = []string{"--" + name + "=" + value}
+			}
+			environment[name] = value
+			_, err := readSettings(args, func(name string) (string, bool) { v, set := environment[name]; return v, set })
+			delete(environment, name)
+			refused := slices.ContainsFunc(patterns[name], func(p *regexp.Regexp) bool { return !p.MatchString(value) })
+			if refused != (err != nil) {
+				t.Errorf("%s=%s: the chart refuses it: %t; the manager: %v", name, value, refused, err)
+			}
+		}
 	}
 }
 

@@ -60,6 +60,14 @@ func TestSettingsThatCannotWorkAreRefusedWithTheirValue(t *testing.T) {
 		"manager: {args: ['--health-probe-bind-address=127.0.0.1:8081']}":                 "set manager.ports.probes",
 		"manager: {args: ['--concurrency 4']}":                                            `manager.args: unknown flag "concurrency 4"`,
 		"releases: {args: [--zap-level=debug]}":                                           `releases.args: unknown flag "zap-level"`,
+		"manager: {args: [--concurrency=0]}":                                              "manager.args: --concurrency must be 1 to 100",
+		"manager: {args: [--concurrency]}":                                                "manager.args: --concurrency has no value",
+		"manager: {args: [--controllers=false]}":                                          "nothing to run",
+		"webhooks: {args: [--metrics-cert-dir=/tls]}":                                     "needs monitoring.secure.enabled",
+		"releases: {args: [--zap-devel, 'true']}":                                         `releases.args: unknown flag "true"`,
+		"env: [{name: GOMEMLIMIT, value: 1Gi}]":                                           "env: GOMEMLIMIT must be a size in the units of Go",
+		"env: [{name: DYNAMIC_CHART_REPOSITORY, value: 'http://charts.example.com'}]":     "DYNAMIC_CHART_ALLOW_HTTP=true allows",
+		"watchNamespaces: [team.a]":                                                       "/watchNamespaces/0",
 		"pods: {securityContext: {runAsUser: 0}}":                                         "runAsUser 0 and runAsNonRoot",
 		"pods: {containerSecurityContext: {runAsUser: 0}, securityContext: {fsGroup: 1}}": "runAsUser 0 and runAsNonRoot",
 	} {
@@ -77,6 +85,9 @@ func TestUnusualSettingsThatWorkAreAccepted(t *testing.T) {
 		"manager: {args: ['--metrics-bind-address=127.0.0.1:8080']}",
 		"webhooks: {args: [--webhook-port=10250]}",
 		"releases: {args: [--zap-log-level, debug, -concurrency=2], resources: {limits: {memory: 200Mi}}}",
+		"manager: {args: ['--concurrency=$(N)', --metrics-secure, '--watch-namespaces=a, b']}",
+		"env: [{name: DYNAMIC_CHART_REPOSITORY, value: 'http://a'}, {name: DYNAMIC_CHART_ALLOW_HTTP, value: 'true'}, {name: DYNAMIC_CHART_VERIFY, value: ''}]",
+		"env: [{name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: limits.memory}}}]",
 		"pods: {securityContext: {runAsUser: 0, runAsNonRoot: false}}",
 	} {
 		if _, err := install.Render(t, root, withAllPods(t, values)); err != nil {

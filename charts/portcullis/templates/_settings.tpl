@@ -1,32 +1,17 @@
 {{- /* What a Deployment's values and flags come to, and which of them cannot work. Every default is here as well as in values.yaml,
      because "helm upgrade --reuse-values" renders with the values.yaml of the old chart. */}}
 
-{{- /* The value that a list of args gives a flag. As in the manager, the last one counts. */}}
-{{- define "portcullis.flag" -}}
-{{- $flag := printf "--%s" .name }}
-{{- $value := "" }}
-{{- $previous := "" }}
-{{- range .args }}
-{{- if hasPrefix (printf "%s=" $flag) . }}
-{{- $value = trimPrefix (printf "%s=" $flag) . }}
-{{- else if eq $previous $flag }}
-{{- $value = . }}
-{{- end }}
-{{- $previous = . }}
-{{- end }}
-{{- $value }}
-{{- end }}
-
 {{- /* The ports of the Deployment whose values are below key, as YAML. A flag in its args moves the port too. */}}
 {{- define "portcullis.ports" -}}
 {{- $settings := get .root.Values .key }}
 {{- $defaults := dict "webhook" 9443 "metrics" 8080 "probes" 8081 }}
 {{- $flags := dict "webhook" "webhook-port" "metrics" "metrics-bind-address" "probes" "health-probe-bind-address" }}
+{{- $args := include "portcullis.flags" . | fromJson }}
 {{- $ports := dict }}
 {{- range $name := list "metrics" "probes" | concat (ternary (list) (list "webhook") (eq .key "manager")) }}
 {{- $port := int (get ($settings.ports | default dict) $name | default (get $defaults $name)) }}
 {{- $flag := get $flags $name }}
-{{- $written := include "portcullis.flag" (dict "args" $settings.args "name" $flag) }}
+{{- $written := get $args $flag }}
 {{- $moved := int (regexFind "[0-9]+$" $written) }}
 {{- if and $written (ne $name "metrics") (or (not $moved) (regexMatch "^(localhost|127\\.[0-9.]+|\\[::1\\]):" $written)) }}
 {{- fail (printf "%s.args: with --%s=%s the port %q cannot be reached; remove the flag, and set %s.ports.%s" $.key $flag $written $name $.key $name) }}
@@ -41,7 +26,7 @@
 
 {{- /* How many charts a Deployment renders at once. */}}
 {{- define "portcullis.renderWorkers" -}}
-{{- include "portcullis.flag" (dict "args" .args "name" "render-workers") | default .renderWorkers | int }}
+{{- get (include "portcullis.flags" . | fromJson) "render-workers" | default .settings.renderWorkers | int }}
 {{- end }}
 
 {{- /* A quantity of Kubernetes as a plain number. */}}
@@ -59,7 +44,7 @@
 {{- $memory := 400 }}
 {{- $requests := dict "cpu" "100m" "memory" "64Mi" }}
 {{- if and .root.Values.gitlab.enabled (not .plain) }}
-{{- $workers := int (include "portcullis.renderWorkers" .settings) }}
+{{- $workers := int (include "portcullis.renderWorkers" .) }}
 {{- $needed := add 400 (mul 768 $workers) }}
 {{- $limit := float64 (include "portcullis.quantity" ($own.limits).memory) }}
 {{- if and $limit (lt $limit (mulf $needed 1048576)) }}
@@ -93,18 +78,10 @@
 {{- toYaml (mergeOverwrite (dict "httpGet" (dict "path" .path "port" "probes")) (deepCopy (.own | default dict))) }}
 {{- end }}
 
-{{- /* Fails for flags and ports with which the pods of a Deployment would not start, or could not be reached. */}}
+{{- /* Fails for settings with which the pods of a Deployment would not start, or could not be reached. */}}
 {{- define "portcullis.checkDeployment" -}}
-{{- $known := splitList "\n" (.root.Files.Get "files/flags.txt" | trim) }}
-{{- range .settings.args }}
-{{- $name := regexReplaceAll "(?s)^--?|=.*" . "" }}
-{{- if and (hasPrefix "-" .) (not (has $name $known)) }}
-{{- fail (printf "%s.args: unknown flag %q; write --NAME=VALUE with a name from docs/operator/configure.md" $.key $name) }}
-{{- end }}
-{{- end }}
-{{- if and .webhooks (regexMatch "^(localhost|127\\.[0-9.]+|::1)$" (include "portcullis.flag" (dict "args" .settings.args "name" "webhook-host"))) }}
-{{- fail (printf "%s.args: the API server cannot reach a --webhook-host on loopback; remove the flag" .key) }}
-{{- end }}
+{{- include "portcullis.checkFlags" . }}
+{{- include "portcullis.checkEnv" .root }}
 {{- range $probe := list "startupProbe" "livenessProbe" }}
 {{- if gt (int (get $.settings $probe | default dict).successThreshold) 1 }}
 {{- fail (printf "%s.%s.successThreshold must be 1" $.key $probe) }}
