@@ -10,6 +10,7 @@ ARG TAGS=
 ARG VERSION=dev
 RUN CGO_ENABLED=0 go build -trimpath -tags "${TAGS}" -ldflags "-X main.version=${VERSION}" -o /out/manager ./cmd/manager && \
     mkdir -p charts
+RUN CGO_ENABLED=0 go run -trimpath ./scripts/release -notices /out/manager -to /out/licenses
 # The GitLab kinds pull only signed charts. The key is checked against its pinned fingerprint; an empty CHART_KEYSERVER fetches none.
 ARG CHART_KEYSERVER=https://keys.openpgp.org
 RUN case ",${TAGS}," in *,bridge,*) CGO_ENABLED=0 go run -trimpath ./scripts/retrieve-charts -key-only -keyserver "${CHART_KEYSERVER}" ;; esac
@@ -20,6 +21,7 @@ LABEL org.opencontainers.image.title="Portcullis" \
       org.opencontainers.image.description="A Kubernetes operator for GitLab that refuses at apply what is known to be wrong" \
       org.opencontainers.image.version="${VERSION}"
 COPY --from=build /out/manager /manager
+COPY --from=build /out/licenses /licenses
 COPY --from=build /src/charts /charts
 ENV HELM_CHARTS=/charts
 USER 65532:65532

@@ -50,6 +50,7 @@ func run(ctx context.Context, args []string) error {
 	charts := flags.String("charts", "charts", "the folder with the chart archives of the images")
 	push := flags.String("push", "", "put the images of the folder into this registry, such as ghcr.io/portcullis-operator, and build nothing")
 	manager := flags.String("manager", "", "make only the image with the GitLab kinds, for this machine, from this manager that is built already")
+	noticesOf := flags.String("notices", "", "only write the notices of the dependencies of this program, and the licence, into the folder")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -69,6 +70,9 @@ func run(ctx context.Context, args []string) error {
 	}
 	r := release{version: *version, at: at.UTC(), to: *to, charts: *charts, installers: []string{"charts/portcullis", "charts/harbor-operator"}, platforms: chosen, out: os.Stdout}
 	r.licence = "LICENSE"
+	if *noticesOf != "" {
+		return r.makeNoticesOf(ctx, *noticesOf)
+	}
 	if *manager != "" {
 		return r.makeImageOf(ctx, *manager)
 	}

@@ -48,6 +48,23 @@ func (r release) legal(ctx context.Context, program, folder string) ([]entry, er
 	return append(files, entry{folder + "LICENSE", 0o644, own}), nil
 }
 
+// makeNoticesOf writes the files that go with a program that is built already. The Dockerfiles copy them into their images.
+func (r release) makeNoticesOf(ctx context.Context, program string) error {
+	files, err := r.legal(ctx, program, "")
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(r.to, 0o755); err != nil {
+		return fmt.Errorf("make the folder of the notices: %w", err)
+	}
+	for _, file := range files {
+		if err := r.write(file.name, file.content); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // notices returns the licences of Go and of each module that the Go tool recorded in a program.
 func notices(ctx context.Context, program string) ([]byte, error) {
 	info, err := buildinfo.ReadFile(program)

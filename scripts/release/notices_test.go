@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -51,6 +52,29 @@ func archivesHaveNotices(t *testing.T, folder string) {
 		}
 	}
 	hasNotices(t, "the archive for Windows", files, "")
+}
+
+func TestTheDockerfilesCopyTheNoticesOfTheirProgram(t *testing.T) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	folder := filepath.Join(t.TempDir(), "licenses")
+	if err := run(t.Context(), []string{"-notices", self, "-to", folder}); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(read(t, folder, "THIRD_PARTY_NOTICES"), "======== helm.sh/helm/v3 v") {
+		t.Error("the notices do not have Helm's licence")
+	}
+	for file, want := range map[string]string{
+		"Dockerfile":        "./scripts/release -notices /out/manager -to /out/licenses\n",
+		"Dockerfile.bridge": "COPY --from=build /out/licenses /licenses\n",
+		".dockerignore":     "\n!scripts/release\n",
+	} {
+		if !strings.Contains(testfile.Text(t, "../../"+file), want) {
+			t.Errorf("%s has no %q", file, want)
+		}
+	}
 }
 
 func TestTheNoticesOfAModuleIncludeThoseOfCodeThatItCopied(t *testing.T) {
