@@ -33,6 +33,9 @@ func (a advisory) handle(ctx context.Context, req admission.Request) admission.R
 	next, verdict, err := a.review(ctx, req)
 	if err != nil {
 		logf.FromContext(ctx).Error(err, "the check could not be made", "kind", req.Kind.Kind, "namespace", req.Namespace, "name", req.Name)
+		if a.verdicts.Unchecked != nil {
+			a.verdicts.Unchecked()
+		}
 		return admission.Allowed("").WithWarnings(a.unchecked)
 	}
 	response := admission.Allowed("")

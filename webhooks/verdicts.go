@@ -33,6 +33,8 @@ type Verdicts struct {
 	Now func() time.Time
 	// Admitted, unless it is nil, is called once for each check that admits an object.
 	Admitted func(context.Context, *unstructured.Unstructured, finding.Verdict)
+	// Unchecked, unless it is nil, is called for each ConfigMap or release that is admitted because its check failed.
+	Unchecked func()
 
 	flights singleflight.Group
 	mu      sync.Mutex

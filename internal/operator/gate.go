@@ -89,7 +89,7 @@ func (g *gate) register(mgr manager.Manager, reviewers map[string]webhooks.Revie
 		}
 	}
 	if releases != nil {
-		ofReleases := &webhooks.Verdicts{TTL: verdictTTL, Limit: verdictLimit, Now: g.options.Now}
+		ofReleases := &webhooks.Verdicts{TTL: verdictTTL, Limit: verdictLimit, Now: g.options.Now, Unchecked: verdicts.Unchecked}
 		for _, path := range webhooks.ReleasePaths() {
 			server.Register(path, finishing(g.stopping, &webhook.Admission{Handler: &webhooks.ReleaseHandler{Reviewer: releases, Verdicts: ofReleases}}))
 		}

@@ -14,12 +14,12 @@ import (
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
-// countSkippedChecks counts and logs the checks that admit a resource without having rendered it. Flux and Argo CD only log the
-// warning that says so.
+// countSkippedChecks counts and logs the checks that admit a resource without having rendered it, and counts those that admit
+// one because they failed. Flux and Argo CD only log the warning that says so.
 func countSkippedChecks(verdicts *webhooks.Verdicts) error {
 	skipped := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "portcullis_admission_skipped_checks_total",
-		Help: "Checks of the webhooks that admitted a resource without rendering its chart, by the code of their warning.",
+		Help: "Checks of the webhooks that admitted a resource without a complete check, by the code of their warning or CheckFailed.",
 	}, []string{"code"})
 	codes := []finding.Code{finding.RenderSkipped, finding.ChartPending}
 	for _, code := range codes {
@@ -29,6 +29,7 @@ func countSkippedChecks(verdicts *webhooks.Verdicts) error {
 	if err := metrics.Registry.Register(skipped); err != nil {
 		return fmt.Errorf("register the metric of skipped checks: %w", err)
 	}
+	verdicts.Unchecked = skipped.WithLabelValues("CheckFailed").Inc
 	verdicts.Admitted = func(ctx context.Context, u *unstructured.Unstructured, verdict finding.Verdict) {
 		for _, code := range codes {
 			if slices.ContainsFunc(verdict.Faults, func(f finding.Fault) bool { return f.Code == code }) {

@@ -45,6 +45,10 @@ func TestAWriteThatIsAdmittedWithoutARenderIsCountedOnce(t *testing.T) {
 			(&webhooks.Handler{Reviewer: findings, Verdicts: verdicts, Warn: mutating}).Handle(t.Context(), request)
 		}
 	}
+	unreadable := admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Operation: admissionv1.Create, Object: runtime.RawExtension{Raw: []byte("{")}}}
+	if answer := (&webhooks.ReleaseHandler{Reviewer: fixedFindings{}, Verdicts: verdicts}).Handle(t.Context(), unreadable); !answer.Allowed {
+		t.Errorf("a release whose check fails is refused: %v", answer.Result)
+	}
 	families, err := metrics.Registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +61,7 @@ func TestAWriteThatIsAdmittedWithoutARenderIsCountedOnce(t *testing.T) {
 			}
 		}
 	}
-	if diff := cmp.Diff(map[string]float64{"RenderSkipped": 1, "ChartPending": 0}, got); diff != "" {
+	if diff := cmp.Diff(map[string]float64{"RenderSkipped": 1, "ChartPending": 0, "CheckFailed": 1}, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }

@@ -222,7 +222,8 @@ tests:
       - {series: 'kube_deployment_status_replicas_available{namespace="a", deployment="portcullis-webhooks"}', values: 2x4 0x15}
       - {series: 'kube_deployment_status_replicas_available{namespace="a", deployment="portcullis-releases"}', values: 1x20}
       - {series: 'portcullis_admission_skipped_checks_total{code="RenderSkipped"}', values: 0x11 1x80}
-      - {series: 'portcullis_admission_skipped_checks_total{code="ChartPending"}', values: 0+1x90}
+      - {series: 'portcullis_admission_skipped_checks_total{code="ChartPending"}', values: 0x13 1x80}
+      - {series: 'portcullis_admission_skipped_checks_total{code="CheckFailed"}', values: 0x90}
     alert_rule_test:
       - alertname: PortcullisWebhooksUnavailable
         eval_time: 15m
@@ -250,9 +251,13 @@ tests:
       - alertname: PortcullisChecksSkipped
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: warning, code: ChartPending}
             exp_annotations:
-              summary: A webhook admitted a resource without rendering its chart
+              summary: 'A webhook admitted a resource without a complete check: ChartPending'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullischecksskipped
+          - exp_labels: {severity: warning, code: RenderSkipped}
+            exp_annotations:
+              summary: 'A webhook admitted a resource without a complete check: RenderSkipped'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullischecksskipped
       - {alertname: PortcullisChecksSkipped, eval_time: 80m}
   - name: the operator itself

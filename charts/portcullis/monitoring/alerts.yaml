@@ -30,10 +30,10 @@ groups:
           summary: 'No pod of {{ $labels.namespace }}/{{ $labels.deployment }} is available'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portculliswebhookpodsdown
       - alert: PortcullisChecksSkipped
-        expr: sum(increase(portcullis_admission_skipped_checks_total{code="RenderSkipped"}[1h])) > 0
+        expr: sum by (code) (increase(portcullis_admission_skipped_checks_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: A webhook admitted a resource without rendering its chart
+          summary: 'A webhook admitted a resource without a complete check: {{ $labels.code }}'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#portcullischecksskipped
       - alert: PortcullisNoLeader
         expr: absent(leader_election_master_status{name="portcullis.portcullis.dev"} == 1)
