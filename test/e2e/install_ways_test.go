@@ -128,10 +128,9 @@ var _ = Describe("The operator, installed as the manual says", func() {
 		argoRepository{namespace: app.GetNamespace()}.lands(ctx, app.GetName(), snapshot)
 		by.works(ctx, ns)
 
-		By("removing the finalizers, which the manual asks for before the Application is deleted")
-		by.run(ctx, `"$MANAGER" remove-finalizers`)
+		By("deleting the Application, for which Argo CD runs the chart's hook")
+		by.run(ctx, "kubectl -n argocd delete application portcullis --timeout 10m")
 		Expect(finalizers(ctx, ns)).To(BeEmpty())
-		by.run(ctx, "kubectl -n argocd delete application portcullis; kubectl delete validatingadmissionpolicybindings -l app.kubernetes.io/part-of=portcullis")
 	}, NodeTimeout(20*time.Minute))
 
 	It("is upgraded from the previous release without restarting a GitLab", func(ctx context.Context) {
