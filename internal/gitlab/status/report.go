@@ -85,6 +85,8 @@ type Secrets struct {
 	// Certificates and References are the reasons of the conditions CertificatesValid and ReferencesResolved.
 	Certificates string `json:"certificates,omitempty"`
 	References   string `json:"references,omitempty"`
+	// KeysLost says that the condition KeysPresent is False.
+	KeysLost bool `json:"keysLost,omitempty"`
 }
 
 // Upgrade is the upgrade that is under way or waits, or else the last one.

@@ -74,6 +74,20 @@ func TestGolden(t *testing.T) {
 	testfile.Golden(t, *update, "testdata/upgrading.json", string(text)+"\n")
 }
 
+func TestLostKeysAreNotShownAsReferencesThatExist(t *testing.T) {
+	objects := testfile.Objects(t, "testdata/healthy.yaml")
+	core := objects[slices.IndexFunc(objects, func(o *unstructured.Unstructured) bool { return o.GetKind() == v2alpha1.KindGitLabCore })]
+	conditions, _, _ := unstructured.NestedSlice(core.Object, "status", "conditions")
+	conditions = append(conditions, map[string]any{"type": v2alpha1.ConditionKeysPresent, "status": "False", "reason": v2alpha1.ReasonSecretLost})
+	if err := unstructured.SetNestedSlice(core.Object, conditions, "status", "conditions"); err != nil {
+		t.Fatal(err)
+	}
+	report, err := status.Read(t.Context(), cluster{objects: objects}, status.Query{})
+	if text := report.Text(now); err != nil || !strings.Contains(text, "depends on are lost") || strings.Contains(text, "all references exist") {
+		t.Errorf("%v\n%s", err, text)
+	}
+}
+
 func TestAProblemHasTheRemedyOfTheManual(t *testing.T) {
 	problems := read(t, "broken", "", status.Query{}).Instances[0].Problems
 	at := slices.IndexFunc(problems, func(p status.Problem) bool { return p.Reason == v2alpha1.ReasonReferenceNotFound })

@@ -141,6 +141,9 @@ func (s Secrets) summary() string {
 	if len(s.NotReady) > 0 && s.Ready > 0 {
 		parts = append(parts, "incomplete: "+strings.Join(s.NotReady, ", "))
 	}
+	if s.KeysLost {
+		parts = append(parts, "keys that stored data depends on are lost")
+	}
 	for _, reason := range []string{s.Certificates, s.References} {
 		switch reason {
 		case v2alpha1.ReasonCertificatesValid:
@@ -150,7 +153,9 @@ func (s Secrets) summary() string {
 		case v2alpha1.ReasonCertificateExpired:
 			parts = append(parts, "a certificate has expired")
 		case v2alpha1.ReasonReferencesFound:
-			parts = append(parts, "all references exist")
+			if !s.KeysLost {
+				parts = append(parts, "all references exist")
+			}
 		case v2alpha1.ReasonReferenceNotFound:
 			parts = append(parts, "a reference is missing")
 		}
