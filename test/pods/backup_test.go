@@ -105,7 +105,7 @@ func TestTheBackupPod(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, log := release(t, "10.3.0", direct, tc.part).backUp(only...)
-			if got.State != readiness.Failed || !strings.Contains(strings.Join(got.Failures, "")+got.Message, tc.failure) {
+			if got.State != readiness.Failed || !strings.Contains(strings.Join(got.Failures, "")+got.Message+got.Logs, tc.failure) {
 				t.Errorf("got %+v\n%s", got, log)
 			}
 		})

@@ -37,8 +37,8 @@ func (r *Reconciler) checkPath(ctx context.Context, p *pass, in plan.Inputs) out
 func (p *pass) awaitsChart(review admit.Review) outcome.Outcome {
 	pl := &review.Plan
 	applied := !p.recovered && p.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
-	if pl.Rendered != nil && p.upgradeable.Stops() && p.hop == nil && p.Ran() && !applied &&
-		pl.PinsGitLab() && pl.Migrates() != cmp.Or(review.History.Migrated, p.OldStatus.GitLabVersion) {
+	if pl.Rendered != nil && p.upgradeable.Stops() && p.hop == nil && (p.Ran() || p.recovered) && !applied &&
+		pl.PinsGitLab() && pl.Migrates() != cmp.Or(review.History.Migrated, p.core.Status.GitLabVersion) {
 		return p.upgradeable
 	}
 	return outcome.Continue{}
@@ -122,10 +122,22 @@ func persistentSecrets(pl *plan.Plan) []string {
 		}
 		return pl.Release.Name + suffix
 	}
-	return []string{
+	isSet := func(at ...string) bool {
+		value, found := pl.Effective.Lookup(at)
+		return found && value != nil && value != "" && value != false
+	}
+	names := []string{
 		named("-rails-secret", "global", "railsSecrets", "secret"),
 		named("-gitlab-shell-host-keys", "global", "shell", "hostKeys", "secret"),
 	}
+	// The bundled PostgreSQL keeps the first passwords on its volume.
+	if !isSet("global", "psql", "host") {
+		names = append(names, named("-postgresql-password", "global", "psql", "password", "secret"))
+	}
+	if isSet("global", "praefect", "enabled") && !isSet("global", "praefect", "psql", "host") {
+		names = append(names, named("-praefect-dbsecret", "global", "praefect", "dbSecret", "secret"))
+	}
+	return names
 }
 
 func persistentIn(spec *v2alpha1.GitLabSecretsSpec) []string {

@@ -50,7 +50,9 @@ func (u *upgrader) observeHealth(ctx context.Context, o *decision.Observation) e
 			u.Engine.Memory.ForceFullPass(u.p.core.UID)
 			return fmt.Errorf("%s %s was deleted after the step applied it", ref.GVK.Kind, ref.Name)
 		}
-		out = append(out, decision.Component{Finding: readiness.Finding{Name: ref.GVK.Kind + " " + ref.Name, Message: readiness.Missing(ref), Down: true}})
+		out = append(out, decision.Component{
+			IsJob: ref.GVK.Kind == "Job", Finding: readiness.Finding{Name: ref.GVK.Kind + " " + ref.Name, Message: readiness.Missing(ref), Down: true},
+		})
 		o.WorkloadsMissing = o.WorkloadsMissing || ref.GVK.Kind != "Job"
 	}
 	if !u.stepApplied && len(u.workloads) == 0 && !o.WorkloadsMissing {
@@ -94,10 +96,11 @@ func (u *upgrader) jobHealth(ctx context.Context, live *unstructured.Unstructure
 	switch result.State {
 	case readiness.Failed:
 		return []decision.Component{{
-			FailedJob: name, Finding: readiness.Finding{Name: "Job " + name, Message: u.Engine.WhyJobFailed(ctx, live), Stuck: true, Down: true},
+			IsJob: true, FailedJob: name,
+			Finding: readiness.Finding{Name: "Job " + name, Message: u.Engine.WhyJobFailed(ctx, live), Stuck: true, Down: true},
 		}}
 	case readiness.Running:
-		return []decision.Component{{Finding: u.Engine.Finding(ctx, live, result.Message, true)}}
+		return []decision.Component{{IsJob: true, Finding: u.Engine.Finding(ctx, live, result.Message, true)}}
 	case readiness.Complete:
 	}
 	return nil

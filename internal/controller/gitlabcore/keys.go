@@ -32,7 +32,8 @@ func (r *Reconciler) guardLoss(ctx context.Context, p *pass, in plan.Inputs) out
 		}
 		return outcome.Continue{}
 	}
-	keys, err := r.observeKeys(ctx, p, in)
+	seen, err := r.observeKeys(ctx, p, in)
+	keys := decision.Keys{Core: p.core, Now: p.Now, Secrets: seen.secrets, Listed: seen.listed}
 	var generator *v2alpha1.GitLabSecrets
 	if err == nil {
 		generator, err = r.observeGenerator(ctx, p, &keys)
@@ -44,7 +45,10 @@ func (r *Reconciler) guardLoss(ctx context.Context, p *pass, in plan.Inputs) out
 		return outcome.Continue{}
 	}
 	verdict := decision.CheckKeys(keys)
-	if p.Suspended {
+	if err := r.recordDigests(ctx, p, seen, verdict.GivenUp); err != nil {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err} // The next pass finds the acceptance again.
+	}
+	if p.CheckedKeys = seen.versions; p.Suspended {
 		p.keys = verdict.Condition
 		return outcome.Continue{}
 	}
@@ -93,11 +97,12 @@ func (p *pass) lossAccepted() bool {
 
 func (p *pass) keysLost() bool { return p.lostKeys != nil && p.lostKeys.Stops() }
 
-// observeGenerator returns the GitLabSecrets of a release if that declares every Secret that is missing, and else nil.
+// observeGenerator returns the GitLabSecrets of a release if that declares every Secret that is missing and reports the whole loss, and else nil.
 func (r *Reconciler) observeGenerator(ctx context.Context, p *pass, keys *decision.Keys) (*v2alpha1.GitLabSecrets, error) {
 	missing := slices.DeleteFunc(slices.Clone(keys.Secrets), func(s decision.KeySecret) bool { return s.Present || !s.Recorded })
 	generated := slices.Contains(p.OldStatus.RenderedKinds, object.KindKey(v2alpha1.GroupVersion.WithKind(v2alpha1.KindGitLabSecrets)))
-	if !generated || p.OldStatus.HooksVersion == "" || len(missing) == 0 {
+	replaced := slices.ContainsFunc(keys.Secrets, func(s decision.KeySecret) bool { return s.OtherKeys })
+	if !generated || p.OldStatus.HooksVersion == "" || len(missing) == 0 && !replaced {
 		return nil, nil
 	}
 	var list v2alpha1.GitLabSecretsList
@@ -112,8 +117,9 @@ func (r *Reconciler) observeGenerator(ctx context.Context, p *pass, keys *decisi
 		return nil, nil
 	}
 	generator := &list.Items[at]
+	keys.GeneratorCreated = generator.CreationTimestamp.Time
 	declared := persistentIn(&generator.Spec)
-	if slices.ContainsFunc(missing, func(s decision.KeySecret) bool { return !slices.Contains(declared, s.Name) }) {
+	if replaced || slices.ContainsFunc(missing, func(s decision.KeySecret) bool { return !slices.Contains(declared, s.Name) }) {
 		return nil, nil
 	}
 	keys.Generator = generator.Name

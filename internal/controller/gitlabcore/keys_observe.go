@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -40,6 +41,21 @@ type seenKeys struct {
 	listed   bool
 	record   string
 	versions map[string]string
+	// digests are those of the keys in each Secret that is compared, and stored the earlier ones. Both are nil where none is.
+	digests map[string][]string
+	stored  *release.KeyDigests
+	// inherited says that the stored ones may be those of an earlier resource, and expired that they were written since.
+	inherited, expired bool
+}
+
+// hasDigests reports whether there are keys to compare, so that the Secret with their digests matters.
+func (s seenKeys) hasDigests() bool {
+	for name, digests := range s.digests {
+		if len(digests) > 0 || len(s.stored.Secrets[name]) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (m *KeySecrets) get(instance types.NamespacedName) (seenKeys, bool) {
@@ -58,6 +74,14 @@ func (m *KeySecrets) put(instance types.NamespacedName, seen seenKeys) {
 	m.last[instance] = seen
 }
 
+// expire makes the next reconcile read the Secrets again. They still wake the instance.
+func (m *KeySecrets) expire(instance types.NamespacedName) {
+	if seen, known := m.get(instance); known {
+		seen.expired = true
+		m.put(instance, seen)
+	}
+}
+
 func (m *KeySecrets) forget(instance types.NamespacedName) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -70,24 +94,25 @@ func (m *KeySecrets) users(_ context.Context, secret *metav1.PartialObjectMetada
 	defer m.mu.Unlock()
 	var out []reconcile.Request
 	for instance, seen := range m.last {
-		if _, uses := seen.versions[secret.Name]; uses && instance.Namespace == secret.Namespace {
+		_, uses := seen.versions[secret.Name]
+		if (uses || seen.hasDigests() && seen.stored.Name == secret.Name) && instance.Namespace == secret.Namespace {
 			out = append(out, reconcile.Request{NamespacedName: instance})
 		}
 	}
 	return out
 }
 
-func (r *Reconciler) observeKeys(ctx context.Context, p *pass, in plan.Inputs) (decision.Keys, error) {
+func (r *Reconciler) observeKeys(ctx context.Context, p *pass, in plan.Inputs) (seenKeys, error) {
 	instance := client.ObjectKeyFromObject(p.core)
 	seen, known := r.KeySecrets.get(instance)
 	if !known || !r.keysUnchanged(ctx, p, seen) {
 		var err error
 		if seen, err = r.readKeys(ctx, p, in); err != nil {
-			return decision.Keys{}, err
+			return seenKeys{}, err
 		}
 		r.KeySecrets.put(instance, seen)
 	}
-	return decision.Keys{Core: p.core, Now: p.Now, Secrets: seen.secrets, Listed: seen.listed}, nil
+	return seen, nil
 }
 
 // keysUnchanged asks the caches whether the record and the Secrets are as they were read.
@@ -98,11 +123,15 @@ func (r *Reconciler) keysUnchanged(ctx context.Context, p *pass, seen seenKeys) 
 		err := reader.Get(ctx, client.ObjectKey{Namespace: p.core.Namespace, Name: name}, cached)
 		return client.IgnoreNotFound(err) == nil && cached.ResourceVersion == resourceVersion
 	}
-	if !seen.listed || !has(r.Cached, "ConfigMap", version.RecordName(p.core.Name), seen.record) {
+	if !seen.listed || seen.expired || seen.inherited && !p.recovered || !has(r.Cached, "ConfigMap", version.RecordName(p.core.Name), seen.record) {
+		return false
+	}
+	secrets := cmp.Or[client.Reader](r.Engine.SecretVersions, r.Engine.Client)
+	if seen.hasDigests() && !has(secrets, "Secret", seen.stored.Name, seen.stored.ResourceVersion) {
 		return false
 	}
 	for name, resourceVersion := range seen.versions {
-		if !has(cmp.Or[client.Reader](r.Engine.SecretVersions, r.Engine.Client), "Secret", name, resourceVersion) {
+		if !has(secrets, "Secret", name, resourceVersion) {
 			return false
 		}
 	}
@@ -120,6 +149,8 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 		return seenKeys{}, err
 	}
 	seen := seenKeys{listed: database.Secrets != nil, record: record.ResourceVersion, versions: map[string]string{}}
+	// Other Secrets on the record hold passwords and certificates, which are rotated.
+	compared, keys := slices.Concat(names.all(), keyNamesOf(binding.Set{Places: database.Bindings}).all()), map[string][]string{}
 	for _, name := range slices.Concat(names.all(), database.Secrets) {
 		if _, read := seen.versions[name]; read || len(validation.IsDNS1123Subdomain(name)) > 0 || len(seen.secrets) == maxKeySecrets {
 			continue
@@ -136,8 +167,12 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 		}
 		seen.secrets = append(seen.secrets, secret)
 		seen.versions[name] = live.ResourceVersion
+		if slices.Contains(compared, name) {
+			keys[name] = keysIn(secret, live.Data)
+		}
 	}
-	return seen, nil
+	err = r.compareKeys(ctx, p, &seen, keys)
+	return seen, err
 }
 
 // keyNames are the Secrets that pods mount their keys from. Each is empty for none.

@@ -23,6 +23,7 @@ import (
 func (u *upgrader) observe(ctx context.Context) (decision.Observation, error) {
 	p := u.p
 	o := decision.Observation{Core: p.core, Path: p.path, Now: p.Now, Requested: p.Requested(), NotStarted: u.notStarted, StepApplied: u.stepApplied}
+	o.LastFailure = u.Preflights.lastFailure(p.core.UID)
 	var err error
 	if u.jobs, err = u.listOfInstance(ctx, p, nil, batchv1.SchemeGroupVersion.WithKind("JobList")); err != nil {
 		return o, err
@@ -78,11 +79,9 @@ func (u *upgrader) observePreparation(ctx context.Context, live *unstructured.Un
 	case readiness.Running:
 		activity := u.Engine.JobActivity(ctx, live)
 		job.Working, job.NeverStarted, job.Obstacle = activity.Working, activity.NeverStarted, activity.Cause
-		job.Unscheduled = activity.Unscheduled
+		job.Unscheduled, job.ContainerStuck = activity.Unscheduled, activity.ContainerStuck
 	case readiness.Failed:
-		if at := strings.Index(result.Message, "; container "); at >= 0 {
-			job.Message, job.Logs = result.Message[:at], result.Message[at:]
-		}
+		job.Logs, job.BatchedPending = result.Logs, result.BatchedPending
 		if len(result.Failures) > 0 {
 			job.Message = strings.Join(result.Failures[:min(len(result.Failures), 4)], "; ")
 		}

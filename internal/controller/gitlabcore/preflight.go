@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -26,6 +27,8 @@ const preflightInterval = 10 * time.Minute
 type Preflights struct {
 	mu   sync.Mutex
 	last map[types.UID]preflight
+	// failures are what the Jobs before a hop found last. A retry names it, and no event repeats it.
+	failures map[types.UID]*decision.Failure
 }
 
 type preflight struct {
@@ -55,6 +58,26 @@ func (m *Preflights) forget(owner types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.last, owner)
+}
+
+func (m *Preflights) lastFailure(owner types.UID) *decision.Failure {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.failures[owner]
+}
+
+// noteFailure takes nil for none.
+func (m *Preflights) noteFailure(owner types.UID, failure *decision.Failure) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if failure == nil {
+		delete(m.failures, owner)
+		return
+	}
+	if m.failures == nil {
+		m.failures = map[types.UID]*decision.Failure{}
+	}
+	m.failures[owner] = failure
 }
 
 // preflight says whether the running chart may be left. Every chart on the way has to render: what runs is not left for a version

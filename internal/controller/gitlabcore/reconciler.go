@@ -104,6 +104,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	owner := release.OwnerOf(plan.OfGitLabCore(core), v2alpha1.KindGitLabCore)
 	if !core.DeletionTimestamp.IsZero() {
 		r.Preflights.forget(core.UID)
+		r.Preflights.noteFailure(core.UID, nil)
 		r.saveAtDeletion(ctx, core)
 		_, result, err := r.Engine.Finalize(ctx, owner, core, v2alpha1.FinalizerGitLabCore, r.Now())
 		return result, err

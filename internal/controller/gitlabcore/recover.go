@@ -90,6 +90,17 @@ func (r *Reconciler) interrupted(ctx context.Context, p *pass) (bool, error) {
 	return slices.ContainsFunc(slices.Concat(jobs, deployments), upgrade.Interrupted), err
 }
 
+// startsRecorded reports whether a restored instance runs its recorded version although it cannot go to the one that it asks for.
+// It does where that is a later one and GitLab is down. A lower one may be that of a database which was restored on purpose, and
+// running pods must not get values that are meant for another chart.
+func (r *Reconciler) startsRecorded(ctx context.Context, p *pass, asked string) (bool, error) {
+	if later := (version.Record{Attempted: asked}).Ahead(version.RecordOf(&p.core.Status)); !later {
+		return false, nil
+	}
+	webservices, err := r.listOfInstance(ctx, p, map[string]string{upgrade.LabelComponent: "webservice"}, appsv1.SchemeGroupVersion.WithKind("DeploymentList"))
+	return len(webservices) == 0, err
+}
+
 // storeRecovered writes a recovered version into the status. That waits until the spec has passed the checks of a new resource,
 // so that a hand-written record cannot buy the leniency that a running release gets.
 func (r *Reconciler) storeRecovered(ctx context.Context, p *pass) outcome.Outcome {

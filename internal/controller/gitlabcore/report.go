@@ -33,6 +33,9 @@ func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ct
 		r.sendEvents(p, after)
 		r.sendPreparationEvents(p, after)
 	}
+	if reported && p.action.Holds() {
+		r.Preflights.noteFailure(p.core.UID, p.action.Failure)
+	}
 	if p.action.Holds() || p.heldValues != nil {
 		result.RequeueAfter = min(result.RequeueAfter, reconciler.Interval) // A failed preflight is tried again.
 	}
@@ -69,6 +72,7 @@ func (p *pass) says(o outcome.Outcome) release.Report {
 		}
 		if refused, ok := o.(outcome.Refuse); ok && p.Step == release.Upgrading {
 			progress.Status, progress.Reason, progress.Message = metav1.ConditionFalse, string(refused.Reason), p.Secrets.Clean(refused.Message)
+			progress.Message += decision.WaitingPatch(p.core, p.path)
 		}
 		if progress.Status == metav1.ConditionTrue && p.keysLost() {
 			progress.Status, progress.Reason = metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets
@@ -139,8 +143,11 @@ func (r *Reconciler) sendPreparationEvents(p *pass, after *v2alpha1.GitLabCore) 
 		p.notices = append(p.notices, notice{corev1.EventTypeNormal, v2alpha1.EventUpgradeCanceled, "the upgrade to chart " + before.Version + " is canceled"})
 	}
 	was := apimeta.FindStatusCondition(p.OldStatus.Conditions, v2alpha1.ConditionUpgradeable)
-	if is := apimeta.FindStatusCondition(after.Status.Conditions, v2alpha1.ConditionUpgradeable); is != nil &&
-		(is.Reason == v2alpha1.ReasonPreflightFailed || is.Reason == v2alpha1.ReasonBackupFailed) && (was == nil || decision.FindingOf(was) != decision.FindingOf(is)) {
+	is := apimeta.FindStatusCondition(after.Status.Conditions, v2alpha1.ConditionUpgradeable)
+	failed := is != nil && (is.Reason == v2alpha1.ReasonPreflightFailed || is.Reason == v2alpha1.ReasonBackupFailed)
+	last, now := r.Preflights.lastFailure(p.core.UID), p.action.Failure
+	otherFinding := last != nil && now != nil && last.Finding != now.Finding
+	if failed && (was == nil || was.Reason != is.Reason || otherFinding) {
 		p.notices = append(p.notices, notice{corev1.EventTypeWarning, is.Reason, is.Message})
 	}
 	for _, n := range p.notices {

@@ -2,7 +2,6 @@ package gitlabcore
 
 import (
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -32,7 +31,7 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 	cores := &v2alpha1.GitLabCoreList{}
 	refersBy := func(kind v2alpha1.ValuesReferenceKind) func(*v2alpha1.GitLabCore, client.Object) bool {
 		return func(core *v2alpha1.GitLabCore, to client.Object) bool {
-			return refersTo(&core.Spec, kind, to) || awaitsRecord(core, to)
+			return refersTo(&core.Spec, kind, to) || awaitsRecord(core, kind, to)
 		}
 	}
 	b := builder.ControllerManagedBy(mgr).
@@ -96,13 +95,16 @@ func refersTo(spec *v2alpha1.GitLabCoreSpec, kind v2alpha1.ValuesReferenceKind, 
 	return false
 }
 
-// awaitsRecord reports whether an object may keep a new resource from being applied: a record, or a Secret that it waits for.
-func awaitsRecord(core *v2alpha1.GitLabCore, o metav1.Object) bool {
+// awaitsRecord reports whether an object may keep a new resource from being applied: the record of any instance, since two may
+// name one database, or a Secret while it waits for some.
+func awaitsRecord(core *v2alpha1.GitLabCore, kind v2alpha1.ValuesReferenceKind, o metav1.Object) bool {
 	if core.Status.RanVersion() != "" {
 		return false
 	}
-	owner, record := version.RecordOwner(o.GetName())
-	initialized := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionInitialized)
-	named := initialized != nil && strings.Contains(initialized.Message, " "+o.GetName()) && strings.Contains(initialized.Message, version.RecordName(""))
-	return named || record && owner == core.Name || o.GetName() == version.ChartInfoName(core.Name)
+	if kind == v2alpha1.ValuesReferenceSecret {
+		initialized := apimeta.FindStatusCondition(core.Status.Conditions, v2alpha1.ConditionInitialized)
+		return initialized != nil && initialized.Reason == v2alpha1.ReasonWaitingForSecrets
+	}
+	_, record := version.RecordOwner(o.GetName())
+	return record || o.GetName() == version.ChartInfoName(core.Name)
 }

@@ -40,9 +40,14 @@ func (r *Reconciler) gather(ctx context.Context, p *pass) (plan.Inputs, outcome.
 		}
 	}
 	if p.recovered && p.upgradeable.Stops() && !p.keepsUp() {
-		// Falling back to the recorded version could migrate a database that was restored on purpose.
-		p.Step = release.Planning
-		return in, p.upgradeable
+		starts, err := r.startsRecorded(ctx, p, in.Target)
+		if err != nil {
+			return in, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
+		}
+		if !starts {
+			p.Step = release.Planning
+			return in, p.upgradeable
+		}
 	}
 	asked := in.Target
 	if p.upgradeable.Stops() && p.core.Status.RanVersion() != "" {

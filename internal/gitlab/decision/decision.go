@@ -1,7 +1,7 @@
 // Package decision chooses the next action of an upgrade from what was observed.
 //
 // Decide is a pure function and keeps nothing between calls. The reconciler observes the cluster, calls it, performs the action,
-// and repeats that until an action ends the reconcile. A restart of the operator therefore changes no decision.
+// and repeats that until an action ends the reconcile. A restart of the operator therefore changes no action.
 package decision
 
 import (
@@ -59,6 +59,8 @@ type Action struct {
 	Job string
 	// Passed has the steps Preflight and Backup if they count for this hop.
 	Passed []v2alpha1.UpgradeStep
+	// Failure is what a hop is held for, nil where nothing has failed.
+	Failure *Failure
 	// Retrying says that the awaited Job has failed and Kubernetes tries it again.
 	Retrying bool
 }

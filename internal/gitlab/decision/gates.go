@@ -138,6 +138,9 @@ func (p preparation) holdAtGate() Action {
 func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action {
 	action, status := p.action(HoldAndApplyValues), &p.Core.Status
 	action.Upgrade.Step, action.Upgrade.ValuesHeld = step, p.holdsValues()
+	if refused, ok := why.(outcome.Refuse); ok {
+		action.Failure = &Failure{Finding: refused.Message}
+	}
 	if before := status.Upgrade; before != nil && before.Version == p.hop.Version && before.Step == step {
 		action.Upgrade.StepStartedAt = before.StepStartedAt
 	}

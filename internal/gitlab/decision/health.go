@@ -65,7 +65,7 @@ func (d decider) describe(components []Component) string {
 func (d decider) blame(wayOn string) string {
 	var names []string
 	for _, c := range d.Unhealthy {
-		if !strings.HasPrefix(c.Name, "Job ") {
+		if !c.IsJob {
 			names = append(names, c.Name)
 		}
 	}

@@ -21,6 +21,8 @@ type KeySecret struct {
 	Rails, HostKeys bool
 	// Present says that it exists and has its keys, and Recorded that the version record lists it as seen.
 	Present, Recorded bool
+	// OtherKeys says that it is present, but without keys that it had before.
+	OtherKeys bool
 }
 
 // Keys is what is observed of the keys of an instance that has run.
@@ -33,6 +35,8 @@ type Keys struct {
 	// Generator is the GitLabSecrets that declares the missing ones, if any. GeneratorDeleted says that it was deleted, which asks for new keys.
 	Generator        string
 	GeneratorDeleted bool
+	// GeneratorCreated is when the GitLabSecrets of the release was created, zero where that is not known.
+	GeneratorCreated time.Time
 }
 
 // KeysVerdict says whether an instance may go on with the keys that it has.
@@ -43,56 +47,72 @@ type KeysVerdict struct {
 	Outcome outcome.Outcome
 	// Known are the Secrets that the version record has to list.
 	Known []string
+	// GivenUp are the Secrets whose earlier keys have to be forgotten, since a person has accepted others.
+	GivenUp []string
 	// Regenerate says that a loss has just been accepted, so that the hooks have to run again.
 	Regenerate bool
 }
 
-// CheckKeys finds the Secrets that existed and are gone. The chart's hook would make up new keys for them, and the next restart
-// would destroy the last copy of the old ones, which is in the running pods.
+// CheckKeys finds the Secrets that existed and are gone, or have other keys. The chart's hook would make up keys that are missing, and
+// the next restart would destroy the last copy of the old ones, which is in the running pods.
 func CheckKeys(k Keys) KeysVerdict {
 	verdict := KeysVerdict{Outcome: outcome.Continue{}}
 	before := apimeta.FindStatusCondition(k.Core.Status.Conditions, v2alpha1.ConditionKeysPresent)
-	var lost []string
-	for _, secret := range k.Secrets {
-		switch {
-		case secret.Present:
-			verdict.Known = append(verdict.Known, secret.Name)
-		case !k.GeneratorDeleted && k.existed(secret, before):
-			verdict.Known = append(verdict.Known, secret.Name)
-			lost = append(lost, secret.Name)
-		}
-	}
-	if len(lost) == 0 {
-		if len(verdict.Known) > 0 || before != nil {
-			verdict.Condition = &metav1.Condition{
-				Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionTrue, Reason: v2alpha1.ReasonKeysFound,
-				Message: "no Secret that the stored data depends on is lost",
-			}
-		}
-		return verdict
-	}
-
-	since := k.Now
+	since, generatorIsNew := k.Now, k.GeneratorDeleted
 	if before != nil && before.Status == metav1.ConditionFalse {
 		since = before.LastTransitionTime.Time
+		generatorIsNew = generatorIsNew || !k.GeneratorCreated.Before(since) // It can be deleted and recreated within one reconcile.
 	}
-	entries := make([]string, len(lost))
-	for i, name := range lost {
-		entries[i] = name + "@" + strconv.FormatInt(since.Unix(), 10)
+	var missing, replaced []string
+	for _, secret := range k.Secrets {
+		switch {
+		case secret.OtherKeys && (generatorIsNew || k.accepts(since, secret.Name)):
+			verdict.GivenUp = append(verdict.GivenUp, secret.Name)
+		case secret.OtherKeys:
+			replaced = append(replaced, secret.Name)
+		case secret.Present:
+		case k.GeneratorDeleted:
+			verdict.GivenUp = append(verdict.GivenUp, secret.Name)
+			continue
+		case k.existed(secret, before):
+			missing = append(missing, secret.Name)
+		default:
+			continue
+		}
+		verdict.Known = append(verdict.Known, secret.Name)
 	}
-	accepted := listed(k.Core, v2alpha1.AnnotationAcceptLostSecrets)
-	verdict.Condition = &metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionFalse}
-	if slices.ContainsFunc(entries, func(entry string) bool { return !slices.Contains(accepted, entry) }) {
-		verdict.Condition.Reason = v2alpha1.ReasonSecretLost
-		verdict.Condition.Message = k.describeLoss(lost, entries)
-		verdict.Outcome = wait(v2alpha1.ReasonWaitingForSecrets, verdict.Condition.Message)
+
+	found := &metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionFalse}
+	switch {
+	case len(replaced) > 0 || !k.accepts(since, missing...):
+		found.Reason, found.Message = v2alpha1.ReasonSecretLost, k.describeLoss(since, missing, replaced)
+		verdict.Outcome = wait(v2alpha1.ReasonWaitingForSecrets, found.Message)
+	case len(missing) > 0:
+		found.Reason = v2alpha1.ReasonLossAccepted
+		found.Message = "the loss of Secret " + strings.Join(missing, ", ") + " is accepted; there are no new keys yet. If it exists and is empty, delete it"
+		verdict.Regenerate = before == nil || before.Reason != v2alpha1.ReasonLossAccepted
+	case len(verdict.Known) > 0 || before != nil:
+		found.Status, found.Reason, found.Message = metav1.ConditionTrue, v2alpha1.ReasonKeysFound, "no Secret that the stored data depends on is lost"
+	default:
 		return verdict
 	}
-	verdict.Condition.Reason = v2alpha1.ReasonLossAccepted
-	verdict.Condition.Message = "the loss of Secret " + strings.Join(lost, ", ") + " is accepted; there are no new keys yet. " +
-		"If it exists and is empty, delete it"
-	verdict.Regenerate = before == nil || before.Reason != v2alpha1.ReasonLossAccepted
+	verdict.Condition = found
 	return verdict
+}
+
+// acceptance returns the entries of the annotation that accept the loss of Secrets which began at a time.
+func acceptance(since time.Time, names []string) []string {
+	entries := make([]string, len(names))
+	for i, name := range names {
+		entries[i] = name + "@" + strconv.FormatInt(since.Unix(), 10)
+	}
+	return entries
+}
+
+// accepts reports whether a person has accepted the loss of all the Secrets.
+func (k Keys) accepts(since time.Time, names ...string) bool {
+	accepted := listed(k.Core, v2alpha1.AnnotationAcceptLostSecrets)
+	return !slices.ContainsFunc(acceptance(since, names), func(entry string) bool { return !slices.Contains(accepted, entry) })
 }
 
 // existed reports whether a missing Secret was there before. Without a list in the record, the condition shows that the keys were
@@ -107,12 +127,20 @@ func (k Keys) existed(secret KeySecret, before *metav1.Condition) bool {
 	return before != nil && before.Status == metav1.ConditionFalse
 }
 
-func (k Keys) describeLoss(lost, entries []string) string {
-	accept := annotate(k.Core, v2alpha1.AnnotationAcceptLostSecrets, strings.Join(entries, ","))
+func (k Keys) describeLoss(since time.Time, missing, replaced []string) string {
+	accept := annotate(k.Core, v2alpha1.AnnotationAcceptLostSecrets, strings.Join(acceptance(since, slices.Concat(missing, replaced)), ","))
 	if k.Generator != "" {
 		accept = fmt.Sprintf("kubectl delete gitlabsecrets -n %s %s", k.Core.Namespace, k.Generator)
 	}
-	return fmt.Sprintf("Secret %s is missing or has no keys, and stored data depends on it. No hook runs and no pod is replaced until it is back. "+
-		"Restore it from a backup, or copy the keys from a running pod; do not restart the pods, which may have the last copy. "+
-		"To give up that data and go on with new keys: %s", strings.Join(lost, ", "), accept)
+	text, back := "", "it is back"
+	if len(replaced) > 0 {
+		text = "Secret " + strings.Join(replaced, ", ") + " has other keys than before, and stored data depends on the earlier ones. "
+		back = "the keys are back"
+	}
+	if len(missing) > 0 {
+		text += "Secret " + strings.Join(missing, ", ") + " is missing or has no keys, and stored data depends on it. "
+	}
+	return text + "No hook runs and no pod is replaced until " + back + ". " +
+		"Restore it from a backup, or copy the keys from a running pod; do not restart the pods, which may have the last copy. " +
+		"To give up that data and go on with new keys: " + accept
 }

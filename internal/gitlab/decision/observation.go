@@ -40,10 +40,21 @@ type Observation struct {
 	// RunningChartMissing says that the running version cannot be rendered.
 	RunningChartMissing bool
 
+	// LastFailure is Action.Failure of the last reconcile that held the hop. It is nil after a restart of the operator.
+	LastFailure *Failure
+
 	// NotStarted says why StartPreflight or StartBackup created no Job in this reconcile. Continue means that there is nothing to run.
 	NotStarted map[v2alpha1.UpgradeStep]outcome.Outcome
 	// StepApplied says that ApplyStep has succeeded in this reconcile.
 	StepApplied bool
+}
+
+// Failure is why a preflight or a backup keeps a hop from beginning.
+type Failure struct {
+	// Finding says what is wrong, without the parts that change with each retry.
+	Finding string
+	// Repeated says that a Job has found it, and that another one checks it again.
+	Repeated bool
 }
 
 // Job is a live Job.
@@ -60,8 +71,10 @@ type Job struct {
 	Message, Logs string
 	// Obstacle is what holds up its pod, if the cluster says.
 	Obstacle string
-	// Unscheduled says that its pod has no node.
-	Unscheduled bool
+	// Unscheduled says that its pod has no node, and ContainerStuck that the obstacle is in one of its containers.
+	Unscheduled, ContainerStuck bool
+	// BatchedPending says that a preflight has found batched background migrations that are pending.
+	BatchedPending bool
 
 	// Outdated says that a person has changed the spec since it was created, or is deleting it. Suspending is no such change.
 	Outdated bool
@@ -89,6 +102,8 @@ type Component struct {
 	readiness.Finding
 	// App is the label app of a workload, such as gitaly. It is empty for a Job.
 	App string
+	// IsJob says that it is a Job.
+	IsJob bool
 	// FailedJob is the name of a Job that failed for good.
 	FailedJob string
 }

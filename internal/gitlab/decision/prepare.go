@@ -1,6 +1,7 @@
 package decision
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -47,7 +48,7 @@ func (p preparation) decidePreflight() Action {
 	age := p.Now.Sub(job.At)
 	switch {
 	case p.Unresolved != "":
-		return p.preflightFailed(p.Unresolved)
+		return p.preflightFailed(p.Unresolved, Failure{Finding: p.Unresolved})
 	case !exists && p.spec.SkipPreflight:
 		return Action{}
 	case !exists:
@@ -59,30 +60,45 @@ func (p preparation) decidePreflight() Action {
 	case job.State == readiness.Complete:
 		return Action{}
 	case job.State == readiness.Failed:
-		if strings.Contains(job.Message, upgrade.BatchedPendingRemedy) {
+		if job.BatchedPending {
 			job.Message += p.blame("set spec.upgrade.skipBatchedMigrationCheck until the hop has begun")
 		}
-		return p.preflightFailed(job.Message + retrySentence + job.Logs)
+		return p.preflightFailed(job.Message+retrySentence+job.Logs, Failure{Finding: job.Message, Repeated: true})
 	}
-	switch obstacle := p.obstacle(job); {
-	case strings.Contains(obstacle, " per Container"): // The words of a LimitRange.
-		return p.preflightFailed(obstacle + "; the containers that pull the new images request 10m of CPU, up to 100m, and 32Mi of memory: " +
-			"allow that in the LimitRange, or set spec.upgrade.skipPreflight")
-	case obstacle != "" && strings.HasPrefix(job.Obstacle, "container "):
-		return p.preflightFailed(obstacle + "; check the image, its pull secrets and the pod's other settings")
-	case obstacle != "":
-		return p.preflightFailed(obstacle + "; it goes on by itself once that cause is removed")
+	if obstacle := p.obstacle(job); obstacle != "" {
+		return p.preflightFailed(obstacle+obstacleRemedy(job), cannotStart(job, obstacle))
 	}
 	// A failure stays in the status while it is checked again, so that its alert keeps firing.
-	last := p.lastPreflightFailure()
-	if last != nil && (last.ObservedGeneration == p.Core.Generation && strings.Contains(last.Message, retrySentence) || !p.clear) {
-		return p.preflightFailed(FindingOf(last) + retrySentence + ", and Job " + job.Name + " does so now")
+	last, known := p.lastPreflightFailure(), cmp.Or(p.LastFailure, &Failure{Finding: "the last preflight has failed", Repeated: true})
+	if last == nil || p.clear && (last.ObservedGeneration != p.Core.Generation || !known.Repeated) {
+		return p.running(job)
 	}
-	return p.running(job)
+	return p.preflightFailed(known.Finding+retrySentence+", and Job "+job.Name+" does so now", Failure{Finding: known.Finding, Repeated: true})
 }
 
-func (p preparation) preflightFailed(message string) Action {
-	return p.hold(v2alpha1.UpgradePreflight, outcome.Refuse{Reason: v2alpha1.ReasonPreflightFailed, Message: message})
+func obstacleRemedy(job Job) string {
+	switch {
+	case strings.Contains(job.Obstacle, " per Container"): // The API server's words for a LimitRange.
+		return "; the containers that pull the new images request 10m of CPU, up to 100m, and 32Mi each of memory and ephemeral storage: " +
+			"allow that in the LimitRange, or set spec.upgrade.skipPreflight"
+	case job.ContainerStuck:
+		return "; check the image, its pull secrets and the pod's other settings"
+	}
+	return "; it goes on by itself once that cause is removed"
+}
+
+// cannotStart is the failure of a Job with an obstacle. The state of a container changes with each of the kubelet's tries.
+func cannotStart(job Job, obstacle string) Failure {
+	if job.ContainerStuck {
+		return Failure{Finding: "Job " + job.Name + " cannot start"}
+	}
+	return Failure{Finding: obstacle}
+}
+
+func (p preparation) preflightFailed(message string, failure Failure) Action {
+	action := p.hold(v2alpha1.UpgradePreflight, outcome.Refuse{Reason: v2alpha1.ReasonPreflightFailed, Message: message})
+	action.Failure = &failure
+	return action
 }
 
 // lastPreflightFailure returns the condition of the last reconcile if the preflight of the same hop failed in it.
@@ -92,16 +108,6 @@ func (d decider) lastPreflightFailure() *metav1.Condition {
 		return nil
 	}
 	return c
-}
-
-// FindingOf is what a condition about a failed preflight or backup says, without the parts that change with each retry.
-func FindingOf(c *metav1.Condition) string {
-	text, _, _ := strings.Cut(c.Message, retrySentence)
-	text, _, _ = strings.Cut(text, "; container ")
-	if _, finding, explained := strings.Cut(text, ": "); explained {
-		return finding
-	}
-	return text
 }
 
 // decideBackup returns no action once the upgrade has a recent backup, or needs none. Unless the hop is clear to begin it starts
@@ -118,7 +124,8 @@ func (p preparation) decideBackup() Action {
 		return Action{}
 	}
 	old, retry := p.Now.Sub(job.At) >= maxResultAge, job.Outdated || p.Requested
-	failure := p.obstacle(job)
+	message := p.obstacle(job)
+	failure := cannotStart(job, message)
 	switch job.State {
 	case readiness.Complete:
 		if (old || job.Unverified) && p.clear {
@@ -126,9 +133,9 @@ func (p preparation) decideBackup() Action {
 		}
 		return Action{}
 	case readiness.Failed:
-		failure, retry = job.Message+job.Logs, retry || old
+		message, failure, retry = job.Message+job.Logs, Failure{Finding: job.Message}, retry || old
 	case readiness.Running:
-		if failure == "" {
+		if message == "" {
 			return p.running(job)
 		}
 	}
@@ -139,8 +146,10 @@ func (p preparation) decideBackup() Action {
 	if len(p.unhealthyOf(repositories()...)) > 0 {
 		wayOn = "leave out the repositories with [--skip, repositories] in spec.upgrade.backup.extraArgs, or " + wayOn
 	}
-	failure += p.blame(wayOn)
-	return p.hold(v2alpha1.UpgradeBackup, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: readiness.WithRerun(failure, p.Core.Namespace, job.Name)})
+	message = readiness.WithRerun(message+p.blame(wayOn), p.Core.Namespace, job.Name)
+	action := p.hold(v2alpha1.UpgradeBackup, outcome.Refuse{Reason: v2alpha1.ReasonBackupFailed, Message: message})
+	action.Failure = &failure
+	return action
 }
 
 // backedUpEarlier reports whether the backup of an earlier hop counts for this one. A new major gets its own, since it may remove the

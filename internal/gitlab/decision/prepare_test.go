@@ -6,7 +6,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/testing/upgradesim"
@@ -28,7 +27,7 @@ func beforePatch(job decision.Job, down ...string) decision.Observation {
 
 func TestAHeldHopNamesAWayOnThatWorks(t *testing.T) {
 	backup := decision.Job{Step: v2alpha1.UpgradeBackup, State: readiness.Failed}
-	pending := decision.Job{Step: v2alpha1.UpgradePreflight, State: readiness.Failed, Message: upgrade.BatchedPendingRemedy}
+	pending := decision.Job{Step: v2alpha1.UpgradePreflight, State: readiness.Failed, Message: "wait for them", BatchedPending: true}
 	limited := beforePatch(decision.Job{
 		Step: v2alpha1.UpgradePreflight, NeverStarted: true, Obstacle: "minimum cpu usage per Container is 100m, but request is 10m",
 	})

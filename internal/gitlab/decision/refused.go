@@ -5,6 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
@@ -44,6 +45,7 @@ func HeldValues(s *v2alpha1.GitLabCoreStatus) *metav1.Condition {
 func (r Refusal) holdsValues() bool {
 	status := &r.Core.Status
 	waiting := status.Upgrade != nil && status.Upgrade.Step.Prepares()
+	followsRunning := r.Core.Spec.Version.Type != v2alpha1.VersionStatic && version.Covers(r.Core.Spec.Version, status.Version)
 	switch {
 	case !r.ValuesChanged || !Cancelable(status) || r.Version == status.Version:
 		return false
@@ -51,7 +53,7 @@ func (r Refusal) holdsValues() bool {
 		return true
 	case status.HooksVersion == "":
 		return false // A restored instance knows no other values.
-	case r.Version == "" && r.Core.Spec.Version.Type != v2alpha1.VersionStatic:
+	case r.Version == "" && followsRunning:
 		return false // Only the repository does not answer.
 	case waiting:
 		return status.TargetVersion != r.Version
@@ -61,7 +63,7 @@ func (r Refusal) holdsValues() bool {
 	before := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionUpgradeable)
 	now := condition.Rule{}.From(r.Why)
 	// The status does not have the version, but another one is refused in other words.
-	return before == nil || before.Reason != now.Reason || r.Core.Spec.Version.Type == v2alpha1.VersionStatic && before.Message != condition.Truncate(now.Message)
+	return before == nil || before.Reason != now.Reason || !followsRunning && before.Message != condition.Truncate(now.Message)
 }
 
 // applyFirst says how held values reach the running chart.

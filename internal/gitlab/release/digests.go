@@ -28,6 +28,8 @@ type digests struct {
 	Salt string `json:"salt"`
 	// Uses has an entry for each NAME/KEY that was seen.
 	Uses map[string]digest `json:"uses"`
+	// Keys is nil until keys that stored data depends on were seen.
+	Keys *seenKeys `json:"keys,omitempty"`
 }
 
 type digest struct {
@@ -37,6 +39,15 @@ type digest struct {
 }
 
 func digestsName(key object.ReleaseKey) string { return key.Name + "-" + key.Kind + "-secret-digests" }
+
+// digestsIn reads their Secret. One that does not exist or cannot be read gives none, with a new salt.
+func digestsIn(live *corev1.Secret) digests {
+	var stored digests
+	if json.Unmarshal(live.Data[digestsKey], &stored) != nil || stored.Salt == "" {
+		return digests{Salt: rand.Text()}
+	}
+	return stored
+}
 
 func (u secretUse) String() string { return u.Name + "/" + u.Key }
 
@@ -99,11 +110,8 @@ func (e *Engine) updateDigests(ctx context.Context, p *Pass, uses []secretUse) (
 	if live.ResourceVersion != "" && live.Labels[labelRecord] != key.Name {
 		return digests{}, nil, fmt.Errorf("the operator needs the name of Secret %s and did not write it: rename it", live.Name)
 	}
-	var stored digests
-	if json.Unmarshal(live.Data[digestsKey], &stored) != nil || stored.Salt == "" {
-		stored = digests{Salt: rand.Text()}
-	}
-	next := digests{Salt: stored.Salt, Uses: map[string]digest{}}
+	stored := digestsIn(live)
+	next := digests{Salt: stored.Salt, Uses: map[string]digest{}, Keys: stored.Keys}
 	for _, use := range uses {
 		if entry, known := stored.observe(use, secrets[use.Name], p.Now); known {
 			next.Uses[use.String()] = entry
@@ -119,7 +127,7 @@ func (e *Engine) writeDigests(ctx context.Context, c client.Client, p *Pass, liv
 	if err != nil {
 		return "", fmt.Errorf("encode the digests of Secrets: %w", err)
 	}
-	if len(d.Uses) == 0 || bytes.Equal(text, live.Data[digestsKey]) && metav1.IsControlledBy(live, p.Object) {
+	if len(d.Uses) == 0 && d.Keys == nil || bytes.Equal(text, live.Data[digestsKey]) && metav1.IsControlledBy(live, p.Object) {
 		return live.ResourceVersion, nil
 	}
 	next := live.DeepCopy()

@@ -51,8 +51,8 @@ type JobActivity struct {
 	NeverStarted bool
 	// Cause is what holds it up, if the cluster says.
 	Cause string
-	// Unscheduled says that one of its pods has no node.
-	Unscheduled bool
+	// Unscheduled says that one of its pods has no node, and ContainerStuck that the cause is in a container.
+	Unscheduled, ContainerStuck bool
 }
 
 // JobActivity tells whether a Job can be deleted without interrupting its work.
@@ -69,5 +69,9 @@ func (e *Engine) JobActivity(ctx context.Context, job *unstructured.Unstructured
 			return c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse
 		})
 	})
+	for i := range pods {
+		pods[i].Status.Conditions = nil // Only the containers are left to give a cause.
+	}
+	out.ContainerStuck = out.Cause != "" && out.Cause == readiness.Cause(pods)
 	return out
 }

@@ -75,6 +75,8 @@ type Pass struct {
 	Suspended bool
 	// OnSecretChange is empty for a kind that reads no Secret.
 	OnSecretChange v2alpha1.SecretChangePolicy
+	// CheckedKeys has the resource versions at which the Secrets with keys were found sound. No pod is restarted for a later one.
+	CheckedKeys map[string]string
 	// Part tells passes apart whose choices differ.
 	Part string
 	// GitLabVersion is what status.gitlabVersion says; without it, what the chart deploys.

@@ -126,6 +126,11 @@ func (e *Engine) staleWorkloads(ctx context.Context, p *Pass) (stale []workload,
 	if err != nil {
 		return nil, nil, err
 	}
+	for name, checked := range p.CheckedKeys {
+		if live, used := versions[name]; used && live != checked && p.OnSecretChange == v2alpha1.SecretChangeRestart {
+			return nil, nil, fmt.Errorf("the keys in Secret %s changed during the reconcile; the next one checks them", name)
+		}
+	}
 	names := map[string]bool{}
 	for _, w := range workloads {
 		if !slices.ContainsFunc(w.uses, func(u secretUse) bool { return !seen.Uses[u.String()].ChangedAt.IsZero() }) {

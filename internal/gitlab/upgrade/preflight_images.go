@@ -24,8 +24,9 @@ func addPulls(pod *corev1.PodTemplateSpec, main corev1.Container, objects, runni
 		}
 	}
 	// A quota may ask every container for requests and limits, and a LimitRange gives its default to each that has none.
-	limits := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
-	small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("32Mi")}
+	little := resource.MustParse("32Mi")
+	limits := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: little, corev1.ResourceEphemeralStorage: little}
+	small := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: little, corev1.ResourceEphemeralStorage: little}
 	count := 0
 	for _, spec := range podSpecs(objects) {
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {

@@ -27,7 +27,7 @@ func TestThePreflightPullsEveryNewImage(t *testing.T) {
 	if len(pod.Containers) != 2 || pod.Containers[1].Image != "gitaly:new" || len(pod.ImagePullSecrets) != 1 {
 		t.Fatalf("it pulls %v with %v", pod.Containers[1:], pod.ImagePullSecrets)
 	}
-	if limits := pod.Containers[1].Resources.Limits; limits.Cpu().MilliValue() != 100 || limits.Memory().String() != "32Mi" {
+	if limits := pod.Containers[1].Resources.Limits; limits.Cpu().MilliValue() != 100 || limits.Memory().String() != "32Mi" || limits.StorageEphemeral().String() != "32Mi" {
 		t.Errorf("a LimitRange would complete the limits %v", limits)
 	}
 	waits := func(reason string) corev1.ContainerState {

@@ -12,9 +12,6 @@ import (
 // exitNotFound is the exit code of an entry point that does not find its command.
 const exitNotFound = 127
 
-// BatchedPendingRemedy ends the finding that batched background migrations are pending.
-const BatchedPendingRemedy = "wait for them, and resume paused ones"
-
 // reportLine is a line of the script's report. Other text is dropped: what a container writes may hold secrets.
 var reportLine = regexp.MustCompile(`^([a-z-]+) ([a-z_]{1,32}) ([0-9]{1,9})$`)
 
@@ -51,6 +48,16 @@ func Findings(job *unstructured.Unstructured, report string) (failures, unchecke
 	return failures, unchecked
 }
 
+// reportHas reports whether a report has a line with a code.
+func reportHas(report, code string) bool {
+	for line := range strings.Lines(report) {
+		if m := reportLine.FindStringSubmatch(strings.TrimSpace(line)); m != nil && m[1] == code {
+			return true
+		}
+	}
+	return false
+}
+
 func failure(code, which, number string, minimum int) string {
 	switch code {
 	case "postgresql-version":
@@ -77,7 +84,7 @@ func failure(code, which, number string, minimum int) string {
 		return "the connection of the object store" + which + " names a server that the upgrade removes: copy the objects to another store, " +
 			"and change the Secret with the running version first"
 	case "batched-pending":
-		return fmt.Sprintf("batched background migrations%s are pending (%s): %s", which, number, BatchedPendingRemedy)
+		return fmt.Sprintf("batched background migrations%s are pending (%s): wait for them, and resume paused ones", which, number)
 	case "batched-failed":
 		return fmt.Sprintf("batched background migrations%s have failed (%s): retry them under Admin > Monitoring > Background migrations", which, number)
 	}

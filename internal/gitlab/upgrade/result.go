@@ -30,10 +30,12 @@ type Result struct {
 	Evicted bool
 	// Stop is a JSON merge patch that ends what is left of the Job and keeps its report, nil where both are done.
 	Stop []byte
-	// Message says why it is not complete, and how to read the log of a failure.
-	Message string
+	// Message says why it is not complete. Logs goes after it, and says how a failed container ended and how to read its log.
+	Message, Logs string
 	// Failures say what a Job that failed has found, and what to do. Without any, Message is all that is known.
 	Failures []string
+	// BatchedPending says that a preflight has found batched background migrations that are pending.
+	BatchedPending bool
 	// Unchecked names what it could not check.
 	Unchecked []string
 	// Archive is the address of a backup, and Missing what that leaves out.
@@ -67,7 +69,7 @@ func ResultOf(job *unstructured.Unstructured, pods []corev1.Pod) Result {
 		report, _ := json.Marshal(knownLines(out.Report)) // Strings always encode.
 		out.Stop = fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, annotationReport, report)
 	case out.State == readiness.Failed && judged.Pod != nil:
-		out.Message += readiness.LastFailure([]corev1.Pod{withoutPulls(*judged.Pod)})
+		out.Logs = readiness.LastFailure([]corev1.Pod{withoutPulls(*judged.Pod)})
 	}
 	out.At, _ = time.Parse(time.RFC3339, job.GetAnnotations()[annotationCreated])
 	if created := job.GetCreationTimestamp().Time; ended.After(created) && out.State != readiness.Running {
@@ -93,6 +95,7 @@ func (r Result) Warning() string {
 
 func (r *Result) readPreflight(job *unstructured.Unstructured, judged readiness.JobResult) {
 	r.Failures, r.Unchecked = Findings(job, r.Report)
+	r.BatchedPending = reportHas(r.Report, "batched-pending")
 	if judged.Exit != nil && judged.Exit.ExitCode == exitNotFound {
 		r.State, r.NoInterpreter, r.Unchecked = readiness.Complete, true, []string{"PostgreSQL and Redis, because the image has no Ruby"}
 	}

@@ -82,6 +82,11 @@ func (m *Model) correctValues(message string) {
 }
 
 func (m *Model) follow(message string, patient bool) {
+	if strings.Contains(message, "no chart of") {
+		for _, chart := range m.history.Charts {
+			m.Do(Event{Kind: Release, Text: chart})
+		}
+	}
 	if strings.Contains(message, "kubectl annotate") {
 		command := annotateCommand.FindStringSubmatch(message)
 		if !patient || command[1] == v2alpha1.AnnotationApproveUpgrade {
@@ -145,7 +150,7 @@ func (m *Model) Situation() string {
 		}
 	}
 	slices.Sort(causes)
-	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", len(m.lost) > 0, m.rejects, m.workloadGone())
+	situation := fmt.Sprint(slices.Compact(causes), m.blocked != "", len(m.lost) > 0, len(m.replaced) > 0, m.rejects, m.workloadGone())
 	if u := m.core.Status.Upgrade; u != nil {
 		heldForRelease := u.ValuesHeld && m.core.Spec.Version.Type != v2alpha1.VersionStatic
 		situation += fmt.Sprint(u.Step, u.ValuesHeld, heldForRelease, m.reason, m.core.Spec.Suspend, m.copyKept)

@@ -36,7 +36,7 @@ const (
 
 // What happens only in a history that is not replayable.
 const (
-	LoseSecret     Kind = "LoseSecret"     // deletes the Secret Text, until it is mended or a hook generates another one
+	LoseSecret     Kind = "LoseSecret"     // deletes the Secret Text, or with N 1 gives it other keys, until it is mended
 	LoseRecord     Kind = "LoseRecord"     // deletes the version record
 	DeleteWorkload Kind = "DeleteWorkload" // deletes the workload Text
 	Restore        Kind = "Restore"        // restores the resource without its status. With N 0, only Secrets and records come with it
@@ -140,6 +140,9 @@ func Generate(seed uint64) History {
 	h.ExternalGitaly = r.IntN(3) == 0
 	for range r.IntN(7) {
 		h.Events = slices.Insert(h.Events, r.IntN(len(h.Events)), randomLoss(r, h.Charts))
+	}
+	if r.IntN(4) == 0 {
+		h.Events = slices.Insert(h.Events, r.IntN(len(h.Events)), Event{Kind: LoseSecret, Text: []string{railsSecret, hostKeys}[r.IntN(2)], N: 1})
 	}
 	return h
 }

@@ -21,7 +21,7 @@ type facts struct {
 	visible, accepted []string
 	// unknown are those that were lost together with every trace of them.
 	unknown []string
-	// unapplied says that the resource was restored, and nothing was applied since.
+	// unapplied says that the resource was restored, and webservice was not applied since.
 	unapplied bool
 }
 
@@ -148,7 +148,10 @@ func (m *Model) checkRepaired() {
 	if (!m.service || m.workloadGone()) && (repairable || !m.outage) {
 		m.violate("G5: an object stays deleted while the status says %s %s", m.reason, m.blocked)
 	}
-	if m.awaitsStart() && m.blocked == "" && !m.refused() {
+	mayBeOlder := m.reason == v2alpha1.ReasonDowngradeRefused || m.reason == v2alpha1.ReasonVersionUnresolved // Its database may be so too.
+	// Values that were held while the restored pods still ran stay held. The outage is reported then.
+	heldBefore := m.refused() && m.outage && strings.Contains(m.message, "values wait")
+	if m.awaitsStart() && m.blocked == "" && !mayBeOlder && !heldBefore {
 		m.violate("G5: the restored instance stays down while the status says %s", m.reason)
 	}
 	if m.reason == v2alpha1.ReasonWaitingForApproval && !m.core.Spec.Upgrade.RequireApproval && !strings.Contains(m.message, "Gitaly") {
@@ -164,7 +167,7 @@ func (m *Model) checkRepaired() {
 
 // refused reports whether the status says that the version cannot be gone to.
 func (m *Model) refused() bool {
-	return m.reason == v2alpha1.ReasonPreflightRejected || m.reason == v2alpha1.ReasonDowngradeRefused
+	return m.reason == v2alpha1.ReasonPreflightRejected || m.reason == v2alpha1.ReasonDowngradeRefused || m.reason == v2alpha1.ReasonVersionUnresolved
 }
 
 // bothAreNew reports whether an edit of version and values has changed both, also against what the operator saw last, before any hop has begun.
@@ -172,6 +175,9 @@ func (m *Model) bothAreNew(values int) bool {
 	status, target := &m.core.Status, m.target()
 	newValues := values != m.values && strconv.Itoa(values) != status.EffectiveValuesDigest
 	seen := target == status.Version || target == status.TargetVersion || target == status.RejectedVersion
+	if m.unreleased() != nil {
+		seen = m.reason == v2alpha1.ReasonVersionUnresolved
+	}
 	known := status.EffectiveValuesDigest != "" && !m.facts.unapplied // After a restore, nothing says which values ran.
 	return newValues && status.RanVersion() == status.Version && !seen && known
 }
@@ -179,7 +185,8 @@ func (m *Model) bothAreNew(values int) bool {
 // checkValuesFit is called before the running version gets the values of the spec.
 func (m *Model) checkValuesFit() {
 	changes := m.workload("webservice").wanted.values != m.values
-	if changes && m.facts.valuesForTarget && m.target() != m.core.Status.Version && !m.awaitsStart() {
+	asksOther := m.target() != m.core.Status.Version || m.unreleased() != nil
+	if changes && m.facts.valuesForTarget && asksOther && !m.awaitsStart() {
 		m.violate("G5: the running chart gets values that came with version %s", m.target())
 	}
 }

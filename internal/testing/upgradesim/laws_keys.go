@@ -13,14 +13,14 @@ import (
 // unaccepted returns the lost Secrets that no person has given up.
 func (m *Model) unaccepted() []string {
 	return slices.DeleteFunc(slices.Clone(m.lost), func(name string) bool {
-		return slices.Contains(m.facts.accepted, name) || slices.Contains(m.facts.unknown, name)
+		return slices.Contains(m.facts.accepted, name) || slices.Contains(m.facts.unknown, name) && !slices.Contains(m.replaced, name)
 	})
 }
 
 // noteUnknown is called before each reconcile. Only the record says that there were host keys, whereas GitLab never runs without Rails keys.
 func (m *Model) noteUnknown() {
 	unlisted := slices.Contains(m.lost, hostKeys) && !slices.Contains(m.recorded, hostKeys)
-	if unlisted && !slices.Contains(m.facts.visible, hostKeys) {
+	if unlisted && !slices.Contains(m.replaced, hostKeys) && !slices.Contains(m.facts.visible, hostKeys) {
 		m.facts.unknown = append(m.facts.unknown, hostKeys)
 	}
 }
@@ -35,7 +35,7 @@ func (m *Model) checkKeysKept(change string) {
 // checkGeneration is called before a hook makes up the missing Secrets. One that ends before the operator has had a look cannot be stopped.
 func (m *Model) checkGeneration() {
 	for _, name := range m.unaccepted() {
-		if slices.Contains(m.facts.visible, name) && !m.core.Spec.Suspend {
+		if slices.Contains(m.facts.visible, name) && !slices.Contains(m.replaced, name) && !m.core.Spec.Suspend {
 			m.violate("G2: a hook replaces the lost Secret %s", name)
 		}
 	}

@@ -16,7 +16,12 @@ func (w *workload) delete() {
 	w.runs = revision{}
 }
 
-func (m *Model) loseSecret(name string) {
+// loseSecret deletes a Secret, or writes other keys into it.
+func (m *Model) loseSecret(name string, otherKeys bool) {
+	m.replaced = slices.DeleteFunc(m.replaced, func(replaced string) bool { return replaced == name })
+	if otherKeys {
+		m.replaced = append(m.replaced, name)
+	}
 	if slices.Contains(m.lost, name) {
 		return
 	}
@@ -25,10 +30,15 @@ func (m *Model) loseSecret(name string) {
 	m.facts.visible = slices.DeleteFunc(m.facts.visible, func(seen string) bool { return seen == name })
 }
 
+// keysAreBack ends the loss of the chosen Secrets: they have their earlier keys, or the new ones count from now on.
+func (m *Model) keysAreBack(chosen func(name string) bool) {
+	m.lost, m.replaced = slices.DeleteFunc(m.lost, chosen), slices.DeleteFunc(m.replaced, chosen)
+}
+
 // generateKeys is what the hook of a published chart does: it makes up every Secret that is missing.
 func (m *Model) generateKeys() {
 	m.checkGeneration()
-	m.lost = nil
+	m.replaced = slices.Clone(m.lost)
 }
 
 // restore replaces the resource with a copy without status and UID. The operator finds the version in the record. Without one the
@@ -49,7 +59,7 @@ func (m *Model) restore(everything bool) {
 	m.core.Generation = 1
 	m.recovered = true
 	m.copyKept = false // Its digest was in the status.
-	m.pause = hookPause{}
+	m.pause, m.failure = hookPause{}, nil
 	m.reason, m.message, m.blocked = "", "", ""
 	m.facts.mayRetry()
 	m.facts.unapplied = true

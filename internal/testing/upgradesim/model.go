@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
@@ -26,9 +27,10 @@ type Model struct {
 	workloads []workload
 	jobs      []job
 	service   bool
-	// lost are the Secrets with keys that do not exist. Recorded are those that the version record lists, and recordLost says that it is gone.
-	lost, recorded []string
-	recordLost     bool
+	// lost are the Secrets whose keys are gone, and replaced those of them that exist with others. Recorded are those that the version
+	// record lists, and recordLost says that it is gone.
+	lost, replaced, recorded []string
+	recordLost               bool
 	// rejects says that the cluster refuses the objects of later charts.
 	rejects bool
 	// recovered says that the version in the status comes from the record, and is not stored yet.
@@ -43,6 +45,8 @@ type Model struct {
 	blocked string
 	outage  bool
 	pause   hookPause
+	// failure is what the operator remembers of a failed preflight or backup.
+	failure *decision.Failure
 	// writes counts the changes of the operator, and dieAt is the count at which it is killed, negative for never.
 	writes, dieAt int
 	facts         facts
@@ -124,7 +128,7 @@ func New(h History) *Model {
 func (m *Model) clone() *Model {
 	out := *m
 	out.core, out.workloads, out.jobs = m.core.DeepCopy(), slices.Clone(m.workloads), slices.Clone(m.jobs)
-	out.lost, out.recorded = slices.Clone(m.lost), slices.Clone(m.recorded)
+	out.lost, out.replaced, out.recorded = slices.Clone(m.lost), slices.Clone(m.replaced), slices.Clone(m.recorded)
 	out.facts = m.facts.clone()
 	return &out
 }
@@ -142,9 +146,10 @@ func (m *Model) Do(e Event) {
 	case DeleteService:
 		m.service = false
 	case LoseAppliedSet:
-		m.copyKept, m.pause = false, hookPause{}
+		m.copyKept = false
+		m.restart()
 	case LoseSecret:
-		m.loseSecret(e.Text)
+		m.loseSecret(e.Text, e.N > 0)
 	case LoseRecord:
 		if !m.recovered { // Without status and record the namespace is a new installation.
 			m.recordLost, m.recorded = true, nil
@@ -173,9 +178,10 @@ func (m *Model) Do(e Event) {
 	case Settle:
 		m.settle()
 	case Kill:
-		m.dieAt, m.pause = m.writes+e.N, hookPause{}
+		m.restart()
+		m.dieAt = m.writes + e.N
 		m.reconcile()
-		m.dieAt, m.pause = -1, hookPause{}
+		m.restart()
 	}
 }
 
@@ -250,7 +256,7 @@ func (m *Model) hitJobs(fault Kind) {
 
 // mend removes the cause of each workload, Job and Secret whose name is chosen.
 func (m *Model) mend(chosen func(name string) bool) {
-	m.lost = slices.DeleteFunc(m.lost, chosen)
+	m.keysAreBack(chosen)
 	m.rejects = m.rejects && !chosen(rejection)
 	for i, w := range m.workloads {
 		m.workloads[i].broken = w.broken && !chosen("instance-"+w.app)

@@ -13,7 +13,7 @@ func (p *pass) observe() decision.Observation {
 	o := decision.Observation{
 		Core: p.core, Path: p.path, Now: p.now, StepApplied: p.applied, LastBackup: p.hops.LastBackup(p.path[0]),
 		ValuesChanged: p.valuesChanged(), WorkloadsMissing: p.workloadGone(), ExternalGitaly: p.history.ExternalGitaly,
-		NoWebservice: p.workload("webservice").gone,
+		NoWebservice: p.workload("webservice").gone, LastFailure: p.failure,
 	}
 	step := decision.Hop(&p.core.Status, p.path, p.now).Step
 	for _, j := range p.jobs {
@@ -22,7 +22,7 @@ func (p *pass) observe() decision.Observation {
 		}
 		rendered := slices.ContainsFunc(p.appliedJobs, func(a job) bool { return a.name == j.name })
 		if j.ordinary() && j.state != readiness.Complete && (rendered || !p.applied) {
-			c := decision.Component{Finding: readiness.Finding{Name: "Job " + j.name, Message: j.message(), Stuck: j.pod == NoImage}}
+			c := decision.Component{IsJob: true, Finding: readiness.Finding{Name: "Job " + j.name, Message: j.message(), Stuck: j.pod == NoImage}}
 			if j.state == readiness.Failed {
 				c.FailedJob, c.Stuck, c.Down = j.name, true, true
 			}
@@ -31,7 +31,9 @@ func (p *pass) observe() decision.Observation {
 	}
 	for _, j := range p.appliedJobs {
 		if p.copyKept && !p.hasJob(j.name) {
-			o.Unhealthy = append(o.Unhealthy, decision.Component{Finding: readiness.Finding{Name: "Job " + j.name, Message: "Job " + j.name + " does not exist"}})
+			o.Unhealthy = append(o.Unhealthy, decision.Component{
+				IsJob: true, Finding: readiness.Finding{Name: "Job " + j.name, Message: "Job " + j.name + " does not exist"},
+			})
 		}
 	}
 	for _, w := range p.workloads {
@@ -53,7 +55,7 @@ func (p *pass) observeJob(j job, step v2alpha1.UpgradeStep) decision.Job {
 		out.Working, out.NeverStarted = j.pod == Hang, j.pod == NoImage || j.pod == "" && p.history.Replayable
 		out.OtherPod = p.applied && (j.step != step || j.version != p.path[0] || j.values != p.values)
 		if j.pod == NoImage {
-			out.Obstacle = "container migrations: ImagePullBackOff"
+			out.Obstacle, out.ContainerStuck = "container migrations: ImagePullBackOff", true
 		}
 	}
 	return out

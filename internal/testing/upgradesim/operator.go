@@ -39,6 +39,9 @@ func (m *Model) write(change func()) {
 	}
 }
 
+// restart forgets what the operator has only in memory.
+func (m *Model) restart() { m.dieAt, m.pause, m.failure = -1, hookPause{}, nil }
+
 // target is the version that is asked for or followed, or the one that is kept where that is a downgrade or has no chart.
 func (m *Model) target() string {
 	spec, status := m.core.Spec.Version, &m.core.Status
@@ -143,6 +146,9 @@ func (p *pass) end(action decision.Action) {
 			p.reason = string(o.Reason)
 		}
 	}
+	if action.Holds() {
+		p.failure = action.Failure
+	}
 	switch {
 	case action.Kind == decision.HoldAndApplyValues:
 		p.applyVersion(true)
@@ -241,9 +247,9 @@ func (p *pass) applyVersion(waiting bool) {
 }
 
 func (p *pass) apply(version, phase string, jobs []job) {
-	if p.writes != p.dieAt {
+	alive := p.writes != p.dieAt
+	if alive {
 		p.appliedJobs, p.copyKept = jobs, true
-		p.facts.unapplied = false
 	}
 	for i, w := range p.workloads {
 		next := w
@@ -257,6 +263,9 @@ func (p *pass) apply(version, phase string, jobs []job) {
 			}
 			p.write(func() { p.workloads[i] = next })
 		}
+	}
+	if alive && !p.workload("webservice").gone {
+		p.facts.unapplied = false
 	}
 	p.repair()
 }

@@ -14,15 +14,37 @@ import (
 func (p *pass) resolve() outcome.Outcome {
 	old := &p.core.Status
 	p.status.TargetVersion, p.status.RejectedVersion = p.target(), ""
+	if unreleased := p.unreleased(); unreleased != nil {
+		p.findPath()
+		return p.refuse("", outcome.Refuse{Reason: v2alpha1.ReasonVersionUnresolved, Message: unreleased.Error()})
+	}
 	if old.Version == p.status.TargetVersion {
 		return p.refuseDowngrade()
 	}
 	if p.rejects && old.RanVersion() == old.Version {
 		return p.reject()
 	}
+	p.findPath()
+	return outcome.Continue{}
+}
+
+// unreleased says why the instance follows a major or a minor that has no chart. It is nil for any other.
+func (m *Model) unreleased() error {
+	if m.core.Spec.Version.Type == v2alpha1.VersionStatic {
+		return nil
+	}
+	_, err := version.Follow(m.core.Spec.Version, m.released, version.RunningOf(&m.core.Status))
+	return err
+}
+
+func (p *pass) findPath() {
+	old := &p.core.Status
+	if old.Version == p.status.TargetVersion {
+		return
+	}
 	p.path, _ = version.Path(old.Version, old.LastAttemptedVersion, p.status.TargetVersion, p.released)
 	if !decision.ReplacesHop(old, p.path) {
-		return outcome.Continue{}
+		return
 	}
 	jobs := make([]decision.Job, len(p.jobs))
 	for i, j := range p.jobs {
@@ -31,7 +53,6 @@ func (p *pass) resolve() outcome.Outcome {
 	if !decision.MayReplaceHop(p.core, p.path[0], jobs) {
 		p.path = slices.Insert(p.path, 0, old.RanVersion())
 	}
-	return outcome.Continue{}
 }
 
 // refuseDowngrade is for an instance that stays at its version, which it may do because a lower one is asked for.
@@ -50,7 +71,9 @@ func (p *pass) reject() outcome.Outcome {
 
 func (p *pass) refuse(asked string, why outcome.Refuse) outcome.Outcome {
 	p.reason, p.message = string(why.Reason), why.Message
-	if p.recovered && p.core.Spec.Version.Type == v2alpha1.VersionStatic {
+	follows := p.core.Spec.Version.Type != v2alpha1.VersionStatic
+	keepsRecorded := why.Reason == v2alpha1.ReasonPreflightRejected && (follows || p.workload("webservice").gone)
+	if p.recovered && !keepsRecorded {
 		return why
 	}
 	held, o := decision.HoldValues(decision.Refusal{Core: p.core, Version: asked, Why: why, ValuesChanged: p.valuesChanged()})
@@ -65,12 +88,16 @@ func (p *pass) refuse(asked string, why outcome.Refuse) outcome.Outcome {
 func (p *pass) guardLoss() outcome.Outcome {
 	keys := decision.Keys{Core: p.core, Now: p.now, Listed: p.recorded != nil}
 	for _, name := range []string{railsSecret, hostKeys} {
+		replaced := slices.Contains(p.replaced, name)
 		keys.Secrets = append(keys.Secrets, decision.KeySecret{
 			Name: name, Rails: name == railsSecret, HostKeys: name == hostKeys,
-			Present: !slices.Contains(p.lost, name), Recorded: slices.Contains(p.recorded, name),
+			Present: replaced || !slices.Contains(p.lost, name), OtherKeys: replaced, Recorded: slices.Contains(p.recorded, name),
 		})
 	}
 	verdict := decision.CheckKeys(keys)
+	if len(verdict.GivenUp) > 0 {
+		p.write(func() { p.keysAreBack(func(name string) bool { return slices.Contains(verdict.GivenUp, name) }) })
+	}
 	if verdict.Condition != nil {
 		p.conditions = append(p.conditions, *verdict.Condition)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 )
 
@@ -36,6 +37,9 @@ func (m *Model) State() State {
 	if u := status.Upgrade; u != nil {
 		if s.Hop, s.Step, s.ValuesHeld = u.Version, u.Step, u.ValuesHeld; !m.core.Spec.Suspend {
 			s.Reason = m.reason
+			if decision.HeldValues(&status) != nil {
+				s.Reason = v2alpha1.ReasonValuesHeld
+			}
 		}
 	}
 	for _, j := range m.jobs {

@@ -92,6 +92,46 @@ var _ = Describe("A lost Rails Secret", func() {
 		i.lost(ctx)
 	})
 
+	It("stays lost when it comes back with other keys, until the earlier ones are back or given up", func(ctx context.Context) {
+		i := healthyWithKeys(ctx)
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.OnSecretChange = v2alpha1.SecretChangeRestart })
+		i.webservicePod(ctx, i.now.Add(-time.Hour))
+		holds := func(keys string) {
+			i.patchSecret(ctx, railsKeys, `{"stringData":{"secrets.yml":"production: {`+keys+`}"}}`)
+		}
+		sound := func() {
+			GinkgoHelper()
+			says(i.pass(ctx), v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
+		}
+		holds("db_key_base: first-key")
+		sound()
+		before := i.webservice(ctx).Spec
+
+		Expect(w.Live.Delete(ctx, i.railsSecret(railsKeys))).To(Succeed())
+		i.lost(ctx)
+		Expect(w.Live.Create(ctx, i.railsSecret(railsKeys))).To(Succeed()) // The hook would fill it.
+		i.restart()
+		Expect(i.lost(ctx)).To(And(ContainSubstring("other keys"), Not(ContainSubstring("first-key"))))
+		Expect(i.hookRuns(ctx)).To(BeFalse())
+		Expect(i.webservice(ctx).Spec).To(Equal(before))
+		holds("otp_key_base: added, db_key_base: 'first-key'")
+		sound()
+
+		By("being overwritten in place")
+		i.now = i.now.Add(time.Minute)
+		holds("db_key_base: second-key")
+		i.follows(ctx, i.lost(ctx))
+		sound()
+		i.restart()
+		sound()
+
+		By("being restored with the keys that were given up")
+		i.now = i.now.Add(time.Minute)
+		holds("db_key_base: first-key")
+		i.restore(ctx, nil)
+		Expect(i.lost(ctx)).To(ContainSubstring("other keys"))
+	})
+
 	It("is not joined by the Secret of a component that is switched off", func(ctx context.Context) {
 		i := old(ctx)
 		keys := i.railsSecret("instance-gitlab-shell-host-keys")
@@ -198,6 +238,7 @@ var _ = Describe("An instance that is restored without its workloads", func() {
 		Expect(i.image(ctx)).To(HaveSuffix("v19.4.0"))
 	},
 		Entry("while a hop waits", "10.5.0", false, v2alpha1.ReasonWaitingForApproval),
+		Entry("while a later version has no chart", "10.4.9", true, v2alpha1.ReasonChartUnavailable),
 		Entry("before a patch that could begin", "10.4.1", true, v2alpha1.ReasonInstanceUnhealthy))
 })
 
@@ -228,6 +269,17 @@ var _ = Describe("Values that come with a version that cannot be gone to", func(
 	},
 		Entry("a rejected one", "10.4.1", v2alpha1.ReasonPreflightRejected),
 		Entry("one without a chart", "10.4.9", v2alpha1.ReasonChartUnavailable))
+
+	It("wait also with a major that has no release", func(ctx context.Context) {
+		i := old(ctx)
+		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
+			core.Spec.Version = v2alpha1.VersionSpec{Type: v2alpha1.VersionLatest, Major: 11}
+		})
+		i.setValues(ctx, `{"global":{"extraEnv":{"NEW":"x"}}}`)
+		i.blocked(ctx, v2alpha1.ReasonVersionUnresolved)
+		says(i.pass(ctx), v2alpha1.ConditionProgressing, metav1.ConditionFalse, v2alpha1.ReasonValuesHeld)
+		Expect(i.webservice(ctx).Spec.Template.Spec.Containers[0].Env).NotTo(hasVariable)
+	})
 
 	It("wait also where it follows another that is refused for the same reason", func(ctx context.Context) {
 		i := old(ctx)

@@ -1,0 +1,113 @@
+package gitlabcore
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// railsKeyFields are the fields of the Rails Secret that stored data is encrypted or signed with. The chart's hook rewrites the file:
+// it keeps these, adds those that are missing, and drops any that it does not know.
+func railsKeyFields() []string {
+	return []string{
+		"secret_key_base", "otp_key_base", "db_key_base", "encrypted_settings_key_base",
+		"active_record_encryption_primary_key", "active_record_encryption_deterministic_key", "active_record_encryption_key_derivation_salt",
+	}
+}
+
+// railsKeys returns each key of the file with the name of its field. A field may be a list, to which a rotation appends.
+func railsKeys(file []byte) []string {
+	var content struct {
+		Production map[string]json.RawMessage `json:"production"`
+	}
+	if text, err := values.YAMLToJSON(file); err != nil || json.Unmarshal(text, &content) != nil {
+		return nil
+	}
+	var keys []string
+	for _, field := range railsKeyFields() {
+		var list []json.RawMessage
+		if written, found := content.Production[field]; found && json.Unmarshal(written, &list) != nil {
+			list = []json.RawMessage{written}
+		}
+		for _, key := range list {
+			if string(key) != `""` {
+				keys = append(keys, field+"="+string(key))
+			}
+		}
+	}
+	return keys
+}
+
+// keysIn returns the keys in the data of a Secret.
+func keysIn(secret decision.KeySecret, data map[string][]byte) []string {
+	if secret.Rails {
+		return railsKeys(data[railsKeysFile])
+	}
+	var keys []string
+	for _, value := range data {
+		if len(value) > 0 {
+			keys = append(keys, string(value))
+		}
+	}
+	return keys
+}
+
+// hasOtherKeys compares the digests of a Secret with its earlier ones. Rails needs every key. Host keys and unseal keys are rotated
+// one by one, so there a single one that is left shows that the Secret was not replaced.
+func hasOtherKeys(secret decision.KeySecret, before, now []string) bool {
+	kept := slices.DeleteFunc(slices.Clone(before), func(digest string) bool { return !slices.Contains(now, digest) })
+	return secret.Present && len(kept) < len(before) && (secret.Rails || len(kept) == 0)
+}
+
+// compareKeys notes which of the Secrets have other keys than before. Keys has the content of those that are compared, by name.
+func (r *Reconciler) compareKeys(ctx context.Context, p *pass, seen *seenKeys, keys map[string][]string) error {
+	if !slices.ContainsFunc(seen.secrets, func(s decision.KeySecret) bool { return s.Present || s.Recorded }) {
+		return nil
+	}
+	stored, err := r.Engine.ReadKeyDigests(ctx, p.Pass, p.recovered)
+	if stored == nil {
+		return err
+	}
+	seen.stored, seen.inherited, seen.digests = stored, p.recovered, map[string][]string{}
+	for i, secret := range seen.secrets {
+		if content, compared := keys[secret.Name]; compared {
+			seen.digests[secret.Name] = stored.Of(content)
+			seen.secrets[i].OtherKeys = hasOtherKeys(secret, stored.Secrets[secret.Name], seen.digests[secret.Name])
+		}
+	}
+	return nil
+}
+
+// recordDigests stores the digests of the keys that are sound or accepted. A Secret that is lost keeps its earlier ones.
+func (r *Reconciler) recordDigests(ctx context.Context, p *pass, seen seenKeys, givenUp []string) error {
+	if seen.stored == nil || len(givenUp) == 0 && (p.Suspended || p.recovered) {
+		return nil
+	}
+	next := map[string][]string{}
+	for _, secret := range seen.secrets {
+		digests, compared := seen.digests[secret.Name]
+		if lost := !secret.Present || secret.OtherKeys; compared && lost && !slices.Contains(givenUp, secret.Name) {
+			digests = seen.stored.Secrets[secret.Name]
+		}
+		if len(digests) > 0 {
+			next[secret.Name] = digests
+		}
+	}
+	if maps.EqualFunc(next, seen.stored.Secrets, slices.Equal) {
+		return nil
+	}
+	err := r.Engine.WriteKeyDigests(ctx, p.Pass, seen.stored, next)
+	r.KeySecrets.expire(client.ObjectKeyFromObject(p.core))
+	if err != nil && len(givenUp) == 0 {
+		logf.FromContext(ctx).Error(err, "new keys are not on record until the next pass")
+		return nil
+	}
+	return err
+}
