@@ -60,7 +60,7 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		if p.Idle && unasked {
 			continue
 		}
-		if cause == nil && !p.Unreachable && inherent()[i] {
+		if cause == nil && inherent()[i] {
 			continue
 		}
 		if p.Unproven {

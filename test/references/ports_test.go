@@ -36,6 +36,8 @@ func TestAChartMayHaveAnIdlePort(t *testing.T) {
 		"under another name":         {chart(served(clientPort+", {name: http-metrics, containerPort: 9150}", toBoth)), "ReferenceMissing"},
 		"for the application":        {chart(served(metricsPort, toBoth)), "ReferenceMissing"},
 		"that is the only one":       {chart(served(clientPort, toMetrics)), "ReferenceMissing"},
+		"by a number":                {files: chart(served("{containerPort: 8080}", "{port: 80}"))},
+		"by a number in a manifest":  {files: changes.Manifests(changes.Files{"apps/web.yaml": served("{containerPort: 8080}", "{port: 80}")})},
 		"in a manifest":              {changes.Manifests(changes.Files{"apps/web.yaml": served(clientPort, toBoth)}), "ReferenceMissing"},
 	} {
 		if codes, got := codesOf(t, c.files); codes != c.want {
@@ -52,6 +54,8 @@ func TestAChangeIsEvidenceOfAWrongPort(t *testing.T) {
 		"the declared port goes":   {served(metricsPort+"<<, {containerPort: 80}|>>", "{port: 80}"), 1},
 		"the declared port moves":  {served("{name: metrics, containerPort: <<9150|9151>>}", "{port: 80, targetPort: 9150}"), 1},
 		"the target moves":         {served(metricsPort, "{port: 80, targetPort: <<9150|8080>>}"), 1},
+		"an undeclared one moves":  {served(metricsPort, "{port: 80, targetPort: <<8081|8080>>}"), 1},
+		"an old undeclared port":   {served("{containerPort: 8080}", "{port: <<80|81>>, targetPort: 8081}"), 0},
 		"the exporter goes":        {served(clientPort+"<<, "+metricsPort+"|>>", toBoth), 1},
 		"a dead port is added":     {served(clientPort, toClient+"<<|, "+toMetrics+">>"), 1},
 		"one more undeclared port": {served(metricsPort, "{name: a, port: 80}<<|, {name: b, port: 443}>>"), 0},

@@ -33,12 +33,10 @@ type Problem struct {
 	// Key is the key that Other does not have, if that is the problem.
 	Key string
 	// Unproven says that nothing shows the absence to be a mistake. Report it only with evidence of your own. Other then has at most
-	// a similar name, or ports for other purposes.
+	// a similar name, or other ports.
 	Unproven bool
 	// Gap may have the object that resolves it. Only Input.Hidden gets such a problem.
 	Gap *references.Gap
-	// Unreachable says that no Service reaches any port that the pods declare.
-	Unreachable bool
 	// Idle says that it is about a port for a side purpose, such as metrics, which nothing is known to use.
 	Idle bool
 	// Used says that it is about a port of a Service that something routes to or scrapes.

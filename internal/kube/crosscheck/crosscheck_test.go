@@ -70,7 +70,7 @@ func problems(in crosscheck.Input) []string {
 	cluster := crosscheck.New(in)
 	for _, o := range in.Objects {
 		for _, p := range cluster.Check(o.Unstructured) {
-			if !p.Unproven {
+			if suggestsPort := strings.Contains(p.Remedy, "set targetPort"); !p.Unproven || suggestsPort { // A change is its evidence.
 				out = append(out, fmt.Sprintf("%s %s: %s; %s", p.Code, p.Path, p.Rule, p.Remedy))
 			}
 		}
@@ -175,7 +175,7 @@ func TestProblems(t *testing.T) {
 		},
 		"only a port for metrics":  {"", web("", "", metrics), service("web", "selector: {app: web}, ports: [{port: 443, targetPort: 9443}]")},
 		"only the port of a proxy": {"", web("", "", "ports: [{containerPort: 15090}]"), service("web", "selector: {app: web}, ports: [{port: 443}]")},
-		"an unlike number":         {"", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 3000}]")},
+		"an unlike number":         {"set targetPort to 8080", web("", "", http), service("web", "selector: {app: web}, ports: [{port: 3000}]")},
 		"a forgotten target":       {"set targetPort to 3000", web("", "", "ports: [{containerPort: 3000}]"), service("web", "selector: {app: web}, ports: [{port: 80}]")},
 		"unused metrics":           {"", web("", "", ""), service("web-metrics-service", "selector: {app: web}, ports: [{name: https, port: 8443, targetPort: https}]")},
 		"a slip in metrics":        {`did you mean "http"`, web("", "", http), service("web-metrics", "selector: {app: web}, ports: [{port: 80, targetPort: htpp}]")},

@@ -51,19 +51,6 @@ func (c *Cluster) fittingPorts(service *node, port item, pods []*node, numbers [
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// wasMeant reports whether one of the fitting ports is named for the purpose of a target, or has a number that people confuse with
-// it: by a slip of one digit, or as 80 with 8080. Beside any other, the declaration is as likely to be the wrong one.
-func wasMeant(target string, pods []*node, fitting []string) bool {
-	return slices.ContainsFunc(declaredPorts(pods), func(declared item) bool {
-		number := declared.text("containerPort")
-		confused := references.Edits(number, target) == 1 || strings.Contains(number, target) || strings.Contains(target, number)
-		isDefault := target == "80" || target == "443"             // It stays when targetPort is forgotten.
-		namedForIt := len(sidePurposes(declared.text("name"))) > 0 // A port with a purpose fits only a target with the same.
-		likely := confused || isDefault || namedForIt
-		return likely && slices.Contains(fitting, number)
-	})
-}
-
 // targetsAfterElection returns the targets of the other Services that are named like a workload, and select a label that its pods set later.
 func (c *Cluster) targetsAfterElection(service *node, pods []*node) []string {
 	var out []string

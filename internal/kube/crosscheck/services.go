@@ -47,12 +47,10 @@ func (c *Cluster) service(n *node) []Problem {
 			}
 			out = append(out, p)
 		case numeric && !slices.Contains(numbers, target):
-			if free, unreachable := c.meantPorts(n, pods, target); len(free) > 0 {
-				fitting := c.fittingPorts(n, port, pods, free)
-				p.Used = c.isUsed(n, port)
-				p.Unreachable, p.Unproven = unreachable, unreachable && !wasMeant(target, pods, fitting)
+			if free := c.meantPorts(n, pods, target); len(free) > 0 {
+				p.Unproven = true // The program may listen there all the same.
 				p.Rule = fmt.Sprintf("sends traffic to port %s, which no container of %s declares", target, pods[0])
-				p.Remedy = "if the program listens there, declare it as containerPort; otherwise " + retarget(fitting)
+				p.Remedy = "if the program listens there, declare it as containerPort; otherwise " + retarget(c.fittingPorts(n, port, pods, free))
 				out = append(out, p)
 			}
 		}
@@ -119,23 +117,23 @@ func containerPorts(pods []*node) (names, numbers []string) {
 	return names, numbers
 }
 
-// meantPorts returns the declared ports of some pods that a Service was probably meant to send traffic to, and whether no Service reaches
-// them at all. A container may listen on a port without declaring it, so that alone is no mistake.
-func (c *Cluster) meantPorts(service *node, pods []*node, target string) (meant []string, unreachable bool) {
+// meantPorts returns the declared ports of some pods that a Service was probably meant to send traffic to. A container may listen on a port
+// without declaring it, so that alone is no mistake.
+func (c *Cluster) meantPorts(service *node, pods []*node, target string) []string {
 	if service.at("spec", "clusterIP") == "None" { // Clients of a headless Service choose the port themselves.
-		return nil, false
+		return nil
 	}
 	targeted := c.in(service.id.Namespace).targeted()
 	var free, configured []string
 	reached := false
 	for _, n := range pods {
 		if c.mentionsPort(n, target) || values.Any(n.pod.Spec, nil, hasPort(target)) {
-			return nil, false
+			return nil
 		}
 		for _, container := range n.pod.Containers() {
 			ports := n.items(append(container.Path, "ports")...)
 			if len(ports) == 0 && !container.Init {
-				return nil, false
+				return nil
 			}
 			for _, port := range ports {
 				number := port.text("containerPort")
@@ -151,9 +149,9 @@ func (c *Cluster) meantPorts(service *node, pods []*node, target string) (meant 
 		}
 	}
 	if reached { // Only a slip of one digit from a port in the pod's own settings is evidence then.
-		return slices.Compact(configured), false
+		return slices.Compact(configured)
 	}
-	return slices.Compact(free), true
+	return slices.Compact(free)
 }
 
 // mentionsPort reports whether a ConfigMap or Secret that a workload uses has a number in its text.

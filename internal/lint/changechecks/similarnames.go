@@ -88,13 +88,11 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 		if n == nil || n.Kind != "Service" {
 			continue
 		}
-		old := p.before.Check(ch.Before.Unstructured)
-		for _, problem := range p.after.Check(n.Unstructured) {
-			// Pods that took traffic on one undeclared port do not declare what they listen on.
-			isOld := slices.ContainsFunc(old, func(o crosscheck.Problem) bool {
-				bothUnproven := o.Unproven && problem.Unproven && !problem.Idle
-				return o.Subject == problem.Subject || bothUnproven
-			})
+		old, problems := p.before.Check(ch.Before.Unstructured), p.after.Check(n.Unstructured)
+		// Pods that go on taking traffic on one undeclared port do not declare what they listen on.
+		declaresLittle := slices.ContainsFunc(old, func(o crosscheck.Problem) bool { return o.Unproven && hasSubject(problems, o.Subject) })
+		for _, problem := range problems {
+			isOld := hasSubject(old, problem.Subject) || declaresLittle && problem.Unproven && !problem.Idle
 			target := n.Value(problem.Path...)
 			causedByPods := p.changes[problem.Other] != nil && reflect.DeepEqual(target, ch.Before.Value(problem.Path...))
 			weak := problem.Unproven || problem.Idle && n.Release != nil
@@ -104,6 +102,10 @@ func (p *placeChange) retargetedPorts(ctx context.Context, c *compare.Comparison
 		}
 	}
 	return out
+}
+
+func hasSubject(problems []crosscheck.Problem, subject string) bool {
+	return slices.ContainsFunc(problems, func(problem crosscheck.Problem) bool { return problem.Subject == subject })
 }
 
 // writtenProblem returns the finding of a problem that a change writes into an object as a value.
