@@ -9,7 +9,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -17,42 +16,6 @@ import (
 func (s Schema) isAddOn(u *unstructured.Unstructured) bool {
 	group := u.GroupVersionKind().Group
 	return s.Bundled && !flux.IsGroup(group) && group != argocd.Group
-}
-
-// isBehind reports whether a bundled schema is several releases older than what clusters run.
-func (s Schema) isBehind(u *unstructured.Unstructured) bool {
-	return s.Bundled && strings.HasSuffix(u.GroupVersionKind().Group, "external-secrets.io")
-}
-
-// withoutNewerFields drops the problems of fields that are neither misspelled nor misplaced, and so most likely newer than the schema,
-// and those of newer values.
-func withoutNewerFields(problems []Problem, u *unstructured.Unstructured, set *definition.Set) []Problem {
-	isNewer := func(p Problem) bool {
-		return p.Code == finding.FieldUnknown && p.Severity != finding.Error && len(p.Path) > 1 && !isSlip(p) &&
-			!set.HasFieldNamed(u.GroupVersionKind(), p.Path[len(p.Path)-1])
-	}
-	return slices.DeleteFunc(slices.Clone(problems), func(p Problem) bool {
-		// Without its new provider, a store seems to have none.
-		holdsNewer := p.Severity != finding.Error && slices.ContainsFunc(problems, func(other Problem) bool {
-			return isNewer(other) && slices.Equal(other.Path[:len(other.Path)-1], p.Path)
-		})
-		return isNewer(p) || holdsNewer || hasNewerValue(u, p)
-	})
-}
-
-// hasNewerValue reports whether a field has a value that External Secrets added to its enum after the bundled release, up to 2.9.
-func hasNewerValue(u *unstructured.Unstructured, p Problem) bool {
-	if p.Code != finding.FieldInvalid || len(p.Path) == 0 {
-		return false
-	}
-	added := map[string][]string{
-		"creationPolicy": {"CreateOrMerge"},
-		"service":        {"CertificateManager"},
-		"kind":           {"BeyondtrustWorkloadCredentialsDynamicSecret", "GitlabDeployToken", "MFA"},
-	}
-	value, _ := values.Nearest(u.Object, p.Path)
-	text, _ := value.(string)
-	return slices.Contains(added[p.Path[len(p.Path)-1]], text)
 }
 
 // addOnSeverity keeps as an error only what no release of an add-on accepts. Within one API version their CRDs add and remove
@@ -97,7 +60,7 @@ func differsBetweenReleases(u *unstructured.Unstructured, p Problem) bool {
 	switch u.GetKind() {
 	case "ServiceMonitor": // The field was optional for some releases.
 		return p.Missing && p.Path.String() == "spec.endpoints"
-	case "SecretStore", "ClusterSecretStore": // Later releases take a duration too.
+	case "SecretStore", "ClusterSecretStore": // Later releases take a text too.
 		return p.Path.String() == "spec.refreshInterval"
 	case "PrometheusRule": // The operator's webhook turns numbers into strings.
 		return len(p.Path) > 2 && slices.Contains([]string{"labels", "annotations"}, p.Path[len(p.Path)-2])

@@ -18,34 +18,41 @@ func TestSchemasOfAddOns(t *testing.T) {
 	}
 	route, certificate := of("gateway.networking.k8s.io/v1", "HTTPRoute"), of("cert-manager.io/v1", "Certificate")
 	monitor, rule := of("monitoring.coreos.com/v1", "ServiceMonitor"), of("monitoring.coreos.com/v1", "PrometheusRule")
-	secret := of("external-secrets.io/v1", "ExternalSecret")
+	secret, store := of("external-secrets.io/v1", "ExternalSecret"), of("external-secrets.io/v1", "SecretStore")
 	const issued, selected = "secretName: a, issuerRef: {name: a}, ", "selector: {}, endpoints: [], "
 	for name, tc := range map[string]struct{ object, want string }{
-		"valid":                       {route("hostnames: [a.example.com], rules: [{backendRefs: [{name: a, port: 80}]}]"), ""},
-		"an experimental field":       {route("rules: [{retry: {attempts: 2}}]"), ""},
-		"a slip":                      {route("hostname: [a.example.com]"), "error spec.hostname is not a field"},
-		"a similar field":             {monitor(selected + "scrapeCustomHistograms: true"), "warning spec.scrapeCustomHistograms"},
-		"another field":               {certificate(issued + "novelty: 1"), "warning spec.novelty"},
-		"metadata in spec":            {certificate(issued + "namespace: a"), "error spec.namespace"},
-		"a type":                      {certificate(issued + "dnsNames: a.example.com"), "error spec.dnsNames must be a list"},
-		"the case of an enum":         {certificate(issued + "privateKey: {algorithm: rsa}"), "error spec.privateKey.algorithm must be one of"},
-		"another value of an enum":    {certificate(issued + "privateKey: {algorithm: ML-DSA}"), "warning spec.privateKey.algorithm must be one of"},
-		"a required field":            {certificate("secretName: a"), "error spec.issuerRef is required"},
-		"a nested required field":     {certificate("secretName: a, issuerRef: {}"), "warning spec.issuerRef.name is required"},
-		"a field that was optional":   {monitor("selector: {}"), "warning spec.endpoints is required"},
-		"a pattern":                   {monitor("selector: {}, endpoints: [{interval: 30 s}]"), "warning spec.endpoints[0].interval must match"},
-		"a rule":                      {route("rules: [{backendRefs: [{name: a}]}]"), "warning spec.rules[0].backendRefs[0] Must have port"},
-		"a label that is patched":     {rule("groups: [{name: a, rules: [{expr: up, labels: {level: 1}}]}]"), "warning spec.groups[0].rules[0].labels.level"},
-		"an alpha version":            {of("monitoring.coreos.com/v1alpha1", "ScrapeConfig")("NomadSDConfigs: []"), "warning spec.NomadSDConfigs"},
-		"a version that is withdrawn": {of("external-secrets.io/v1beta1", "ExternalSecret")("data: {}"), "error spec.data must be a list"},
-		"a field of a later release":  {secret("data: [{secretKey: a, remoteRef: {key: a, nullBytePolicy: Ignore}}]"), ""},
-		"a later provider":            {of("external-secrets.io/v1", "SecretStore")("provider: {novelty: {}}"), ""},
-		"no provider":                 {of("external-secrets.io/v1", "SecretStore")("provider: {}"), "warning spec.provider"},
-		"a misplaced field":           {secret("creationPolicy: Owner"), "warning spec.creationPolicy"},
-		"a slip in an old schema":     {secret("refreshIntervl: 1h"), "error spec.refreshIntervl"},
-		"a type that was widened": {
-			of("external-secrets.io/v1", "SecretStore")("provider: {fake: {data: []}}, refreshInterval: 1h"), "warning spec.refreshInterval",
+		"valid":                        {route("hostnames: [a.example.com], rules: [{backendRefs: [{name: a, port: 80}]}]"), ""},
+		"an experimental field":        {route("rules: [{retry: {attempts: 2}}]"), ""},
+		"a slip":                       {route("hostname: [a.example.com]"), "error spec.hostname is not a field"},
+		"a similar field":              {monitor(selected + "scrapeCustomHistograms: true"), "warning spec.scrapeCustomHistograms"},
+		"another field":                {certificate(issued + "novelty: 1"), "warning spec.novelty"},
+		"metadata in spec":             {certificate(issued + "namespace: a"), "error spec.namespace"},
+		"a type":                       {certificate(issued + "dnsNames: a.example.com"), "error spec.dnsNames must be a list"},
+		"the case of an enum":          {certificate(issued + "privateKey: {algorithm: rsa}"), "error spec.privateKey.algorithm must be one of"},
+		"another value of an enum":     {certificate(issued + "privateKey: {algorithm: ML-DSA}"), "warning spec.privateKey.algorithm must be one of"},
+		"a required field":             {certificate("secretName: a"), "error spec.issuerRef is required"},
+		"a nested required field":      {certificate("secretName: a, issuerRef: {}"), "warning spec.issuerRef.name is required"},
+		"a field that was optional":    {monitor("selector: {}"), "warning spec.endpoints is required"},
+		"a pattern":                    {monitor("selector: {}, endpoints: [{interval: 30 s}]"), "warning spec.endpoints[0].interval must match"},
+		"a rule":                       {route("rules: [{backendRefs: [{name: a}]}]"), "warning spec.rules[0].backendRefs[0] Must have port"},
+		"a label that is patched":      {rule("groups: [{name: a, rules: [{expr: up, labels: {level: 1}}]}]"), "warning spec.groups[0].rules[0].labels.level"},
+		"an alpha version":             {of("monitoring.coreos.com/v1alpha1", "ScrapeConfig")("NomadSDConfigs: []"), "warning spec.NomadSDConfigs"},
+		"a version that is withdrawn":  {of("external-secrets.io/v1beta1", "ExternalSecret")("data: {}"), "error spec.data must be a list"},
+		"a field of a later release":   {secret("data: [{secretKey: a, remoteRef: {key: a, nullBytePolicy: Ignore}}]"), ""},
+		"a later provider":             {of("external-secrets.io/v1", "SecretStore")("provider: {novelty: {}}"), ""},
+		"no provider":                  {of("external-secrets.io/v1", "SecretStore")("provider: {}"), "warning spec.provider"},
+		"a misplaced field":            {secret("creationPolicy: Owner"), "warning spec.creationPolicy"},
+		"a slip in an old schema":      {secret("refreshIntervl: 1h"), "error spec.refreshIntervl"},
+		"a type that was widened":      {store("provider: {fake: {data: []}}, refreshInterval: 1h"), ""},
+		"no duration":                  {store("provider: {fake: {data: []}}, refreshInterval: often"), "warning spec.refreshInterval"},
+		"a later field of an old name": {store("provider: {secretserver: {serverURL: a, token: {value: a}}}"), ""},
+		"a later field like an old one": {
+			of("external-secrets.io/v1alpha1", "PushSecret")("secretStoreRefs: [{name: a}], selector: {secret: {name: a}}, dataTo: []"), "",
 		},
+		"a later value":              {secret("target: {creationPolicy: CreateOrMerge}"), ""},
+		"a later bound":              {route("rules: [{retry: {attempts: 0}}]"), ""},
+		"a later field of a route":   {route("rules: [{sessionPersistence: {cookie: {}}}]"), ""},
+		"a later field of a monitor": {monitor(selected + "extraScrapeMetrics: true"), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			u := parse(t, tc.object)

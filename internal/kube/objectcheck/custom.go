@@ -108,7 +108,7 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 			out = append(out, s.severity(u, p, t))
 		}
 	}
-	if s.isBehind(u) {
+	if s.isAddOn(u) {
 		out = withoutNewerFields(out, u, set)
 	}
 	if ctx.Err() != nil { // Interrupted rules report errors.
