@@ -128,19 +128,37 @@ func (l layout) addRoot(owners []string, owner func(name, dir string) string) st
 		l.addFolder(dir, owners, "apps.yaml", "a/apps.yaml", "z/deep/apps.yaml")
 	case "Argo CD with a root that applies itself":
 		owners = append(owners, owner("root", dir))
+		l.addCopy(owner("root", dir))
 		if files := l.addFolder(dir, owners, "apps.yaml", "more.yaml"); l.maybe() {
 			l.files[dir+"/kustomization.yaml"] = "resources: [" + strings.Join(files, ", ") + "]\n"
 		}
 	case "Argo CD with a root elsewhere":
 		l.files[l.pick("bootstrap", "z")+"/root.yaml"] = owner("root", dir)
+		l.addCopy(owner("root", dir))
 		if files := l.addFolder(dir, owners, "apps.yaml", "more.yaml"); l.maybe() {
 			l.files[dir+"/kustomization.yaml"] = "resources: [" + strings.Join(files, ", ") + "]\n"
 		}
 	case "Argo CD with a chart of Applications":
 		l.files[dir+"/root.yaml"], l.files["chart/Chart.yaml"] = owner("root", "chart"), "apiVersion: v2\nname: apps\nversion: 1.0.0\n"
+		l.addCopy(owner("root", "chart"))
 		l.addFolder("chart/templates", owners, "apps.yaml", "more.yaml")
 	}
 	return dir
+}
+
+// addCopy repeats a root in a file or an overlay that nothing applies.
+func (l layout) addCopy(root string) {
+	if l.random == nil {
+		return
+	}
+	file := l.pick("backup/root.yaml", "a/root.yaml", "docs/root.yaml", "zz/root.yaml", "bootstrap/root-old.yaml", "old/root.yaml")
+	if isPlain := file == "a/root.yaml" || file == "zz/root.yaml"; isPlain && strings.HasSuffix(l.root, "applies itself") {
+		return // It would be the file that is applied by hand, and so a part of the cluster.
+	}
+	l.files[file] = root
+	if file == "old/root.yaml" {
+		l.files["old/kustomization.yaml"] = "resources: [root.yaml]\n"
+	}
 }
 
 // observe returns the findings of a layout and the objects of its cluster, without the names of files.

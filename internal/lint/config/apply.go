@@ -125,6 +125,12 @@ func (c *Config) rules(at repo.Location, scope Scope) []*rule {
 	return out
 }
 
+// NamesCluster reports whether a setting or an ignore is for a cluster by its name.
+func (c *Config) NamesCluster(name string) bool {
+	return slices.ContainsFunc(c.Clusters, func(one Cluster) bool { return one.Name == name }) ||
+		slices.ContainsFunc(c.Ignores, func(one Ignore) bool { return one.Cluster != "" && textPattern(one.Cluster, `$`).MatchString(name) })
+}
+
 // textPattern compiles a pattern in which * matches any text. The empty pattern matches everything.
 func textPattern(pattern, end string) *regexp.Regexp {
 	return regexp.MustCompile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(cmp.Or(pattern, "*")), `\*`, `.*`) + end)

@@ -9,7 +9,7 @@ import (
 // Build returns everything that the named clusters get from the paths, or that all of them get if none is named.
 func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.Built, error) {
 	defer w.cache.Save()
-	snapshot, err := w.load(ctx, paths)
+	snapshot, err := w.load(ctx, paths, clusters...)
 	if err != nil {
 		return nil, err
 	}

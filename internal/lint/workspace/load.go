@@ -19,8 +19,34 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
-// load reads the paths from the work tree.
-func (w *Workspace) load(ctx context.Context, paths []string) (*repo.Snapshot, error) {
+// load reads the paths from the work tree. Without a base it leaves out the copies of Argo CD's roots, unless the user or one of some
+// names takes a copy for a cluster. A comparison knows its copies from the base, and must sort both revisions into the same clusters.
+func (w *Workspace) load(ctx context.Context, paths []string, clusters ...string) (*repo.Snapshot, error) {
+	snapshot, err := w.loadAll(ctx, paths)
+	if err != nil || w.Base != "" || slices.Contains(paths, "-") { // Standard input can be read only once.
+		return snapshot, err
+	}
+	copies := slices.DeleteFunc(snapshot.RepeatedRoots(), func(root repo.RootFile) bool {
+		isNamed := slices.Contains(w.loaded, root.Name) || lint.Below(root.Name, w.focus...)
+		givesName := root.Cluster != "" && strings.Contains(root.Name, root.Cluster) // Any other cluster stays without the copy.
+		return isNamed || givesName && (slices.Contains(clusters, root.Cluster) || w.config.NamesCluster(root.Cluster))
+	})
+	if len(copies) == 0 {
+		return snapshot, nil
+	}
+	if w.focus == nil {
+		w.Logf("skipped %q: it is a copy of another root; if a cluster gets it, list it under clusters (%d in all)", snapshot.Display(copies[0].Name), len(copies))
+	}
+	logf := w.Logf
+	defer func() { w.Logf, w.copiedRoots = logf, nil }()
+	w.Logf = func(string, ...any) {}
+	for _, root := range copies {
+		w.copiedRoots = append(w.copiedRoots, root.Files...)
+	}
+	return w.loadAll(ctx, paths)
+}
+
+func (w *Workspace) loadAll(ctx context.Context, paths []string) (*repo.Snapshot, error) {
 	if err := w.configure(paths); err != nil {
 		return nil, err
 	}

@@ -68,7 +68,7 @@ type Workspace struct {
 	rootDir string
 	// baseBranch is the branch that Options.Base names. The change is merged into it, so the work tree stands for it.
 	baseBranch string
-	// copiedRoots are the files that a comparison leaves out.
+	// copiedRoots are the files that are not loaded, because they only repeat other roots.
 	copiedRoots []string
 	// checkouts maps Git URLs to absolute directories. The checked repository itself stands for a fork or a mirror.
 	checkouts map[string]string

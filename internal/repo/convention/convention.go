@@ -26,6 +26,8 @@ const (
 	Environments
 	Layers
 	Fixtures
+	Copies
+	Bootstraps
 )
 
 // Names returns the names that have the meaning.
@@ -58,6 +60,10 @@ func (m Meaning) Names() []string {
 		Layers: {"apps", "applications", "infra", "infrastructure", "platform", "core", "tenants"},
 		// These Samples hold the inputs of tests. The others, such as docs and archive, may also be the name of an application.
 		Fixtures: {"tests", "testdata", "fixtures"},
+		// People keep an earlier state of a file under such a name.
+		Copies: {"backup", "backups", "bak", "copy", "old", "orig"},
+		// Argo CD's guides keep here what is applied by hand.
+		Bootstraps: {"bootstrap"},
 	}[m]
 }
 
@@ -69,6 +75,11 @@ func (m Meaning) In(name string) bool { return slices.ContainsFunc(strings.Split
 
 // IsPatch reports whether a file is named like a patch, as are patches/web.yaml and web-patch.yaml.
 func IsPatch(file string) bool { return Patches.In(path.Dir(file)) || Patches.isWordOf(file) }
+
+// IsCopy reports whether a file is named like a copy that no cluster gets, as are backup/root.yaml, docs/root.yaml and root-old.yaml.
+func IsCopy(file string) bool {
+	return Samples.In(path.Dir(file)) || slices.ContainsFunc(strings.Split(file, "/"), Copies.isWordOf)
+}
 
 // IsHelmfile reports whether a file is named like one of helmfile.
 func IsHelmfile(file string) bool {
