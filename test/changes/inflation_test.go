@@ -53,6 +53,11 @@ func TestTheObjectsOfAChartAreThoseThatKustomizeBuilds(t *testing.T) {
 				return text.String()
 			}
 			files := inflated(some("inner", 1), some("outer", 3))
+			if seed%2 == 1 { // Only a layer between the two names the namespace.
+				files["base/kustomization.yaml"] = strings.Replace(files["base/kustomization.yaml"], "namespace: inner\n", "", 1)
+				files["prod/kustomization.yaml"] = strings.NewReplacer("../base", "../middle", "namespace: outer\n", "").Replace(files["prod/kustomization.yaml"])
+				files["middle/kustomization.yaml"] = "resources: [../base]\nnamespace: middle\n"
+			}
 			dir := filepath.Join(files.Write(t), "new")
 			plugins := types.DisabledPluginConfig()
 			plugins.HelmConfig = types.HelmConfig{Enabled: true, Command: helm}

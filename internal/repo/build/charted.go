@@ -136,7 +136,7 @@ func (r *run) addCharts(f *folder, namespace string, use chartUse) {
 // overlay, the first of several.
 func (r *run) inheritNamespace(f *folder, inherited string, namespaces map[string]string) {
 	namespace := cmp.Or(f.kustomization.Namespace, inherited)
-	if namespace == "" || namespaces[f.dir] != "" {
+	if known, visited := namespaces[f.dir]; known != "" || visited && namespace == "" {
 		return
 	}
 	namespaces[f.dir] = namespace
