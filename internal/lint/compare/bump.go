@@ -65,7 +65,11 @@ func (u *Upgrade) ChangedDefaults(ctx context.Context) []Input {
 		return slices.ContainsFunc([]string{"tag", "digest", "sha", "version", "image"}, func(end string) bool { return strings.HasSuffix(key, end) })
 	})
 	budget := 4 * maxProbes
-	return bisect(defaults, &budget, func(inputs []Input) bool { return !u.revert(ctx, inputs).none() })
+	return bisect(defaults, &budget, func(inputs []Input) bool {
+		effect := u.revert(ctx, inputs)
+		// A default that the new chart refuses cannot be set back. In a group it hides the others.
+		return !effect.none() && (effect != nil || len(inputs) > 1)
+	})
 }
 
 // bisect returns the items that pass a test on their own, within a budget of tests. A group passes if any of its items does.
