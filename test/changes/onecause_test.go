@@ -99,3 +99,20 @@ func TestOneMistakeInEveryItemOfAListIsOneLine(t *testing.T) {
 		t.Errorf("want one line:\n%s", out)
 	}
 }
+
+func TestANewClaimForOneNode(t *testing.T) {
+	withClass := func(name, class string) string {
+		return InWeb("PersistentVolumeClaim", name, "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}"+class+"}")
+	}
+	rolling := strings.Replace(PodOf("Deployment", "web, namespace: web", "volumes: [{name: a, persistentVolumeClaim: {claimName: data}}]"), "Recreate", "RollingUpdate", 1)
+	beside := func(class string) Files {
+		return Manifests(Files{"apps/all.yaml": withClass("other", class) + "<<|" + withClass("data", "") + rolling + ">>"})
+	}
+	for name, v := range map[string]verdict{
+		"of unknown storage":   {beside(""), 0, "RolloutBlocked", ""},
+		"beside another class": {beside(", storageClassName: fast"), 0, "RolloutBlocked", ""},
+		"beside local claims":  {beside(", storageClassName: local-path"), 0, "", anyFinding},
+	} {
+		t.Run(name, v.check)
+	}
+}

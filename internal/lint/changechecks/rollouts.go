@@ -3,10 +3,14 @@ package changechecks
 import (
 	"context"
 	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // blockedRollouts reports the workloads that the change gives a claim for one node, where the files do not say what storage that is.
@@ -27,11 +31,31 @@ func (p *placeChange) blockedRollouts(ctx context.Context, c *compare.Comparison
 			continue
 		}
 		for _, problem := range p.after.Check(ch.After.Unstructured) {
-			if isBlocked(problem) && problem.Unproven {
+			if isBlocked(problem) && problem.Unproven && !getsLocalDefault(problem.Other, ch.After) {
 				problem.Rule += ", unless the storage is local or the cluster has one node"
 				out = append(out, writtenProblem(ctx, c, ch, problem, problem.Subject))
 			}
 		}
 	}
 	return out
+}
+
+// getsLocalDefault reports whether a claim names no class, in a cluster whose other claims name only local ones, as those of k3s do.
+func getsLocalDefault(claim *unstructured.Unstructured, user *compare.Node) bool {
+	if values.StringAt(claim.Object, "spec", "storageClassName") != "" {
+		return false
+	}
+	found := false
+	for _, n := range user.Side.Nodes {
+		if n.Kind != kindClaim || !together(n, user) {
+			continue
+		}
+		switch class := n.Text("spec", "storageClassName"); {
+		case strings.Contains(class, "local") || strings.Contains(class, "hostpath"):
+			found = true
+		case class != "":
+			return false
+		}
+	}
+	return found
 }
