@@ -15,5 +15,13 @@ func RelevantSpec(resource map[string]any) map[string]any {
 	spec, _ := resource["spec"].(map[string]any)
 	spec = maps.Clone(spec)
 	maps.DeleteFunc(spec, func(field string, _ any) bool { return slices.Contains(harmless, field) })
+	if policy, ok := spec["syncPolicy"].(map[string]any); ok {
+		policy = maps.Clone(policy)
+		delete(policy, "retry")
+		spec["syncPolicy"] = policy
+		if len(policy) == 0 {
+			delete(spec, "syncPolicy")
+		}
+	}
 	return spec
 }

@@ -118,3 +118,92 @@ func TestANameIsNeverMasked(t *testing.T) {
 		}
 	}
 }
+
+// The base names a claim that no cluster has, because its release never rendered or nothing applied its file.
+func TestOnlyWhatTheBaseAppliedCanBeLost(t *testing.T) {
+	for seed := range 2 * *layoutSeeds {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			random := rand.New(rand.NewPCG(seed, 10))
+			name := oneOf(random, "a", "data", "zz")
+			chart := Chart(Claim("'{{ .Values.name }}'", "1Gi", "")).With(Files{"charts/web/values.yaml": "name: default\n"})
+			fromConfigMap := func(reference string) Files {
+				return Manifests(chart.With(Files{
+					"apps/web.yaml":    HelmRelease("web", "valuesFrom: [{kind: ConfigMap, name: "+reference+"}]"),
+					"apps/values.yaml": InWeb("ConfigMap", "settings", "data: {values.yaml: 'name: "+name+"'}"),
+				}))
+			}
+			files := []Files{
+				chart.With(Files{
+					"app.yaml":             Application("web", "charts/web, helm: {valueFiles: [<<"+oneOf(random, "prd", "a/prod")+"|prod>>.yaml]}", prune),
+					"charts/web/prod.yaml": "name: " + name + "\n",
+				}),
+				fromConfigMap("<<setings|settings>>"),
+				chart.With(Files{"app.yaml": Application("web", `charts/web, helm: {values: "name: `+name+`<<\nmore: [|>>"}`, prune)}),
+				Manifests(Files{
+					"apps/kustomization.yaml": "resources: [claim.yaml<<, gone.yaml|>>]\n", "apps/claim.yaml": Claim("<<typo|"+name+">>, namespace: web", "1Gi", ""),
+				}),
+				Manifests(Files{
+					"apps/claim.yaml": Claim(name+", namespace: web", "1Gi", ""),
+					oneOf(random, "backup", "old") + "/apps.yaml": "<<" + Kustomization("apps", "./apps", "prune: true") + "|>>",
+				}),
+				Manifests(Files{
+					"apps/claim.yaml": Claim(name+", namespace: media", "1Gi", ""),
+					"apps/web.yaml": strings.Replace(PodOf("Deployment", "web, namespace: web", "<<volumes: [{name: a, persistentVolumeClaim: {claimName: "+name+"}}]|>>"),
+						"'a:1'", "'a:1'<<, volumeMounts: [{name: a, mountPath: /data}]|>>", 1),
+				}),
+				Manifests(Files{
+					"apps/claim.yaml": Claim(name+"<<_|->>1, namespace: web", "1Gi", ""),
+					"apps/shop.yaml":  Object("v1", "Namespace", "my<<_|->>shop", "") + Claim(name+", namespace: my<<_|->>shop", "1Gi", ""),
+				}),
+				Manifests(Files{
+					"apps/kustomization.yaml": "namespace: web\nresources: [settings.yaml<<|, claim.yaml>>]\n", "apps/settings.yaml": ConfigMap("a: b"),
+					"apps/claim.yaml": Claim(name+oneOf(random, "", ", namespace: web"), "1Gi", ""),
+				}),
+			}[seed%8].With(Files{".portcullis.yaml": "version: 1\n" + strictLosses})
+			if out, code := Run(t, files.Write(t), "validate"); code == cli.ExitFaults || code != cli.ExitOK && !strings.Contains(out, "[NotCompared]") {
+				t.Errorf("exit code %d for %v:\n%s", code, files, out)
+			}
+		})
+	}
+}
+
+func TestAMalformedLineOfAnEnvFileIsNotPrinted(t *testing.T) {
+	forms := []string{"TOKEN: @", "@ is the password", "export TOKEN @", "KEY=MIIEvQ\n@==", "postgres://app:@\x00db/app?tls=on", `{"token": "@"}`}
+	for seed := range 2 * *maskingSeeds {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			random := rand.New(rand.NewPCG(uint64(seed), 11))
+			mark := fmt.Sprintf("zQ%dh7K2m9P4r6T8wXc3Vb5Nn%d", random.IntN(100), random.IntN(100))
+			line := strings.NewReplacer("@", mark, "\x00", "@").Replace(forms[seed%len(forms)])
+			files := Manifests(Files{
+				"apps/kustomization.yaml": "namespace: web\nsecretGenerator: [{name: login, envs: [login.env]}]\n",
+				"apps/login.env":          "USER=a\n<<|" + line + oneOf(random, "\n", "\r\n", "") + ">>", ".git/HEAD": "ref: refs/heads/main\n",
+			})
+			outputs := everyOutput(t, files.Write(t))
+			for name, out := range outputs {
+				if strings.Contains(out, mark) {
+					t.Errorf("%s prints %q:\n%s", name, line, out)
+				}
+			}
+			if !strings.Contains(outputs["build new"], "USER") {
+				t.Errorf("build does not print the valid key:\n%s", outputs["build new"])
+			}
+		})
+	}
+}
+
+func TestARootThatStopsBuildingRepeatsNoOldWarning(t *testing.T) {
+	files := func(patches, field string) Files {
+		return Files{
+			"clusters/prod/kustomization.yaml": "resources: [sync.yaml, a, b]\n", "clusters/prod/sync.yaml": Cluster("prod"),
+			"clusters/prod/a/kustomization.yaml": "resources: [all.yaml]\n",
+			"clusters/prod/a/all.yaml":           Object("cert-manager.io/v1", "Certificate", "a, namespace: web", "spec: {secretName: a, issuerRef: {name: a}"+field+"}"),
+			"clusters/prod/b/kustomization.yaml": "resources: [all.yaml]\n" + patches, "clusters/prod/b/all.yaml": InWeb("ConfigMap", "b", ""),
+			"clusters/prod/b/patch.yaml": "<<|" + InWeb("ConfigMap", "gone", "") + ">>",
+		}
+	}
+	const broken = "<<|patches: [{path: patch.yaml}]\n>>"
+	t.Run("an old one", verdict{files(broken, ", novelty: 1"), 1, "ManifestInvalid", "novelty"}.check)
+	t.Run("a new one", verdict{files(broken, "<<|, novelty: 1>>"), 1, "novelty", ""}.check)
+}

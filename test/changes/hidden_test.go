@@ -208,3 +208,39 @@ func TestAnEditOfWhatIsNotAvailableDoesNotPass(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEditOfWhatIsNotEvaluatedDoesNotPass(t *testing.T) {
+	below := func(source string, files Files) Files {
+		return files.With(Files{"root.yaml": Application("root", "argocd", ""), "argocd/web.yaml": Application("web", source, "")})
+	}
+	jsonnet := func(library string) Files {
+		return below("apps, directory: {jsonnet: {libs: [lib]}}", Files{
+			"apps/a.jsonnet": "import 'b.libsonnet'", "lib/b.libsonnet": "import '../shared/c.libsonnet'",
+			"shared/c.libsonnet": "{}", library: "{a: <<1|2>>}",
+		})
+	}
+	encrypted := "'ENC[AES256_GCM,data:<<a|b>>,iv:a,tag:a,type:str]'"
+	for name, v := range map[string]verdict{
+		"a library of Jsonnet":       {jsonnet("shared/c.libsonnet"), 2, "NotBuilt", ""},
+		"another library":            {jsonnet("shared/d.libsonnet"), 0, "", anyFinding},
+		"a plugin at the root":       {below("., plugin: {name: cue}", Files{"apps/a.cue": "<<a|b>>"}), 2, "NotBuilt", ""},
+		"the README beside a plugin": {below("., plugin: {name: cue}", Files{"README.md": "<<a|b>>"}), 0, "", anyFinding},
+		"the destination of a chart": {Files{
+			"app.yaml":                strings.Replace(Application("web", "apps", ""), "namespace: web", "namespace: <<web|shop>>", 1),
+			"apps/kustomization.yaml": "helmCharts: [{name: other, repo: 'https://charts.example.com', version: 1.0.0}]\n",
+		}, 2, "ChartPending", ""},
+		"the retries of a remote base": {Files{
+			"app.yaml":                Application("web", "apps", "syncPolicy: {automated: {}<<|, retry: {limit: 5}>>}"),
+			"apps/kustomization.yaml": "resources: ['" + vendorURL + "//deploy?ref=main']\n",
+		}, 0, "", anyFinding},
+		"encrypted values of a chart": {Files{
+			"clusters/prod/sync.yaml": Cluster("prod") + Kustomization("apps", "./apps", "prune: true, decryption: {provider: sops}"),
+			"apps/all.yaml": InWeb("Secret", "values", "stringData: {values.yaml: "+encrypted+"}\nsops: {mac: "+encrypted+"}") +
+				Object("source.toolkit.fluxcd.io/v1", "OCIRepository", "a, namespace: web", "spec: {interval: 1h, url: 'oci://registry.example.com/a', ref: {tag: 1.0.0}}") +
+				Object("helm.toolkit.fluxcd.io/v2", "HelmRelease", "a, namespace: web",
+					"spec: {interval: 1m, chartRef: {kind: OCIRepository, name: a}, valuesFrom: [{kind: Secret, name: values}]}"),
+		}, 2, "ChartPending", ""},
+	} {
+		t.Run(name, v.check)
+	}
+}

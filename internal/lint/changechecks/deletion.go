@@ -3,11 +3,15 @@ package changechecks
 import (
 	"cmp"
 	"context"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // deletions returns the data that is deleted with an object which the change removes, at once or on the way to the new revision.
@@ -15,11 +19,25 @@ func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	k := newKeeper(c)
 	for _, n := range c.Base.Nodes {
-		if n.HoldsData() && n.Known() {
+		if n.HoldsData() && n.Known() && !hasInvalidName(n) {
 			out = append(out, deletion(ctx, c, k, n)...)
 		}
 	}
 	return out
+}
+
+// hasInvalidName reports whether no API server can have created an object.
+func hasInvalidName(n *compare.Node) bool {
+	namespace := n.ID.Namespace
+	switch {
+	case n.ID.Name == "" || values.Unknown(n.ID.Name+namespace) || strings.ContainsAny(n.ID.Name+namespace, "<${"):
+		return false // A controller or a plugin may fill it in.
+	case n.Kind == "Namespace":
+		namespace = n.ID.Name
+	case n.Kind == kindClaim && len(validation.IsDNS1123Subdomain(n.ID.Name)) > 0:
+		return true
+	}
+	return namespace != "" && len(validation.IsDNS1123Label(namespace)) > 0
 }
 
 // deletion returns the most certain way in which an object of the base is lost, if there is one.
@@ -51,12 +69,26 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 	if !d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
 		f.Remedy = k.remedy(n, d.Keep, f.Remedy+syncOfHeir(n, d))
 	}
-	if d.LeftOver() {
-		unapplied := harm(n, at, f, cmp.Or(d.Unless, "it is not applied, as the files suggest"))
+	if unless := neverApplied(c, n, d); unless != "" {
+		unapplied := harm(n, at, f, unless)
 		unapplied.StaysWarning = true
 		return []Finding{unapplied}
 	}
 	return []Finding{racingLoss(n, at, f, cmp.Or(d.Unless, retained(n), doubt(c, d.Trigger, nil)), d.Race)}
+}
+
+// neverApplied returns the evidence that no cluster has an object of the base, as a condition. It is empty without any.
+func neverApplied(c *compare.Comparison, n *compare.Node, d *compare.Deletion) string {
+	u := c.UpgradeOf(n)
+	switch {
+	case d.LeftOver():
+		return cmp.Or(d.Unless, "it is not applied, as the files suggest")
+	case u != nil && u.RepairsValues():
+		return "the base was never installed, for want of " + u.Before.Missing[0]
+	case c.InRepairedBuild(n):
+		return "it was added after its build began to fail"
+	}
+	return ""
 }
 
 // How sure a loss is. One that some order of the controllers causes is an error, like a certain one.

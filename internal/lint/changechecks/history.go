@@ -7,18 +7,12 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
 // History yields the commits before the base with their names, the newest first.
 type History = iter.Seq2[string, compare.Revision]
-
-// isRepaired reports whether a gap is a failure that no controller gets past, and that the new revision does not have.
-func isRepaired(g compare.Gap) bool {
-	return !g.Still && g.Problem.Code != "" && g.Problem.Severity == finding.Error
-}
 
 // compareWithHistory compares what the change repairs with the last commit in which it worked, since the cluster still runs that.
 // A gap stays reported if there is no such commit.
@@ -52,7 +46,7 @@ func sortGaps(gaps, earlier []compare.Gap) (working, failing []compare.Gap) {
 		related := slices.DeleteFunc(slices.Clone(earlier), func(other compare.Gap) bool { return !g.Includes(other) && !other.Includes(g) })
 		if len(related) == 0 {
 			working = append(working, g)
-		} else if slices.ContainsFunc(related, func(other compare.Gap) bool { return isRepaired(other) && other.Includes(g) }) {
+		} else if slices.ContainsFunc(related, func(other compare.Gap) bool { return other.Repaired() && other.Includes(g) }) {
 			failing = append(failing, g)
 		}
 	}
@@ -85,7 +79,8 @@ func closeGap(c *compare.Comparison, earlier compare.Earlier, commit string) {
 	}
 }
 
-// takeFindings gives the result the findings of an entry of an earlier comparison. Of its own, the hazards stay.
+// takeFindings gives the result the findings of an entry of an earlier comparison. Of its own, the hazards stay,
+// unless they are about what the base may not have applied.
 func takeFindings(c *compare.Comparison, from *lint.Entry) {
 	i := slices.IndexFunc(c.Result.Entries, func(e *lint.Entry) bool {
 		sameResource := e.Resource != nil && *e.Resource == *from.Resource
@@ -97,7 +92,7 @@ func takeFindings(c *compare.Comparison, from *lint.Entry) {
 	}
 	e := c.Result.Entries[i]
 	hazards := slices.DeleteFunc(slices.Clone(e.Findings), func(f lint.Finding) bool {
-		return !f.Transition || slices.ContainsFunc(from.Findings, func(other lint.Finding) bool { return sameWithEitherChart(other, f) })
+		return !f.Transition || f.StaysWarning || slices.ContainsFunc(from.Findings, func(other lint.Finding) bool { return sameWithEitherChart(other, f) })
 	})
 	e.Findings, e.Failure = slices.Concat(from.Findings, hazards), cmp.Or(e.Failure, from.Failure)
 	if len(e.Findings) > 0 {

@@ -14,7 +14,7 @@ func Run(ctx context.Context, base, head compare.Revision, history History) (*co
 	if err != nil {
 		return nil, err
 	}
-	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !isRepaired(g) })
+	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !g.Repaired() })
 	runWithPending(ctx, c)
 	if err := compareWithHistory(ctx, c, head, repaired, history); err != nil {
 		return nil, err

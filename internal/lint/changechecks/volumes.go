@@ -124,6 +124,11 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 		if restored || misspelled || handedOn || sameVolume(old, next) {
 			return nil
 		}
+		if old == nil && onlyElsewhere(ch.Before, h.Claim) {
+			doubtful := harm(n, causeAt(ctx, c, ch, h.Paths...), f, "it never started, as the files suggest: they have that claim only in another namespace")
+			doubtful.StaysWarning = true
+			return []Finding{doubtful}
+		}
 		if empty {
 			f.Message += ", and " + next.String() + " is new and empty"
 		}
@@ -132,6 +137,13 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 		}
 	}
 	return []Finding{harm(n, causeAt(ctx, c, ch, h.Paths...), f, unless)}
+}
+
+// onlyElsewhere reports whether a claim that the namespace of a workload does not have is in another one, where no pod of it could mount it.
+func onlyElsewhere(workload *compare.Node, claim string) bool {
+	return workload.ID.Namespace != "" && slices.ContainsFunc(workload.Side.Nodes, func(n *compare.Node) bool {
+		return n.Kind == kindClaim && n.ID.Name == claim && n.ID.Namespace != "" && together(n, workload)
+	})
 }
 
 // stillWritten reports whether any workload of the new revision writes to a claim that a changed one had.

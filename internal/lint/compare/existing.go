@@ -100,9 +100,14 @@ func (s *Side) editedFilesFirst(found []lint.Finding) []lint.Finding {
 
 // findOld marks the findings that the base has too. A gap in something that the change edits stays reported.
 func (c *Comparison) findOld() map[*lint.Entry][]bool {
-	before, existed := c.Base.findings(), map[subject][]bool{}
-	for of, found := range c.Head.findings() {
-		existed[of] = finding.Existing(before[of], found)
+	before, after, existed := c.Base.findings(), c.Head.findings(), map[subject][]bool{}
+	displaced := c.displacedWarnings(before, after)
+	for of, found := range after {
+		old := before[of]
+		if old == nil {
+			old = displaced[subject{resource: of.resource, application: of.application}]
+		}
+		existed[of] = finding.Existing(old, found)
 	}
 	changed, late, mayBeOld := c.changedEntries(), wrongOrders(before), c.uncomparedOrders()
 	out := map[*lint.Entry][]bool{}
@@ -117,6 +122,24 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 			out[e] = append(out[e], inBase && !hidesChange && e.Failure == nil)
 		}
 		existed[of] = existed[of][len(e.Findings):]
+	}
+	return out
+}
+
+// displacedWarnings returns those of the base that their cluster no longer has, without that cluster, if a build fails in one revision.
+// The folders of that build are then checked by themselves.
+func (c *Comparison) displacedWarnings(before, after map[subject][]finding.Fault) map[subject][]finding.Fault {
+	if len(c.Base.OwnProblems())+len(c.Head.OwnProblems()) == 0 {
+		return nil
+	}
+	out := map[subject][]finding.Fault{}
+	for of, found := range before {
+		anywhere := subject{resource: of.resource, application: of.application}
+		for _, f := range found {
+			if after[of] == nil && f.Severity == finding.Warning && f.Unchecked == "" {
+				out[anywhere] = append(out[anywhere], f)
+			}
+		}
 	}
 	return out
 }

@@ -84,7 +84,7 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 			}
 		}
 		valuesChange := e.Release != nil && slices.ContainsFunc(e.Release.Effective.Files(), f.changed)
-		if valuesChange || f.reachUnbuilt(e) {
+		if valuesChange || f.reachUnbuilt(e) || slices.ContainsFunc(e.Document.Suspects, f.changed) {
 			return true
 		}
 	}
@@ -105,6 +105,13 @@ func (f *fileChanges) changedIn(folder string) bool {
 	return folder != "." && f.differs.Get(folder+"/", func() bool {
 		return !reflect.DeepEqual(folderContents(f.base, folder), folderContents(f.head, folder))
 	})
+}
+
+// changedAnywhere reports whether the repository has changed, apart from the hidden names and the Markdown files at its top.
+func (f *fileChanges) changedAnywhere() bool {
+	before, _ := fs.Glob(f.base, "[^.]*") // The pattern is valid.
+	after, _ := fs.Glob(f.head, "[^.]*")
+	return slices.ContainsFunc(slices.Concat(before, after), func(name string) bool { return path.Ext(name) != ".md" && f.changedIn(name) })
 }
 
 // target returns a digest of what is known about the API server of a cluster.

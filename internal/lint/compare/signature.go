@@ -85,7 +85,29 @@ func (r Revision) unreadInputs(e *lint.Entry) memo.Digest {
 		inputs = append(inputs, from.Repository, from.Name, from.Version, from.Tag, from.Digest, from.TagFilter, from.LayerType, from.Unresolved)
 		inputs = append(inputs, r.sourceSpecs(e)...)
 	}
+	if e.Release.Chart == nil {
+		inputs = append(inputs, r.referencedValues(e)...)
+		if by := e.Applier(); by != nil && e.Release.Applier == chartcheck.Kustomize {
+			inputs = append(inputs, values.At(by.Object, "spec", "destination"))
+		}
+	}
 	return memo.Sum(inputs...)
+}
+
+// referencedValues returns the texts that the valuesFrom of a HelmRelease name. The values of the release lack those that are encrypted.
+func (r Revision) referencedValues(e *lint.Entry) []any {
+	var texts []any
+	release := e.Installer()
+	for _, ref := range values.MapsAt(release.Object, "spec", "valuesFrom") {
+		holder := r.Snapshot.Cluster(e.Cluster).Resource("", values.StringAt(ref, "kind"), release.GetNamespace(), values.StringAt(ref, "name"))
+		key := cmp.Or(values.StringAt(ref, "valuesKey"), "values.yaml")
+		for _, field := range []string{"data", "stringData"} {
+			if text := values.StringAt(holder, field, key); flux.HasCiphertext(text) {
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
 }
 
 // sourceSpecs returns those of the resources through which a HelmRelease gets its chart.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
@@ -14,15 +15,34 @@ import (
 // although the check goes on with the rest of them.
 func asApplied(e *lint.Entry) *lint.Release {
 	stopsController := func(f lint.Finding) bool {
-		ofValues := f.Code == finding.ReferenceMissing || f.Code == finding.ValuesReferenceInvalid
+		ofValues := f.Code == finding.ReferenceMissing && len(e.Release.Missing) > 0 || f.Code == finding.ValuesReferenceInvalid
 		return ofValues && f.Severity == finding.Error && f.Object == finding.Object{}
 	}
-	if r := e.Release; r.GitOps == nil || r.Rendered == nil || len(r.Missing) == 0 || !slices.ContainsFunc(e.Findings, stopsController) {
+	if r := e.Release; r.GitOps == nil || r.Rendered == nil || !slices.ContainsFunc(e.Findings, stopsController) {
 		return e.Release
 	}
 	unrendered := *e.Release
 	unrendered.Rendered = nil
 	return &unrendered
+}
+
+// InRepairedBuild reports whether a manifest of the base belongs to a build that fails there, and works in the new revision. The cluster
+// has what an earlier commit built.
+func (c *Comparison) InRepairedBuild(n *Node) bool {
+	return n.Release == nil && n.Owner != nil && slices.ContainsFunc(c.Gaps(), func(g Gap) bool {
+		return g.Repaired() && g.Release == nil && slices.Contains(g.owners, n.Owner)
+	})
+}
+
+// Repaired reports whether a gap is a failure that no controller gets past, and that the new revision does not have.
+func (g Gap) Repaired() bool {
+	return !g.Still && g.Problem.Code != "" && g.Problem.Severity == finding.Error
+}
+
+// RepairsValues reports whether the base seems to misname a source of values, which would stop its controller, and the change corrects that.
+func (u *Upgrade) RepairsValues() bool {
+	isMisnamed := func(f lint.Finding) bool { return f.Code == finding.ReferenceMissing && f.Object == finding.Object{} }
+	return len(u.Before.Missing) > len(u.After.Missing) && slices.ContainsFunc(u.Before.Entry.Findings, isMisnamed)
 }
 
 // startsBeingApplied reports whether nothing applies an object of the base, and an owner of the new revision applies one of its name.
@@ -45,11 +65,15 @@ func (d *Deletion) LeftOver() bool {
 	if t.Entry.LeftOver {
 		return true
 	}
-	if t.Owner != nil || t.AppliesItself() || !argocd.IsOwner(t.Kind) {
+	if t.Owner != nil || t.AppliesItself() || !argocd.IsOwner(t.Kind) && t.Kind != flux.KindKustomization {
 		return false
 	}
 	isOriginal := func(other *Node) bool {
 		return other != t && other.Counterpart != nil && other.Target() == t.Target() && other.sourcePath() == t.sourcePath() && t.sourcePath() != "."
+	}
+	if t.Kind == flux.KindKustomization { // Elsewhere it may be for a cluster whose root is not in the files.
+		file, _ := t.Side.Snapshot.Inside(t.rootFile())
+		return convention.IsCopy(file) && slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
 	}
 	return t.isLoose() || slices.ContainsFunc(t.Side.Named[t.ID], isOriginal)
 }

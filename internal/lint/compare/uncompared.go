@@ -74,7 +74,8 @@ func (c *Comparison) Gaps() []Gap {
 // matters reports whether the change deletes, edits or repairs a release that the base does not render.
 func (r *ReleaseNode) matters() bool {
 	if r.Counterpart == nil {
-		return r.Entry.Document.ChartFolder == "" && r.Resource.Deletion() != nil
+		d := r.Resource.Deletion()
+		return r.Entry.Document.ChartFolder == "" && d != nil && !d.LeftOver()
 	}
 	repaired := r.Entry.Refused() && r.Counterpart.Rendered != nil
 	return r.Edited || repaired
@@ -217,9 +218,11 @@ func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
 		}
 	}
 	if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt && f.Unchecked == remote.Cause }) {
-		folders = append(folders, e.UnavailablePaths()...)
+		return f.changedBelow(append(folders, e.UnavailablePaths()...))
 	}
-	return f.changedBelow(folders)
+	isRoot := func(folder string) bool { return folder != "" && path.Clean(folder) == "." }
+	readsAll := argocd.IsOwner(deploy.KindOf(e.Object)) && slices.ContainsFunc(folders, isRoot) // As a plugin does.
+	return f.changedBelow(folders) || readsAll && f.changedAnywhere()
 }
 
 // changedBelow reports whether some folders have changed, or what they include.

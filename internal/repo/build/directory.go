@@ -53,7 +53,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 		case values.StringAt(options, "include") != "" && !matches("include", name):
 			r.result.NotIncluded[name] = common.AppliedBy
 		case strings.HasSuffix(name, ".jsonnet"):
-			r.skip(Skipped{File: name, Line: 1, Name: name, Reason: "Jsonnet is not evaluated", Cause: "Jsonnet source", Remedy: "pipe its output to portcullis validate -"})
+			r.skipJsonnet(name, dir, options)
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
 		case r.result.Files[name].AppliedBy != nil:
 			r.addFile(name, common)
