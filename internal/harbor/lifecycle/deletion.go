@@ -75,11 +75,11 @@ func (r *Reconciler[P, R]) wakeDeleted(ctx context.Context, p *pass[P, R]) {
 type protection int
 
 const (
-	// notNeeded is for an object that was removed from a project that stays, or from one without images.
+	// notNeeded is for an object that was removed while its Project stays, or from a project without images.
 	notNeeded protection = iota
 	// untilProjectGoes is for one that is deleted with a project which Harbor refuses to delete.
 	untilProjectGoes
-	// withoutResource is for one whose project was then left in Harbor, or adopted in another namespace.
+	// withoutResource is for one whose project is left in Harbor, or adopted in another namespace.
 	withoutResource
 )
 
@@ -88,7 +88,7 @@ func (kept protection) explain(project string) string {
 	case untilProjectGoes:
 		return fmt.Sprintf("the rule is kept while project %q is being deleted and has repositories; to delete those, first disable the rule in Harbor", project)
 	case withoutResource:
-		return fmt.Sprintf("the rule was deleted with project %q, which stays and has repositories", project)
+		return fmt.Sprintf("the rule still protects the repositories of project %q, which stays in Harbor after its Project is deleted", project)
 	case notNeeded:
 	}
 	return ""
@@ -104,10 +104,11 @@ func (r *Reconciler[P, R]) protectionOf(ctx context.Context, p *pass[P, R]) (pro
 		return notNeeded, fmt.Errorf("list every Project: %w", err)
 	}
 	kept := notNeeded
-	if ready := apimeta.FindStatusCondition(p.object.GetHarborStatus().Conditions, condition.Ready); ready != nil && ready.Reason == v1alpha1.ReasonDeletionBlocked {
+	if readyReason(p.object) == v1alpha1.ReasonDeletionBlocked {
 		kept = withoutResource
 	}
 	home := projectKey(p.object).Namespace
+	renamed := false
 	for i := range projects.Items {
 		project := &projects.Items[i]
 		if project.HarborName() != p.refs.project.Name || !r.sameHarborInSpec(ctx, p, project) {
@@ -122,7 +123,20 @@ func (r *Reconciler[P, R]) protectionOf(ctx context.Context, p *pass[P, R]) (pro
 			kept = untilProjectGoes
 		case !deleted && owns(project) && kept == notNeeded:
 			kept = withoutResource
+		case !deleted && project.Namespace == home && readyReason(project) != v1alpha1.ReasonConflict:
+			renamed = true // It is about to get the project.
 		}
 	}
+	if kept == notNeeded && !renamed {
+		return withoutResource, nil // The Project is orphaned or suspended, and may be gone already.
+	}
 	return kept, nil
+}
+
+// readyReason returns the reason of the condition Ready, empty for none.
+func readyReason(o Managed) string {
+	if ready := apimeta.FindStatusCondition(o.GetHarborStatus().Conditions, condition.Ready); ready != nil {
+		return ready.Reason
+	}
+	return ""
 }

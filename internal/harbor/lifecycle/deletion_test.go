@@ -98,9 +98,39 @@ func TestProtectionGoesLast(t *testing.T) {
 		left  int
 	}{
 		"the rule alone": {story: func(w *world, _, rule resource) { w.delete(rule) }},
-		"an orphaned project": {story: func(w *world, project, rule resource) {
+		"the rule alone of an orphaned project": {story: func(w *world, project, rule resource) {
+			w.edit(project, `"deletionPolicy":"Orphan"`)
+			w.delete(rule)
+		}},
+		"an orphaned project": {left: 1, story: func(w *world, project, rule resource) {
 			w.edit(project, `"deletionPolicy":"Orphan"`)
 			w.delete(project, rule)
+		}},
+		"an orphaned project goes first": {left: 1, story: func(w *world, project, rule resource) {
+			w.edit(project, `"deletionPolicy":"Orphan"`)
+			w.delete(project, rule)
+			w.expect(project, gone)
+		}},
+		"an orphaned project without images": {story: func(w *world, project, rule resource) {
+			w.edit(project, `"deletionPolicy":"Orphan"`)
+			w.harbor.Remove("artifacts")
+			w.delete(project, rule)
+		}},
+		"a suspended project": {left: 1, story: func(w *world, project, rule resource) {
+			w.edit(project, `"suspend":true`)
+			w.delete(project, rule)
+		}},
+		"an orphaned project is about to be adopted": {story: func(w *world, project, rule resource) {
+			w.edit(project, `"deletionPolicy":"Orphan"`)
+			w.delete(project, rule)
+			w.expect(project, gone)
+			w.apply("Project", "old", adopting)
+		}},
+		"an orphaned project comes back in Conflict": {left: 1, story: func(w *world, project, rule resource) {
+			w.edit(project, `"deletionPolicy":"Orphan"`)
+			w.delete(project, rule)
+			w.expect(project, gone)
+			w.expect(w.apply("Project", "old", ""), v1alpha1.ReasonConflict)
 		}},
 		"the images go": {story: func(w *world, project, rule resource) {
 			removed(w, project, rule)
@@ -156,6 +186,9 @@ func TestADeletionInterleavedWithAnAdoption(t *testing.T) {
 				all = append(all, resource{kindName, "old", "shop"}, resource{kindName, "new", "shop"})
 			}
 			w.pushImage()
+			if seed%3 == 2 {
+				w.edit(old[0], `"deletionPolicy":"Orphan"`)
+			}
 			applyAt, pruneAt, emptyAt := random.IntN(12), random.IntN(12), 6+random.IntN(30)
 			for step := range 30 {
 				if step == applyAt {

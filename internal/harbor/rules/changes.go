@@ -100,8 +100,7 @@ func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructu
 		case successor != nil:
 			out[successor] = Changes(u, successor)
 		case deletesObject(u):
-			project := old[resourceName{"Project", u.GetNamespace(), ProjectOf(u.Object).Name}]
-			out[u] = removal(u, project != nil && deleted(project) && successors[old.objectOf(project)] == nil && deletesObject(project))
+			out[u] = removal(u, old.removedProject(u, deleted, successors))
 			if renamed := renamedTo(u, fresh, old, next); renamed != nil {
 				out[renamed] = append(out[renamed], deletedByRename(u, renamed)...)
 			}
@@ -115,26 +114,40 @@ func Compare(before, after []*unstructured.Unstructured, deleted func(*unstructu
 	return out
 }
 
+// removedProject returns the Project of a resource if it is deleted without a successor, or nil.
+func (r revision) removedProject(
+	u *unstructured.Unstructured, deleted func(*unstructured.Unstructured) bool, successors map[objectName]*unstructured.Unstructured,
+) *unstructured.Unstructured {
+	project := r[resourceName{"Project", u.GetNamespace(), ProjectOf(u.Object).Name}]
+	if project == nil || !deleted(project) || successors[r.objectOf(project)] != nil {
+		return nil
+	}
+	return project
+}
+
 // deletesObject reports whether deleting a resource without a successor deletes its object.
 func deletesObject(u *unstructured.Unstructured) bool {
 	return specText(u, "deletionPolicy") != string(v1alpha1.DeletionOrphan) && !specFlag(u, "suspend")
 }
 
-// removal returns the warnings about an object that is deleted in Harbor.
-func removal(u *unstructured.Unstructured, withProject bool) []finding.Fault {
+// removal returns the warnings about an object that is deleted in Harbor. Project is the Project that is removed with it, nil for none.
+func removal(u, project *unstructured.Unstructured) []finding.Fault {
 	const orphan = "to keep it in Harbor, first deploy deletionPolicy: Orphan"
 	switch {
 	case u.GetKind() == "Robot":
 		return advise(warn(finding.TokenRevoked, "", "account %q is deleted in Harbor, which revokes its token", harborName(u)),
 			"to rename the resource, keep its namespace and project and set spec.name to %q; "+orphan, harborName(u))
-	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled") && withProject:
+	case u.GetKind() != "ImmutableTagRule" || specFlag(u, "disabled"):
+		return nil
+	case project == nil:
+		return advise(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
+	case deletesObject(project):
 		return advise(warn(finding.ImmutabilityRemoved, "", "the rule is removed with its project, which Harbor refuses to delete while it has images; "+
 			"the rule then stays too, unless it is pruned before the Project"),
 			"to keep the project, first deploy deletionPolicy: Orphan for it and its resources; to move it, then adopt them with creationPolicy: Adopt")
-	case u.GetKind() == "ImmutableTagRule" && !specFlag(u, "disabled"):
-		return advise(warn(finding.ImmutabilityRemoved, "", unprotected, "deleted in Harbor"), orphan)
 	}
-	return nil
+	return advise(warn(finding.ImmutabilityRemoved, "", "the rule is removed with its Project, which leaves the project in Harbor; "+
+		"the rule is deleted there if the project has no images, or if it is pruned before the Project"), orphan)
 }
 
 // RefusedUpdate returns the changes to immutable fields of a resource.
