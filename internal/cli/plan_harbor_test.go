@@ -147,6 +147,8 @@ func TestHarborChanges(t *testing.T) {
 		"rule renamed":             {shop + rule("v", "shop", ""), store + rule("w", "store", "scopeSelectors: {repository: [{pattern: '**'}]}"), "prune: true", ""},
 		"rule goes with a project": {shop + rule("v", "shop", ""), harborYAML("Project", "other", ""), "prune: true", "ImmutabilityRemoved"},
 		"user renamed":             {user("ci", ""), user("release", ""), "prune: true", "DeletedByRename"},
+		"user renamed by force":    {user("ci", ""), user("ci", "name: release"), "prune: true, force: true", "DeletedByRename"},
+		"rule of an orphan":        {harborYAML("Project", "shop", "deletionPolicy: Orphan") + rule("v", "shop", ""), user("ci", ""), "prune: true", "ImmutabilityRemoved"},
 		"user keeps its name":      {user("ci", ""), user("release", "name: ci"), "prune: true", ""},
 		"user orphaned":            {user("ci", "deletionPolicy: Orphan"), user("release", ""), "prune: true", ""},
 		"user not pruned":          {user("ci", ""), user("release", ""), "prune: false", ""},

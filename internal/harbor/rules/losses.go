@@ -18,6 +18,9 @@ func renamedTo(u *unstructured.Unstructured, fresh []*unstructured.Unstructured,
 		return nil
 	}
 	was := old.objectOf(u)
+	if replaced := next[nameOf(u)]; replaced != nil && harborName(replaced) != was.name {
+		return replaced // Its spec.name is changed by force.
+	}
 	var best *unstructured.Unstructured
 	most := 0
 	for _, other := range fresh {
@@ -56,6 +59,10 @@ func deletedByRename(before, after *unstructured.Unstructured) []finding.Fault {
 	loss := fmt.Sprintf("user %q is deleted in Harbor with its memberships, and its login stops working", harborName(before))
 	if before.GetKind() == "Label" {
 		loss = fmt.Sprintf("label %q is deleted in Harbor, which removes it from every artifact", harborName(before))
+	}
+	if nameOf(before) == nameOf(after) {
+		return advise(warn(finding.DeletedByRename, "spec.name", "%s", loss),
+			"to keep it, set spec.name to %q, or first deploy deletionPolicy: Orphan", harborName(before))
 	}
 	found := warn(finding.DeletedByRename, "metadata.name", "%s", loss)
 	if before.GetNamespace() != after.GetNamespace() || harborName(before) == harborName(after) {

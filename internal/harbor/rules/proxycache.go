@@ -13,7 +13,9 @@ import (
 )
 
 // cacheableTypes are the registry types that Harbor permits for a proxy cache by default.
-const cacheableTypes = "docker-hub, harbor, azure-acr, ali-acr, aws-ecr, google-gcr, docker-registry, github-ghcr, jfrog-artifactory"
+func cacheableTypes() []string {
+	return []string{"docker-hub", "harbor", "azure-acr", "ali-acr", "aws-ecr", "google-gcr", "docker-registry", "github-ghcr", "jfrog-artifactory"}
+}
 
 // checkProxySettings reports settings of a proxy cache that Harbor drops or refuses.
 func checkProxySettings(spec v1alpha1.ProjectSpec) []finding.Fault {
@@ -52,9 +54,9 @@ func WithReferences(u *unstructured.Unstructured, found []finding.Fault, lookup 
 	}
 	switch u.GetKind() {
 	case "Project":
-		if kind := text(follow("Registry", "registryRef"), "type"); kind != "" && !slices.Contains(strings.Split(cacheableTypes, ", "), kind) {
+		if kind := text(follow("Registry", "registryRef"), "type"); kind != "" && !slices.Contains(cacheableTypes(), kind) {
 			return append(found, advise(warn(finding.HarborValueInvalid, "spec.registryRef", "by default Harbor refuses a proxy cache of a registry of type %q", kind),
-				"use one of %s", cacheableTypes)...)
+				"use one of %s", strings.Join(cacheableTypes(), ", "))...)
 		}
 	case "ReplicationPolicy":
 		name, _, _ := strings.Cut(text(u.Object, "destNamespace"), "/")
