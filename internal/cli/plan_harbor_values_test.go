@@ -34,6 +34,7 @@ func TestAPlanShowsValuesButNoSecret(t *testing.T) {
 	member := func(role string) string {
 		return harborYAML("Member", "bob", "projectRef: {name: shop}, memberUser: {username: bob}, role: "+role)
 	}
+	newAdmin := harborYAML("Member", "eve", "projectRef: {name: shop}, memberUser: {username: eve}, role: admin")
 	secret := "apiVersion: v1\nkind: Secret\nmetadata: {name: values, namespace: registry}\ndata: {value: TUFSS0VELTI=}\n"
 	for _, c := range []struct {
 		resources, args string
@@ -43,6 +44,21 @@ func TestAPlanShowsValuesButNoSecret(t *testing.T) {
 		{resources: member("admin"), want: "changes: role\n             ~ role: guest -> admin\n"},
 		{resources: member("admin"), args: "-o markdown", want: "| `~ role: guest -> admin` |"},
 		{resources: member("admin"), args: "-o json", want: `"new": "admin"`},
+		{resources: newAdmin, want: "create     Member registry/eve\n             + memberUser.username: \"eve\"\n             + projectRef: shop\n             + role: admin\n"},
+		{resources: newAdmin, args: "-o markdown", want: "<br>`+ role: admin` |"},
+		{resources: harborYAML("Project", "web", "public: true, storage_limit: 5000000000"), want: "+ public: true\n             + storage_limit: 5000000000\n"},
+		{resources: harborYAML("Project", "web", "") + harborYAML("Quota", "web", "projectRef: {name: web}, hard: {storage: 7}"), want: "+ hard.storage: 7\n"},
+		{resources: harborYAML("Project", "web", "") + robotYAML("ci", "web", ""), want: "+ permissions: project web: repository pull\n"},
+		{resources: harborYAML("User", "eve", "email: eve@example.com, sysadmin: true, passwordSecretRef: {name: values, key: value}"), want: "+ sysadmin: true\n"},
+		{
+			resources: harborYAML("WebhookPolicy", "new", "projectRef: {name: shop}, eventTypes: [PUSH_ARTIFACT], "+
+				"targets: [{type: http, address: 'https://new.example.com/MARKED', authHeaderSecretRef: {name: values, key: value}}]"),
+			args: "--existing DIR/secret.yaml --default-creation-policy CreateOrAdopt", want: "+ targets: http https://new.example.com/[masked] Default authHeader=[masked]\n",
+		},
+		{
+			resources: harborYAML("Registry", "new", "type: harbor, url: 'https://new.example.com', caCertificateRef: {name: values, key: value}"),
+			want:      "+ credential or caCertificate: [masked]\n             + name: \"new\"\n             + type: \"harbor\"\n",
+		},
 		{resources: member("admin"), args: "--detailed-exitcode", code: 3},
 		{resources: member("guest"), args: "--detailed-exitcode", want: "2 unchanged"},
 		{resources: member("owner") + harborYAML("Project", "web", ""), args: "--detailed-exitcode", code: 1},
@@ -103,5 +119,10 @@ func TestPruningListsEveryDeletionOrNamesTheNamespace(t *testing.T) {
 		if code != c.code || !strings.Contains(out, c.want) {
 			t.Errorf("%s: exit %d, want %d and %q:\n%s", c.args, code, c.code, c.want, out)
 		}
+	}
+	files := map[string]string{"git/harbor.yaml": other, "existing.yaml": strings.Replace(existing, "deletionPolicy: Delete", "deletionPolicy: Orphan", 1)}
+	_, out := runHarbor(t, files, nil, "plan harbor DIR/git --prune -A --existing DIR/existing.yaml --url "+harbor.URL)
+	if !strings.Contains(out, "orphan     ImmutableTagRule registry/releases\n             warning: the rule still protects") {
+		t.Errorf("the rule of an orphaned project is not left in Harbor:\n%s", out)
 	}
 }

@@ -36,7 +36,7 @@ type Planned struct {
 	Outcome outcome.Outcome
 	// Fields would change. NotCompared depend on a Secret that the plan does not have.
 	Fields, NotCompared Fields
-	// Changes have the values of those Fields that have one.
+	// Changes have the values of those Fields that have one, or those of a new object.
 	Changes []Change
 	// Assumed says that the resource is taken to manage an existing object that it may not adopt.
 	Assumed bool
@@ -54,7 +54,7 @@ type Planned struct {
 // Masked stands for a value that is secret.
 const Masked = "[masked]"
 
-// Change is the value of a field in Harbor, and the one that it would get.
+// Change is the value of a field in Harbor, and the one that it would get. Old is empty for a new object.
 type Change struct {
 	Field string `json:"field"`
 	Old   string `json:"old"`
@@ -151,6 +151,7 @@ func (r *Reconciler[P, R]) planCreation(ctx context.Context, p *pass[P, R]) outc
 	} else {
 		p.planned.Action = Create
 	}
+	r.describeCreation(p)
 	if p.refs.project.ID != plannedID {
 		if o := r.preview(ctx, p); o.Stops() {
 			return o
@@ -177,6 +178,23 @@ func (r *Reconciler[P, R]) planUpdate(ctx context.Context, p *pass[P, R]) outcom
 		planned.Action = Unchanged
 	}
 	return o
+}
+
+// describeCreation adds the values in which a new object differs from an empty one.
+func (r *Reconciler[P, R]) describeCreation(p *pass[P, R]) {
+	if r.Kind.Secrets != nil && len(r.Kind.Secrets(p.want)) > 0 {
+		p.planned.Changes = append(p.planned.Changes, Change{Field: r.Kind.SecretField, New: Masked})
+	}
+	describer, describes := p.adapter.(Describer[R])
+	if !describes {
+		return
+	}
+	var empty R
+	for _, field := range p.adapter.Diff(empty, p.want) {
+		if _, value, known := describer.Describe(field, empty, p.want); known {
+			p.planned.Changes = append(p.planned.Changes, Change{Field: field, New: value})
+		}
+	}
 }
 
 // describeChanges adds the values of the fields that differ.

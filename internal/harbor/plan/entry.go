@@ -42,7 +42,7 @@ type Entry struct {
 	// Fields would change. NotCompared depend on what only the cluster has.
 	Fields      []string `json:"fields,omitempty"`
 	NotCompared []string `json:"notCompared,omitempty"`
-	// Changes have the old and new values of the fields. Secret ones are masked.
+	// Changes have the old and new values of the fields, or the values of a new object. Secret ones are masked.
 	Changes []lifecycle.Change `json:"changes,omitempty"`
 	// Assumed says that the resource is taken to manage its object already.
 	Assumed bool `json:"assumed,omitempty"`

@@ -141,9 +141,11 @@ func (p *planner) plan(ctx context.Context, k key, entry *Entry) error {
 	}
 	planned := p.kinds[k.kind].Plan(ctx, p.settings, client.ObjectKey{Namespace: k.namespace, Name: k.name}, p.Existing == nil)
 	p.addTokenChange(k, &planned)
+	addSpecValues(u, &planned)
 	entry.describe(planned)
 	if wait, _ := planned.Outcome.(outcome.Wait); k.kind == "ScanAllSchedule" && wait.Reason == v1alpha1.ReasonConflict && p.creates("ScannerRegistration") {
 		entry.Action, entry.Reason, entry.Message, entry.Fields = lifecycle.Update, "", "", []string{"schedule"} // Harbor hides it until it has a scanner.
+		entry.Changes = []lifecycle.Change{{Field: "schedule", New: scheduleOf(u)}}
 	}
 	if planned.Object == nil {
 		return nil

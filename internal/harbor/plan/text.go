@@ -78,9 +78,12 @@ func (e *Entry) values() []string {
 	const short = 80
 	var lines []string
 	for _, c := range e.Changes {
-		if len(c.Old)+len(c.New) <= short {
+		switch {
+		case c.Old == "":
+			lines = append(lines, fmt.Sprintf("+ %s: %s", c.Field, c.New))
+		case len(c.Old)+len(c.New) <= short:
 			lines = append(lines, fmt.Sprintf("~ %s: %s -> %s", c.Field, c.Old, c.New))
-		} else {
+		default:
 			lines = append(lines, fmt.Sprintf("- %s: %s", c.Field, c.Old), fmt.Sprintf("+ %s: %s", c.Field, c.New))
 		}
 	}
