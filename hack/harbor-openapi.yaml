@@ -97,7 +97,7 @@ paths:
       - {name: repository, in: path, required: true, schema: {type: string}}
       - {name: digest, in: path, required: true, schema: {type: string}}
     get:
-      description: Gives the tags of a signature, which no list has.
+      description: Gives the tags of a signature or the children of an untagged index within another, which no list has.
       responses: {"200": {description: OK, content: {application/json: {schema: {type: object}}}}}
   /projects/{project}/scanner:
     parameters:

@@ -30,8 +30,10 @@ func forecastRun(
 		evaluatedAt = runAt.Add(runDelay)
 	}
 	t := newTally(newMatcher(ctx), evaluatedAt, policy.Rules, earlier...)
-	signatures := &signatureReader{harbor: harbor, project: policy.projectName}
-	t.tagsOf = func(repository, digest string) []string { return signatures.tags(ctx, repository, digest) }
+	signatures := &artifactReader{harbor: harbor, project: policy.projectName}
+	children := &artifactReader{harbor: harbor, project: policy.projectName}
+	t.readSignature = func(repository, digest string) artifact { return signatures.read(ctx, repository, digest) }
+	t.readChild = func(repository, digest string) artifact { return children.read(ctx, repository, digest) }
 	var err error
 	t.immutable, err = harborclient.List[tagRuleBody](ctx, harbor, "/projects/"+policy.project+"/immutabletagrules", nil)
 	// An account that may not list the immutable tag rules gets a forecast that is too high, never too low.
@@ -43,7 +45,7 @@ func forecastRun(
 	if scheduled {
 		f.NextRun = &metav1.Time{Time: runAt}
 	}
-	return &f, cmp.Or(err, signatures.err, t.matcher.Err()) //nolint:wrapcheck // all three are our own errors
+	return &f, cmp.Or(err, signatures.err, children.err, t.matcher.Err()) //nolint:wrapcheck // all are our own errors
 }
 
 // renewalOf returns when to renew a forecast: hourly, shortly before the run, and after it. A large project is read less often.

@@ -25,6 +25,8 @@ type artifact struct {
 
 type artifactReference struct {
 	Child string `json:"child_digest"`
+	// Platform is set for an image. A child without one may be an index.
+	Platform *struct{} `json:"platform"`
 }
 
 // accessory is a signature, an SBOM or the like. Harbor deletes it with its artifact.

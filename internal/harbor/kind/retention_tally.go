@@ -18,8 +18,8 @@ type tally struct {
 	// policies are the rules to forecast, and then the earlier ones to compare them with.
 	policies  [][]retentionRuleBody
 	immutable []tagRuleBody
-	// tagsOf returns the tags of a signature, none if they are unknown.
-	tagsOf func(repository, digest string) []string
+	// readSignature and readChild return an artifact that no list has, an empty one if it is unknown.
+	readSignature, readChild func(repository, digest string) artifact
 
 	// repository is the one being read, and active has the rules of all policies that cover it.
 	repository string

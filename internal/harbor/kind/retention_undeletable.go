@@ -13,8 +13,8 @@ import (
 const (
 	// maxChildren is for the children of indexes in one repository.
 	maxChildren = 100_000
-	// maxSignatures is for the signatures of a project, each of which takes a request.
-	maxSignatures = 1000
+	// maxReads is for the signatures of a project, and again for its children without a platform. Each takes a request.
+	maxReads = 1000
 )
 
 // query asks for accessories only where they matter, since Harbor looks them up for each artifact.
@@ -46,7 +46,7 @@ func (t *tally) signaturesOf(a artifact) []string {
 // hasImmutableSignature reports whether Harbor fails to delete a signature, and so its artifact. One that was pushed as a referrer has no tag.
 func (t *tally) hasImmutableSignature(c *candidate) bool {
 	return slices.ContainsFunc(c.signatures, func(digest string) bool {
-		tags := t.tagsOf(t.repository, digest)
+		tags := t.readSignature(t.repository, digest).tagNames()
 		return len(tags) > 0 && t.isImmutable(tags)
 	})
 }
@@ -57,16 +57,32 @@ func (t *tally) link(c *candidate, a artifact) {
 		c.undecided++
 		t.children = append(t.children, c)
 	}
-	if len(a.References) == 0 || len(t.indexes)+len(a.References) > maxChildren {
+	references := t.referencesOf(a)
+	if len(references) == 0 || len(t.indexes)+len(references) > maxChildren {
 		return
 	}
 	if t.indexes == nil {
 		t.indexes = map[string][]*candidate{}
 	}
-	c.references = a.References
-	for _, reference := range a.References {
+	c.references = references
+	for _, reference := range references {
 		t.indexes[reference.Child] = append(t.indexes[reference.Child], c)
 	}
+}
+
+// referencesOf returns the children of an index, with those of the untagged indexes within it. Harbor does not list such an index, and keeps
+// it as long as its parent.
+func (t *tally) referencesOf(a artifact) []artifactReference {
+	references := slices.Clone(a.References)
+	for i := 0; i < len(references) && len(references) <= maxChildren; i++ {
+		if references[i].Platform != nil {
+			continue
+		}
+		if child := t.readChild(t.repository, references[i].Child); len(child.Tags) == 0 {
+			references = append(references, child.References...)
+		}
+	}
+	return references
 }
 
 // unlink forgets an index that no policy retains.
@@ -93,24 +109,24 @@ func (t *tally) decideChildren() {
 	t.indexes, t.children = nil, nil
 }
 
-// signatureReader reads the tags of signatures.
-type signatureReader struct {
+// artifactReader reads single artifacts.
+type artifactReader struct {
 	harbor  *harborclient.Client
 	project string
 
-	read int
-	err  error
+	reads int
+	err   error
 }
 
-// tags returns none for a signature that is gone, that the account may not read, or that comes after an error or after too many others.
-func (r *signatureReader) tags(ctx context.Context, repository, digest string) []string {
-	if r.read++; r.read > maxSignatures || r.err != nil {
-		return nil
+// read returns an empty artifact for one that is gone, that the account may not read, or that comes after an error or after too many others.
+func (r *artifactReader) read(ctx context.Context, repository, digest string) artifact {
+	var a artifact
+	if r.reads++; r.reads > maxReads || r.err != nil {
+		return a
 	}
-	var signature artifact
-	err := r.harbor.GetObject(ctx, artifactsPath(r.project, repository)+"/"+url.PathEscape(digest), &signature)
+	err := r.harbor.GetObject(ctx, artifactsPath(r.project, repository)+"/"+url.PathEscape(digest), &a)
 	if !harborclient.Is(err, harborclient.NotFound) && !harborclient.Is(err, harborclient.Forbidden) {
 		r.err = err
 	}
-	return signature.tagNames()
+	return a
 }

@@ -214,7 +214,7 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 		Expect(o.Status.Forecast.Artifacts).To(ContainElements(deleted))
 	})
 
-	It("spares the children of a retained index and an image whose signature is immutable", func(ctx context.Context) {
+	It("spares the descendants of a retained index and an image whose signature is immutable", func(ctx context.Context) {
 		age := time.Hour
 		var images []image
 		add := func(i image) string {
@@ -226,6 +226,7 @@ var _ = Describe("On any Harbor, a run that deletes", func() {
 		for _, version := range []string{"v1.0.0", "v1.1.0", "v1.2.0"} {
 			add(image{tags: version, children: add(image{tags: version + "-amd64"}) + "\n" + add(image{tags: version + "-arm64"})})
 		}
+		add(image{tags: "v1.3.0", children: add(image{children: add(image{tags: "v1.3.0-amd64"})})})
 		add(image{tags: "pr-1", signed: signedAsReferrer})
 		add(image{tags: "pr-2", signed: signedByTag})
 		add(image{tags: "pr-3"})
@@ -336,8 +337,8 @@ var _ = Describe("On any Harbor that is real", func() {
 				`from (select * from artifact order by id limit 1) seed, generate_series(%d, %d) n`, columns, from, to))
 		}
 		copies(1, 2000)
-		run := time.Now().UTC().Add(4 * time.Minute).Truncate(time.Second)
-		o := s.retentionPolicy(`"maxDeletions":50,` + retentionSpec(run.Format("5 4 15 2 1 *"), keep("latestPushedK", 1992, "**", "**")))
+		run := time.Now().UTC().Add(3 * time.Minute).Truncate(time.Minute)
+		o := s.retentionPolicy(`"maxDeletions":50,` + retentionSpec(run.Format("0 4 15 2 1 *"), keep("latestPushedK", 1992, "**", "**")))
 		for s.establish(ctx, o); o.Status.NextForecast.Time.Before(run.Add(-5 * time.Second)); s.ready(ctx, "RetentionPolicy", o) {
 			time.Sleep(time.Until(o.Status.NextForecast.Time))
 		}
