@@ -18,7 +18,12 @@ func defaultRegistryClient(b *values.Builder, written []values.Layer) {
 // namesOtherRegistry reports whether the values give Rails a registry outside the release. The public host alone counts: Rails
 // issues the tokens of that registry only while its switch is on.
 func namesOtherRegistry(e values.Effective) bool {
-	service := textAt(e, "global", "registry", "api", "serviceName")
-	return textAt(e, "global", "registry", "host") != "" || textAt(e, "global", "registry", "api", "host") != "" ||
-		!slices.Contains([]string{"", "registry"}, service)
+	otherService := func(name string) bool { return name != "" && name != "registry" }
+	for _, part := range []values.Path{{"global"}, {"gitlab", "webservice"}, {"gitlab", "sidekiq"}, {"gitlab", "toolbox"}} {
+		text := func(path ...string) string { return textAt(e, slices.Concat(part, values.Path{"registry"}, path)...) }
+		if text("host") != "" || text("api", "host") != "" || otherService(text("api", "serviceName")) {
+			return true
+		}
+	}
+	return otherService(textAt(e, "global", "hosts", "registry", "serviceName"))
 }

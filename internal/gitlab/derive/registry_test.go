@@ -21,6 +21,8 @@ func TestRailsFollowsTheRegistry(t *testing.T) {
 		`{global: {registry: {host: images.example.com}}}`:                  nil,
 		`{global: {registry: {api: {host: images.example.com}}}}`:           nil,
 		`{global: {registry: {api: {serviceName: images}}}}`:                nil,
+		`{global: {hosts: {registry: {serviceName: images}}}}`:              nil,
+		`{gitlab: {sidekiq: {registry: {api: {host: images.example}}}}}`:    nil,
 		`{global: {registry: {host: null, api: {serviceName: registry}}}}`:  false,
 	} {
 		var inline v2alpha1.GitLabCore
