@@ -60,8 +60,9 @@ func onEachChart(t *testing.T, test func(*testing.T, trial)) {
 
 // verdicts is what the gate and the judge say about an instance.
 type verdicts struct {
-	// refusals are the errors of the gate, apart from those of findings.
+	// refusals are the errors of the gate, apart from those of findings. ByChart says that the chart does not render valid objects.
 	refusals []string
+	byChart  bool
 	// findings say that something is missing.
 	findings []string
 	failures []startup.Failure
@@ -83,7 +84,7 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 	})
 	review, err := gate.Review(ctx, admit.Request{New: core})
 	if refusal := context.Cause(ctx); refusal != nil {
-		return verdicts{refusals: []string{refusal.Error()}}
+		return verdicts{refusals: []string{refusal.Error()}, byChart: true}
 	} else if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +93,7 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 		if f.Code == finding.NotProvided || f.Code == finding.NoRoute {
 			out.findings = append(out.findings, f.Field+": "+f.Text())
 		} else if f.Severity == finding.Error {
-			out.refusals = append(out.refusals, f.Field+": "+f.Text())
+			out.refusals, out.byChart = append(out.refusals, f.Field+": "+f.Text()), out.byChart || f.Code == finding.ObjectInvalid
 		}
 	}
 	if len(out.refusals) > 0 {
@@ -214,9 +215,9 @@ func TestTheGateAgreesWithTheJudge(t *testing.T) {
 				got := tr.start(t, tr.instance(t, example, parts...))
 				reason := needNotAgree(flips)
 				switch {
-				case len(got.refusals) > 0:
+				case got.byChart:
 					t.Log("the chart refuses it")
-				case got.agree():
+				case len(got.refusals) == 0 && got.agree():
 					t.Logf("both find %d: %q", len(got.findings), got.findings)
 				case reason != "":
 					t.Log("they differ, since " + reason)
@@ -235,6 +236,19 @@ func TestWhatIsMissingIsFound(t *testing.T) {
 		for name, c := range map[string]struct{ version, mistake, failure, field, remedy string }{
 			"a registry for Rails alone": {
 				"", `{global: {registry: {enabled: true}}}`, "Service gitlab-registry", "global.registry.enabled", `{global: {registry: {api: {host: images.example.com}}}}`,
+			},
+			"a registry for webservice alone": {
+				"published", `{gitlab: {webservice: {registry: {enabled: true}}}}`, "Service gitlab-registry", "gitlab.webservice.registry.enabled",
+				`{gitlab: {webservice: {registry: null}}}`,
+			},
+			"a registry without Rails": {
+				"10.3.0", `{registry: {enabled: true}, global: {registry: {enabled: false}}}`, "registry's tokens", "global.registry.enabled", `{global: {registry: {enabled: true}}}`,
+			},
+			"repositories on a pod's disk": {
+				"", `{gitlab: {gitaly: {persistence: {enabled: false}}}}`, "store repositories", "gitlab.gitaly.persistence.enabled", `{gitlab: {gitaly: {persistence: null}}}`,
+			},
+			"a renamed Gitaly": {
+				"published", `{gitlab: {gitaly: {nameOverride: repos}}}`, "StatefulSet gitlab-gitaly", "gitlab.gitaly.nameOverride", `{gitlab: {gitaly: {nameOverride: null}}}`,
 			},
 			"a registry without storage": {"9.11.4", `{registry: {enabled: true}}`, "store images", "registry.enabled", `{registry: {storage: {secret: images}}}`},
 			"Pages without a store": {
@@ -264,7 +278,7 @@ func TestWhatIsMissingIsFound(t *testing.T) {
 				"10.3.0", `{global: {ingress: {class: null}}}`, "route to GitLab", "global.ingress.enabled", `{global: {ingress: {class: traefik}}}`,
 			},
 		} {
-			if c.version != "" && c.version != tr.version {
+			if c.version != "" && c.version != tr.version && (c.version != "published" || !tr.published) {
 				continue
 			}
 			t.Run(name, func(t *testing.T) {

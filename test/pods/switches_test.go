@@ -45,7 +45,7 @@ func (tr trial) base() []string {
 }
 
 // ownSwitch matches the switches of GitLab's components, and those of the global settings at any depth.
-var ownSwitch = regexp.MustCompile(`^(global\..*|(gitlab\.)?[\w-]+|registry\.database)\.(enabled|install)$`)
+var ownSwitch = regexp.MustCompile(`^(global\..*|(gitlab\.)?[\w-]+|gitlab\.[\w-]+\.(persistence|registry)|registry\.database)\.(enabled|install)$`)
 
 // switches returns a flip for each switch in the chart's own defaults.
 func (tr trial) switches(t *testing.T) []flip {

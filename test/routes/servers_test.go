@@ -68,9 +68,11 @@ func TestNoChangeRemovesAServerThatGitLabStillUses(t *testing.T) {
 
 func TestRemovalsOfWhatOnlyThePublishedChartHas(t *testing.T) {
 	const redis, pod = "redis: {host: gitlab-redis-master.prod.svc}", "redis: {host: gitlab-redis-master-0.gitlab-redis-headless.prod.svc}"
+	const short = "redis: {host: gitlab-redis-master-0.gitlab-redis-headless}"
 	checkRemovals(t, reviewerOf(t, published(t)), map[string]removalCase{
 		"the hop deletes its Redis":   {to: "10.3.0", before: redis, after: redis, want: "spec.redis.host"},
 		"it is named by its pod":      {to: "10.0.2", before: pod, after: pod, want: "spec.redis.host"},
+		"and without its namespace":   {to: "10.0.2", before: short, after: short, want: "spec.redis.host"},
 		"Redis moves with the hop":    {to: "10.0.2", before: "{}", without: "redis", after: "{}"},
 		"the uploads are in MinIO":    {to: "10.0.2", before: "{}", without: "objectStorage", after: "{}", want: "spec.version.version"},
 		"the default database is too": {to: "10.0.2", before: "{}", without: "postgresql", after: "{}", want: "spec.version.version"},

@@ -88,6 +88,7 @@ func (s *subject) run(ctx context.Context) (Review, error) {
 		verdict.Add(found...)
 		errors[c.holds] = append(errors[c.holds], finding.Verdict{Faults: found}.Errors()...)
 	}
+	verdict.Faults = withoutRefusedGaps(verdict.Faults)
 	return Review{
 		Verdict: verdict, Plan: s.plan, History: s.history, errors: errors, unread: s.unread,
 		invalid:      finding.Refused(s.found[definitionCheck]),

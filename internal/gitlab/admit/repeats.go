@@ -32,6 +32,19 @@ func withoutRepeats(said finding.Verdict, faults []finding.Fault) []finding.Faul
 	})
 }
 
+// withoutRefusedGaps leaves out the warning that a store is missing where the edit that takes it away is refused.
+func withoutRefusedGaps(faults []finding.Fault) []finding.Fault {
+	detached := map[string]bool{}
+	for _, f := range faults {
+		if f.Code == finding.DataDetached && f.Severity == finding.Error {
+			detached[f.Field] = true
+		}
+	}
+	return slices.DeleteFunc(faults, func(f finding.Fault) bool {
+		return f.Code == finding.NotProvided && f.Severity == finding.Warning && f.Field != "spec" && detached[f.Field]
+	})
+}
+
 // parents returns a field and those it lies in: spec.networking.gateway, spec.networking, spec.
 func parents(field string) iter.Seq[string] {
 	return func(yield func(string) bool) {

@@ -183,10 +183,13 @@ func (r *reader) serviceOf(host string) string {
 		return ""
 	}
 	pod, service, isPod := strings.Cut(short, ".")
-	switch {
-	case !isPod:
+	if !isPod {
 		return short
-	case !strings.Contains(service, ".") && (strings.Contains(host, "."+r.namespace+".svc") || podName.MatchString(pod) && r.object("Service", service) != nil):
+	}
+	// Without its namespace, the name of a pod looks like a host in any domain.
+	qualified := strings.Contains(host, "."+r.namespace+".svc")
+	knownService := r.object("Service", service) != nil || slices.Contains(r.removed, service)
+	if !strings.Contains(service, ".") && (qualified || podName.MatchString(pod) && knownService) {
 		return service
 	}
 	return ""

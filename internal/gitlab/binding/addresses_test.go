@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
 )
 
 // releaseWithFile returns a Service "db", and a webservice whose pod has one file.
@@ -49,6 +50,20 @@ func TestAddresses(t *testing.T) {
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.content, got, c.want)
+		}
+	}
+}
+
+func TestARemovedServerIsFoundByEachOfItsNames(t *testing.T) {
+	service := &unstructured.Unstructured{}
+	service.SetName("cache")
+	for host, want := range map[string]bool{
+		"cache": true, "cache.prod": true, "cache.prod.svc.cluster.local": true, "cache.other": false, "www.cache": false,
+		"node-0.cache": true, "node-0.cache.prod": true, "node-0.cache.prod.svc": true, "node-0.cache.other.svc": false,
+	} {
+		after := releaseWithFile(t, "resque.yml.erb", "url: redis://"+host+":6379")
+		if got := binding.StillUsed([]removal.Server{{Service: service}}, after, "prod"); (len(got) == 1) != want {
+			t.Errorf("%s: got %v", host, got)
 		}
 	}
 }

@@ -106,7 +106,7 @@ func Compare(before, after Set) []Change {
 			c.To = c.formerTo
 		}
 		rule, known := all[c.Kind]
-		if !known || c.From == c.To || c.From == podDisk || c.From == noStorage || (c.To == "" && !after.drops(c.Kind)) {
+		if !known || c.From == c.To || c.From == podDisk || c.From == noStorage || (c.To == "" && !after.drops(c.Kind, c.Name)) {
 			continue
 		}
 		if rule.sameData != nil && rule.sameData(c, before, after) {
@@ -128,8 +128,10 @@ func (s Set) formerPlace(id string) string {
 }
 
 // drops reports whether the set has the whole list of a kind, so that a name which is not in it is gone.
-func (s Set) drops(kind Kind) bool {
-	if kind != GitalyStorage && kind != PraefectNode && kind != LDAPServer {
+func (s Set) drops(kind Kind, name string) bool {
+	_, alwaysThere := redisFallbacks()[name]
+	ownRedis := kind == Redis && name != "" && !alwaysThere
+	if kind != GitalyStorage && kind != PraefectNode && kind != LDAPServer && !ownRedis {
 		return false
 	}
 	for id := range s.Places {
@@ -152,7 +154,7 @@ func (s Set) Restores(c Change) bool {
 func (s Set) Over(recorded map[string]string) map[string]string {
 	out := map[string]string{}
 	for id, place := range recorded {
-		if kind, _, _ := strings.Cut(id, "/"); !s.drops(Kind(kind)) {
+		if kind, name, _ := strings.Cut(id, "/"); !s.drops(Kind(kind), name) {
 			out[id] = place
 		}
 	}

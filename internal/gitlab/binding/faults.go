@@ -86,7 +86,10 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 			others = append(others, change)
 		}
 	}
-	subject, effect := rule.name(alike), rule.effect
+	subject, effect, preparation := rule.name(alike), rule.effect, rule.first
+	if rule.prepare != nil && !c.Hidden {
+		preparation = rule.prepare(changes)
+	}
 	if rule.explain != nil && !c.Hidden {
 		effect = rule.explain(alike)
 	}
@@ -110,7 +113,7 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 
 	f := finding.Fault{
 		Severity: finding.Warning, Code: finding.DataDetached, Transition: true,
-		Message: fmt.Sprintf("%s %s: %s", subject, what, effect), Remedy: "revert the change, or first " + rule.first,
+		Message: fmt.Sprintf("%s %s: %s", subject, what, effect), Remedy: "revert the change, or first " + preparation,
 	}
 	switch {
 	case first.Refused && c.NoDigest:

@@ -35,7 +35,7 @@ func NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey
 		if len(out) == maxGaps || g.isChosen(release.Name, chosen) || slices.ContainsFunc(out, func(f finding.Fault) bool { return f.Value == id }) {
 			continue
 		}
-		a := g.advice(release.Name)
+		a := g.advice(release.Name, chosen)
 		f := finding.Fault{Severity: finding.Warning, Code: finding.NotProvided, Field: field, Message: a.problem, Value: id}.Advise(a.remedy)
 		// The user can create a Service or a database apart from the release. Nothing there gives Pages a store.
 		if g.name == pagesWithoutAny {
@@ -43,8 +43,8 @@ func NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey
 		}
 		if origin, found := chosen.At(strings.Fields(a.at)...); found {
 			f = f.At(origin)
-		} else if g.kind == gapService && a.at != "" {
-			continue // No value has turned that component off, so this is not a chart that we know.
+		} else if g.kind == gapService && a.at != "" || slices.Contains([]string{gitalyOnDisk, gitalyPod, registryTokens}, g.name) {
+			continue // No value has caused it, so this is not a chart that we know.
 		}
 		out = append(out, f)
 	}
@@ -66,6 +66,9 @@ func (g gap) isChosen(release string, chosen Choices) bool {
 	case g.kind == gapServer && g.name == praefectDatabase:
 		_, prepared := chosen.At("global.praefect.psql.host", "global.praefect.psql.dbName", "global.praefect.dbSecret.secret")
 		return prepared
+	case g.kind == gapServer && g.name == registryTokens:
+		_, elsewhere := chosen.At("registry.authEndpoint")
+		return elsewhere
 	}
 	return false
 }
@@ -87,12 +90,17 @@ func serviceAdvice() map[string]advice {
 	}
 }
 
-func (g gap) advice(release string) advice {
+func (g gap) advice(release string, chosen Choices) advice {
 	switch g.kind {
 	case gapService:
 		a, known := serviceAdvice()[strings.TrimPrefix(g.name, release+"-")]
 		if !known {
 			a.remedy = "turn that component on, or name the host of your own"
+		}
+		// Each component of Rails has a switch of its own too, which can only turn the registry on.
+		if _, global := chosen.At(strings.Fields(a.at)...); !global && g.name == release+"-registry" {
+			a.at = "gitlab." + g.client + ".registry.enabled"
+			a.remedy = "remove this value, set registry.enabled: true, or name another registry in global.registry.api.host"
 		}
 		a.problem = fmt.Sprintf("%s connects to Service %q, which the release does not have%s", g.client, g.name, a.problem)
 		return a
@@ -116,6 +124,18 @@ func (g gap) advice(release string) advice {
 		imagesOnDisk: {
 			"the registry has no storage, so images go onto the disk of one pod and are lost with it", "name a Secret with its storage settings in registry.storage.secret",
 			"registry.enabled global.minio.enabled",
+		},
+		gitalyOnDisk: {
+			"Gitaly has no volume, so repositories go onto the disk of its pod and are lost with it", "keep Gitaly's persistence on",
+			"gitlab.gitaly.persistence.enabled global.praefect.virtualStorages",
+		},
+		gitalyPod: {
+			"Rails calls Gitaly by the name of a pod that the renamed StatefulSet does not have, so no repository can be reached", "remove this value",
+			"gitlab.gitaly.fullnameOverride gitlab.gitaly.nameOverride",
+		},
+		registryTokens: {
+			"the registry runs and is off for Rails, which then issues no tokens for it, so nobody can push or pull",
+			"set registry.enabled and global.registry.enabled to the same value", "global.registry.enabled",
 		},
 		pagesOnDisk: {
 			"Pages sites go onto the disk of one pod, and are lost with it", "mount a shared volume at global.pages.localStore.path, or " + pagesRemedy,

@@ -32,6 +32,9 @@ const (
 	backupsToMinIO   = "backups"
 	praefectDatabase = "praefect"
 	openBaoServer    = "openbao"
+	gitalyOnDisk     = "repositories"
+	gitalyPod        = "gitaly"
+	registryTokens   = "registry tokens"
 )
 
 // gap is something that a component is told to use, and that its release does not provide.
@@ -129,6 +132,9 @@ func (r *reader) storeGaps(clients []client) []gap {
 	if place := places[key(RegistryStorage, "")]; place == podDisk || place == noStorage {
 		out = append(out, gap{kind: gapStore, name: imagesOnDisk})
 	}
+	if slices.ContainsFunc(r.gitalies(), func(u *unstructured.Unstructured) bool { return volumeAt(u, repositories) == podDisk }) {
+		out = append(out, gap{kind: gapStore, name: gitalyOnDisk})
+	}
 	for _, c := range clients {
 		toMinIO := func(f configFile) bool { return f.name == "configure" && strings.Contains(f.text, "host_base") }
 		if c.object.GetKind() == "CronJob" && slices.ContainsFunc(c.files, toMinIO) && len(r.workloads("minio")) == 0 && c.backsUpWithDefaultS3cmd() {
@@ -169,9 +175,18 @@ func (r *reader) serverGaps() []gap {
 	if r.text("praefect", "config.toml.tpl") != "" { // The chart creates no database or user for it.
 		out = append(out, gap{kind: gapServer, name: praefectDatabase})
 	}
-	url := values.StringAt(r.decode("webservice", "gitlab.yml.erb"), "production", "openbao", "url")
-	if at := address(url); at.Host != "" && len(r.workloads("openbao")) == 0 {
+	settings := table(r.decode("webservice", "gitlab.yml.erb"), "production")
+	if at := address(values.StringAt(settings, "openbao", "url")); at.Host != "" && len(r.workloads("openbao")) == 0 {
 		out = append(out, gap{kind: gapServer, name: openBaoServer, written: at.Hostname()})
+	}
+	if values.At(settings, "registry", "enabled") == false && len(r.workloads("registry")) > 0 {
+		out = append(out, gap{kind: gapServer, name: registryTokens})
+	}
+	for _, storage := range table(settings, "repositories", "storages") {
+		at := address(values.StringAt(storage, "gitaly_address"))
+		if pod := r.ownPod(at.Hostname()); pod != "" && r.renamed(pod) {
+			out = append(out, gap{kind: gapServer, name: gitalyPod, written: at.Hostname()})
+		}
 	}
 	return out
 }

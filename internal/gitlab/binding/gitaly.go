@@ -40,17 +40,26 @@ func (r *reader) readStorage(name, text string) {
 func (r *reader) gitaly(storage string, at url.URL) string {
 	host := r.withoutClusterDomain(at.Hostname())
 	own := strings.HasSuffix(host, "."+r.namespace+".svc")
-	switch pod := podHost.FindStringSubmatch(host); {
-	case own && pod != nil && r.renamed(pod[1]):
-		return podPlace + pod[1] + `", whose StatefulSet has another name`
-	case own && pod != nil:
-		return podPlace + pod[1] + `"`
+	switch pod := r.ownPod(host); {
+	case pod != "" && r.renamed(pod):
+		return podPlace + pod + `", whose StatefulSet has another name`
+	case pod != "":
+		return podPlace + pod + `"`
 	case own && slices.Contains(r.virtual, storage):
 		return "Praefect"
 	case slices.Contains([]string{"", "8075", "8076"}, at.Port()):
 		return r.host(host)
 	}
 	return fmt.Sprintf("%s:%s", r.host(host), at.Port())
+}
+
+// ownPod returns the pod of the release's namespace that a host name leads to, or "".
+func (r *reader) ownPod(host string) string {
+	host = r.withoutClusterDomain(host)
+	if pod := podHost.FindStringSubmatch(host); pod != nil && strings.HasSuffix(host, "."+r.namespace+".svc") {
+		return pod[1]
+	}
+	return ""
 }
 
 // renamed reports whether the release has a Gitaly, and none that a pod belongs to.

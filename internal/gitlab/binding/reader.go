@@ -21,6 +21,8 @@ type reader struct {
 	set       Set
 	// virtual are the storages of the release's own Praefect.
 	virtual []string
+	// removed are the Services that the release had before these objects.
+	removed []string
 }
 
 // add keeps the first place of a binding. An empty one is not known.

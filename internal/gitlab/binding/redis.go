@@ -109,3 +109,22 @@ func redisLabel(uses []string) string {
 	}
 	return "the Redis for " + joinNames(uses)
 }
+
+// holdsJobs reports whether Sidekiq keeps its queues in one of the servers. A record of the first format has one Redis, without a name.
+func holdsJobs(changes []Change) bool {
+	return slices.ContainsFunc(changes, func(c Change) bool { return c.Name == "" || strings.HasPrefix(c.Name, "queues") })
+}
+
+func redisEffect(changes []Change) string {
+	if holdsJobs(changes) {
+		return rules()[Redis].effect
+	}
+	return "what GitLab keeps there stays in the old one"
+}
+
+func redisPreparation(changes []Change) string {
+	if holdsJobs(changes) {
+		return rules()[Redis].first
+	}
+	return "copy its keys"
+}

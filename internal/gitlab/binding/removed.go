@@ -30,7 +30,10 @@ func StillUsed(servers []removal.Server, after []*unstructured.Unstructured, nam
 		return nil
 	}
 	r := reader{namespace: namespace, objects: after}
-	addresses, places := Addresses(after, namespace), Of(after, namespace)
+	for _, server := range servers {
+		r.removed = append(r.removed, server.Service.GetName())
+	}
+	addresses, places := r.addresses(r.clients()), Of(after, namespace)
 	var out []Removal
 	for _, server := range servers {
 		if len(r.gitalies()) > 0 && slices.ContainsFunc(server.Workloads, places.ReportsRenameOf) {
@@ -94,11 +97,22 @@ func (r Removal) Fault() finding.Fault {
 	return f
 }
 
-// Cause returns the path of the written value that names the server, or nil.
+// Cause returns the path of the written value that names the server, or else of a switch of its component. It is nil without either.
 func (r Removal) Cause(e values.Effective) values.Path {
 	for _, leaf := range e.Leaves() {
 		if r.Host != "" && leaf.Origin.Field != "" && values.AnyString(leaf.Value, r.isNamedBy) {
 			return leaf.Path
+		}
+	}
+	for component, a := range serviceAdvice() {
+		if r.Host == "" || !strings.HasSuffix(r.Service, "-"+component) {
+			continue
+		}
+		for dotted := range strings.FieldsSeq(a.at) {
+			path := values.Path(strings.Split(dotted, "."))
+			if value, set := e.Lookup(path); set && value != true && e.Origin(path).Field != "" {
+				return path
+			}
 		}
 	}
 	return nil

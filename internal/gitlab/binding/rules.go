@@ -20,9 +20,9 @@ type rule struct {
 	label func(names []string) string
 	// effect says what is lost, and first what must happen before the change.
 	effect, first string
-	// explain, if set, returns a more exact effect for the changes between two places.
-	explain func([]Change) string
-	judge   func(Change) verdict
+	// explain and prepare, if set, return a more exact effect and first step for the changes between two places.
+	explain, prepare func([]Change) string
+	judge            func(Change) verdict
 	// sameData, if set, reports whether both places of a change lead to the same data.
 	sameData func(c Change, before, after Set) bool
 	// values are the parts of the chart's values that can set it, the most specific first. * is any key.
@@ -115,7 +115,7 @@ func rules() map[Kind]rule {
 		},
 		Redis: {
 			subject: "Redis", label: redisLabel, judge: always(moved), sameData: sameRedis, first: "let Sidekiq's queues run empty",
-			effect: "queued jobs and sessions stay in the old one",
+			effect: "queued jobs and sessions stay in the old one", explain: redisEffect, prepare: redisPreparation,
 			values: "global.redis redis",
 		},
 		Bucket: {

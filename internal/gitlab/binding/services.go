@@ -94,8 +94,12 @@ func (r *reader) readOpenBao() {
 
 // serverAddress takes a URL with credentials apart. It is empty where a password with a slash would be taken for the path.
 func serverAddress(text string) url.URL {
-	if at := address(text); !strings.Contains(at.Path+at.RawQuery+at.Fragment, "@") {
-		return at
+	at := address(text)
+	query, _, found := strings.Cut(at.RawQuery, "@")
+	// As in /database?user=name@server, which Azure asks for.
+	inParameter := at.Path != "" && strings.Contains(query, "=")
+	if strings.Contains(at.Path+at.Fragment, "@") || found && !inParameter {
+		return url.URL{}
 	}
-	return url.URL{}
+	return at
 }

@@ -52,6 +52,9 @@ func (n *namespace) check(c *container) {
 			n.checkRegistry(c, tree["storage"])
 		}
 	}
+	if c.spec.Name == "gitaly" && !c.lasts("/home/git/repositories") {
+		n.fail("store", "repositories", c.pod)
+	}
 	if c.spec.Name == "praefect" && strings.HasPrefix(c.Files["/etc/gitlab-secrets/praefect/db_password"], generated) {
 		n.fail("database", "with a password that no server knows", c.pod)
 	}
@@ -98,14 +101,16 @@ func (n *namespace) checkAddresses(c *container, content string) {
 	if !strings.Contains(content, ".svc") {
 		return
 	}
-	address := regexp.MustCompile(`((?:[\w-]+\.)?([\w-]+)\.` + regexp.QuoteMeta(n.Namespace) + `\.svc[\w.]*)(?::(\d+))?`)
+	address := regexp.MustCompile(`((?:([\w-]+)-\d+\.|[\w-]+\.)?([\w-]+)\.` + regexp.QuoteMeta(n.Namespace) + `\.svc[\w.]*)(?::(\d+))?`)
 	for _, found := range address.FindAllStringSubmatch(content, -1) {
-		host, name, port := found[1], found[2], found[3]
+		host, pods, name, port := found[1], found[2], found[3], found[4]
 		service := n.find("Service", name)
 		switch {
 		case n.named(host):
 		case service == nil:
 			n.fail("Service", name, c.pod)
+		case pods != "" && n.find("StatefulSet", pods) == nil:
+			n.fail("pod", "of StatefulSet "+pods, c.pod)
 		case port != "" && !regexp.MustCompile(`"port":`+port+`\b`).MatchString(encoded(at(service.Object, "spec", "ports"))):
 			n.fail("Service", name+" port "+port, c.pod)
 		}
@@ -127,6 +132,10 @@ func (n *namespace) checkRails(c *container, settings any) {
 	if at(settings, "pages", "enabled") == true && !inBucket("pages") &&
 		(at(local, "enabled") != true || !c.lasts(cmp.Or(text(at(local, "path")), "/srv/gitlab/shared/pages"))) {
 		n.fail("store", "pages", c.pod)
+	}
+	// Auth::ContainerRegistryAuthenticationService answers "registry not enabled".
+	if at(settings, "registry", "enabled") == false && n.runs("registry") {
+		n.fail("server", "for the registry's tokens", c.pod)
 	}
 	if host := text(at(settings, "gitlab", "host")); host != "" && !n.routes(host) {
 		n.fail("route", "to GitLab", c.pod)
