@@ -80,7 +80,9 @@ func (e *extent) add(more extent) {
 	e.bytes += more.bytes
 }
 
-func (e extent) tooLarge() bool { return e.values > CountLimit || e.bytes > TextLimit }
+func (e extent) exceeds(limit extent) bool { return e.values > limit.values || e.bytes > limit.bytes }
+
+func (e extent) tooLarge() bool { return e.exceeds(extent{CountLimit, TextLimit}) }
 
 // extentOf measures a tree as any of the decoders returns it.
 func extentOf(value any) extent {

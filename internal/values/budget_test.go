@@ -29,6 +29,8 @@ func TestAShortDocumentCannotStandForALargeOne(t *testing.T) {
 		"lists of lists, billions of them": multiplied(12, "[x]"),
 		"a map merged into many":           "a: &a {k: " + long + "}\nb:\n" + strings.Repeat(" - <<: *a\n", 12_000),
 		"a merged map of maps":             multiplied(9, "[{k: v}]") + "m: &m {k: *a8}\nn: {<<: *m}\n",
+		"a long number, repeated":          "a: &a " + strings.Repeat("1", 60_000) + "\nb: [" + strings.Repeat("*a,", 13_000) + "]",
+		"a long list, repeated":            "a: &a [" + strings.Repeat("x,", 25_000) + "]\nb: [" + strings.Repeat("*a,", 16_000) + "]",
 		"many levels":                      "a0: &a0 []\n" + chain(5_000),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -39,7 +41,7 @@ func TestAShortDocumentCannotStandForALargeOne(t *testing.T) {
 			if _, ok := errors.AsType[*values.ExpansionError](err); !ok {
 				t.Errorf("got %v, want an ExpansionError", err)
 			}
-			if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 64 {
+			if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 32 {
 				t.Errorf("a document of %d KiB took %d MiB", len(text)>>10, took)
 			}
 		})
@@ -63,6 +65,24 @@ func TestAliasesOfAPersonAreExpanded(t *testing.T) {
 	want := `{"a":{"cpu":2,"memory":"2Gi"},"b":{"cpu":1,"memory":"2Gi"},"common":{"cpu":1,"memory":"2Gi"}}`
 	if text, err := json.Marshal(got); err != nil || string(text) != want {
 		t.Errorf("got %s, want %s (%v)", text, want, err)
+	}
+}
+
+func TestAliasesDoNotMultiplyTheSearchForCredentials(t *testing.T) {
+	const password = "tr0ub4dor-3x"
+	long := strings.Repeat("a=b,", 250) // Each search of it allocates.
+	allocations := func(alias string) float64 {
+		text := "short: &s " + password + "\nlong: &a 'token " + long + "'\nb: [" + strings.Repeat(alias+",", 2_000) + "]\npassword: *s\n"
+		return testing.AllocsPerRun(1, func() {
+			var c values.Credentials
+			c.Add(map[string]any{"data": map[string]any{"values.yaml": text}})
+			if got := values.NewRedactor(&c).Clean(password); got != values.Mask {
+				t.Errorf("the password is printed as %q", got)
+			}
+		})
+	}
+	if ofLong, ofShort := allocations("*a"), allocations("*s"); ofLong > 1.1*ofShort {
+		t.Errorf("aliases of a long text take %.0f allocations, and those of a short one %.0f", ofLong, ofShort)
 	}
 }
 

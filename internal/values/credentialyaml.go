@@ -12,6 +12,12 @@ import (
 // scalarNode is a scalar of a YAML text with its position.
 type scalarNode struct{ *nodes.Node }
 
+// readNode is a scalar at a place, to which many aliases may lead.
+type readNode struct {
+	node *nodes.Node
+	at   place
+}
+
 // maxDocuments is how many documents inside strings of each other are read: a patch of a ConfigMap with values has two.
 const maxDocuments = 4
 
@@ -28,9 +34,15 @@ func (p place) inDocument(text string) (found []span, parsed bool) {
 	}
 	// A file in a Secret has settings too, which are only as secret as their names say.
 	inside := place{name: name{evidence: min(p.evidence, doubtful)}, ofSecret: p.ofSecret && !p.secretData, depth: p.depth + 1}
-	positions := positionsIn(text)
+	positions, read := positionsIn(text), map[readNode]bool{}
 	inside.visit(trees, func(at place, scalar any) {
 		n, _ := scalar.(scalarNode)
+		if key := (readNode{n.Node, at}); n.Anchor != "" || len(n.Value) > maxPrinted {
+			if read[key] {
+				return
+			}
+			read[key] = true
+		}
 		whole := at.about(n.Value)
 		if whole == harmless && !at.secretData && !strings.ContainsAny(n.Value, ":=") && !strings.Contains(n.Value, "--") {
 			return
@@ -75,7 +87,7 @@ func treesOf(text string) []any {
 		return nil // The parser would count lines and columns in another way.
 	}
 	var out []any
-	budget := 2 * len(text)
+	budget := extent{values: 2 * len(text), bytes: len(text) + maxGrowth}
 	for {
 		var root nodes.Node
 		if err := decoder.Decode(&root); errors.Is(err, io.EOF) {
@@ -83,34 +95,45 @@ func treesOf(text string) []any {
 		} else if err != nil {
 			return nil
 		}
-		tree := treeOf(&root, &budget)
-		if _, isScalar := tree.(scalarNode); isScalar || budget < 0 {
+		tree := treeOf(&root, &budget, false)
+		if _, isScalar := tree.(scalarNode); isScalar || budget.values < 0 {
 			return nil
 		}
 		out = append(out, tree)
 	}
 }
 
-// treeOf follows aliases within a budget of nodes. The values of a key that is repeated become a list.
-func treeOf(n *nodes.Node, budget *int) any {
-	if *budget--; *budget < 0 {
+// treeOf follows aliases within a budget of nodes. The values of a key that is repeated become a list. Once aliases have added more
+// bytes than any document may have, a long text stands only where it is written.
+func treeOf(n *nodes.Node, budget *extent, inAlias bool) any {
+	exceeds := func(text string) bool {
+		if !inAlias || len(text) <= maxPrinted {
+			return false
+		}
+		budget.bytes -= len(text)
+		return budget.bytes < 0
+	}
+	if budget.values--; budget.values < 0 || exceeds(n.Value) {
 		return nil
 	}
 	switch n.Kind { //nolint:exhaustive // a scalar is read below
 	case nodes.AliasNode:
-		return treeOf(n.Alias, budget)
+		return treeOf(n.Alias, budget, true)
 	case nodes.DocumentNode:
-		return treeOf(n.Content[0], budget)
+		return treeOf(n.Content[0], budget, inAlias)
 	case nodes.SequenceNode:
 		out := make([]any, len(n.Content))
 		for i, item := range n.Content {
-			out[i] = treeOf(item, budget)
+			out[i] = treeOf(item, budget, inAlias)
 		}
 		return out
 	case nodes.MappingNode:
 		out := make(map[string]any, len(n.Content)/2)
 		for i := 0; i+1 < len(n.Content); i += 2 {
-			key, value := n.Content[i].Value, treeOf(n.Content[i+1], budget)
+			key, value := n.Content[i].Value, treeOf(n.Content[i+1], budget, inAlias)
+			if exceeds(key) {
+				continue
+			}
 			if first := out[key]; first != nil {
 				value = []any{first, value}
 			}

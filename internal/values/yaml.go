@@ -53,10 +53,15 @@ func toJSON(text []byte, convert func([]byte) ([]byte, error)) ([]byte, error) {
 		return nil, &ExpansionError{}
 	}
 	out, err := convert(text)
-	if err != nil && strings.Contains(err.Error(), "document contains excessive aliasing") {
+	if isExcessive(err) {
 		return nil, &ExpansionError{}
 	}
 	return out, err
+}
+
+// isExcessive reports whether the parser has given up on the aliases of a document.
+func isExcessive(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "document contains excessive aliasing")
 }
 
 func checkDirectives(text []byte) error {
@@ -74,12 +79,44 @@ func expands(text []byte) bool {
 	if !mayHaveAlias(text) {
 		return false
 	}
+	limit := extent{values: len(text) + maxGrowth/100, bytes: len(text) + maxGrowth}
+	if expandsFar(text, limit) {
+		return true
+	}
 	var tree any
-	if yaml.Unmarshal(text, &tree) != nil {
+	if err := yaml.Unmarshal(text, &tree); err != nil {
+		return isExcessive(err)
+	}
+	return extentOf(tree).exceeds(limit)
+}
+
+// expandsFar reports whether a document is far beyond a limit, at the cost of reading its text: it adds up the sizes of the anchors
+// and expands nothing. That also counts the merged entries which a map replaces, so it leaves a margin for those.
+func expandsFar(text []byte, limit extent) bool {
+	const margin = 2
+	var root nodes.Node
+	if nodes.NewDecoder(bytes.NewReader(text)).Decode(&root) != nil {
 		return false
 	}
-	e := extentOf(tree)
-	return e.values > len(text)+maxGrowth/100 || e.bytes > len(text)+maxGrowth
+	limit = extent{margin * limit.values, margin * limit.bytes}
+	anchors := map[*nodes.Node]extent{}
+	var measure func(n *nodes.Node) extent
+	measure = func(n *nodes.Node) extent {
+		if n.Kind == nodes.AliasNode {
+			return anchors[n.Alias] // An anchor stands before its aliases.
+		}
+		e := extent{values: 1, bytes: len(n.Value)}
+		for _, below := range n.Content {
+			if e.add(measure(below)); e.exceeds(limit) {
+				break
+			}
+		}
+		if n.Anchor != "" {
+			anchors[n] = e
+		}
+		return e
+	}
+	return measure(&root).exceeds(limit)
 }
 
 // mayHaveAlias reports whether some name follows both a & and a *. Scripts and CRDs are full of either character.
