@@ -19,7 +19,7 @@ type Store interface {
 type Digest [sha256.Size]byte
 
 // Sum returns the digest of some values, which Encode accepts. By convention the first names the kind of result.
-func Sum(inputs ...any) Digest { return sha256.Sum256(appendValue(nil, inputs)) }
+func Sum(inputs ...any) Digest { return sha256.Sum256(appendValue(make([]byte, 0, 256), inputs)) }
 
 // maxFacts bounds the facts that are saved for one scope.
 const maxFacts = 200_000
@@ -30,6 +30,8 @@ type Cache struct {
 	scope Digest
 	// values are those of Value.
 	values Map[Digest, *slot]
+	// shared are the results of Shared, by their kind.
+	shared Map[string, *sharedKind]
 
 	// saved are the facts of earlier runs, in order.
 	saved func() []Digest

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"runtime"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -18,13 +19,18 @@ func Each(ctx context.Context, count int, do func(ctx context.Context, i int) er
 // Limited is Each with another limit, for work that waits for the network.
 func Limited(ctx context.Context, limit, count int, do func(ctx context.Context, i int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(limit)
-	for i := range count {
+	var next atomic.Int64
+	for range min(limit, count) { // A goroutine for each call would grow a new stack each time.
 		group.Go(func() error {
-			if ctx.Err() != nil {
-				return fmt.Errorf("interrupted: %w", ctx.Err())
+			for i := int(next.Add(1)) - 1; i < count; i = int(next.Add(1)) - 1 {
+				if ctx.Err() != nil {
+					return fmt.Errorf("interrupted: %w", ctx.Err())
+				}
+				if err := do(ctx, i); err != nil {
+					return err
+				}
 			}
-			return do(ctx, i)
+			return nil
 		})
 	}
 	return group.Wait() //nolint:wrapcheck // it comes from the function above
