@@ -4,6 +4,7 @@ package admissionpolicy
 import (
 	"context"
 	"maps"
+	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -69,7 +70,8 @@ func (s *server) check(ctx context.Context, running map[identity]*unstructured.U
 	for _, a := range s.objects {
 		r, e := review{server: s, applied: a}, a.Source.Entry
 		if old := running[identityOf(a)]; old != nil && old.GetAPIVersion() == a.Sent.GetAPIVersion() && !recreated(a) {
-			r.old, r.unchanged = old, memo.Sum(old.Object) == memo.Sum(a.Sent.Object)
+			// The first test is quick where the revisions share an object. Only the second takes an empty list for a nil one.
+			r.old, r.unchanged = old, reflect.DeepEqual(old.Object, a.Sent.Object) || memo.Sum(old.Object) == memo.Sum(a.Sent.Object)
 		}
 		if reviews[e] == nil {
 			entries = append(entries, e)

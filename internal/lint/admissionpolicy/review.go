@@ -72,24 +72,6 @@ func dryRuns(by *unstructured.Unstructured) bool {
 	return kind == flux.KindKustomization || kind == flux.KindResourceSet
 }
 
-// question is a request that is put to every binding. Its defaults are computed once, and only if a binding matches.
-type question struct {
-	written validating.Request
-	// defaulted also reports whether the defaults are known.
-	defaulted func() (validating.Request, bool)
-}
-
-func (r review) question(sent, old *unstructured.Unstructured) question {
-	written := r.request(r.applied, sent, old)
-	return question{written, sync.OnceValues(func() (request validating.Request, known bool) {
-		request = written
-		request.OldObject, _ = r.withDefaults(old)
-		request.Object, known = r.withDefaults(sent)
-		request.Confidential = r.confidential()
-		return request, known
-	})}
-}
-
 // ask returns the problems that one binding has with a request.
 func (r review) ask(ctx context.Context, b binding, q question, verb string) []objectcheck.Problem {
 	written := q.written
@@ -101,58 +83,43 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 		r.gap(b, "its namespace is not known")
 		return nil
 	}
-	request, defaulted := q.defaulted()
-	subject := cmp.Or(request.Object, request.OldObject)
-	params := r.params(b, subject.GetNamespace())
+	params := r.params(b, written.Object.GetNamespace())
 	if len(params) == 0 {
 		return r.withoutParams(b, match)
 	}
 	var out []objectcheck.Problem
 	for _, param := range params {
-		verdict := b.Policy.Evaluate(ctx, request, param)
-		verdict.Denials = slices.DeleteFunc(verdict.Denials, func(d validating.Denial) bool {
-			if written.OldObject == nil || len(d.Fields()) == 0 {
-				return false
-			}
-			return !slices.ContainsFunc(d.Fields(), func(at values.Path) bool { return !keepsOldDefault(written, request, at) })
-		})
+		said := r.answer(ctx, b.Policy, q, param, match)
 		switch {
-		case match == validating.Converted && subject.GetKind() == "HorizontalPodAutoscaler":
+		case match == validating.Converted && written.Object.GetKind() == "HorizontalPodAutoscaler":
 			r.gap(b, "it reads another API version")
-		case match == validating.Possibly && len(verdict.Denials) > 0:
+		case match == validating.Possibly && len(said.denials) > 0:
 			r.gap(b, "its selectors need labels that the files do not show")
-		case len(verdict.Denials) == 0:
-			r.gap(b, verdict.Undecided)
+		case len(said.denials) == 0:
+			r.gap(b, said.undecided)
 		default:
-			r.gap(b, verdict.Undecided)
-			out = append(out, problemsOf(b, verdict.Denials, verb, r.doubt(b, request, match, defaulted))...)
+			r.gap(b, said.undecided)
+			request, defaulted := q.defaulted()
+			out = append(out, problemsOf(b, said.denials, verb, r.doubt(b, request, match, defaulted))...)
 		}
 	}
 	return out
 }
 
-// keepsOldDefault reports whether an update leaves a field at the default of the creation, although a new object would get another.
-func keepsOldDefault(written, defaulted validating.Request, at values.Path) bool {
-	if values.At(written.Object.Object, at...) != nil || values.At(written.OldObject.Object, at...) != nil {
-		return false
-	}
-	old := values.At(defaulted.OldObject.Object, at...)
-	return old != nil && values.IsScalar(old) && old != values.At(defaulted.Object.Object, at...)
-}
-
-func problemsOf(b binding, denials []validating.Denial, verb, doubt string) []objectcheck.Problem {
+func problemsOf(b binding, denials []denial, verb, doubt string) []objectcheck.Problem {
 	var out []objectcheck.Problem
 	for _, d := range denials {
-		p := objectcheck.Problem{Code: finding.AdmissionDenied, Rule: fmt.Sprintf("%s ValidatingAdmissionPolicy %s: %s", verb, b.PolicyName, strings.TrimSuffix(d.Message, "."))}
+		p := objectcheck.Problem{Code: finding.AdmissionDenied, Rule: fmt.Sprintf("%s ValidatingAdmissionPolicy %s: %s", verb, b.PolicyName, strings.TrimSuffix(d.message, "."))}
 		if !b.Denies() {
 			p = p.Warn("binding " + b.written.Sent.GetName() + " only warns")
 		} else if doubt != "" {
 			p = p.Warn(doubt)
 		}
-		if len(d.Fields()) == 0 {
+		if len(d.fields) == 0 {
 			out = append(out, p)
 		}
-		for _, p.Path = range d.Fields() {
+		for _, field := range d.fields {
+			p.Path = slices.Clone(field)
 			out = append(out, p)
 		}
 	}

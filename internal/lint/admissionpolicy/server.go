@@ -17,6 +17,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy/validating"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -34,12 +35,29 @@ type server struct {
 	// mutators say what mutating webhooks and policies may change.
 	mutators []admissionregistrationv1.MatchResources
 	gaps     gaps
+	// shown has what policies see of each Namespace.
+	shown memo.Map[string, namespace]
+}
+
+// namespace is a Namespace as far as the files tell. Known says that they tell all its labels and annotations.
+type namespace struct {
+	object *corev1.Namespace
+	known  bool
+	digest memo.Digest
+}
+
+// parameter has its defaults. That of a binding without any is zero.
+type parameter struct {
+	object *unstructured.Unstructured
+	digest memo.Digest
 }
 
 // binding is one that denies or warns.
 type binding struct {
 	validating.Binding
 	written lint.Applied
+	// params are those for the requests in each namespace.
+	params *memo.Map[string, []parameter]
 }
 
 func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
@@ -63,7 +81,7 @@ func (k *Checker) newServer(c *lint.Cluster, at *lint.APIServer) *server {
 			s.gaps.add(b.PolicyName, "it has a variable whose value is not known", "binding "+a.Sent.GetName())
 		default:
 			if b.Policy = k.compiler.Policy(policies[0].Sent); b.Policy != nil {
-				s.bindings = append(s.bindings, binding{b, a})
+				s.bindings = append(s.bindings, binding{b, a, &memo.Map[string, []parameter]{}})
 			}
 		}
 	}
@@ -154,9 +172,8 @@ func (s *server) request(a lint.Applied, sent, old *unstructured.Unstructured) v
 			}
 		}
 	}
-	if name := cmp.Or(sent, old).GetNamespace(); name != "" {
-		r.Namespace, r.NamespaceKnown = s.namespace(name)
-	}
+	in := s.namespace(cmp.Or(sent, old).GetNamespace())
+	r.Namespace, r.NamespaceKnown = in.object, in.known
 	return r
 }
 
@@ -171,8 +188,15 @@ func (s *server) resource(gvk schema.GroupVersionKind) schema.GroupVersionResour
 	return guess
 }
 
-// namespace returns a Namespace as far as the files tell, and whether they tell all its labels and annotations.
-func (s *server) namespace(name string) (*corev1.Namespace, bool) {
+// namespace is zero for an empty name.
+func (s *server) namespace(name string) namespace {
+	if name == "" {
+		return namespace{}
+	}
+	return s.shown.Get(name, func() namespace { return s.declaredNamespace(name) })
+}
+
+func (s *server) declaredNamespace(name string) namespace {
 	out := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
 	declared := s.namespaces[name]
 	known := len(declared) == 1 && !declared[0].Implied
@@ -184,7 +208,7 @@ func (s *server) namespace(name string) (*corev1.Namespace, bool) {
 		maps.DeleteFunc(out.Annotations, func(key, value string) bool { return other.Sent.GetAnnotations()[key] != value })
 	}
 	out.Labels = labels.Merge(out.Labels, labels.Set{corev1.LabelMetadataName: name})
-	return out, known
+	return namespace{out, known, memo.Sum(out, known)}
 }
 
 // withDefaults returns an object as admission sees it, and false if its defaults are not known. Nil stays nil.
@@ -201,11 +225,15 @@ func (s *server) withDefaults(u *unstructured.Unstructured) (*unstructured.Unstr
 	return u, false
 }
 
-// params returns the parameters of a binding for a request in a namespace. A binding without any has one that is nil.
-func (s *server) params(b binding, namespace string) []*unstructured.Unstructured {
+// params returns the parameters of a binding for a request in a namespace. A binding without any has one that is zero.
+func (s *server) params(b binding, namespace string) []parameter {
+	return b.params.Get(namespace, func() []parameter { return s.findParams(b, namespace) })
+}
+
+func (s *server) findParams(b binding, namespace string) []parameter {
 	kind, ref := b.Policy.ParamKind(), b.ParamRef
 	if kind == nil || ref == nil {
-		return []*unstructured.Unstructured{nil}
+		return []parameter{{}}
 	}
 	selector, err := metav1.LabelSelectorAsSelector(ref.Selector)
 	found := s.beside(b.written, schema.FromAPIVersionAndKind(kind.APIVersion, kind.Kind).GroupKind(), func(u *unstructured.Unstructured) bool {
@@ -214,9 +242,10 @@ func (s *server) params(b binding, namespace string) []*unstructured.Unstructure
 		}
 		return ref.Name != "" && u.GetName() == ref.Name || ref.Name == "" && err == nil && selector.Matches(labels.Set(u.GetLabels()))
 	})
-	out := make([]*unstructured.Unstructured, len(found))
+	out := make([]parameter, len(found))
 	for i, a := range found {
-		out[i], _ = s.withDefaults(a.Sent)
+		out[i].object, _ = s.withDefaults(a.Sent)
+		out[i].digest = memo.Sum(out[i].object.Object)
 	}
 	return out
 }

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/predicates/rules"
+
+	"github.com/portcullis-operator/portcullis/internal/memo"
 )
 
 // Match says whether some rules and selectors cover a request. A combination of them is the least of its parts.
@@ -30,6 +32,7 @@ const (
 
 // Match reports whether both the policy and the binding cover a request. It does not need the defaults of the object.
 func (b Binding) Match(r Request) Match {
+	r.selectors = &b.Policy.selectors
 	ofPolicy := r.Match(b.Policy.spec.MatchConstraints)
 	if ofPolicy == Never || r.exempt() {
 		return Never
@@ -111,6 +114,19 @@ func (r Request) matchObject(selector *metav1.LabelSelector) Match {
 	return best
 }
 
+// selectors parses each selector once. Nil keeps none.
+type selectors struct {
+	parsed memo.Results[*metav1.LabelSelector, labels.Selector]
+}
+
+func (s *selectors) parse(written *metav1.LabelSelector) (labels.Selector, error) {
+	parse := func() (labels.Selector, error) { return metav1.LabelSelectorAsSelector(written) }
+	if s == nil {
+		return parse()
+	}
+	return s.parsed.Get(written, parse)
+}
+
 // labelsOf includes the label that the API server gives each Namespace.
 func labelsOf(u *unstructured.Unstructured) map[string]string {
 	if u.GetAPIVersion() == "v1" && u.GetKind() == "Namespace" {
@@ -124,7 +140,7 @@ func (r Request) matchLabels(written *metav1.LabelSelector, set labels.Set, comp
 	if written == nil {
 		return Always
 	}
-	selector, err := metav1.LabelSelectorAsSelector(written)
+	selector, err := r.selectors.parse(written)
 	if err != nil { // The API server refuses the policy or the binding.
 		return Never
 	}

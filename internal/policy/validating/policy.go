@@ -52,12 +52,16 @@ type Policy struct {
 	tracer    func() (*policy.Tracer, error)
 	// readsUser says that an expression may depend on who sends the request.
 	readsUser bool
+	digest    memo.Digest
+	// selectors are those of the policy and of its bindings.
+	selectors selectors
 }
 
 // Policy reads a policy. It is nil for one that the API server refuses to decode or that matches nothing.
 func (c *Compiler) Policy(u *unstructured.Unstructured) *Policy {
-	return c.policies.Get(memo.Sum(u.Object["spec"]), func() *Policy {
-		p := &Policy{}
+	digest := memo.Sum(u.Object["spec"])
+	return c.policies.Get(digest, func() *Policy {
+		p := &Policy{digest: digest}
 		if !decodeSpec(u, &p.spec) || p.spec.MatchConstraints == nil || len(p.spec.MatchConstraints.ResourceRules) == 0 {
 			return nil
 		}
@@ -69,6 +73,9 @@ func (c *Compiler) Policy(u *unstructured.Unstructured) *Policy {
 		return p
 	})
 }
+
+// Digest is equal for policies that judge alike.
+func (p *Policy) Digest() memo.Digest { return p.digest }
 
 // ParamKind returns the kind of the policy's parameters, or nil.
 func (p *Policy) ParamKind() *admissionregistrationv1.ParamKind { return p.spec.ParamKind }

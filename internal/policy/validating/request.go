@@ -31,6 +31,8 @@ type Request struct {
 	Placeholder func(string) bool
 	// Confidential keeps the values of the request out of messages.
 	Confidential bool
+
+	selectors *selectors
 }
 
 func (r Request) subject() *unstructured.Unstructured {
