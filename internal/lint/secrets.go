@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -61,13 +62,7 @@ func (e *Entry) masked(faults []repo.Located) []repo.Located {
 	if len(faults) == 0 {
 		return nil
 	}
-	own := SecretValues(e)
-	for at := e; at != nil; at = at.Parent {
-		if at.Release != nil {
-			own.AddValues(at.Release.Effective)
-		}
-	}
-	suspects := e.Secrets().With(own)
+	suspects := e.Secrets().With(e.credentialsOfValues())
 	secrets := sync.OnceValue(func() values.Redactor { return Secrets(e).With(SecretValues(e)) })
 	for i := range faults {
 		f := &faults[i]
@@ -79,4 +74,22 @@ func (e *Entry) masked(faults []repo.Located) []repo.Located {
 		}
 	}
 	return faults
+}
+
+// credentialsOfValues returns those of the entry's release and of the releases above it. The caller must not add to them.
+func (e *Entry) credentialsOfValues() *values.Credentials {
+	var all []values.Effective
+	var inputs []any
+	for at := e; at != nil; at = at.Parent {
+		if at.Release != nil {
+			all, inputs = append(all, at.Release.Effective), append(inputs, at.Release.Effective.CredentialInputs())
+		}
+	}
+	return memo.Shared(e.snapshot.Memo(), "credentials of values", memo.Sum(inputs...), func() (*values.Credentials, bool) {
+		own := SecretValues(e)
+		for _, effective := range all {
+			own.AddValues(effective)
+		}
+		return own, true
+	})
 }

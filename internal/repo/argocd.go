@@ -47,7 +47,7 @@ func (r *Snapshot) argoFiles() []argoFile {
 			return
 		}
 		file := argoFile{name: name}
-		for _, d := range documents(source{name: name, text: text, wanted: wanted}) {
+		for _, d := range documents(source{name: name, text: text, wanted: wanted, cache: r.Memo()}) {
 			if file.objects = append(file.objects, d.Object); d.Problem != nil {
 				file.unreadable = text
 			}

@@ -2,9 +2,11 @@ package repo
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,11 +15,11 @@ import (
 	nodes "go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -48,9 +50,10 @@ type Document struct {
 	// text is that of the whole file, and offset the number of its lines before the document.
 	text   []byte
 	offset int
-	// node is the document with the positions of its fields; nil where it cannot be read.
-	node     *nodes.Node
-	snapshot *Snapshot
+	// node and uniqueKeys are those of the parsed text. Node is nil for a document that was built or cannot be read.
+	node       func() *nodes.Node
+	uniqueKeys bool
+	snapshot   *Snapshot
 	// appliedBy and source are those of a document that was not built.
 	appliedBy *build.Resource
 	source    int
@@ -82,7 +85,7 @@ func documents(s source) []*Document {
 		if c.syntaxError != "" {
 			d.setUnreadable(c.offset+1, c.syntaxError, "move it to a new line")
 			out = append(out, d)
-		} else if d.decode(c.text) && (d.Problem == nil || !s.found || d.mayMatter(c.text)) {
+		} else if d.decode(c.text, s.cache) && (d.Problem == nil || !s.found || d.mayMatter(c.text)) {
 			out = append(out, d.items()...)
 		}
 	}
@@ -134,31 +137,15 @@ func jsonChunks(text []byte) ([]chunk, bool) {
 }
 
 // decode reads the text of the document and reports whether it holds anything.
-func (d *Document) decode(text []byte) bool {
-	value, err := decodeValue(text)
-	if err != nil {
-		d.setSyntaxError(text, err)
+func (d *Document) decode(text []byte, cache *memo.Cache) bool {
+	read := memo.Shared(cache, Parses, sha256.Sum256(text), func() (parsed, bool) { return parseDocument(text), true })
+	if read.err != nil {
+		d.setSyntaxError(text, read.err)
 		return true
 	}
-	var root nodes.Node
-	if positions, err := values.YAMLNodes(text); err == nil && positions.Decode(&root) == nil && len(root.Content) > 0 {
-		d.node = root.Content[0]
-	}
-	d.Object, _ = value.(map[string]any)
-	return value != nil
-}
-
-func decodeValue(text []byte) (value any, err error) {
-	if trimmed := bytes.TrimSpace(text); len(trimmed) == 0 || !json.Valid(trimmed) {
-		if object, ok := values.PlainObject(text); ok {
-			return object, nil
-		}
-		if text, err = values.YAMLToJSON(text); err != nil {
-			return nil, err
-		}
-	}
-	err = jsonnumbers.Unmarshal(text, &value)
-	return value, err //nolint:wrapcheck // setSyntaxError reads the parser's own words
+	d.node, d.uniqueKeys = read.node, read.uniqueKeys
+	d.Object, _ = read.value.(map[string]any)
+	return read.value != nil
 }
 
 // setSyntaxError describes an error of the parser, whose own text may quote a Secret.
@@ -252,9 +239,11 @@ func (d *Document) items() []*Document {
 			continue
 		}
 		if content["kind"] == nil && content["apiVersion"] == nil && kind != "List" {
+			content = maps.Clone(content)
 			content["kind"], content["apiVersion"] = strings.TrimSuffix(kind, "List"), version
 		}
-		nested := &Document{File: d.File, text: d.text, offset: d.offset, node: build.NodeAt(d.node, "items", strconv.Itoa(i))}
+		nested := &Document{File: d.File, text: d.text, offset: d.offset, uniqueKeys: d.uniqueKeys}
+		nested.node = func() *nodes.Node { return build.NodeAt(d.node(), "items", strconv.Itoa(i)) }
 		nested.Object = content
 		out = append(out, nested.items()...)
 	}

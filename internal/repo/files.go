@@ -23,17 +23,16 @@ const (
 // It lists each folder once, reads each manifest once, and answers from those lists whether a file exists.
 type withoutGit struct {
 	fs.FS
-	*readOnce
+	*listing
 }
 
-type readOnce struct {
+type listing struct {
 	listed memo.Results[string, []fs.DirEntry]
-	texts  memo.Results[string, []byte]
 	// hidden are further files and folders that do not exist.
 	hidden map[string]bool
 }
 
-func hideGit(files fs.FS) withoutGit { return withoutGit{files, &readOnce{}} }
+func hideGit(files fs.FS) withoutGit { return withoutGit{ReadOnce(files), &listing{}} }
 
 // hideIgnored sets the files of the snapshot. Charts that were downloaded into the work tree stay readable, since the controllers download them too.
 func (r *Snapshot) hideIgnored(files fs.FS) {
@@ -65,12 +64,7 @@ func (f withoutGit) ReadFile(name string) ([]byte, error) {
 	if _, err := f.find(name); err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
-	read := func() ([]byte, error) { return fs.ReadFile(f.FS, name) }
-	if ext := path.Ext(name); ext != ".yaml" && ext != ".yml" {
-		return read()
-	}
-	text, err := f.texts.Get(name, read)
-	return slices.Clip(text), err
+	return fs.ReadFile(f.FS, name) //nolint:wrapcheck // as in Stat
 }
 
 // Stat describes a file without opening it.

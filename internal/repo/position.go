@@ -47,8 +47,8 @@ func (d *Document) At(path values.Path) Position {
 			found = written
 			found.File = d.snapshot.Display(written.File)
 		}
-	} else if d.node != nil {
-		found = build.Locate(d.File, d.text, d.offset, d.node, path)
+	} else if d.node != nil && d.node() != nil {
+		found = build.Locate(d.File, d.text, d.offset, d.node(), path)
 	}
 	return Position(found)
 }
@@ -94,6 +94,9 @@ func (r *Snapshot) written(d *Document, in values.Source) (Position, bool) {
 
 // Duplicates returns a finding for each key that is set again in its map, in the order of the file.
 func (d *Document) Duplicates() []Located {
+	if d.node == nil || d.uniqueKeys {
+		return nil
+	}
 	var out []Located
 	var visit func(n *nodes.Node, p values.Path)
 	visit = func(n *nodes.Node, p values.Path) {
@@ -122,6 +125,6 @@ func (d *Document) Duplicates() []Located {
 			visit(child, append(append(values.Path{}, p...), step))
 		}
 	}
-	visit(d.node, nil)
+	visit(d.node(), nil)
 	return out
 }

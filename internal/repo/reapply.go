@@ -3,7 +3,7 @@ package repo
 import (
 	"context"
 	"fmt"
-	"maps"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -29,7 +29,7 @@ func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []
 	out := &Snapshot{
 		Location: r.Location, Files: r.Files, secrets: r.secrets,
 		options: r.options, consumed: built.Consumed, sources: r.sources, appliers: r.appliers,
-		built: built, helms: r.helms, controller: r.controller,
+		built: built, helms: r.helms, controller: r.controller, terraformed: r.terraformed,
 	}
 	out.reload = func(ctx context.Context, next Options) (*Snapshot, error) {
 		return r.reapply(ctx, resource, held, next.rendered)
@@ -40,24 +40,13 @@ func (r *Snapshot) reapply(ctx context.Context, resource build.Resource, held []
 	out.indexApplications()
 	out.index()
 	out.generators = r.generators
+	heldByName := store{}
+	for _, d := range held {
+		heldByName.add(d)
+	}
 	for name, c := range out.clusters {
-		around := store{}
-		for _, from := range []store{r.Cluster(name).shared, r.Cluster(name).own, c.shared} {
-			around.addAll(from)
-		}
-		for _, d := range held {
-			around.add(d)
-		}
-		c.shared = around
+		around := r.Cluster(name)
+		c.shared = slices.Concat([]store{heldByName}, c.shared, []store{around.own}, around.shared)
 	}
 	return out, nil
-}
-
-func (s store) addAll(other store) {
-	for in, documents := range other {
-		if s[in] == nil {
-			s[in] = make(map[string]*Document, len(documents))
-		}
-		maps.Copy(s[in], documents)
-	}
 }

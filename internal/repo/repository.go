@@ -80,7 +80,7 @@ func (r *Snapshot) findGroup(group string) []*Document {
 		if !bytes.Contains(build.UTF8(text), []byte(group)) {
 			return
 		}
-		for _, d := range documents(source{name: r.Display(name), text: text, wanted: wanted}) {
+		for _, d := range documents(source{name: r.Display(name), text: text, wanted: wanted, cache: r.Memo()}) {
 			if GroupOf(d.GetAPIVersion()) == group {
 				out = append(out, d)
 			}
@@ -158,7 +158,7 @@ func (r *Snapshot) documentsOf(file string) []*Document {
 	if err != nil {
 		return nil
 	}
-	found := documents(source{name: r.Display(file), text: text})
+	found := documents(source{name: r.Display(file), text: text, cache: r.Memo()})
 	if slices.ContainsFunc(found, func(d *Document) bool { return d.Problem != nil }) {
 		found = documents(source{name: r.Display(file), text: values.Untemplated(text)})
 	}

@@ -1,6 +1,7 @@
 package repo
 
 import (
+	"maps"
 	"reflect"
 	"sync"
 
@@ -11,25 +12,57 @@ import (
 type secrets struct {
 	found    func() *values.Credentials
 	redactor func() values.Redactor
+	// common returns those of the objects that another snapshot has too.
+	common func() (*values.Credentials, objectSet)
+}
+
+// objectSet has objects by their identity. Clusters and revisions share their equal objects.
+type objectSet map[uintptr]bool
+
+func identityOf(d *Document) uintptr { return reflect.ValueOf(d.Object).Pointer() }
+
+// add reports whether the object of a document is new to the set.
+func (s objectSet) add(d *Document) bool {
+	known := s[identityOf(d)]
+	s[identityOf(d)] = true
+	return !known
 }
 
 // keepSecrets takes the values that Flux substitutes from Secrets.
 func (r *Snapshot) keepSecrets(variables []string) {
-	found := sync.OnceValue(func() *values.Credentials {
-		var c values.Credentials
-		seen := map[uintptr]bool{} // Builds share their equal objects.
+	s := &secrets{common: func() (*values.Credentials, objectSet) { return &values.Credentials{}, objectSet{} }}
+	s.found = sync.OnceValue(func() *values.Credentials {
+		common, searched := s.common()
+		c, seen := common.Clone(), maps.Clone(searched)
 		for _, d := range r.Documents {
-			if id := reflect.ValueOf(d.Object).Pointer(); !seen[id] {
-				seen[id] = true
+			if seen.add(d) {
 				c.Add(d.Object)
 			}
 		}
 		for _, value := range variables {
 			c.AddFromSecret(value)
 		}
-		return &c
+		return c
 	})
-	r.secrets = &secrets{found, sync.OnceValue(func() values.Redactor { return values.NewRedactor(found()) })}
+	s.redactor = sync.OnceValue(func() values.Redactor { return values.NewRedactor(s.found()) })
+	r.secrets = s
+}
+
+// ShareSecrets lets two snapshots search the objects that both have for credentials once. It must not be called while either is being read.
+func (r *Snapshot) ShareSecrets(other *Snapshot) {
+	common := sync.OnceValues(func() (*values.Credentials, objectSet) {
+		c, own, both := &values.Credentials{}, objectSet{}, objectSet{}
+		for _, d := range r.Documents {
+			own.add(d)
+		}
+		for _, d := range other.Documents {
+			if own[identityOf(d)] && both.add(d) {
+				c.Add(d.Object)
+			}
+		}
+		return c, both
+	})
+	r.secrets.common, other.secrets.common = common, common
 }
 
 // Credentials returns those of all documents, with the values that Flux substitutes from Secrets. The caller must not add to them.

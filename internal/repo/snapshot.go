@@ -83,10 +83,7 @@ type Snapshot struct {
 	// located holds the documents of each file that a finding points into.
 	located sync.Map
 	// terraformed is read on first use.
-	terraformed struct {
-		once    sync.Once
-		objects Terraformed
-	}
+	terraformed func() Terraformed
 	// sources are the chart sources of all files, and appliers their Flux Kustomizations.
 	sources, appliers func() []*Document
 }
@@ -105,6 +102,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 	}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
 	r.appliers = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupKustomize) })
+	r.terraformed = sync.OnceValue(r.readTerraform)
 	r.options.Repositories = r.resolver()
 	built, err := r.buildWithArgoCD(ctx, paths)
 	if err != nil {
@@ -190,6 +188,7 @@ func (r *Snapshot) parse(ctx context.Context, sources []source) ([]*Document, er
 }
 
 func (r *Snapshot) documentsIn(s source) []*Document {
+	s.cache = r.Memo()
 	isTemplate := s.found && path.Ext(s.name) == ".gotmpl"
 	if releases := otherToolReleases(s); releases != nil || isTemplate {
 		return releases

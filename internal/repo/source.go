@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
@@ -31,6 +32,8 @@ type source struct {
 	chart bool
 	// wanted, if not nil, chooses by their text the documents that are parsed.
 	wanted func(text []byte) bool
+	// cache shares the parsed documents. It may be nil.
+	cache *memo.Cache
 }
 
 // read reads the files in the given paths, in their order and each once. In the folders of a repository, no link leads out of it. It skips

@@ -23,9 +23,10 @@ import (
 type Cluster struct {
 	snapshot *Snapshot
 	name     string
-	// own wins over shared.
-	own, shared store
-	apiServers  memo.Map[string, string]
+	// own wins over shared, and of those the first.
+	own        store
+	shared     []store
+	apiServers memo.Map[string, string]
 }
 
 type store map[collection]map[string]*Document
@@ -45,10 +46,10 @@ func (s store) add(d *Document) {
 func (r *Snapshot) index() {
 	all, shared := store{}, store{}
 	r.generators = map[string]*Document{}
-	r.clusters = map[string]*Cluster{"": {snapshot: r, own: store{}, shared: all}}
+	r.clusters = map[string]*Cluster{"": {snapshot: r, own: store{}, shared: []store{all}}}
 	for _, d := range r.Documents {
 		if r.clusters[d.Cluster] == nil {
-			r.clusters[d.Cluster] = &Cluster{snapshot: r, name: d.Cluster, own: store{}, shared: shared}
+			r.clusters[d.Cluster] = &Cluster{snapshot: r, name: d.Cluster, own: store{}, shared: []store{shared}}
 		}
 		if name := d.generatedName(); name != "" {
 			r.generators[name] = d
@@ -84,14 +85,19 @@ func (d *Document) referable() bool {
 // Find returns a resource; an empty namespace is the default one.
 func (c *Cluster) Find(kind, namespace, name string) (*Document, bool) {
 	in := collection{kind, cmp.Or(namespace, DefaultNamespace)}
-	found := cmp.Or(c.own[in][name], c.shared[in][name])
+	found := c.own[in][name]
+	for _, s := range c.shared {
+		found = cmp.Or(found, s[in][name])
+	}
 	return found, found != nil
 }
 
 // All returns the resources of a kind and a namespace by name.
 func (c *Cluster) All(kind, namespace string) map[string]*Document {
 	in, out := collection{kind, cmp.Or(namespace, DefaultNamespace)}, map[string]*Document{}
-	maps.Copy(out, c.shared[in])
+	for _, s := range slices.Backward(c.shared) {
+		maps.Copy(out, s[in])
+	}
 	maps.Copy(out, c.own[in])
 	return out
 }

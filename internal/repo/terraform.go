@@ -24,12 +24,12 @@ var (
 )
 
 // Terraformed returns what the Terraform files of the whole repository make.
-func (r *Snapshot) Terraformed() Terraformed {
-	r.terraformed.once.Do(func() {
-		r.terraformed.objects = Terraformed{}
-		r.eachFile(func(_ string, text []byte) { r.terraformed.objects.add(string(text)) }, ".tf", ".tofu")
-	})
-	return r.terraformed.objects
+func (r *Snapshot) Terraformed() Terraformed { return r.terraformed() }
+
+func (r *Snapshot) readTerraform() Terraformed {
+	out := Terraformed{}
+	r.eachFile(func(_ string, text []byte) { out.add(string(text)) }, ".tf", ".tofu")
+	return out
 }
 
 func (t Terraformed) add(text string) {

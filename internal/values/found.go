@@ -33,6 +33,11 @@ func (c *Credentials) init() {
 	}
 }
 
+// Clone returns a copy that can be added to.
+func (c *Credentials) Clone() *Credentials {
+	return &Credentials{maps.Clone(c.found), maps.Clone(c.names), maps.Clone(c.words), maps.Clone(c.identifiers), maps.Clone(c.read)}
+}
+
 // Add collects from an object or from chart values.
 func (c *Credentials) Add(value any) {
 	c.init()
@@ -91,6 +96,16 @@ func (c *Credentials) AddSecretLayers(e Effective) {
 			c.AddFromSecret(textOf(scalar))
 		}
 	}
+}
+
+// CredentialInputs returns all that AddValues and AddSecretLayers read of the values.
+func (e Effective) CredentialInputs() []any {
+	layers := e.writtenLayers()
+	out := make([]any, 0, 2*len(layers))
+	for _, layer := range layers {
+		out = append(out, layer.sensitive, layer.root.plain())
+	}
+	return out
 }
 
 func (e Effective) writtenLayers() []Layer {

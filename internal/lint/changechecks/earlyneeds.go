@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -34,8 +35,9 @@ func earlyNeeds(ctx context.Context, c *compare.Comparison) []Finding {
 			}
 		}
 	}
+	var tables memo.Map[string, *references.Table]
 	for _, owner := range owners {
-		table := c.Head.Options.Cluster(owner.Cluster()).References()
+		table := tables.Get(owner.Cluster(), func() *references.Table { return c.Head.Options.Cluster(owner.Cluster()).References() })
 		for _, ch := range changes[owner] {
 			out = append(out, earlyNeedsOf(ctx, c, table, ch)...)
 		}

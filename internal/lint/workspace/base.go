@@ -63,6 +63,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 		return errors.New("--base cannot be combined with --no-render or standard input")
 	}
 	defer w.cache.Save()
+	w.shareRoots()
 	files, err := w.openBase(ctx, paths)
 	if err != nil {
 		return fmt.Errorf("--base: %w", err)
@@ -90,6 +91,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 		return err
 	}
 	base.Snapshot.ComesBefore(head.Snapshot)
+	base.Snapshot.ShareSecrets(head.Snapshot)
 	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
 	defer func() { err = errors.Join(err, earlier.close()) }()
 	comparison, err := changechecks.Run(ctx, base, head, earlier.revisions(ctx))

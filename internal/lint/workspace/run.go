@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/checks"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -112,7 +113,8 @@ func (w *Workspace) Target(cluster string) lint.Target {
 	if len(w.APIVersions) > 0 {
 		apiVersions = w.APIVersions
 	}
-	target := lint.NewTarget(cmp.Or(kubeVersion, w.KubeVersion), apiVersions)
+	version := cmp.Or(kubeVersion, w.KubeVersion)
+	target := memo.Shared(w.cache, "target", memo.Sum(version, apiVersions), func() (lint.Target, bool) { return lint.NewTarget(version, apiVersions), true })
 	target.KubeVersionAssumed = kubeVersion == ""
 	target.Flux = cmp.Or(w.config, &config.Config{}).Flux(cluster)
 	target.Providers = cmp.Or(w.config, &config.Config{}).ProvidersOf(cluster)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -36,6 +37,8 @@ type objects struct {
 	secrets map[string]bool
 	// ofKind indexes known.
 	ofKind map[string][]objectKey
+	// replaced has the earlier value, or nil, of each key that was set since forNow.
+	replaced map[objectKey]map[string]any
 }
 
 // injector is a webhook that many home clusters run. What it adds is not in the Kustomizations of the repository.
@@ -53,7 +56,24 @@ func (o *objects) add(cluster string, object map[string]any) {
 		} else if cluster == "" && !reflect.DeepEqual(o.known[key], object) {
 			o.disputed[key] = true
 		}
+		if _, noted := o.replaced[key]; !noted && o.replaced != nil {
+			o.replaced[key] = o.known[key]
+		}
 		o.known[key] = object
+	}
+}
+
+// forNow returns a function that takes back all that is added until it is called.
+func (o *objects) forNow() (undo func()) {
+	ofKind := maps.Clone(o.ofKind)
+	o.replaced = map[objectKey]map[string]any{}
+	return func() {
+		for key, earlier := range o.replaced {
+			if o.known[key] = earlier; earlier == nil {
+				delete(o.known, key)
+			}
+		}
+		o.ofKind, o.replaced = ofKind, nil
 	}
 }
 

@@ -10,9 +10,9 @@ import (
 // revision, and it comes first in the new result. Held are ConfigMaps and Secrets that replace those of its cluster.
 // Rendered replaces Options.Rendered. Calls must not overlap.
 func (r *Result) Reapply(ctx context.Context, resource Resource, held []map[string]any, rendered []Rendered) (*Result, error) {
-	again, known, ofKind := r.run, r.run.objects.known, r.run.objects.ofKind
-	defer func() { again.objects.known, again.objects.ofKind = known, ofKind }()
-	again.objects.known, again.objects.ofKind = maps.Clone(known), maps.Clone(ofKind)
+	again := r.run
+	undo := again.objects.forNow()
+	defer undo()
 	for _, object := range held {
 		again.objects.add(resource.Cluster, object)
 	}

@@ -38,7 +38,7 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 			n.read = func() ([]byte, error) { return fs.ReadFile(work, name) }
 		}
 		if n.mode.IsRegular() {
-			n.read = withLineEndings(f.withLFS(ctx, n.read, dir, work, name), work, name)
+			n.read = fromCheckout(n, f.withLFS(ctx, n.read, dir, work, name), work, name)
 		}
 	}
 	untracked, err := output(ctx, dir, "ls-files", "-z", "--others", "--", "*.tgz")
@@ -56,15 +56,27 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 // Branch returns the branch that the revision given to OpenBase names, without its remote. It is empty for a tag or a commit.
 func (f *FS) Branch() string { return f.branch }
 
-func withLineEndings(read func() ([]byte, error), work fs.FS, name string) func() ([]byte, error) {
+// fromCheckout spares Git the files that the checkout has unchanged, and takes converted line endings from there.
+func fromCheckout(n *node, read func() ([]byte, error), work fs.FS, name string) func() ([]byte, error) {
 	return func() ([]byte, error) {
+		ownOfSize := func(int64) []byte { return nil }
+		if info, err := fs.Stat(work, name); err == nil && info.Mode().IsRegular() {
+			ownOfSize = func(size int64) (own []byte) {
+				if info.Size() == size {
+					own, _ = fs.ReadFile(work, name) // Git has what cannot be read here.
+				}
+				return own
+			}
+		}
+		if own := ownOfSize(n.size); own != nil && isBlob(own, n.object) && pointedTo(own) == "" {
+			return own, nil
+		}
 		data, err := read()
 		if err != nil {
 			return nil, err
 		}
-		lines := bytes.Count(data, []byte("\n"))
-		if info, err := fs.Stat(work, name); err == nil && lines > 0 && info.Size() == int64(len(data)+lines) {
-			if own, err := fs.ReadFile(work, name); err == nil && bytes.Equal(bytes.ReplaceAll(own, []byte("\r\n"), []byte("\n")), data) {
+		if lines := bytes.Count(data, []byte("\n")); lines > 0 {
+			if own := ownOfSize(int64(len(data) + lines)); bytes.Equal(bytes.ReplaceAll(own, []byte("\r\n"), []byte("\n")), data) {
 				return own, nil
 			}
 		}

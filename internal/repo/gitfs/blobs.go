@@ -3,6 +3,9 @@ package gitfs
 import (
 	"bufio"
 	"context"
+	"crypto/sha1" //nolint:gosec // Git names its objects so
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"io"
 	"os/exec"
@@ -65,4 +68,15 @@ func (b *blobs) close() error {
 	_ = b.cmd.Process.Kill() // It only reads, and after a failure it may be blocked on its output.
 	_ = b.cmd.Wait()
 	return b.err
+}
+
+// isBlob reports whether Git gives some content an id.
+func isBlob(content []byte, id string) bool {
+	sum := sha256.New()
+	if len(id) == hex.EncodedLen(sha1.Size) {
+		sum = sha1.New() //nolint:gosec // Git names its objects so
+	}
+	sum.Write(fmt.Appendf(nil, "blob %d\x00", len(content)))
+	sum.Write(content)
+	return hex.EncodeToString(sum.Sum(nil)) == id
 }

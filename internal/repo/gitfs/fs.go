@@ -39,6 +39,22 @@ func (f *FS) Open(name string) (fs.File, error) {
 	return &file{Reader: bytes.NewReader(data), info: n}, nil
 }
 
+// ReadFile returns the content of a file without copying it.
+func (f *FS) ReadFile(name string) ([]byte, error) {
+	n, err := f.find(name, true)
+	if err != nil {
+		return nil, err
+	}
+	if n.IsDir() {
+		return nil, &fs.PathError{Op: "read", Path: n.name, Err: fs.ErrInvalid}
+	}
+	data, err := n.content()
+	if err != nil {
+		return nil, &fs.PathError{Op: "read", Path: name, Err: err}
+	}
+	return data, nil
+}
+
 // Stat describes a file without reading it.
 func (f *FS) Stat(name string) (fs.FileInfo, error) { return f.stat(name, true) }
 

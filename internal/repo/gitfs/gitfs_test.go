@@ -49,6 +49,25 @@ func TestRevisionIsAFileSystem(t *testing.T) {
 	}
 }
 
+func TestGitIsAskedOnlyForWhatTheCheckoutHasChanged(t *testing.T) {
+	for _, format := range []string{"sha1", "sha256"} {
+		dir := checkout(t, `rm -rf .git; git init -qb main --object-format=`+format+`; echo 1 > same; echo 2 > edited; commit; echo 3 > edited`)
+		files, err := gitfs.OpenBase(t.Context(), dir, "HEAD", os.DirFS(dir))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text, err := fs.ReadFile(files, "edited"); string(text) != "2\n" {
+			t.Errorf("%s: the edited file has %q: %v", format, text, err)
+		}
+		if err := files.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if text, err := fs.ReadFile(files, "same"); string(text) != "1\n" {
+			t.Errorf("%s: without Git, the unchanged file has %q: %v", format, text, err)
+		}
+	}
+}
+
 func TestBaseFiles(t *testing.T) {
 	const unreadable = ""
 	const chart = `mkdir -p c/charts; echo "version: 1.0.0" > c/Chart.yaml; commit; `
