@@ -2,6 +2,7 @@
 # Prints the ratios of docs/project/measurements.md. Each compares two things in one run on this machine; the absolute times mean little.
 # Optional absolute paths: HELM and FLATE (programs), RELEASES (real charts with values), PUBLISHED_CHARTS (a folder with gitlab-10.3.0.tgz),
 # LARGE (Git checkouts as DIR:FILE, with a file to edit) and EARLIER (an earlier build of the command).
+# With REPEAT_BELOW, such as 2s, a run that takes more CPU time is not repeated for a median.
 # With an argument, such as "Fleet|Large", it runs only those benchmarks of the command.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -10,7 +11,8 @@ echo "== whole runs of the command against its peers"
 go build -tags bridge -o bin/ ./cmd/portcullis
 [[ -n ${HELM:-} ]] || go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
 go test ./test/speed -run '^$' -bench "${1:-.}" -benchtime 1x -timeout 30m -args -portcullis "$PWD/bin/portcullis" -helm "${HELM:-$PWD/bin/helm}" \
-  -flate "${FLATE:-}" -releases "${RELEASES:-}" -large "${LARGE:-}" -earlier "${EARLIER:-}" -published "${PUBLISHED_CHARTS:-}"
+  -flate "${FLATE:-}" -releases "${RELEASES:-}" -large "${LARGE:-}" -earlier "${EARLIER:-}" -published "${PUBLISHED_CHARTS:-}" \
+  -repeat-below "${REPEAT_BELOW:-1h}"
 [[ $# -eq 0 ]] || exit 0
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s

@@ -26,6 +26,7 @@ var (
 	earlier     = flag.String("earlier", "", "path of an earlier build of the command, to compare with on large repositories")
 	large       = flag.String("large", "", "large Git checkouts as DIR:FILE, with a file to edit, separated by spaces")
 	published   = flag.String("published", "", "directory with gitlab-10.3.0.tgz")
+	repeatBelow = flag.Duration("repeat-below", time.Hour, "CPU time from which one run stands for the median of several")
 	releasesDir = flag.String("releases", "", "directory with a folder per chart, holding its archive and one values file per release")
 )
 
@@ -65,7 +66,9 @@ func runUntil(ctx context.Context, highest int, dir, cache, program string, args
 func median(count int, measure func() cost) cost {
 	all := make([]cost, count)
 	for i := range all {
-		all[i] = measure()
+		if all[i] = measure(); all[0].cpu >= *repeatBelow {
+			return all[0]
+		}
 	}
 	slices.SortFunc(all, func(a, b cost) int { return cmp.Compare(a.cpu, b.cpu) })
 	return all[count/2]
