@@ -61,6 +61,8 @@ func TestSettingsThatCannotWorkAreRefusedWithTheirValue(t *testing.T) {
 		"manager: {args: ['--concurrency 4']}":                                            `manager.args: unknown flag "concurrency 4"`,
 		"releases: {args: [--zap-level=debug]}":                                           `releases.args: unknown flag "zap-level"`,
 		"manager: {args: [--concurrency=0]}":                                              "manager.args: --concurrency must be 1 to 100",
+		"manager: {args: [--metrics-bind-address=9090]}":                                  "is not an address such as :8080",
+		"manager: {args: [--metrics-secure=false, --metrics-cert-dir=/tls]}":              "needs monitoring.secure.enabled",
 		"manager: {args: [--concurrency]}":                                                "manager.args: --concurrency has no value",
 		"manager: {args: [--controllers=false]}":                                          "nothing to run",
 		"webhooks: {args: [--metrics-cert-dir=/tls]}":                                     "needs monitoring.secure.enabled",

@@ -49,7 +49,8 @@
 {{- if and (not .webhooks) (regexMatch "^[0fF]" (get $flags "controllers")) (not (int (get $flags "webhook-port"))) }}
 {{- fail "manager.args: --controllers=false leaves the manager nothing to run; remove the flag" }}
 {{- end }}
-{{- if and (get $flags "metrics-cert-dir") (not (get $flags "metrics-secure")) (not (.root.Values.monitoring.secure).enabled) }}
+{{- $secure := get $flags "metrics-secure" | default (toString (.root.Values.monitoring.secure).enabled) }}
+{{- if and (get $flags "metrics-cert-dir") (not (regexMatch "^[1tT$]" $secure)) }}
 {{- fail (printf "%s.args: --metrics-cert-dir needs monitoring.secure.enabled=true" .key) }}
 {{- end }}
 {{- end }}

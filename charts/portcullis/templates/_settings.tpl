@@ -16,6 +16,9 @@
 {{- if and $written (ne $name "metrics") (or (not $moved) (regexMatch "^(localhost|127\\.[0-9.]+|\\[::1\\]):" $written)) }}
 {{- fail (printf "%s.args: with --%s=%s the port %q cannot be reached; remove the flag, and set %s.ports.%s" $.key $flag $written $name $.key $name) }}
 {{- end }}
+{{- if and (ne $name "webhook") (not (has $written (list "" "0"))) (not (regexMatch ":|\\$\\(" $written)) }}
+{{- fail (printf "%s.args: --%s=%s is not an address such as :8080; remove the flag, and set %s.ports.%s" $.key $flag $written $.key $name) }}
+{{- end }}
 {{- if and $moved (ne $moved $port) (ne $port (get $defaults $name)) }}
 {{- fail (printf "%s.args has --%s=%s, but %s.ports.%s is %d; remove the flag" $.key $flag $written $.key $name $port) }}
 {{- end }}
