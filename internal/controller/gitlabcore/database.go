@@ -133,6 +133,9 @@ func persistentSecrets(pl *plan.Plan) []string {
 	// The bundled PostgreSQL keeps the first passwords on its volume.
 	if !isSet("global", "psql", "host") {
 		names = append(names, named("-postgresql-password", "global", "psql", "password", "secret"))
+		if isSet("registry", "database", "enabled") {
+			names = append(names, named("-registry-database-password", "registry", "database", "password", "secret"))
+		}
 	}
 	if isSet("global", "praefect", "enabled") && !isSet("global", "praefect", "psql", "host") {
 		names = append(names, named("-praefect-dbsecret", "global", "praefect", "dbSecret", "secret"))

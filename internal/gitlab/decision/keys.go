@@ -132,15 +132,15 @@ func (k Keys) describeLoss(since time.Time, missing, replaced []string) string {
 	if k.Generator != "" {
 		accept = fmt.Sprintf("kubectl delete gitlabsecrets -n %s %s", k.Core.Namespace, k.Generator)
 	}
-	text, back := "", "it is back"
+	text, back, first := "", "it is back", ""
 	if len(replaced) > 0 {
 		text = "Secret " + strings.Join(replaced, ", ") + " has other keys than before, and stored data depends on the earlier ones. "
-		back = "the keys are back"
+		back, first = "the keys are back", ", delete the Secret if it lacks any, then run"
 	}
 	if len(missing) > 0 {
 		text += "Secret " + strings.Join(missing, ", ") + " is missing or has no keys, and stored data depends on it. "
 	}
 	return text + "No hook runs and no pod is replaced until " + back + ". " +
 		"Restore it from a backup, or copy the keys from a running pod; do not restart the pods, which may have the last copy. " +
-		"To give up that data and go on with new keys: " + accept
+		"To give up that data and go on with new keys" + first + ": " + accept
 }

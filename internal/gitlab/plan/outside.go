@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
@@ -48,7 +46,7 @@ func (p *Plan) ExternalGitalyFaults() []finding.Fault {
 	case len(p.Path) > 0 && target != running:
 		fault.Field = "spec.version"
 		fault.Transition = true
-		fault.Message = fmt.Sprintf("a Gitaly outside the release must be upgraded before GitLab, so each new minor up to %s waits for approval", target)
+		fault.Message = "a Gitaly outside the release must be upgraded before GitLab, so each new minor waits for approval"
 		fault.Remedy = "upgrade it and approve the hop, one minor at a time; if you always upgrade it in time, set spec.upgrade.externalGitalyKeptAhead"
 	case followsMinors && !spec.RequireApproval:
 		fault.Field = "spec.version.type"
