@@ -49,8 +49,10 @@ func (r *Snapshot) RepeatedRoots() []RootFile {
 	}
 	var copies, originals []RootFile
 	for _, root := range roots {
+		// If both are named so, "backup" is the name of an application.
+		isOriginal := func(other RootFile) bool { return !convention.IsCopy(other.Name) && root.repeats(other) }
 		repeats := func() bool {
-			return slices.ContainsFunc(originals, root.repeats) || convention.IsCopy(root.Name) && root.repeats(applied)
+			return slices.ContainsFunc(originals, isOriginal) || convention.IsCopy(root.Name) && root.repeats(applied)
 		}
 		if r.mayBeCopy(root) && repeats() {
 			copies = append(copies, root)
@@ -108,7 +110,7 @@ func (r *Snapshot) mayBeCopy(root RootFile) bool {
 		return false
 	}
 	isEnvironment := len(convention.EnvironmentsOf([]string{strings.TrimSuffix(root.Name, path.Ext(root.Name))})) > 0
-	return convention.IsCopy(root.Name) || root.isParent && !root.isOverlay && !isEnvironment
+	return !isEnvironment && (convention.IsCopy(root.Name) || root.isParent && !root.isOverlay)
 }
 
 func (r *Snapshot) declares(root RootFile) bool {

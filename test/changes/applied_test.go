@@ -207,3 +207,29 @@ func TestARootThatStopsBuildingRepeatsNoOldWarning(t *testing.T) {
 	t.Run("an old one", verdict{files(broken, ", novelty: 1"), 1, "ManifestInvalid", "novelty"}.check)
 	t.Run("a new one", verdict{files(broken, "<<|, novelty: 1>>"), 1, "novelty", ""}.check)
 }
+
+func TestALookAlikeOfWhatWasNeverAppliedIsALoss(t *testing.T) {
+	strict := Files{".portcullis.yaml": "version: 1\n" + strictLosses}
+	user := func(namespace, from, to string) string {
+		volumes := from + "volumes: [{name: a, persistentVolumeClaim: {claimName: data}}]" + to
+		mounts := "'a:1'" + from + ", volumeMounts: [{name: a, mountPath: /data}]" + to
+		return strings.Replace(PodOf("Deployment", "app, namespace: "+namespace, volumes), "'a:1'", mounts, 1)
+	}
+	t.Run("a claim of the same name with its own user", verdict{Manifests(strict.With(Files{
+		"apps/media.yaml": Claim("data, namespace: media", "1Gi", "") + user("media", "", ""), "apps/web.yaml": user("web", "<<", "|>>"),
+	})), 1, "error: .*no longer mounts claim data", ""}.check)
+	t.Run("a repair that also drops the claim", verdict{Manifests(strict.With(Chart("{{ if not .Values.drop }}\n" + Claim("data", "1Gi", "") + "{{ end }}\n")).With(Files{
+		"apps/web.yaml":    HelmRelease("web", "valuesFrom: [{kind: ConfigMap, name: <<setings|settings>>}]\n  values: {drop: <<false|true>>}"),
+		"apps/values.yaml": InWeb("ConfigMap", "settings", "data: {values.yaml: '{}'}"),
+	})), 1, "error: .*web/data is deleted", ""}.check)
+}
+
+func TestAnApplicationForBackupsIsNoCopy(t *testing.T) {
+	for _, folders := range [][2]string{{"clusters/prod", "clusters/staging"}, {"eu", "us"}} {
+		app := Application("velero", "velero", "")
+		files := Files{folders[0] + "/backup.yaml": app, folders[1] + "/backup.yaml": app, "velero/all.yaml": ConfigMap("a: b")}
+		if out := runOnNew(t, files, nil, "build", "."); strings.Count(out, "\nkind: ConfigMap") != 2 {
+			t.Errorf("%v should each get the ConfigMap:\n%s", folders, out)
+		}
+	}
+}

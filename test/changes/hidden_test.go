@@ -224,6 +224,7 @@ func TestAnEditOfWhatIsNotEvaluatedDoesNotPass(t *testing.T) {
 		"a library of Jsonnet":       {jsonnet("shared/c.libsonnet"), 2, "NotBuilt", ""},
 		"another library":            {jsonnet("shared/d.libsonnet"), 0, "", anyFinding},
 		"a plugin at the root":       {below("., plugin: {name: cue}", Files{"apps/a.cue": "<<a|b>>"}), 2, "NotBuilt", ""},
+		"a hidden file of a plugin":  {below("., plugin: {name: cue}", Files{".config/a.cue": "<<a|b>>"}), 2, "NotBuilt", ""},
 		"the README beside a plugin": {below("., plugin: {name: cue}", Files{"README.md": "<<a|b>>"}), 0, "", anyFinding},
 		"the destination of a chart": {Files{
 			"app.yaml":                strings.Replace(Application("web", "apps", ""), "namespace: web", "namespace: <<web|shop>>", 1),

@@ -142,7 +142,15 @@ func hiddenData(ctx context.Context, c *compare.Comparison, ch *compare.Change, 
 // onlyElsewhere reports whether a claim that the namespace of a workload does not have is in another one, where no pod of it could mount it.
 func onlyElsewhere(workload *compare.Node, claim string) bool {
 	return workload.ID.Namespace != "" && slices.ContainsFunc(workload.Side.Nodes, func(n *compare.Node) bool {
-		return n.Kind == kindClaim && n.ID.Name == claim && n.ID.Namespace != "" && together(n, workload)
+		return n.Kind == kindClaim && n.ID.Name == claim && n.ID.Namespace != "" && together(n, workload) && !isTaken(n)
+	})
+}
+
+// isTaken reports whether a claim is the private one of a workload beside it. Its name then says nothing about other namespaces.
+func isTaken(claim *compare.Node) bool {
+	modes, _ := claim.Value("spec", "accessModes").([]any)
+	return !slices.Contains(modes, any("ReadWriteMany")) && slices.ContainsFunc(claim.Side.Nodes, func(n *compare.Node) bool {
+		return n.ID.Namespace == claim.ID.Namespace && hazard.WritesTo(n.Unstructured, claim.ID.Name)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"path"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -107,11 +108,14 @@ func (f *fileChanges) changedIn(folder string) bool {
 	})
 }
 
-// changedAnywhere reports whether the repository has changed, apart from the hidden names and the Markdown files at its top.
+// changedAnywhere reports whether the repository has changed, apart from the files of Git, our own and the Markdown at its top.
 func (f *fileChanges) changedAnywhere() bool {
-	before, _ := fs.Glob(f.base, "[^.]*") // The pattern is valid.
-	after, _ := fs.Glob(f.head, "[^.]*")
-	return slices.ContainsFunc(slices.Concat(before, after), func(name string) bool { return path.Ext(name) != ".md" && f.changedIn(name) })
+	before, _ := fs.Glob(f.base, "*") // The pattern is valid.
+	after, _ := fs.Glob(f.head, "*")
+	return slices.ContainsFunc(slices.Concat(before, after), func(name string) bool {
+		isHarmless := path.Ext(name) == ".md" || strings.HasPrefix(name, ".git") || strings.HasPrefix(name, ".portcullis.")
+		return !isHarmless && f.changedIn(name)
+	})
 }
 
 // target returns a digest of what is known about the API server of a cluster.

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"path"
+	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -9,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // asApplied returns the release of an entry as its controller has it. One whose values the controller cannot read renders nothing,
@@ -39,10 +41,14 @@ func (g Gap) Repaired() bool {
 	return !g.Still && g.Problem.Code != "" && g.Problem.Severity == finding.Error
 }
 
-// RepairsValues reports whether the base seems to misname a source of values, which would stop its controller, and the change corrects that.
+// RepairsValues reports whether the base seems to misname a source of values, which would stop its controller, and the change corrects
+// only that.
 func (u *Upgrade) RepairsValues() bool {
 	isMisnamed := func(f lint.Finding) bool { return f.Code == finding.ReferenceMissing && f.Object == finding.Object{} }
-	return len(u.Before.Missing) > len(u.After.Missing) && slices.ContainsFunc(u.Before.Entry.Findings, isMisnamed)
+	before, after := u.Before.Resource, u.After.Resource
+	sameCount := len(values.MapsAt(before.Object, "spec", "valuesFrom")) == len(values.MapsAt(after.Object, "spec", "valuesFrom"))
+	nothingElse := sameCount && !u.ChartChanged() && reflect.DeepEqual(before.Value("spec", "values"), after.Value("spec", "values"))
+	return nothingElse && len(u.Before.Missing) > len(u.After.Missing) && slices.ContainsFunc(u.Before.Entry.Findings, isMisnamed)
 }
 
 // startsBeingApplied reports whether nothing applies an object of the base, and an owner of the new revision applies one of its name.
