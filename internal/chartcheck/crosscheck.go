@@ -84,9 +84,7 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		out, others = append(out, f), append(others, 0)
 	}
 	for i, n := range others {
-		if n > 0 {
-			out[i].Message += fmt.Sprintf(" and %d more like it", n)
-		}
+		out[i] = out[i].AndOthers(n)
 	}
 	return append(out, r.printedCollections(ctx, rendered)...)
 }

@@ -2,16 +2,12 @@ package chartcheck
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
-
-// keyOnLine is how a render.Warning names each key that is set twice.
-var keyOnLine = regexp.MustCompile(`(?:used:|,) key (.+?) on line \d+`)
 
 // duplicateKeys reports each key that is set twice at the first object that has it, and counts the others: one helper can reach them all.
 func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
@@ -20,16 +16,16 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 	reportedBy, occurrences := map[string]int{}, map[int][]string{}
 	for _, w := range duplicatesOf(rendered) {
 		adds, repeats := false, map[int]bool{}
-		for _, found := range keyOnLine.FindAllStringSubmatch(w.Text, -1) {
-			i, known := reportedBy[found[1]]
+		for _, key := range w.Keys {
+			i, known := reportedBy[key]
 			if !known {
 				i, adds = len(out), true
-				reportedBy[found[1]] = i
+				reportedBy[key] = i
 			} else if i < len(out) {
 				repeats[i] = true
 			}
 			// It names no object, so that one can be renamed or moved.
-			occurrences[i] = append(occurrences[i], finding.Digest(r.Chart.Ref.Name+" "+found[1]))
+			occurrences[i] = append(occurrences[i], finding.Digest(r.Chart.Ref.Name+" "+key))
 		}
 		for i := range repeats {
 			others[i]++
@@ -42,9 +38,7 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 	}
 	for i, n := range others {
 		out[i].Value = finding.Occurrences(occurrences[i])
-		if n > 0 {
-			out[i].Message += fmt.Sprintf(" and %d more like it", n)
-		}
+		out[i] = out[i].AndOthers(n)
 	}
 	return out
 }

@@ -115,9 +115,7 @@ func (r Release) CheckObjects(ctx context.Context, tools Tools, rendered render.
 		out, others = append(out, r.objectFault(p, cause, rendered, fromSecrets)), append(others, 0)
 	}
 	for i, n := range others {
-		if n > 0 {
-			out[i].Message += fmt.Sprintf(" and %d more like it", n)
-		}
+		out[i] = out[i].AndOthers(n)
 	}
 	if rest > 0 {
 		out = append(out, Fault(finding.Warning, finding.TooManyFaults, r.Fields.Spec, fmt.Sprintf("%d more findings in rendered objects are not listed", rest)))

@@ -39,7 +39,7 @@ func (x problem) fault(r Release, at values.Origin) finding.Fault {
 		source += ", " + x.template
 	}
 	f := Fault(x.severity, x.code, "", x.text+source+")").At(at)
-	f.OfTemplate = x.unparsable
+	f.OfTemplate, f.Template = x.unparsable, x.template
 	return f
 }
 

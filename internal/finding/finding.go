@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -39,6 +40,15 @@ func (f Fault) At(origin values.Origin) Fault {
 func (f Fault) Advise(remedy string) Fault {
 	f.Remedy = remedy
 	f.Message = f.Text()
+	return f
+}
+
+// AndOthers returns the finding as one that stands for n further problems too.
+func (f Fault) AndOthers(n int) Fault {
+	if n > 0 {
+		f.Others = n
+		f.Message += fmt.Sprintf(" and %d more like it", n)
+	}
 	return f
 }
 

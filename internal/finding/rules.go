@@ -62,7 +62,32 @@ type Fault struct {
 	Transition bool
 	// Minor marks a warning that is true, but whose correction would change little or is up to a chart's publisher.
 	Minor bool
+
+	// The fields below hold what Message and Remedy say in words, so that no code reads those. They are neither masked nor printed.
+
+	// Rule is the Message without the value that it quotes. Only the check against a CRD sets it, and only if it quotes one.
+	Rule string
+	// Expected is set by the same check.
+	Expected Expectation
+	// Suggestion is the field of a CRD that an unknown one resembles.
+	Suggestion string
+	// Template is the template in which a render failed.
+	Template string
+	// Others counts the further problems that the finding stands for.
+	Others int
+	// DependsOnInstall marks what Flux refuses only in a release that it installed with server-side apply.
+	DependsOnInstall bool
 }
+
+// Expectation is the kind of rule that an invalid value breaks. It is empty for the kinds that no code tells apart.
+type Expectation string
+
+const (
+	// OfType is a type, or the format of a string.
+	OfType Expectation = "type"
+	// OneOf is an enum with several values.
+	OneOf Expectation = "enum"
+)
 
 // Absent is the Value of a fault about something that is required and not there at all.
 const Absent = "absent"

@@ -39,9 +39,13 @@ type Cluster struct {
 
 	// Notes go to Result.Notes, and WithoutCRD gets the kind of each custom resource that no CRD describes.
 	Notes, WithoutCRD []string
+	// AdmissionNotes are those of the Notes that say what an admission policy was not checked for.
+	AdmissionNotes []string
 
 	// leftOut has the folder of each warning that is not reported because nothing applies its file.
-	leftOut  []string
+	leftOut []string
+	// hidden are those of the Notes that say what a gap hid.
+	hidden   []string
 	assumed  assumptions
 	snapshot *repo.Snapshot
 	lines    memo.Map[string, []string]

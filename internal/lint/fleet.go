@@ -169,7 +169,8 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			return err
 		}
 	}
-	c.Notes = append(c.Notes, c.gapNotes()...) // Only the rendered objects tell a name from a secret.
+	c.hidden = c.gapNotes() // Only the rendered objects tell a name from a secret.
+	c.Notes = append(c.Notes, c.hidden...)
 	c.APIServers, c.Owners = nil, nil
 	for _, e := range c.Entries {
 		if e.Guessed() {
@@ -190,5 +191,6 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 
 // Result returns the entries of the clusters that were surveyed or checked.
 func (r *Fleet) Result() *Result {
-	return &Result{Entries: slices.Concat(r.entries...), Notes: r.notes(slices.Concat(r.chartNotes(), r.guessNotes(), r.placeholderNotes(), r.HelmNotes())), Unread: r.unread}
+	notes := r.notes(slices.Concat(r.chartNotes(), r.guessNotes(), r.placeholderNotes(), r.HelmNotes()))
+	return &Result{Entries: slices.Concat(r.entries...), Notes: notes, GapNotes: r.gapNotes(), Unread: r.unread}
 }

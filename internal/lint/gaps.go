@@ -155,9 +155,6 @@ func (c *Cluster) Assume(g *references.Gap, what string) {
 	c.assumed.of[g.Owner] = append(c.assumed.of[g.Owner], what)
 }
 
-// GapNotePrefix starts each of the Result.Notes that says what a gap hid.
-const GapNotePrefix = "assumed to come from "
-
 // gapNotes has a line for each gap that hides a finding.
 func (c *Cluster) gapNotes() []string {
 	const listed = 5
@@ -168,7 +165,7 @@ func (c *Cluster) gapNotes() []string {
 	out := make([]string, 0, len(c.assumed.of))
 	for _, owner := range slices.Sorted(maps.Keys(c.assumed.of)) {
 		hidden := finding.List(slices.Compact(slices.Sorted(slices.Values(c.assumed.of[owner]))), listed)
-		note := fmt.Sprintf("%s%s, whose objects are not all known: %s", GapNotePrefix, owner, hidden)
+		note := fmt.Sprintf("assumed to come from %s, whose objects are not all known: %s", owner, hidden)
 		out = append(out, finding.WithoutCredentials(secrets.Clean(note)))
 	}
 	return out

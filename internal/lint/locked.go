@@ -35,7 +35,7 @@ func (r *Fleet) lockedFile(e *Entry, f Finding) string {
 		return ""
 	}
 	for _, file := range e.Release.Chart.AllFiles() {
-		if values.IsLocked(file.Data) && strings.Contains(f.Message, " "+path.Join(e.Release.Chart.Ref.Name, file.Name)+")") {
+		if values.IsLocked(file.Data) && f.Template == path.Join(e.Release.Chart.Ref.Name, file.Name) {
 			return file.Name + " of the chart"
 		}
 	}

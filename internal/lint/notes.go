@@ -66,6 +66,16 @@ func (r *Fleet) notes(notes []string) []string {
 	return slices.Concat(slices.Compact(notes), leftOutNote(leftOut), withoutCRDNote(withoutCRD))
 }
 
+// gapNotes returns those of all clusters, each once.
+func (r *Fleet) gapNotes() []string {
+	notes := make([]string, 0, len(r.clusters))
+	for _, c := range r.clusters {
+		notes = append(notes, c.hidden...)
+	}
+	slices.Sort(notes)
+	return slices.Compact(notes)
+}
+
 // withoutCRDNote returns the line about objects whose kinds have no CRD, the most frequent first.
 func withoutCRDNote(kinds []string) []string {
 	if len(kinds) == 0 {

@@ -22,6 +22,8 @@ type Result struct {
 	Entries []*Entry
 	// Notes are lines for the summary that do not change the exit code.
 	Notes []string
+	// GapNotes are those of the Notes that say what a gap hid.
+	GapNotes []string
 	// Existing counts the findings that were removed because the base revision has them too.
 	Existing int
 	// Ignored counts those that an ignore removed.

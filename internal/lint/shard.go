@@ -29,7 +29,7 @@ func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*Resu
 		return r.Result(), nil
 	}
 	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *Entry) bool { return !chosen[e.Cluster] || !wanted(e) })
-	return &Result{Entries: entries, Notes: r.notes(nil)}, nil
+	return &Result{Entries: entries, Notes: r.notes(nil), GapNotes: r.gapNotes()}, nil
 }
 
 // clustersOf deals out whole clusters, the largest first.

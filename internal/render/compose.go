@@ -71,10 +71,7 @@ func splitHooks(req Request, docs []document) (Result, error) {
 		}
 		release.Templates[object.RefOf(u)] = doc.template
 		if len(doc.duplicates) > 0 {
-			release.Warnings = append(release.Warnings, Warning{
-				Reason: DuplicateKey, Template: doc.template, Object: object.RefOf(u),
-				Text: fmt.Sprintf("%s sets a key twice, and the last value is used: %s", object.RefOf(u), strings.Join(doc.duplicates, ", ")),
-			})
+			release.Warnings = append(release.Warnings, duplicateWarning(doc, object.RefOf(u)))
 		}
 		if owner.Kind != "" { // Only the operator's own releases have a kind, and carry its labels.
 			object.StampRelease(u, owner)
@@ -148,4 +145,16 @@ func (p *Prepared) crdFile(file helmchart.CRD) ([]document, error) {
 		p.crds.Store(file.Filename, docs)
 	}
 	return docs, err
+}
+
+// duplicateWarning names the keys that the document of an object sets twice.
+func duplicateWarning(doc document, ref object.Ref) Warning {
+	keys, places := make([]string, len(doc.duplicates)), make([]string, len(doc.duplicates))
+	for i, d := range doc.duplicates {
+		keys[i], places[i] = d.key, fmt.Sprintf("key %s on %s", d.key, d.line)
+	}
+	return Warning{
+		Reason: DuplicateKey, Template: doc.template, Object: ref, Keys: keys,
+		Text: fmt.Sprintf("%s sets a key twice, and the last value is used: %s", ref, strings.Join(places, ", ")),
+	}
 }

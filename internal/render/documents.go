@@ -19,7 +19,7 @@ type document struct {
 	template string
 	content  map[string]any
 	// duplicates says which keys it sets more than once, each with its line.
-	duplicates []string
+	duplicates []duplicate
 }
 
 // documents reads all objects out of rendered templates, in the order of the paths and within a file as written. That
@@ -97,7 +97,7 @@ func splitDocuments(text string) []string {
 // decodeDocument reads one document as Helm does: YAML 1.1, so that 0400 is an octal number, whole numbers as integers, and of
 // a key that is set twice the last value; duplicates names such keys. Nothing but comments is no document. An error says what
 // is wrong without quoting a value.
-func decodeDocument(text string) (content map[string]any, duplicates []string, err error) {
+func decodeDocument(text string) (content map[string]any, duplicates []duplicate, err error) {
 	if content, ok := values.PlainObject([]byte(text)); ok {
 		return content, nil, nil
 	}

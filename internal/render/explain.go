@@ -185,16 +185,19 @@ func explainYAML(err error) error {
 	return errors.New("no YAML that can be read")
 }
 
+// duplicate is a key that is set twice. Both parts are in the words of the YAML decoder: "team" with its quotes, and line 7.
+type duplicate struct{ key, line string }
+
 // duplicateKeys returns the keys that a strict decoder refused because they are set twice in one map, each with its line.
-func duplicateKeys(err error) []string {
+func duplicateKeys(err error) []duplicate {
 	if err == nil {
 		return nil
 	}
-	var out []string
+	var out []duplicate
 	for line := range strings.Lines(err.Error()) {
 		if first, ok := strings.CutSuffix(strings.TrimSpace(line), " already set in map"); ok {
 			at, key, _ := strings.Cut(first, ": key ")
-			out = append(out, fmt.Sprintf("key %s on %s", key, at))
+			out = append(out, duplicate{key: key, line: at})
 		}
 	}
 	return out

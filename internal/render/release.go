@@ -67,6 +67,9 @@ func (r Result) DeepCopy() Result {
 	out.Objects = copyObjects(r.Objects)
 	out.Definitions = copyObjects(r.Definitions)
 	out.Warnings = slices.Clone(r.Warnings)
+	for i, w := range r.Warnings {
+		out.Warnings[i].Keys = slices.Clone(w.Keys)
+	}
 	out.Lookups = slices.Clone(r.Lookups)
 	out.Hooks = slices.Clone(r.Hooks)
 	for i, hook := range r.Hooks {

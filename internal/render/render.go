@@ -142,6 +142,8 @@ type Warning struct {
 	Object object.Ref
 	// Text says in plain words what was found.
 	Text string
+	// Keys are those of a DuplicateKey, as Text quotes them.
+	Keys []string `json:",omitempty"`
 }
 
 // Render renders a chart once; who renders the same chart again keeps a Prepared. Values are not checked against the

@@ -22,6 +22,8 @@ type Malformed struct {
 	Path []string
 	// Expected describes the type, such as "a list". It is empty for a field that the kind does not have.
 	Expected string
+	// TakesText and TakesInteger say that the field accepts some strings, such as quantities, or some whole numbers.
+	TakesText, TakesInteger bool
 	// Known are the fields that exist beside an unknown one.
 	Known []string
 }
@@ -113,7 +115,7 @@ func (w *typeWalk) prune(value any, t reflect.Type, path []string) any {
 		return out
 	}
 	if (t == reflect.TypeFor[resource.Quantity]() && hasHugeExponent(value)) || !unmarshal(value, reflect.New(t).Interface()) {
-		w.malformed = append(w.malformed, Malformed{Path: path, Expected: describe(t, value)})
+		w.malformed = append(w.malformed, mismatch(path, t, value))
 		return nil
 	}
 	return value
@@ -149,6 +151,16 @@ func fieldsOf(t reflect.Type) map[string]reflect.Type {
 		}
 	}
 	return out
+}
+
+// mismatch says what a field of some type takes in place of its value.
+func mismatch(path []string, t reflect.Type, value any) Malformed {
+	texts := []reflect.Type{reflect.TypeFor[resource.Quantity](), reflect.TypeFor[metav1.Time](), reflect.TypeFor[metav1.MicroTime](), reflect.TypeFor[[]byte]()}
+	noIntegers := []reflect.Kind{reflect.String, reflect.Bool, reflect.Slice, reflect.Struct, reflect.Map, reflect.Float64}
+	return Malformed{
+		Path: path, Expected: describe(t, value), TakesText: slices.Contains(texts, t),
+		TakesInteger: t == reflect.TypeFor[intstr.IntOrString]() || !slices.Contains(noIntegers, t.Kind()),
+	}
 }
 
 func describe(t reflect.Type, value any) string {

@@ -22,6 +22,8 @@ type Problem struct {
 	Path values.Path
 	// Rule says what is wrong, as a predicate of the field, and Remedy what to do.
 	Rule, Remedy string
+	// Suggestion is the name that was probably meant, if the Remedy only asks whether it was.
+	Suggestion string
 	// Unless is a clause that may be true of the running cluster, and would make the Rule void.
 	Unless string
 	// Subject tells it from the other problems of its object. It holds no position in a list, and no name of the object itself.
@@ -130,15 +132,15 @@ func quoted(names []string) string {
 	return finding.List(names, maxListed)
 }
 
-// choose returns the remedy for a name that is not among some others.
-func choose(wrong string, names []string, otherwise string) string {
+// choose returns the remedy for a name that is not among some others, and the one of them that it suggests, if any.
+func choose(wrong string, names []string, otherwise string) (remedy, suggestion string) {
 	if meant := nearest(wrong, names); meant != "" {
-		return finding.DidYouMean(meant)
+		return finding.DidYouMean(meant), meant
 	}
 	if len(names) == 0 {
-		return otherwise
+		return otherwise, ""
 	}
-	return "it has " + quoted(names)
+	return "it has " + quoted(names), ""
 }
 
 // nearest returns the name that a wrong one is a slip of, if any.

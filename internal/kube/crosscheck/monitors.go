@@ -102,15 +102,15 @@ func missingEndpoints(endpoints []item, targets []*node, ofPods bool) []Problem 
 		if port == "" || unknown(port) || ofSidecar(port) || slices.ContainsFunc(names, func(name string) bool { return name == port || unknown(name) }) {
 			continue
 		}
-		remedy := choose(port, names, "give the port a name")
+		remedy, suggestion := choose(port, names, "give the port a name")
 		if isNumber(port) {
-			remedy = "this field takes the name of a port; " + remedy
+			remedy, suggestion = "this field takes the name of a port; "+remedy, ""
 		}
 		if len(out) < maxProblems {
 			out = append(out, Problem{
 				Code: finding.ReferenceMissing, Path: endpoint.at("port"), Subject: "port " + port, Other: targets[0].Unstructured,
 				Rule:   fmt.Sprintf("names port %q, which %s does not have, so it is not scraped", port, targets[0]),
-				Remedy: remedy,
+				Remedy: remedy, Suggestion: suggestion,
 			})
 		}
 	}

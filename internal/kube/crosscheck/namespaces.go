@@ -57,7 +57,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		}
 		switch {
 		case misspelled:
-			p.Remedy = meant.Hint()
+			p.Remedy, p.Suggestion = meant.Hint(), meant.Suggestion()
 		case c.mayCreateNamespace(wanted.Name):
 			continue
 		case n.Creates != "" && !used[n.Creates] && !unknown(n.Creates):

@@ -56,12 +56,12 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 		return nil
 	}
 	if found {
-		p.Other, p.Remedy = meant.By, meant.Hint()
+		p.Other, p.Remedy, p.Suggestion = meant.By, meant.Hint(), meant.Suggestion()
 	}
 	if found && references.ComesWithCluster(need.Kind) {
 		p.Unless = "the cluster has it already"
 		if _, used := c.needed[meant.ID]; used { // It may be for other needs.
-			p.Remedy = fmt.Sprintf("the files have %q, which is in use", meant.Name)
+			p.Remedy, p.Suggestion = fmt.Sprintf("the files have %q, which is in use", meant.Name), ""
 		}
 	}
 	if meant.Evidence == references.Hash && c.nodes[meant.By].Group == n.Group {
@@ -82,9 +82,9 @@ func missingKeys(need references.Need, found []references.Provided) []Problem {
 	for i, key := range missing[:len(out)] {
 		out[i] = Problem{
 			Code: finding.ReferenceMissing, Path: key.Path, Subject: need.String() + " " + key.Value, Other: found[0].By, Key: key.Value,
-			Rule:   fmt.Sprintf("names key %q, which %s %q does not have, so %s", key.Value, need.Kind, need.Name, need.Effect),
-			Remedy: choose(key.Value, references.Keys(found), ""),
+			Rule: fmt.Sprintf("names key %q, which %s %q does not have, so %s", key.Value, need.Kind, need.Name, need.Effect),
 		}
+		out[i].Remedy, out[i].Suggestion = choose(key.Value, references.Keys(found), "")
 	}
 	return out
 }
@@ -97,10 +97,11 @@ func missingPort(need references.Need, found []references.Provided) []Problem {
 	if isNumber(need.Port.Value) {
 		names = numbers
 	}
+	remedy, suggestion := choose(need.Port.Value, names, "use the number "+quoted(numbers))
 	return []Problem{{
 		Code: finding.ReferenceMissing, Path: need.Port.Path, Subject: need.String() + " " + need.Port.Value, Other: found[0].By,
 		Rule:   fmt.Sprintf("names port %s, which Service %q does not have, so %s", quoted([]string{need.Port.Value}), need.Name, need.Effect),
-		Remedy: choose(need.Port.Value, names, "use the number "+quoted(numbers)),
+		Remedy: remedy, Suggestion: suggestion,
 	}}
 }
 

@@ -57,9 +57,10 @@ func (c *Cluster) attach(route *node, parent item, gateway *node, listeners []it
 	}
 	for _, pair := range [][3]string{{"sectionName", "name", "listener"}, {"port", "port", "port"}} {
 		if wanted := parent.text(pair[0]); none(func(l item) bool { return wanted == "" || l.text(pair[1]) == wanted || unknown(l.text(pair[1])) }) {
+			remedy, suggestion := choose(wanted, texts(pair[1]), "")
 			return Problem{
 				Path: parent.at(pair[0]), Rule: fmt.Sprintf("names %s %s, which %s does not have", pair[2], quoted([]string{wanted}), gateway),
-				Remedy: choose(wanted, texts(pair[1]), ""),
+				Remedy: remedy, Suggestion: suggestion,
 			}, true
 		}
 	}

@@ -40,8 +40,8 @@ func (c *Cluster) service(n *node) []Problem {
 		case unknown(target) || ofSidecar(target) || len(out) >= maxProblems:
 		case !numeric && !slices.Contains(names, target):
 			p.Rule = fmt.Sprintf("names port %q, which no container of %s has, so this port has no endpoints", target, pods[0])
-			p.Remedy, p.Idle = chooseName(n, target, names), c.isIdle(n, port, pods)
-			p.Used = c.isUsed(n, port)
+			p.Remedy, p.Suggestion = chooseName(n, target, names)
+			p.Idle, p.Used = c.isIdle(n, port, pods), c.isUsed(n, port)
 			if c.isUnusedForMetrics(n, port, pods) {
 				p.Idle, p.Unproven = true, true
 			}
@@ -71,15 +71,15 @@ func targetsOf(service *node) []string {
 }
 
 // chooseName returns the remedy for the name of a port that the pods do not have. It suggests none that the Service uses already.
-func chooseName(service *node, wrong string, names []string) string {
+func chooseName(service *node, wrong string, names []string) (remedy, suggestion string) {
 	taken := targetsOf(service)
 	if meant := nearest(wrong, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(taken, name) })); meant != "" {
-		return finding.DidYouMean(meant)
+		return finding.DidYouMean(meant), meant
 	}
 	if len(names) == 0 {
-		return "name a port of the container, or use its number"
+		return "name a port of the container, or use its number", ""
 	}
-	return "it has " + quoted(names)
+	return "it has " + quoted(names), ""
 }
 
 func retarget(numbers []string) string {

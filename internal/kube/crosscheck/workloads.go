@@ -65,7 +65,7 @@ func scaleTargetKind(n *node) []Problem {
 		served := written == kind || written == strings.ToLower(kind)
 		if !served && references.Edits(strings.ToLower(written), strings.ToLower(kind)) <= references.MaxEdits {
 			return []Problem{{
-				Code: finding.ReferenceMissing, Path: path, Subject: written, Remedy: finding.DidYouMean(kind),
+				Code: finding.ReferenceMissing, Path: path, Subject: written, Remedy: finding.DidYouMean(kind), Suggestion: kind,
 				Rule: fmt.Sprintf("is %q, which is no kind of %s, so nothing is scaled", written, version),
 			}}
 		}

@@ -1,6 +1,7 @@
 package definition
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -114,8 +115,7 @@ func (k *kind) onUpdate(ctx context.Context, t *teller, now, before map[string]a
 // comes from the change; a fault of the create alone is one the API server lets pass because its part is unchanged.
 func merge(created, updated []finding.Fault) []finding.Fault {
 	identity := func(f finding.Fault) string {
-		text, _, _ := strings.Cut(f.Message, foundMark)
-		return string(f.Code) + "\x00" + f.Field + "\x00" + text
+		return string(f.Code) + "\x00" + f.Field + "\x00" + cmp.Or(f.Rule, f.Message)
 	}
 	asCreated := make(map[string]bool, len(created))
 	for _, f := range created {

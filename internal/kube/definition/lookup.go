@@ -51,6 +51,17 @@ func (t *teller) allowedAt(path string) string {
 	if s == nil || s.ValueValidation == nil {
 		return "one of the allowed values"
 	}
+	names := enumOf(s)
+	if len(names) == 1 {
+		return names[0]
+	}
+	return "one of " + strings.Join(names, ", ")
+}
+
+func enumOf(s *structuralschema.Structural) []string {
+	if s == nil || s.ValueValidation == nil {
+		return nil
+	}
 	names := make([]string, 0, len(s.ValueValidation.Enum))
 	for _, allowed := range s.ValueValidation.Enum {
 		if text, ok := allowed.Object.(string); ok {
@@ -62,8 +73,5 @@ func (t *teller) allowedAt(path string) string {
 			names = append(names, string(data))
 		}
 	}
-	if len(names) == 1 {
-		return names[0]
-	}
-	return "one of " + strings.Join(names, ", ")
+	return names
 }

@@ -45,13 +45,13 @@ func (t *teller) metadata(errs field.ErrorList) []finding.Fault {
 			faults = append(faults, t.structural(field.ErrorList{e})...)
 		}
 		for _, key := range keys[:min(len(keys), maxTold)] {
-			name, words := e.Field+"."+key, plainDetail(e.Detail)
+			name, words, quote := e.Field+"."+key, plainDetail(e.Detail), ""
 			if key == text {
 				words = ofKey(words)
 			} else {
-				words += t.found(name, text)
+				quote = t.found(name, text)
 			}
-			faults = append(faults, fault(finding.FieldInvalid, name, words, text))
+			faults = append(faults, quoting(fault(finding.FieldInvalid, name, words, text), quote))
 		}
 	}
 	return faults

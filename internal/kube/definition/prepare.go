@@ -53,7 +53,7 @@ func (k *kind) prepare(u *unstructured.Unstructured) (prepared, error) {
 func (p *prepared) decodeMetadata(namespaced bool) {
 	metadata, _ := p.content["metadata"].(map[string]any)
 	if raw, found := p.content["metadata"]; found && raw != nil && metadata == nil {
-		p.broken = append(p.broken, fault(finding.FieldInvalid, "metadata", notA("object", raw), raw))
+		p.broken = append(p.broken, typeFault("metadata", "object", raw))
 	}
 	if metadata == nil {
 		metadata = map[string]any{}
@@ -101,14 +101,14 @@ func malformed(key string, value any) []finding.Fault {
 		var faults []finding.Fault
 		for _, name := range slices.Sorted(maps.Keys(entries)) {
 			if _, ok := entries[name].(string); !ok {
-				faults = append(faults, fault(finding.FieldInvalid, field+"."+name, notA("string", entries[name]), entries[name]))
+				faults = append(faults, typeFault(field+"."+name, "string", entries[name]))
 			}
 		}
 		return faults
 	case key == "labels" || key == "annotations":
-		return []finding.Fault{fault(finding.FieldInvalid, field, notA("object", value), value)}
+		return []finding.Fault{typeFault(field, "object", value)}
 	case key == "name" || key == "namespace" || key == "generateName":
-		return []finding.Fault{fault(finding.FieldInvalid, field, notA("string", value), value)}
+		return []finding.Fault{typeFault(field, "string", value)}
 	}
 	return []finding.Fault{fault(finding.FieldInvalid, field, "does not have the form this field needs"+found(field, value), value)}
 }

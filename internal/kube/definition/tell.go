@@ -43,7 +43,7 @@ func (t *teller) structural(errs field.ErrorList) []finding.Fault {
 	for _, e := range errs {
 		if path, format, ok := outOfRange(e.Detail); ok {
 			found := t.valueAt(path)
-			faults = append(faults, found.fault(finding.FieldInvalid, path, tooLarge(format, found.value)))
+			faults = append(faults, found.outOfFormat(path, format))
 			continue
 		}
 		name := fieldOf(e)
@@ -51,7 +51,9 @@ func (t *teller) structural(errs field.ErrorList) []finding.Fault {
 			continue
 		}
 		found := t.valueAt(name)
-		f := found.fault(finding.FieldInvalid, name, t.sentence(e, name, found.value, found.present))
+		rule, quote := t.sentence(e, name, found.value, found.present)
+		f := quoting(found.fault(finding.FieldInvalid, name, rule), quote)
+		f.Expected = t.expectation(e, name)
 		if e.Type == field.ErrorTypeRequired && !found.present {
 			f.Value = finding.Absent
 		}
@@ -85,10 +87,8 @@ func outOfRange(detail string) (path, format string, ok bool) {
 	return path, format, ok
 }
 
-func tooLarge(format string, value any) string {
-	switch v, _ := value.(float64); {
-	case strings.HasPrefix(format, "integer") && v != math.Trunc(v):
-		return notA("integer", value)
+func tooLarge(format string) string {
+	switch {
 	case strings.HasSuffix(format, "int32"):
 		return "must be a whole number between -2147483648 and 2147483647"
 	case strings.HasPrefix(format, "integer"):
@@ -114,14 +114,17 @@ func (t *teller) rules(errs field.ErrorList, afterFault bool) []finding.Fault {
 		if _, rule, ok := strings.Cut(text, " evaluating rule: "); ok {
 			text = "this rule cannot be evaluated: " + rule
 		}
+		f := found.fault(finding.RuleViolated, name, text)
 		before, stood := values.LookupField(t.stored, name)
 		switch {
 		case t.update && stood && found.present && values.IsScalar(before) && digest(before) != found.digest:
-			text += fmt.Sprintf(foundMark+"%s, before %s)", t.printable(name, found.value), t.printable(name, before))
+			f = quoting(f, fmt.Sprintf(foundMark+"%s, before %s)", t.printable(name, found.value), t.printable(name, before)))
 		case found.present:
-			text += t.found(name, found.value)
+			f = quoting(f, t.found(name, found.value))
 		}
-		f := found.fault(finding.RuleViolated, name, text)
+		if rule, _, quotes := strings.Cut(text, foundMark); quotes { // The CRD's own message quotes a value.
+			f.Rule = rule
+		}
 		if e.Type == field.ErrorTypeRequired && !found.present {
 			f.Value = finding.Absent
 		}
@@ -131,34 +134,33 @@ func (t *teller) rules(errs field.ErrorList, afterFault bool) []finding.Fault {
 }
 
 // sentence says what is expected and what was found.
-func (t *teller) sentence(e *field.Error, name string, value any, present bool) string {
+func (t *teller) sentence(e *field.Error, name string, value any, present bool) (rule, quote string) {
 	switch e.Type {
 	case field.ErrorTypeRequired:
 		if e.Detail != "" {
-			return e.Detail
+			return e.Detail, ""
 		}
-		return "is required and missing"
+		return "is required and missing", ""
 	case field.ErrorTypeTypeInvalid:
 		if _, isText := value.(string); isText && t.typeAt(name) == "string" {
-			return notInFormat(t.formatAt(name))
+			return notInFormat(t.formatAt(name)), ""
 		}
-		return notA(t.typeAt(name), value)
+		return notA(t.typeAt(name), value), ""
 	case field.ErrorTypeNotSupported:
-		return "must be " + t.allowedAt(name) + t.found(name, value)
+		return "must be " + t.allowedAt(name), t.found(name, value)
 	case field.ErrorTypeTooLong:
-		return tooLong(e, value)
+		return tooLong(e, value), ""
 	case field.ErrorTypeTooMany:
-		return "must have " + strings.TrimPrefix(e.Detail, "must have ") + count(value)
+		return "must have " + strings.TrimPrefix(e.Detail, "must have "), count(value)
 	case field.ErrorTypeDuplicate:
-		return "is a duplicate" + t.found(name, e.BadValue)
+		return "is a duplicate", t.found(name, e.BadValue)
 	case field.ErrorTypeInvalid, field.ErrorTypeForbidden, field.ErrorTypeNotFound, field.ErrorTypeInternal,
 		field.ErrorTypeTooFew, field.ErrorTypeTooShort:
 	}
-	text := plainDetail(e.Detail)
 	if present {
-		text += t.found(name, value)
+		quote = t.found(name, value)
 	}
-	return text
+	return plainDetail(e.Detail), quote
 }
 
 func tooLong(e *field.Error, value any) string {

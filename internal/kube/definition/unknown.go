@@ -41,8 +41,12 @@ func (s *Set) Unknown(u *unstructured.Unstructured) []finding.Fault {
 	faults := make([]finding.Fault, 0, len(paths))
 	for _, path := range paths {
 		value, _ := values.LookupField(u.Object, path)
-		text, remedy := k.notAField(path)
-		faults = append(faults, fault(finding.FieldUnknown, path, text, value).Advise(remedy))
+		text, suggestion := k.notAField(path)
+		f := fault(finding.FieldUnknown, path, text, value)
+		if f.Suggestion = suggestion; suggestion != "" {
+			f = f.Advise("did you mean " + suggestion + "?")
+		}
+		faults = append(faults, f)
 	}
 	return finding.Verdict{Faults: faults}.Sorted().Faults
 }
@@ -61,7 +65,7 @@ func (s *Set) HasFieldNamed(gvk schema.GroupVersionKind, name string) bool {
 	return found
 }
 
-func (k *kind) notAField(path string) (text, remedy string) {
+func (k *kind) notAField(path string) (text, suggestion string) {
 	parent, name := "", path
 	if cut := strings.LastIndex(path, "."); cut >= 0 {
 		parent, name = path[:cut], path[cut+1:]
@@ -73,7 +77,7 @@ func (k *kind) notAField(path string) (text, remedy string) {
 	}
 	known := slices.Sorted(maps.Keys(s.Properties))
 	if near := nearest(name, known); near != "" {
-		return text, "did you mean " + near + "?"
+		return text, near
 	}
 	switch {
 	case len(known) == 1:

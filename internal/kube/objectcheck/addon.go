@@ -35,24 +35,21 @@ func refusedByEveryRelease(u *unstructured.Unstructured, p Problem) bool {
 	if p.Code != finding.FieldInvalid {
 		return false
 	}
-	wrongType := strings.HasPrefix(p.Rule, "must be ") && strings.Contains(p.Rule, ", not ")
 	missingInSpec := p.Missing && len(p.Path) == 2
-	return wrongType || missingInSpec || hasWrongCase(u, p)
+	return p.Expected == finding.OfType || missingInSpec || hasWrongCase(u, p)
 }
 
 // isSlip reports whether an unknown field is two letters at most from a known one. A longer name that is merely similar may be new.
 func isSlip(p Problem) bool {
 	const maxEdits = 2
-	known, suggested := strings.CutPrefix(strings.TrimSuffix(p.Remedy, "?"), "did you mean ")
-	return suggested && finding.Distance(strings.ToLower(p.Path[len(p.Path)-1]), strings.ToLower(known), maxEdits) <= maxEdits
+	return p.Suggestion != "" && finding.Distance(strings.ToLower(p.Path[len(p.Path)-1]), strings.ToLower(p.Suggestion), maxEdits) <= maxEdits
 }
 
 // hasWrongCase reports whether a value is one of an enum but for its case.
 func hasWrongCase(u *unstructured.Unstructured, p Problem) bool {
 	value, _ := values.Nearest(u.Object, p.Path)
 	text, _ := value.(string)
-	allowed, isEnum := strings.CutPrefix(p.Rule, "must be one of ")
-	return isEnum && slices.ContainsFunc(strings.Split(allowed, ", "), func(word string) bool { return strings.EqualFold(word, text) })
+	return slices.ContainsFunc(p.Allowed, func(word string) bool { return strings.EqualFold(word, text) })
 }
 
 // differsBetweenReleases lists the exceptions to refusedByEveryRelease.

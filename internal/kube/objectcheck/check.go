@@ -104,7 +104,7 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 	case m.Expected == "":
 		p.Code, p.Rule = finding.FieldUnknown, "is an unknown field"
 		if near := definition.Suggest(m.Path[len(m.Path)-1], m.Known); near != "" {
-			p.Remedy = "did you mean " + near + "?"
+			p.Suggestion, p.Remedy = near, "did you mean "+near+"?"
 			p.Rule += " (" + p.Remedy + ")"
 		}
 		if t.minor() > builtin.Release {
@@ -114,11 +114,10 @@ func (t Target) malformed(u *unstructured.Unstructured, m apiserver.Malformed) P
 			return p.Warn("Flux drops it")
 		}
 		return t.underServerSide(p, DroppedByServer)
-	case values.TypeName(value) == "a string" && containsAny(m.Expected, "quantity", "base64", "time"),
-		values.TypeName(value) == "a number" && strings.Contains(m.Expected, "integer"):
+	case values.TypeName(value) == "a string" && m.TakesText, values.TypeName(value) == "a number" && m.TakesInteger:
 		p.Found = printable(u, m.Path)
 	default:
-		p.Rule += ", not " + values.TypeName(value)
+		p.Rule, p.Expected = p.Rule+", not "+values.TypeName(value), finding.OfType
 	}
 	return p
 }
@@ -132,7 +131,7 @@ func (t Target) underServerSide(p Problem, otherwise string) Problem {
 		return p.Warn("server-side apply refuses this")
 	case ServerSide:
 		if t.AtInstall {
-			p.Note = UnlessInstalledEarlier
+			p.Note, p.DependsOnInstall = UnlessInstalledEarlier, true
 		}
 	}
 	return p
@@ -174,7 +173,7 @@ func (t Target) certain(u *unstructured.Unstructured, problems []Problem) []Prob
 	}
 	// An unresolved enum, such as the type of a Service, decides which other fields are allowed.
 	open := slices.ContainsFunc(problems, func(p Problem) bool {
-		return (t.Fragment && p.Missing) || (unresolved(p) && strings.HasPrefix(p.Rule, "must be one of"))
+		return (t.Fragment && p.Missing) || (unresolved(p) && p.Expected == finding.OneOf)
 	})
 	return ordered(slices.DeleteFunc(problems, func(p Problem) bool {
 		return p.Unchecked == "" && (unresolved(p) || (open && (p.Missing || !p.Local)))

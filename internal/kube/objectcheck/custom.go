@@ -98,8 +98,11 @@ func (s Schema) check(ctx context.Context, u *unstructured.Unstructured, crd *de
 	var out []Problem
 	for _, f := range slices.Concat(set.Check(ctx, u, nil), set.Unknown(u)) {
 		p := Problem{Code: f.Code, Path: resolve(u.Object, f.Field), Rule: f.Message, Remedy: f.Remedy, Missing: f.Value == finding.Absent}
-		if rule, _, quotes := strings.Cut(p.Rule, " (found "); quotes {
-			p.Rule, p.Found = rule, printable(u, p.Path)
+		if f.Rule != "" {
+			p.Rule, p.Found = f.Rule, printable(u, p.Path)
+		}
+		if p.Expected, p.Suggestion = f.Expected, f.Suggestion; f.Expected == finding.OneOf {
+			p.Allowed = set.Allowed(u.GroupVersionKind(), f.Field)
 		}
 		p.Local = f.Code != finding.RuleViolated && !p.Missing && len(p.Path) > 0
 		if bound := boundOutsideFormat.FindStringSubmatch(p.Rule); bound != nil {
@@ -149,7 +152,7 @@ func (s Schema) ignores(u *unstructured.Unstructured, p Problem, t Target) bool 
 	return s.Bundled && chartKind != "" && p.Path.Within(values.Path{"spec", "chart"})
 }
 
-// longEnum is the length from which an enum is a list of providers, which grows with most releases.
+// longEnum is the length above which an enum is a list of providers, which grows with most releases.
 const longEnum = 8
 
 // isMisplacedMetadata reports whether a field belongs into metadata and stands in spec. That is a mistake and not a new feature.
@@ -164,13 +167,13 @@ func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Prob
 	switch {
 	case p.Code == finding.FieldUnknown && s.Bundled && t.Method == ClientSide:
 		return p.Warn(DroppedByServer)
-	case p.Code == finding.FieldUnknown && s.Bundled && p.Remedy != "":
+	case p.Code == finding.FieldUnknown && s.Bundled && p.Suggestion != "":
 		return p // Refused or dropped, the controller does not do what was written.
 	case p.Code == finding.FieldUnknown && s.Bundled && !t.BundleIsCurrent && !isMisplacedMetadata(p.Path):
 		return p.Warn("unless the cluster's CRD is newer, server-side apply refuses the resource")
 	case p.Code == finding.FieldUnknown:
 		return t.underServerSide(p, DroppedByServer)
-	case s.Bundled && strings.HasPrefix(p.Rule, "must be one of") && strings.Count(p.Rule, ",") >= longEnum:
+	case s.Bundled && len(p.Allowed) > longEnum:
 		return p.Warn("the cluster's CRD may be newer")
 	case s.Mutated && !p.Local:
 		return p.Warn("a mutating webhook may complete the resource first")

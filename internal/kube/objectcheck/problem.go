@@ -33,8 +33,13 @@ type Problem struct {
 	Missing bool
 	// Unchecked is set if the check itself failed.
 	Unchecked finding.Cause
-	// Minor is that of finding.Fault.
-	Minor bool
+	// Minor and DependsOnInstall are those of finding.Fault.
+	Minor, DependsOnInstall bool
+	// Expected is the kind of rule that the value breaks, and Allowed the values of a CRD's enum.
+	Expected finding.Expectation
+	Allowed  []string
+	// Suggestion is the known field that an unknown one resembles.
+	Suggestion string
 }
 
 // DroppedByServer is the Note of an unknown field that does not keep its object from being applied.
@@ -55,7 +60,7 @@ func (p Problem) Message() string {
 // Warn returns the problem as a warning, with the reason for which it is not certain.
 func (p Problem) Warn(note string) Problem {
 	if p.Severity == finding.Error {
-		p.Severity, p.Note = finding.Warning, note
+		p.Severity, p.Note, p.DependsOnInstall = finding.Warning, note, false
 	}
 	return p
 }
@@ -74,7 +79,7 @@ func (p Problem) Identity(u *unstructured.Unstructured) string {
 func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
 	return finding.Fault{
 		Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u),
-		Unchecked: p.Unchecked, Minor: p.Minor,
+		Unchecked: p.Unchecked, Minor: p.Minor, DependsOnInstall: p.DependsOnInstall,
 	}
 }
 
@@ -93,6 +98,7 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 	}
 	_, depth := values.Nearest(u.Object, p.Path)
 	p.Missing, p.Found = depth < len(p.Path) || e.Type == field.ErrorTypeRequired, printable(u, p.Path)
+	p.Expected = expectationOf(e)
 	verdict := "is invalid"
 	switch e.Type {
 	case field.ErrorTypeInternal:
@@ -117,6 +123,15 @@ func violated(u *unstructured.Unstructured, e *field.Error) Problem {
 		p.Found, p.OfKey = "", true
 	}
 	return p
+}
+
+// expectationOf recognizes an enum, which Kubernetes reports with a type of its own or only in words.
+func expectationOf(e *field.Error) finding.Expectation {
+	listed := e.Type == field.ErrorTypeNotSupported && strings.HasPrefix(e.Detail, "supported values:")
+	if listed || strings.HasPrefix(e.Detail, "must be one of") || strings.HasPrefix(e.Detail, "should be one of") {
+		return finding.OneOf
+	}
+	return ""
 }
 
 // printable returns a scalar as a message may show it. The content of Secrets and environment variables is never shown.

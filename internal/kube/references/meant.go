@@ -50,6 +50,14 @@ func (m Match) Hint() string {
 	return finding.DidYouMean(m.Name)
 }
 
+// Suggestion returns the name to write instead. It is empty if the name is right, and the object is not made or is elsewhere.
+func (m Match) Suggestion() string {
+	if m.Evidence == OnRequest || m.Evidence == Hash || m.Evidence == OtherNamespace {
+		return ""
+	}
+	return m.Name
+}
+
 // Exact accepts the matches that rest on more than a similar name.
 func Exact(m Match) bool { return m.Evidence != Similar }
 

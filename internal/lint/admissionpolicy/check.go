@@ -49,7 +49,8 @@ func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) error
 			return err
 		}
 		s.noteLimitedReach()
-		c.Notes = append(c.Notes, s.gaps.notes()...)
+		notes := s.gaps.notes()
+		c.Notes, c.AdmissionNotes = append(c.Notes, notes...), append(c.AdmissionNotes, notes...)
 	}
 	return nil
 }

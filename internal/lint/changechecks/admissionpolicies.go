@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -35,8 +34,8 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
 				return // Run reports the interruption.
 			}
 		}
-		for _, note := range head.Notes {
-			if strings.HasPrefix(note, "ValidatingAdmissionPolicy ") && !slices.Contains(c.Result.Notes, note) {
+		for _, note := range head.AdmissionNotes {
+			if !slices.Contains(c.Result.Notes, note) {
 				c.Result.Notes = append(c.Result.Notes, note)
 			}
 		}

@@ -192,7 +192,7 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 	}
 	if f.Remedy == "" {
 		f.Remedy = "keep it, or change what refers to it too"
-	} else if strings.HasPrefix(f.Remedy, "did you mean") {
+	} else if b.Suggestion != "" {
 		f.Remedy = "change the reference too: " + f.Remedy
 	}
 	out := harm(cmp.Or(b.cause.After, n), c.AtReplacement(at), f, unless)

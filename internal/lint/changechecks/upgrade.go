@@ -5,7 +5,6 @@ import (
 	"errors"
 	"reflect"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
-	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -89,7 +87,7 @@ func skippedSchema(ctx context.Context, r *compare.ReleaseNode) []Finding {
 // dependsOnInstallMethod holds for what only server-side apply refuses in a release that exists. Flux upgrades a release the way it
 // was installed, which the repository does not show.
 func dependsOnInstallMethod(r *compare.ReleaseNode, f lint.Finding) bool {
-	return r.Counterpart != nil && strings.Contains(f.Message, objectcheck.UnlessInstalledEarlier)
+	return r.Counterpart != nil && f.DependsOnInstall
 }
 
 // onlyAtInstall reports whether the upgrade of a release does not render or apply what a finding is about.
@@ -98,7 +96,7 @@ func onlyAtInstall(r *compare.ReleaseNode, f lint.Finding) bool {
 		return false
 	}
 	notRendered := f.Code == finding.RenderFailed && r.Upgrade.Installed == nil
-	notApplied := f.Code == finding.ObjectInvalid && !strings.HasSuffix(f.Message, "more like it") && appliedOnlyOnInstall(r, f.Object)
+	notApplied := f.Code == finding.ObjectInvalid && f.Others == 0 && appliedOnlyOnInstall(r, f.Object)
 	return notRendered || notApplied
 }
 

@@ -35,7 +35,7 @@ func writeCodeQuality(r *report, w io.Writer) error {
 		issue.Location.Path, issue.Location.Lines.Begin = path.Clean(f.File), f.Line
 		issues = append(issues, issue)
 	}
-	for _, note := range r.summary.hidden() {
+	for _, note := range r.summary.GapNotes {
 		sum := sha256.Sum256([]byte(note))
 		issue := qualityIssue{Description: note, Check: finding.NotBuilt, Fingerprint: hex.EncodeToString(sum[:16]), Severity: "info"}
 		issue.Location.Path, issue.Location.Lines.Begin = ".", 1

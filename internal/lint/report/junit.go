@@ -61,7 +61,7 @@ func writeJUnit(r *report, w io.Writer) error {
 		suite.count(test)
 		out.count(test)
 	}
-	if hidden := r.summary.hidden(); len(hidden) > 0 {
+	if hidden := r.summary.GapNotes; len(hidden) > 0 {
 		test := junitCase{Name: "what gaps may hide", Class: out.Name, File: ".", Line: 1, Skipped: &struct{}{}, Output: strings.Join(hidden, "\n")}
 		suite := junitSuite{Name: "not checked", Cases: []junitCase{test}}
 		suite.count(test)

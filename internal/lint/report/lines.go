@@ -124,7 +124,7 @@ func (g *group) countPositions() {
 		return
 	}
 	if g.Code != finding.ValuesFileUnused {
-		g.Message += fmt.Sprintf(" and %d more like it", len(g.positions)-1)
+		g.Fault = g.AndOthers(len(g.positions) - 1)
 		return
 	}
 	names := make([]string, len(g.positions))

@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -27,6 +26,8 @@ type Summary struct {
 	NotRendered int `json:"notRendered,omitempty"`
 	// Incomplete says that a check failed.
 	Incomplete bool `json:"-"`
+	// GapNotes are those of the Notes that say what a gap hid, for the formats that have no summary.
+	GapNotes []string `json:"-"`
 }
 
 // Gap is what was not checked for one cause.
@@ -38,7 +39,7 @@ type Gap struct {
 
 // Summarize counts a result.
 func Summarize(found *lint.Result, options Options) Summary {
-	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes}
+	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes}
 	for _, e := range found.Entries {
 		s.Incomplete = s.Incomplete || e.Failure != nil
 		if e.RenderStatus() == lint.Rendered {
@@ -61,11 +62,6 @@ func Summarize(found *lint.Result, options Options) Summary {
 	s.Warnings = countWarnings(Lines(found.Entries...))
 	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
 	return s
-}
-
-// hidden returns the notes that say what a gap hid, for the formats that have no summary.
-func (s Summary) hidden() []string {
-	return slices.DeleteFunc(slices.Clone(s.Notes), func(note string) bool { return !strings.HasPrefix(note, lint.GapNotePrefix) })
 }
 
 func countWarnings(results []Line) (count int) {
