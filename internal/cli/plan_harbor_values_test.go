@@ -59,6 +59,15 @@ func TestAPlanShowsValuesButNoSecret(t *testing.T) {
 			resources: harborYAML("Registry", "new", "type: harbor, url: 'https://new.example.com', caCertificateRef: {name: values, key: value}"),
 			want:      "+ credential or caCertificate: [masked]\n             + name: \"new\"\n             + type: \"harbor\"\n",
 		},
+		{resources: harborYAML("GCSchedule", "gc", "schedule: {type: Custom, cron: '0 0 4 * * 6'}, parameters: {delete_untagged: true}"), want: "+ parameters.delete_untagged: true\n"},
+		{resources: harborYAML("Registry", "hub", "type: harbor, url: 'https://hub.example.org'") +
+			harborYAML("Project", "cache", "registryRef: {name: hub}, metadata: {proxy_speed_kb: '64'}"), want: "+ metadata.proxy_speed_kb: 64\n"},
+		{resources: harborYAML("Project", "web", "") +
+			harborYAML("RetentionPolicy", "web", "projectRef: {name: web}, dryRun: true, rules: [{template: always}]"), want: "+ dryRun: true\n"},
+		{
+			resources: harborYAML("WebhookPolicy", "new", "projectRef: {name: shop}, eventTypes: [PUSH_ARTIFACT], targets: [{type: slack, address: hooks.example.com/MARKED}]"),
+			code:      1, want: "address",
+		},
 		{resources: member("admin"), args: "--detailed-exitcode", code: 3},
 		{resources: member("guest"), args: "--detailed-exitcode", want: "2 unchanged"},
 		{resources: member("owner") + harborYAML("Project", "web", ""), args: "--detailed-exitcode", code: 1},

@@ -153,10 +153,11 @@ func (p projects) Delete(ctx context.Context, id string) error {
 // Diff compares what the resource names.
 func (projects) Diff(live, want projectBody) []string {
 	var names []string
+	isProxy := live.RegistryID != 0 || live.Metadata == nil && want.RegistryID != 0 // A plan compares a new project with an empty one.
 	for _, key := range slices.Sorted(maps.Keys(want.Metadata)) {
 		switch {
 		case sameMetadata(key, live.Metadata[key], want.Metadata[key]):
-		case live.RegistryID == 0 && (strings.HasPrefix(key, "proxy_") || key == "max_upstream_conn"): // Harbor drops these.
+		case !isProxy && (strings.HasPrefix(key, "proxy_") || key == "max_upstream_conn"): // Harbor drops these.
 		case key == "public":
 			names = append(names, key)
 		default:

@@ -48,13 +48,30 @@ func schedule[P lifecycle.Managed](name, path string, empty func() P, list func(
 		Identity:       func(P) string { return "" },
 		Administrative: func(P) bool { return true },
 		SecretField:    parameterField(path, "dry_run"),
-		HasSecrets:     func(live, _ scheduleBody) bool { return live.Parameters["dry_run"] == true },
+		Preview: func(_ context.Context, s *lifecycle.Scope[P, scheduleBody], _ string, want scheduleBody, planned *lifecycle.Planned) outcome.Outcome {
+			if !s.Live.isSet() && want.isSet() {
+				describeFirstParameters(path, want, planned)
+			}
+			return outcome.Continue{}
+		},
+		HasSecrets: func(live, _ scheduleBody) bool { return live.Parameters["dry_run"] == true },
 		Secrets: func(want scheduleBody) []string {
 			if dry, _ := want.Parameters["dry_run"].(bool); dry {
 				return []string{strconv.FormatBool(dry)}
 			}
 			return nil
 		},
+	}
+}
+
+// describeFirstParameters adds the parameters of a job that had no schedule. Diff finds none, since Harbor shows nothing to compare with.
+func describeFirstParameters(job string, want scheduleBody, planned *lifecycle.Planned) {
+	for name, value := range want.Parameters {
+		field := parameterField(job, name)
+		listed := slices.ContainsFunc(planned.Changes, func(c lifecycle.Change) bool { return c.Field == field })
+		if value != false && value != "" && !listed {
+			planned.Changes = append(planned.Changes, lifecycle.Change{Field: field, New: describeValue(value)})
+		}
 	}
 }
 

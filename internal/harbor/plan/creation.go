@@ -20,10 +20,10 @@ func addSpecValues(u *unstructured.Unstructured, planned *lifecycle.Planned) {
 	}
 	for _, field := range []string{
 		"name", "type", "level", "scope", "duration", "storage_limit", "groupName", "groupType", "ldapGroupDN", "memberUser.username",
-		"memberUser.userRef", "memberGroup.groupClaimRef", "projectRef", "registryRef", "sourceRegistryRef", "destinationRegistryRef",
+		"memberUser.userRef", "memberGroup.groupClaimRef", "projectRef", "registryRef", "sourceRegistryRef", "destinationRegistryRef", "dryRun",
 	} {
 		value := specValue(u, field)
-		if value == "" {
+		if value == "" || value == "false" {
 			continue
 		}
 		planned.Changes = slices.DeleteFunc(planned.Changes, func(c lifecycle.Change) bool { return c.Field == field })

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -274,16 +273,6 @@ func (t *teller) printable(name string, value any) string {
 	}
 	return printable(name, value)
 }
-
-// printable is a value as a message may show it: masked below a sensitive key, and without the user part of an address.
-func printable(name string, value any) string {
-	if text, ok := value.(string); ok && strings.Contains(text, "//") {
-		value = userInfo().ReplaceAllString(text, "//"+masked+"@")
-	}
-	return values.Masked(strings.FieldsFunc(name, func(r rune) bool { return r == '.' || r == '[' || r == ']' }), value)
-}
-
-func userInfo() *regexp.Regexp { return regexp.MustCompile(`//[^/?#\s]*@`) }
 
 // fault makes an error at a field; value is kept as a digest only.
 func fault(code finding.Code, name, text string, value any) finding.Fault {
