@@ -86,6 +86,23 @@ func TestAliasesDoNotMultiplyTheSearchForCredentials(t *testing.T) {
 	}
 }
 
+func TestALongPasswordIsMaskedAfterManyAliases(t *testing.T) {
+	password := strings.Repeat("tr0ub4dor-3x", 8)
+	text := "x: &s " + password + "\npad: &p " + strings.Repeat("p", 9_000) + "\nl: [" + strings.Repeat("*p,", 1_000) + "]\npassword: *s\n"
+	var c values.Credentials
+	c.Add(map[string]any{"data": map[string]any{"app.yaml": text}})
+	if got := values.NewRedactor(&c).Clean(password); got != values.Mask {
+		t.Errorf("the password is printed as %q", got)
+	}
+}
+
+func TestMergedEntriesThatAreReplacedDoNotCount(t *testing.T) {
+	text := "d: &d {script: " + strings.Repeat("x", 60_000) + "}\njobs:\n" + strings.Repeat(" - {<<: *d, script: short}\n", 300)
+	if _, err := values.Decode([]byte(text)); err != nil {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestValuesHaveALimit(t *testing.T) {
 	items := func(n int) string { return `{"a":[` + strings.TrimSuffix(strings.Repeat("1,", n), ",") + "]}" }
 	keys := func(length int) string {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 
 	nodes "go.yaml.in/yaml/v3"
@@ -28,7 +29,7 @@ func (p place) inDocument(text string) (found []span, parsed bool) {
 	if !structured || p.depth >= maxDocuments || !mayHoldOne {
 		return nil, false
 	}
-	trees := treesOf(text)
+	trees, unread := treesOf(text)
 	if trees == nil {
 		return nil, false
 	}
@@ -58,6 +59,10 @@ func (p place) inDocument(text string) (found []span, parsed bool) {
 			found = append(found, at.inScalar(text, start, end, n.Value)...)
 		}
 	}, func(string) {})
+	for _, n := range unread { // Any of its aliases may stand for a password.
+		start, end := scalarExtent(text, positions(n), n)
+		found = append(found, span{start, end, n.Value, certain})
+	}
 	return found, true
 }
 
@@ -80,32 +85,38 @@ func (p place) inScalar(text string, start, end int, value string) []span {
 	return found
 }
 
-// treesOf returns the documents of a text with scalarNodes as leaves. It is nil unless they are maps or lists.
-func treesOf(text string) []any {
+// treesOf returns the documents of a text with scalarNodes as leaves. They are nil unless they are maps or lists. Unread are the scalars
+// that are left out at some of their aliases.
+func treesOf(text string) (trees []any, unread []*nodes.Node) {
 	decoder, err := YAMLNodes([]byte(text))
 	if err != nil || strings.ContainsAny(strings.ReplaceAll(text, "\r\n", ""), "\r\x00\ufeff\u0085\u2028\u2029") {
-		return nil // The parser would count lines and columns in another way.
+		return nil, nil // The parser would count lines and columns in another way.
 	}
-	var out []any
-	budget := extent{values: 2 * len(text), bytes: len(text) + maxGrowth}
+	budget := aliasBudget{extent: extent{values: 2 * len(text), bytes: len(text) + maxGrowth}}
 	for {
 		var root nodes.Node
 		if err := decoder.Decode(&root); errors.Is(err, io.EOF) {
-			return out
+			return trees, budget.unread
 		} else if err != nil {
-			return nil
+			return nil, nil
 		}
 		tree := treeOf(&root, &budget, false)
 		if _, isScalar := tree.(scalarNode); isScalar || budget.values < 0 {
-			return nil
+			return nil, nil
 		}
-		out = append(out, tree)
+		trees = append(trees, tree)
 	}
+}
+
+// aliasBudget is what aliases may still add to a text, and the long scalars that it did not suffice for.
+type aliasBudget struct {
+	extent
+	unread []*nodes.Node
 }
 
 // treeOf follows aliases within a budget of nodes. The values of a key that is repeated become a list. Once aliases have added more
 // bytes than any document may have, a long text stands only where it is written.
-func treeOf(n *nodes.Node, budget *extent, inAlias bool) any {
+func treeOf(n *nodes.Node, budget *aliasBudget, inAlias bool) any {
 	exceeds := func(text string) bool {
 		if !inAlias || len(text) <= maxPrinted {
 			return false
@@ -113,7 +124,13 @@ func treeOf(n *nodes.Node, budget *extent, inAlias bool) any {
 		budget.bytes -= len(text)
 		return budget.bytes < 0
 	}
-	if budget.values--; budget.values < 0 || exceeds(n.Value) {
+	if budget.values--; budget.values < 0 {
+		return nil
+	}
+	if n.Kind == nodes.ScalarNode && exceeds(n.Value) {
+		if !slices.Contains(budget.unread, n) {
+			budget.unread = append(budget.unread, n)
+		}
 		return nil
 	}
 	switch n.Kind { //nolint:exhaustive // a scalar is read below

@@ -91,7 +91,7 @@ func expands(text []byte) bool {
 }
 
 // expandsFar reports whether a document is far beyond a limit, at the cost of reading its text: it adds up the sizes of the anchors
-// and expands nothing. That also counts the merged entries which a map replaces, so it leaves a margin for those.
+// and expands nothing. It counts keys as values too, so it leaves a margin.
 func expandsFar(text []byte, limit extent) bool {
 	const margin = 2
 	var root nodes.Node
@@ -106,8 +106,11 @@ func expandsFar(text []byte, limit extent) bool {
 			return anchors[n.Alias] // An anchor stands before its aliases.
 		}
 		e := extent{values: 1, bytes: len(n.Value)}
-		for _, below := range n.Content {
-			if e.add(measure(below)); e.exceeds(limit) {
+		for i, below := range n.Content {
+			if size := measure(below); !mayBeReplaced(n, i) {
+				e.add(size)
+			}
+			if e.exceeds(limit) {
 				break
 			}
 		}
@@ -117,6 +120,12 @@ func expandsFar(text []byte, limit extent) bool {
 		return e
 	}
 	return measure(&root).exceeds(limit)
+}
+
+// mayBeReplaced reports whether a child of a node is merged into a map that has other entries, which win over its own.
+func mayBeReplaced(n *nodes.Node, child int) bool {
+	merged := n.Kind == nodes.MappingNode && child%2 == 1 && n.Content[child-1].Value == "<<"
+	return merged && (len(n.Content) > 2 || n.Content[child].Kind == nodes.SequenceNode)
 }
 
 // mayHaveAlias reports whether some name follows both a & and a *. Scripts and CRDs are full of either character.
