@@ -55,12 +55,13 @@ func settings(name, mode string) string {
 
 func TestAPolicyIsEvaluatedOnceForEqualRequests(t *testing.T) {
 	const passing = 5
-	manifests := admissionPolicy("configmaps", "object.data.mode != 'debug'", "", "") + settings("refused", "debug") + settings("edited", "<<a|debug>>")
+	var manifests strings.Builder
+	manifests.WriteString(admissionPolicy("configmaps", "object.data.mode != 'debug'", "", "") + settings("refused", "debug") + settings("edited", "<<a|debug>>"))
 	for i := range passing {
-		manifests += settings(fmt.Sprint("c", i), "a")
+		manifests.WriteString(settings(fmt.Sprint("c", i), "a"))
 	}
 	for _, clusters := range [][]string{{"a"}, {"a", "b", "c"}} {
-		files := Files{"apps/all.yaml": Object("v1", "Namespace", "web", "") + manifests}
+		files := Files{"apps/all.yaml": Object("v1", "Namespace", "web", "") + manifests.String()}
 		for _, name := range clusters {
 			files["clusters/"+name+"/sync.yaml"] = Cluster(name) + Kustomization("apps", "./apps", "prune: true")
 		}
