@@ -73,6 +73,9 @@ func (b *Baseline) Tolerance(ctx context.Context, next *plan.Plan) (plan.Toleran
 		return plan.Tolerance{}, nil
 	}
 	last, err := b.read(ctx)
+	if err == nil && len(last.Objects) == 0 && b.pass.LastApplied != nil {
+		last.Checked, err = b.engine.unconfirmedCheck(ctx, b.pass)
+	}
 	if last.Checked != nil {
 		return last.Checked.Tolerance(next), nil
 	}

@@ -9,6 +9,8 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"io"
+	"math"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -115,15 +117,41 @@ func (e *Engine) decodeLastApplied(ctx context.Context, p *Pass) (lastApplied, e
 		return lastApplied{}, err
 	}
 	var content lastApplied
-	zip, err := gzip.NewReader(bytes.NewReader(live.Data[lastAppliedKey]))
-	if err == nil {
-		err = json.NewDecoder(zip).Decode(&content)
-	}
-	if err != nil {
-		return lastApplied{}, fmt.Errorf("decode Secret %s: %w", live.Name, err)
-	}
-	if content.Version != p.OldStatus.RanVersion() {
-		return lastApplied{}, nil
+	if err := unpack(live, math.MaxInt64, &content); err != nil || content.Version != p.OldStatus.RanVersion() {
+		return lastApplied{}, err
 	}
 	return content, nil
+}
+
+// maxUnconfirmed bounds the unpacked size of a copy that anybody may have written.
+const maxUnconfirmed = 16 << 20
+
+// unconfirmedCheck returns the check in a copy whose digest the status does not have, or nil. The status is written after the copy and
+// read from a cache, so it is often a pass behind. Such a copy is never applied, and its check can only hold a change.
+func (e *Engine) unconfirmedCheck(ctx context.Context, p *Pass) (*plan.Checked, error) {
+	_, live, err := e.readLastApplied(ctx, p.Owner.Release)
+	if err != nil || !metav1.IsControlledBy(live, p.Object) {
+		return nil, err
+	}
+	// One that cannot be read counts as lost. Its objects are not decoded, since they take many times their size.
+	var content struct {
+		Version string        `json:"version"`
+		Checked *plan.Checked `json:"checked"`
+	}
+	if unpack(live, maxUnconfirmed, &content) != nil || content.Version != p.OldStatus.RanVersion() {
+		content.Checked = nil
+	}
+	return content.Checked, nil
+}
+
+// unpack decodes the copy in a Secret, from at most limit bytes.
+func unpack[T any](live *corev1.Secret, limit int64, content *T) error {
+	zip, err := gzip.NewReader(bytes.NewReader(live.Data[lastAppliedKey]))
+	if err == nil {
+		err = json.NewDecoder(io.LimitReader(zip, limit)).Decode(content)
+	}
+	if err != nil {
+		return fmt.Errorf("decode Secret %s: %w", live.Name, err)
+	}
+	return nil
 }

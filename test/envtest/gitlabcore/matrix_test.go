@@ -415,6 +415,16 @@ var _ = Describe("The gate", func() {
 		Expect(gateEdit{code: "SettingInvalid", says: "time zone"}.reconciled(ctx, i)).To(Equal("refused"))
 	})
 
+	It("holds a new error while the status is a pass behind the copy of what was applied", func(ctx context.Context) {
+		i := gateEdit{}.runs(ctx, true)
+		core := i.read(ctx)
+		says(core, v2alpha1.ConditionConfigWarning, metav1.ConditionTrue, "NoRoute")
+		core.Status.LastAppliedDigest = strings.Repeat("0", len(core.Status.LastAppliedDigest))
+		Expect(w.Live.Status().Update(ctx, core)).To(Succeed())
+		i.refer(ctx, "global: {time_zone: Mars}")
+		Expect(gateEdit{code: "SettingInvalid", says: "time zone"}.reconciled(ctx, i)).To(Equal("refused"))
+	})
+
 	It("keeps the warning of a change until the next change", func(ctx context.Context) {
 		e := gateEdits()[4]
 		i := e.runs(ctx, true)
