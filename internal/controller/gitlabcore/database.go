@@ -37,8 +37,8 @@ func (r *Reconciler) checkPath(ctx context.Context, p *pass, in plan.Inputs) out
 func (p *pass) awaitsChart(review admit.Review) outcome.Outcome {
 	pl := &review.Plan
 	applied := !p.recovered && p.OldStatus.EffectiveValuesDigest == pl.ValuesDigest()
-	if pl.Rendered != nil && p.upgradeable.Stops() && p.hop == nil && (p.Ran() || p.recovered) && !applied &&
-		pl.PinsGitLab() && pl.Migrates() != cmp.Or(review.History.Migrated, p.core.Status.GitLabVersion) {
+	keepsOldChart := pl.Rendered != nil && p.upgradeable.Stops() && p.hop == nil && (p.Ran() || p.recovered)
+	if keepsOldChart && !applied && pl.PinsGitLab() && pl.Migrates() != cmp.Or(review.History.Migrated, p.core.Status.GitLabVersion) {
 		return p.upgradeable
 	}
 	return outcome.Continue{}

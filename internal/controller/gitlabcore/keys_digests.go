@@ -93,7 +93,8 @@ func (r *Reconciler) recordDigests(ctx context.Context, p *pass, seen seenKeys, 
 	next := map[string][]string{}
 	for _, secret := range seen.secrets {
 		digests, compared := seen.digests[secret.Name]
-		if lost := !secret.Present || secret.OtherKeys; compared && lost && !slices.Contains(givenUp, secret.Name) {
+		lost, accepted := !secret.Present || secret.OtherKeys, slices.Contains(givenUp, secret.Name)
+		if compared && lost && !accepted {
 			digests = seen.stored.Secrets[secret.Name]
 		}
 		if len(digests) > 0 {

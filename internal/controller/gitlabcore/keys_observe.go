@@ -95,7 +95,8 @@ func (m *KeySecrets) users(_ context.Context, secret *metav1.PartialObjectMetada
 	var out []reconcile.Request
 	for instance, seen := range m.last {
 		_, uses := seen.versions[secret.Name]
-		if (uses || seen.hasDigests() && seen.stored.Name == secret.Name) && instance.Namespace == secret.Namespace {
+		holdsDigests := seen.hasDigests() && seen.stored.Name == secret.Name
+		if (uses || holdsDigests) && instance.Namespace == secret.Namespace {
 			out = append(out, reconcile.Request{NamespacedName: instance})
 		}
 	}
@@ -123,7 +124,8 @@ func (r *Reconciler) keysUnchanged(ctx context.Context, p *pass, seen seenKeys) 
 		err := reader.Get(ctx, client.ObjectKey{Namespace: p.core.Namespace, Name: name}, cached)
 		return client.IgnoreNotFound(err) == nil && cached.ResourceVersion == resourceVersion
 	}
-	if !seen.listed || seen.expired || seen.inherited && !p.recovered || !has(r.Cached, "ConfigMap", version.RecordName(p.core.Name), seen.record) {
+	staleDigests := seen.expired || seen.inherited && !p.recovered
+	if !seen.listed || staleDigests || !has(r.Cached, "ConfigMap", version.RecordName(p.core.Name), seen.record) {
 		return false
 	}
 	secrets := cmp.Or[client.Reader](r.Engine.SecretVersions, r.Engine.Client)

@@ -106,7 +106,9 @@ func Compare(before, after Set) []Change {
 			c.To = c.formerTo
 		}
 		rule, known := all[c.Kind]
-		if !known || c.From == c.To || c.From == podDisk || c.From == noStorage || (c.To == "" && !after.drops(c.Kind, c.Name)) {
+		hadNoData := c.From == podDisk || c.From == noStorage
+		switchedOff := c.To == "" && !after.drops(c.Kind, c.Name)
+		if !known || c.From == c.To || hadNoData || switchedOff {
 			continue
 		}
 		if rule.sameData != nil && rule.sameData(c, before, after) {

@@ -134,7 +134,7 @@ func (g gap) advice(release string, chosen Choices) advice {
 			"gitlab.gitaly.fullnameOverride gitlab.gitaly.nameOverride",
 		},
 		registryTokens: {
-			"the registry runs and is off for Rails, which then issues no tokens for it, so nobody can push or pull",
+			"the registry runs and is off for Rails, which then issues no tokens for it, so every push and pull fails",
 			"set registry.enabled and global.registry.enabled to the same value", "global.registry.enabled",
 		},
 		pagesOnDisk: {

@@ -135,7 +135,7 @@ func (k Keys) describeLoss(since time.Time, missing, replaced []string) string {
 	text, back, first := "", "it is back", ""
 	if len(replaced) > 0 {
 		text = "Secret " + strings.Join(replaced, ", ") + " has other keys than before, and stored data depends on the earlier ones. "
-		back, first = "the keys are back", ", delete the Secret if it lacks any, then run"
+		back, first = "the keys are back", ", delete the Secret if a key is missing from it, then run"
 	}
 	if len(missing) > 0 {
 		text += "Secret " + strings.Join(missing, ", ") + " is missing or has no keys, and stored data depends on it. "

@@ -17,7 +17,7 @@ import (
 
 const (
 	extension = ".txtar"
-	// noFinalNewline follows the name of a file that lacks the newline with which txtar ends every file.
+	// noFinalNewline follows the name of a file that does not have the newline with which txtar ends every file.
 	noFinalNewline = " (no final newline)"
 )
 

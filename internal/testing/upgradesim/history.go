@@ -36,7 +36,7 @@ const (
 
 // What happens only in a history that is not replayable.
 const (
-	LoseSecret     Kind = "LoseSecret"     // deletes the Secret Text, or with N 1 gives it other keys, until it is mended
+	LoseSecret     Kind = "LoseSecret"     // deletes the Secret Text, or with N 1 gives it other keys, until it is restored
 	LoseRecord     Kind = "LoseRecord"     // deletes the version record
 	DeleteWorkload Kind = "DeleteWorkload" // deletes the workload Text
 	Restore        Kind = "Restore"        // restores the resource without its status. With N 0, only Secrets and records come with it
