@@ -11,5 +11,5 @@ func (c Checked) notProvided(gitlab settings.Release) []finding.Fault {
 	if c.Rendered == nil || len(c.Missing) > 0 {
 		return nil
 	}
-	return binding.NotProvided(c.Rendered.WithHooks(), c.Input.Key, gitlab.Choices(), c.Input.Fields.Spec)
+	return new(binding.Files).NotProvided(c.Rendered.WithHooks(), c.Input.Key, gitlab.Choices(), c.Input.Fields.Spec)
 }

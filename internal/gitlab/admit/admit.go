@@ -15,6 +15,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
@@ -61,6 +62,9 @@ type Request struct {
 	Inputs *plan.Inputs
 	// Baseline, if not nil, takes the place of Old. The status of the resource then says which version ran.
 	Baseline Baseline
+
+	// files are shared with the requests that the checks of this one make.
+	files *binding.Files
 }
 
 // Review is a verdict and the plan it was made on.
@@ -87,6 +91,7 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 		}
 		written = append(written, definition.Recreation(req.New.GetAnnotations())...)
 	}
+	req.files = &binding.Files{}
 	s, err := r.prepare(ctx, req)
 	if err != nil {
 		return Review{}, err

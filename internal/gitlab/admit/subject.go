@@ -60,7 +60,7 @@ func (r *Reviewer) prepare(ctx context.Context, req Request) (*subject, error) {
 	if req.Baseline != nil && s.before == nil {
 		s.before = in.Resource.Object() // Its own status says what ran.
 	}
-	if s.plan, err = plan.Compose(ctx, r.Tools, in, plan.Options{}); err != nil {
+	if s.plan, err = plan.Compose(ctx, r.Tools, in, plan.Options{Files: req.files}); err != nil {
 		return nil, fmt.Errorf("check %s: %w", in.Resource.Release(), err)
 	}
 	return s, nil
@@ -122,7 +122,7 @@ func (s *subject) previous(ctx context.Context) *subject {
 		if s.request.Old == nil {
 			return
 		}
-		if old, err := s.prepare(ctx, Request{New: s.request.Old, NoRender: s.request.NoRender}); err == nil && old.plan.Resource != nil {
+		if old, err := s.prepare(ctx, Request{New: s.request.Old, NoRender: s.request.NoRender, files: s.request.files}); err == nil && old.plan.Resource != nil {
 			s.stored = old
 		}
 	})

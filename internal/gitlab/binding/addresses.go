@@ -2,7 +2,6 @@ package binding
 
 import (
 	"cmp"
-	"maps"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -27,7 +26,7 @@ type Address struct {
 // Addresses lists the Services that the pods of a release connect to, by their configuration files and variables. It is sorted, and has
 // each Service once for each client. A host name without a domain counts as a Service.
 func Addresses(objects []*unstructured.Unstructured, namespace string) []Address {
-	r := reader{namespace: namespace, objects: objects}
+	r := new(Files).reader(objects, namespace)
 	return r.addresses(r.clients())
 }
 
@@ -51,19 +50,12 @@ type client struct {
 	app    string
 	object *unstructured.Unstructured
 	pod    references.Pod
-	files  []configFile
-}
-
-// configFile is a key of a ConfigMap. Settings is its content if it is YAML or JSON, without the sections that are turned off.
-type configFile struct {
-	name, text string
-	settings   map[string]any
+	files  []*configFile
 }
 
 // clients returns the workloads and Jobs, apart from those that start no pod. A bare Pod is a test of Helm.
 func (r *reader) clients() []client {
 	var out []client
-	read := map[string][]configFile{}
 	for _, u := range r.objects {
 		pod, found := references.PodOf(u)
 		if !found || u.GetKind() == "Pod" || references.Text(values.At(u.Object, "spec", "replicas")) == "0" || values.At(u.Object, "spec", "suspend") == true {
@@ -72,11 +64,7 @@ func (r *reader) clients() []client {
 		c := client{app: cmp.Or(appOf(u), u.GetName()), object: u, pod: pod}
 		for _, volume := range values.MapsAt(pod.Spec, "volumes") {
 			for _, source := range append(values.MapsAt(volume, "projected", "sources"), volume) {
-				name := values.StringAt(source, "configMap", "name")
-				if _, known := read[name]; !known {
-					read[name] = filesOf(r.object("ConfigMap", name))
-				}
-				c.files = append(c.files, read[name]...)
+				c.files = append(c.files, r.filesOf(r.object("ConfigMap", values.StringAt(source, "configMap", "name")))...)
 			}
 		}
 		out = append(out, c)
@@ -91,38 +79,6 @@ func (r *reader) object(kind, name string) *unstructured.Unstructured {
 	return nil
 }
 
-var structuredFile = regexp.MustCompile(`\.(ya?ml|json)(\.erb|\.tpl)?$`)
-
-func filesOf(configMap *unstructured.Unstructured) []configFile {
-	if configMap == nil {
-		return nil
-	}
-	var out []configFile
-	data := table(configMap.Object, "data")
-	for _, name := range slices.Sorted(maps.Keys(data)) {
-		file := configFile{name: name, text: references.Text(data[name])}
-		if structuredFile.MatchString(name) {
-			if tree, err := DecodeERB(file.text); err == nil {
-				dropDisabled(tree)
-				file.settings = tree
-			}
-		}
-		out = append(out, file)
-	}
-	return out
-}
-
-// dropDisabled empties the maps with enabled: false. The chart writes the default address of a component there all the same.
-func dropDisabled(value any) {
-	section, _ := value.(map[string]any)
-	if section["enabled"] == false {
-		clear(section)
-	}
-	for _, child := range section {
-		dropDisabled(child)
-	}
-}
-
 const hostPattern = `([a-zA-Z0-9][\w.-]*)`
 
 var (
@@ -133,33 +89,46 @@ var (
 	comment     = regexp.MustCompile(`(?m)^\s*#.*$`)
 )
 
-// hosts returns the host names in the files and variables of a pod.
-func (c client) hosts() []string {
+// appendHosts adds the host names in the value of a setting or a variable.
+func appendHosts(hosts []string, key, text string) []string {
+	if whole := hostAndPort.FindStringSubmatch(text); whole != nil && hostSetting.MatchString(key) {
+		hosts = append(hosts, whole[1])
+	}
+	if !strings.Contains(text, "://") && !strings.Contains(text, "host") {
+		return hosts
+	}
+	for _, found := range hostInText.FindAllStringSubmatch(text, -1) {
+		if !strings.HasPrefix(found[0], "file:") && !strings.HasPrefix(found[0], "unix:") {
+			hosts = append(hosts, found[1]+found[2])
+		}
+	}
+	return hosts
+}
+
+func (f *configFile) findHosts() []string {
 	var out []string
-	scan := func(key, text string) {
-		if whole := hostAndPort.FindStringSubmatch(text); whole != nil && hostSetting.MatchString(key) {
-			out = append(out, whole[1])
-		}
-		if !strings.Contains(text, "://") && !strings.Contains(text, "host") {
-			return
-		}
-		for _, found := range hostInText.FindAllStringSubmatch(text, -1) {
-			if !strings.HasPrefix(found[0], "file:") && !strings.HasPrefix(found[0], "unix:") {
-				out = append(out, found[1]+found[2])
+	if f.settings == nil {
+		for line := range strings.Lines(templateTag.ReplaceAllString(f.text, "")) {
+			if !strings.HasPrefix(strings.TrimSpace(line), "#") {
+				out = appendHosts(out, "", line)
 			}
 		}
 	}
+	for path, text := range values.All[string](f.settings, nil) {
+		out = appendHosts(out, lastKey(path), text)
+	}
+	return out
+}
+
+// hosts returns the host names in the files and variables of a pod.
+func (c client) hosts() []string {
+	var out []string
 	for _, file := range c.files {
-		if file.settings == nil {
-			scan("", comment.ReplaceAllString(templateTag.ReplaceAllString(file.text, ""), ""))
-		}
-		for path, text := range values.All[string](file.settings, nil) {
-			scan(lastKey(path), text)
-		}
+		out = append(out, file.hosts()...)
 	}
 	for _, container := range c.pod.Containers() {
 		for _, variable := range values.MapsAt(container.Spec, "env") {
-			scan(values.StringAt(variable, "name"), values.StringAt(variable, "value"))
+			out = appendHosts(out, values.StringAt(variable, "name"), values.StringAt(variable, "value"))
 		}
 	}
 	slices.Sort(out)

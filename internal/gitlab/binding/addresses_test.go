@@ -2,6 +2,7 @@ package binding_test
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -65,5 +66,15 @@ func TestARemovedServerIsFoundByEachOfItsNames(t *testing.T) {
 		if got := binding.StillUsed([]removal.Server{{Service: service}}, after, "prod"); (len(got) == 1) != want {
 			t.Errorf("%s: got %v", host, got)
 		}
+	}
+}
+
+// The addresses leave out a section that is turned off, while the places need to see its switch.
+func TestSharedFilesGiveEachCheckWhatItReadsAlone(t *testing.T) {
+	objects := releaseWithFile(t, "gitlab.yml.erb", "production: {ldap: {enabled: false, servers: {main: {host: ldap}}}, pages: {enabled: false}}")
+	var files binding.Files
+	files.Mounts(objects, "prod")
+	if got, want := files.Of(objects, "prod"), binding.Of(objects, "prod"); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

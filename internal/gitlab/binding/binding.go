@@ -65,7 +65,12 @@ type Set struct {
 
 // Of reads the objects and hooks of a release of the GitLab chart, rendered or live.
 func Of(objects []*unstructured.Unstructured, namespace string) Set {
-	r := reader{namespace: namespace, objects: objects, set: Set{Places: map[string]string{}, Former: map[string]string{}}}
+	return new(Files).Of(objects, namespace)
+}
+
+// Of is the package's Of, with the files that were read already.
+func (f *Files) Of(objects []*unstructured.Unstructured, namespace string) Set {
+	r := f.reader(objects, namespace)
 	r.readPods()
 	r.readPraefect()
 	r.readRails()

@@ -28,9 +28,9 @@ type advice struct{ problem, remedy, at string }
 
 // NotProvided reports what the pods of a release are told to use, where only a default names it and nothing provides it. Field takes
 // the findings that no value causes.
-func NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey, chosen Choices, field string) []finding.Fault {
+func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey, chosen Choices, field string) []finding.Fault {
 	var out []finding.Fault
-	for _, g := range gaps(objects, release.Namespace) {
+	for _, g := range f.reader(objects, release.Namespace).gaps() {
 		id := finding.Digest(string(g.kind) + "/" + g.name)
 		if len(out) == maxGaps || g.isChosen(release.Name, chosen) || slices.ContainsFunc(out, func(f finding.Fault) bool { return f.Value == id }) {
 			continue

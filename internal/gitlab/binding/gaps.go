@@ -46,8 +46,7 @@ type gap struct {
 }
 
 // gaps lists what the release itself does not provide. The user may provide it.
-func gaps(objects []*unstructured.Unstructured, namespace string) []gap {
-	r := reader{namespace: namespace, objects: objects}
+func (r *reader) gaps() []gap {
 	clients := r.clients()
 	var out []gap
 	for _, a := range r.addresses(clients) {
@@ -122,13 +121,15 @@ func (c client) has(file string) bool {
 		}
 	}
 	written := regexp.MustCompile(`> *"?\S*/` + regexp.QuoteMeta(name) + `\b`)
-	return slices.ContainsFunc(c.files, func(f configFile) bool { return f.name == name || f.name == "configure" && written.MatchString(f.text) })
+	return slices.ContainsFunc(c.files, func(f *configFile) bool {
+		return f.name == name || f.name == "configure" && written.MatchString(f.text)
+	})
 }
 
 // storeGaps finds the data that goes onto the disk of a pod, or nowhere.
 func (r *reader) storeGaps(clients []client) []gap {
 	var out []gap
-	places := Of(r.objects, r.namespace).Places
+	places := r.Of(r.objects, r.namespace).Places
 	if place := places[key(RegistryStorage, "")]; place == podDisk || place == noStorage {
 		out = append(out, gap{kind: gapStore, name: imagesOnDisk})
 	}
@@ -136,7 +137,7 @@ func (r *reader) storeGaps(clients []client) []gap {
 		out = append(out, gap{kind: gapStore, name: gitalyOnDisk})
 	}
 	for _, c := range clients {
-		toMinIO := func(f configFile) bool { return f.name == "configure" && strings.Contains(f.text, "host_base") }
+		toMinIO := func(f *configFile) bool { return f.name == "configure" && strings.Contains(f.text, "host_base") }
 		if c.object.GetKind() == "CronJob" && slices.ContainsFunc(c.files, toMinIO) && len(r.workloads("minio")) == 0 && c.backsUpWithDefaultS3cmd() {
 			out = append(out, gap{kind: gapStore, name: backupsToMinIO})
 		}
@@ -205,9 +206,8 @@ var (
 
 // Mounts lists the Secrets that pods need, and that the release neither renders nor generates. Generates says whether it generates
 // any: without that, the user creates all of them.
-func Mounts(objects []*unstructured.Unstructured, namespace string) (mounts []Mount, generates bool) {
-	r := reader{namespace: namespace, objects: objects}
-	clients, known := r.clients(), references.NewTable()
+func (f *Files) Mounts(objects []*unstructured.Unstructured, namespace string) (mounts []Mount, generates bool) {
+	clients, known := f.reader(objects, namespace).clients(), references.NewTable()
 	provided := map[string]bool{}
 	for _, u := range objects {
 		generates = generates || u.GetKind() == "GitLabSecrets"

@@ -16,6 +16,7 @@ import (
 
 // reader collects the places of one release.
 type reader struct {
+	*Files
 	namespace string
 	objects   []*unstructured.Unstructured
 	set       Set
@@ -53,7 +54,7 @@ func (r *reader) text(app, file string) string {
 
 // decode returns the content of a file as text finds it, and notes a file that cannot be read.
 func (r *reader) decode(app, file string) map[string]any {
-	tree, err := DecodeERB(r.text(app, file))
+	tree, err := r.decodeERB(r.text(app, file))
 	if err != nil && !slices.Contains(r.set.Unread, file) {
 		r.set.Unread = append(r.set.Unread, file)
 	}

@@ -29,11 +29,11 @@ func StillUsed(servers []removal.Server, after []*unstructured.Unstructured, nam
 	if len(servers) == 0 {
 		return nil
 	}
-	r := reader{namespace: namespace, objects: after}
+	r := new(Files).reader(after, namespace)
 	for _, server := range servers {
 		r.removed = append(r.removed, server.Service.GetName())
 	}
-	addresses, places := r.addresses(r.clients()), Of(after, namespace)
+	addresses, places := r.addresses(r.clients()), r.Of(after, namespace)
 	var out []Removal
 	for _, server := range servers {
 		if len(r.gitalies()) > 0 && slices.ContainsFunc(server.Workloads, places.ReportsRenameOf) {

@@ -13,7 +13,7 @@ func (p *Plan) Bindings() binding.Set {
 	if p.Rendered == nil || p.Release.Kind != ReleaseKindGitLabCore {
 		return binding.Set{}
 	}
-	return binding.Of(p.Rendered.WithHooks(), p.Release.Namespace)
+	return p.files.Of(p.Rendered.WithHooks(), p.Release.Namespace)
 }
 
 // BindingFaults returns the findings for changes of the bindings, as the audience may read them. Before is the plan that they are

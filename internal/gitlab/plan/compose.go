@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
@@ -16,6 +17,8 @@ import (
 type Options struct {
 	// Render says that the chart is rendered, once its values pass its schema.
 	Render bool
+	// Files lets the plans of one request share what they read from rendered files. It may be nil.
+	Files *binding.Files
 }
 
 // Compose makes the plan of a resource from what was gathered. Its error says that the check itself could not be
@@ -30,7 +33,7 @@ func Compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Option
 }
 
 func compose(ctx context.Context, tools chartcheck.Tools, in Inputs, opts Options) (Plan, error) {
-	p := Plan{Inputs: in, Release: in.Resource.Release(), Faults: factFaults(in)}
+	p := Plan{Inputs: in, Release: in.Resource.Release(), Faults: factFaults(in), files: opts.Files}
 
 	layers, err := in.Resource.layers(in)
 	if fe, ok := errors.AsType[*derive.FieldError](err); ok {

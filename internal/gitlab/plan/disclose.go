@@ -26,7 +26,7 @@ func (p *Plan) disclosed(ctx context.Context, tools chartcheck.Tools, faults []f
 	if len(hidden) == 0 {
 		return chartcheck.Masked(faults, p.Effective)
 	}
-	known, err := compose(ctx, tools, public, Options{})
+	known, err := compose(ctx, tools, public, Options{Files: p.files})
 	if err != nil {
 		known = Plan{Inputs: public}
 	}

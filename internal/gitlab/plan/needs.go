@@ -31,7 +31,7 @@ func (p *Plan) needFaults() []finding.Fault {
 		return nil
 	}
 	chosen := settings.New(p.Effective, nil).Choices()
-	return slices.Concat(binding.NotProvided(p.Rendered.WithHooks(), p.Release, chosen, "spec"), p.classFaults(chosen), p.issuerFaults(chosen))
+	return slices.Concat(p.files.NotProvided(p.Rendered.WithHooks(), p.Release, chosen, "spec"), p.classFaults(chosen), p.issuerFaults(chosen))
 }
 
 // issuerFaults warns of the chart's own Issuer in a cluster without cert-manager. A Job creates it, so no rendered object has its kind.
@@ -94,7 +94,7 @@ func (p *Plan) MountFaults(ctx context.Context, facts Objects) []finding.Fault {
 	if !p.judgesNeeds() || p.Audience == AnyCaller && p.hidesValues() {
 		return nil
 	}
-	mounts, generates := binding.Mounts(p.Rendered.WithHooks(), p.Release.Namespace)
+	mounts, generates := p.files.Mounts(p.Rendered.WithHooks(), p.Release.Namespace)
 	chosen := settings.New(p.Effective, nil).Choices()
 	var out []finding.Fault
 	for _, m := range mounts[:min(len(mounts), maxLookups)] {

@@ -6,6 +6,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
@@ -93,6 +94,8 @@ type Plan struct {
 
 	// complete says that the values were derived and could be checked, so that there is something to render.
 	complete bool
+	// files is Options.Files.
+	files *binding.Files
 }
 
 // Check is what the chart is checked against.

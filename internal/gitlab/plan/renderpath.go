@@ -56,7 +56,7 @@ func (p *Plan) renderHop(ctx context.Context, tools chartcheck.Tools, hop Hop, b
 	if hop.Chart == nil || ctx.Err() != nil {
 		return nil, false
 	}
-	at, err := Compose(ctx, tools, p.AtHop(hop), Options{Render: true})
+	at, err := Compose(ctx, tools, p.AtHop(hop), Options{Render: true, Files: p.files})
 	errs = finding.Verdict{Faults: slices.Concat(at.Faults, at.LostRoutes(before))}.Errors()
 	return errs, err == nil && (at.Rendered != nil || len(errs) > 0)
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/go-logr/logr"
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
@@ -98,13 +99,14 @@ func ValidateUpdate(ctx context.Context, old, updated *unstructured.Unstructured
 		return nil
 	}
 	ctx = requestContext(ctx, updated.GroupVersionKind())
-	onCreate := create(ctx, s, after.DeepCopyObject())
+	created := after.DeepCopyObject()
+	onCreate := sync.OnceValue(func() field.ErrorList { return create(ctx, s, created) }) // Most updates have no error.
 	after.SetUID(before.GetUID())
 	after.SetNamespace(before.GetNamespace())
 	keepServerFields(ctx, s, before, after)
 	s.PrepareForUpdate(ctx, after, before)
 	errs = slices.DeleteFunc(rest.ValidateUpdate(ctx, after, before, s), func(e *field.Error) bool {
-		return slices.ContainsFunc(onCreate, func(c *field.Error) bool { return sameRule(c, e) && c.Detail == e.Detail })
+		return slices.ContainsFunc(onCreate(), func(c *field.Error) bool { return sameRule(c, e) && c.Detail == e.Detail })
 	})
 	return slices.CompactFunc(errs, func(a, b *field.Error) bool { return sameRule(a, b) && a.Detail == b.Detail })
 }

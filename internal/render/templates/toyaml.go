@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -160,7 +159,7 @@ func isWord(text string) bool {
 		return false
 	}
 	for _, c := range []byte(text) {
-		if !isLetter(c) && strings.IndexByte("0123456789_./-", c) < 0 {
+		if !isLetter(c) && !isDigit(c) && c != '_' && c != '.' && c != '/' && c != '-' {
 			return false
 		}
 	}
@@ -169,16 +168,20 @@ func isWord(text string) bool {
 
 func isLetter(c byte) bool { return 'a' <= c|0x20 && c|0x20 <= 'z' }
 
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
 // orderedWords returns the keys of a map in the library's order, which has letters last. It is nil unless all are words, and no number
 // decides their order.
 func orderedWords(table map[string]any) []string {
+	keys := make([]string, 0, len(table))
 	for key := range table {
 		if !isWord(key) {
 			return nil
 		}
+		keys = append(keys, key)
 	}
 	byNumber := false
-	keys := slices.SortedFunc(maps.Keys(table), func(a, b string) int {
+	slices.SortFunc(keys, func(a, b string) int {
 		i := 0
 		for i < min(len(a), len(b)) && a[i] == b[i] {
 			i++
@@ -191,7 +194,7 @@ func orderedWords(table map[string]any) []string {
 		case isLetter(b[i]) && !isLetter(a[i]):
 			return -1
 		}
-		byNumber = byNumber || strings.ContainsAny(a[i:i+1]+b[i:i+1], "0123456789")
+		byNumber = byNumber || isDigit(a[i]) || isDigit(b[i])
 		return cmp.Compare(a[i], b[i])
 	})
 	if byNumber {
