@@ -21,11 +21,24 @@ func KindOf(u *unstructured.Unstructured) Kind {
 	if u == nil {
 		return ""
 	}
-	return Kind(u.GroupVersionKind().GroupKind().String())
+	return KindIn(u.Object)
 }
 
 // KindIn returns the kind of an object or a reference that is given as a map.
-func KindIn(object map[string]any) Kind { return KindOf(&unstructured.Unstructured{Object: object}) }
+func KindIn(object map[string]any) Kind {
+	apiVersion, _ := object["apiVersion"].(string)
+	kind, _ := object["kind"].(string)
+	return KindNamed(apiVersion, kind)
+}
+
+// KindNamed returns the kind that the two fields of an object name. It is empty if the apiVersion is malformed.
+func KindNamed(apiVersion, kind string) Kind {
+	version, err := schema.ParseGroupVersion(apiVersion)
+	if err != nil {
+		return ""
+	}
+	return Kind(schema.GroupKind{Group: version.Group, Kind: kind}.String())
+}
 
 // Name returns the kind without its group.
 func (k Kind) Name() string {

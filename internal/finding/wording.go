@@ -10,6 +10,9 @@ func Distance(a, b string, limit int) int {
 	if gap := len(a) - len(b); gap > limit || -gap > limit {
 		return limit + 1
 	}
+	if a == b {
+		return 0
+	}
 	before, above := make([]int, len(b)+1), make([]int, len(b)+1)
 	for j := range above {
 		above[j] = j

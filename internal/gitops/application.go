@@ -202,8 +202,8 @@ func (a application) release(source argosource.Source, field string, from Source
 		ValuesField: field + ".helm.valuesObject",
 		Unread:      a.unreadFiles(source),
 		overrides:   source.Overrides,
-		layers: func(c *chart.Chart) layers {
-			return argoValues{application: a, source: source, helm: helm, field: field + ".helm", chart: c, from: from}.layers()
+		layers: func(c *chart.Chart, cache *Cache) layers {
+			return argoValues{application: a, source: source, helm: helm, field: field + ".helm", chart: c, from: from}.layers(cache)
 		},
 	}
 }

@@ -47,7 +47,7 @@ func (v argoValues) addFiles(out *layers) {
 }
 
 func (f valueFile) addTo(out *layers, field string, helm3 bool) {
-	tree, err := decodeValues(f.text, helm3)
+	tree, err := out.cache.valuesFile(f.text, helm3)
 	switch {
 	case err != nil:
 		out.invalidFile(field, f.name, err)
@@ -59,14 +59,6 @@ func (f valueFile) addTo(out *layers, field string, helm3 bool) {
 		}
 		out.add(values.ReferenceTree(field, f.name, f.decrypted, tree))
 	}
-}
-
-// decodeValues reads a values file, of which Helm 3 takes only the first document.
-func decodeValues(text []byte, helm3 bool) (map[string]any, error) {
-	if helm3 {
-		return values.Decode(text)
-	}
-	return values.DecodeFile(text)
 }
 
 // secretsFile returns the file behind a URL of helm-secrets: secrets://FILE, or secrets+age-import://KEY?FILE and its relatives.

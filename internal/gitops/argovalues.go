@@ -29,8 +29,8 @@ type argoValues struct {
 }
 
 // layers are the value files, then the values of the resource, then single parameters: plain ones, texts, and files.
-func (v argoValues) layers() layers {
-	var out layers
+func (v argoValues) layers(cache *Cache) layers {
+	out := layers{cache: cache}
 	if v.inferred {
 		out.lacks("what the generators know")
 	}
@@ -59,7 +59,7 @@ func (v argoValues) addInline(out *layers) {
 		out.add(values.Tree(values.FreeForm, v.field+".valuesObject", v.helm.sub("valuesObject")))
 		return
 	}
-	tree, err := decodeValues([]byte(text), ArgoCDOf(v.facts).ArgoCDHasHelm3())
+	tree, err := out.cache.valuesFile([]byte(text), ArgoCDOf(v.facts).ArgoCDHasHelm3())
 	if v.generated && (applicationset.HasGap(text) || err != nil && applicationset.HasMark(text)) {
 		out.lacks("what the generators know")
 	}

@@ -52,7 +52,7 @@ func helmRelease(u *unstructured.Unstructured, facts Facts) Release {
 	if c := r.Chart; values.HasVariable(c.Repository + c.Name + c.Path + c.Version + c.Tag + c.Digest + strings.Join(c.ValuesFiles, "")) {
 		r.Chart = c.withVariables()
 	}
-	r.layers = func(*chart.Chart) layers {
+	r.layers = func(*chart.Chart, *Cache) layers {
 		out := fluxLayers(spec, u.GetNamespace(), facts)
 		if refused != nil {
 			out.fault(finding.Error, finding.ReferenceMissing, r.Fields.Chart, refused.Error())

@@ -40,13 +40,13 @@ func (r Release) declared(u *unstructured.Unstructured) Release {
 		return r
 	}
 	r.Key.Name, r.Key.Namespace = cmp.Or(install.text("name"), r.Key.Name), cmp.Or(install.text("namespace"), r.Key.Namespace)
-	r.layers = func(*chart.Chart) layers {
+	r.layers = func(_ *chart.Chart, cache *Cache) layers {
 		var out layers
 		for i, name := range install.texts("valuesFiles") {
 			var tree map[string]any
 			text, err := fs.ReadFile(r.Chart.Files, name)
 			if err == nil {
-				tree, err = values.DecodeFile(text)
+				tree, err = cache.valuesFile(text, false)
 			}
 			if err != nil {
 				out.lacks("file " + name)

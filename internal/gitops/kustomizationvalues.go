@@ -23,8 +23,8 @@ type valuesFile struct {
 
 // layers are the values that Kustomize hands to Helm. It merges those of the entry itself with one file, that of valuesFile or else the
 // default values of the chart, and hands over the result and the additional files.
-func (k kustomizedChart) layers(c *chart.Chart) layers {
-	var out layers
+func (k kustomizedChart) layers(c *chart.Chart, cache *Cache) layers {
+	out := layers{cache: cache}
 	inline, mode, file := k.entry.sub("valuesInline"), k.entry.text("valuesMerge"), k.entry.text("valuesFile")
 	if !slices.Contains([]string{"", "override", "merge", "replace"}, mode) {
 		out.fault(finding.Error, finding.FieldInvalid, k.field+".valuesMerge", fmt.Sprintf("must be override, merge or replace, not %q", mode))
@@ -71,7 +71,7 @@ func (k kustomizedChart) read(out *layers, field, name string) valuesFile {
 	if err != nil {
 		return refuse(fmt.Sprintf("file %q not found", full))
 	}
-	tree, err := values.DecodeFile(text)
+	tree, err := out.cache.valuesFile(text, false)
 	if err != nil {
 		out.invalidFile(field, k.tree.Label(full), err)
 		return valuesFile{}

@@ -60,14 +60,14 @@ type Release struct {
 	// written reads the chart folder once, for all findings of what it renders.
 	written func() writtenChart
 	// layers returns the values; some controllers take them from files of the chart.
-	layers func(c *chart.Chart) layers
+	layers func(c *chart.Chart, cache *Cache) layers
 }
 
 // Lacking returns the release with one more source of values that is not known.
 func (r Release) Lacking(source string) Release {
 	known := r.layers
-	r.layers = func(c *chart.Chart) layers {
-		out := known(c)
+	r.layers = func(c *chart.Chart, cache *Cache) layers {
+		out := known(c, cache)
 		out.lacks(source)
 		return out
 	}
@@ -133,6 +133,8 @@ type layers struct {
 	faults  []finding.Fault
 	// items counts those that single values add to lists.
 	items int
+	// cache has the values files that were decoded. It may be nil.
+	cache *Cache
 }
 
 func (l *layers) add(layer values.Layer) { l.list = append(l.list, layer) }
@@ -167,8 +169,10 @@ func (l *layers) unreadFile(field, file, reason, remedy string) {
 }
 
 // Values merges the values of a release. The chart may be nil, where what it brings itself is not needed.
-func (r Release) Values(c *chart.Chart) Values {
-	l := r.layers(c)
+func (r Release) Values(c *chart.Chart) Values { return r.values(c, nil) }
+
+func (r Release) values(c *chart.Chart, cache *Cache) Values {
+	l := r.layers(c, cache)
 	file := r.Chart.label(path.Join(r.Chart.Path, "values.yaml"))
 	if tree, err := r.Chart.ofSubcharts(l.list); err != nil {
 		l.invalidFile(r.Fields.Chart, file, err)

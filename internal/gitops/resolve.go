@@ -47,12 +47,12 @@ func (r Release) Resolve(ctx context.Context, cache *Cache, charts Charts, req R
 	out := Outcome{Release: r, cache: cache}
 	opened, err := charts.Open(ctx, r.Chart)
 	if err != nil {
-		out.Values = r.Values(nil)
+		out.Values = r.values(nil, cache)
 		out.Faults = r.Unchecked(err, out.Values)
 		return out
 	}
 	req.Chart = opened
-	out.Chart, out.request, out.Values = opened, req, r.Values(opened)
+	out.Chart, out.request, out.Values = opened, req, r.values(opened, cache)
 	if cache != nil {
 		out.Inputs = r.inputs(req, out.Values)
 	}

@@ -172,6 +172,6 @@ func folderRelease(u *unstructured.Unstructured, facts Facts) Release {
 		Key:    object.ReleaseKey{Name: name, Namespace: name},
 		Chart:  Source{Name: path.Base(u.GetName()), Path: u.GetName(), Files: workTree(facts), standalone: true},
 		Fields: chartcheck.Fields{Spec: "dependencies", Chart: "dependencies"}, KeepsLast: true, Applier: chartcheck.Helm,
-		layers: func(*chart.Chart) layers { return layers{missing: []string{"the release that installs it"}} },
+		layers: func(*chart.Chart, *Cache) layers { return layers{missing: []string{"the release that installs it"}} },
 	}
 }

@@ -21,9 +21,11 @@ type APIServer struct {
 	Name    string
 	Objects []Object
 
-	index *Index
-	crds  crds
-	known *KnownCRDs
+	// index and applied are made on first use.
+	index   *Index
+	applied []Applied
+	crds    crds
+	known   *KnownCRDs
 	// namespaces are the labels of each declaration of a Namespace.
 	namespaces map[string][]map[string]string
 	// mutated are the API groups that a mutating webhook names.

@@ -45,8 +45,11 @@ func (c *Cluster) Applied() []Applied {
 	return slices.Concat(servers...)
 }
 
-// AppliedAt returns what the appliers send to one API server.
+// AppliedAt returns what the appliers send to one API server. It is not safe for concurrent use, and the caller must not change the result.
 func (c *Cluster) AppliedAt(at *APIServer) []Applied {
+	if at.applied != nil {
+		return at.applied
+	}
 	installed := c.Tools()
 	namespaces := map[string]bool{"": true}
 	for _, o := range at.Objects {
@@ -68,6 +71,7 @@ func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 		}
 		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
 	}
+	at.applied = out
 	return out
 }
 

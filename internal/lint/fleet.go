@@ -171,7 +171,12 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	}
 	c.hidden = c.gapNotes() // Only the rendered objects tell a name from a secret.
 	c.Notes = append(c.Notes, c.hidden...)
-	c.APIServers, c.Owners = nil, nil
+	for _, at := range c.APIServers {
+		at.index = nil
+	}
+	if !r.options.Keep {
+		c.APIServers, c.Owners = nil, nil
+	}
 	for _, e := range c.Entries {
 		if e.Guessed() {
 			r.softenGuesses(e)

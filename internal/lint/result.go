@@ -87,6 +87,8 @@ type Finding struct {
 
 	// reported is the fault before it was traced through parent releases.
 	reported finding.Fault
+	// unmasked marks a finding of a survey. Hardly any is printed, so its secrets are removed only when Entry.Masked is asked.
+	unmasked bool
 }
 
 // Late is what a comparison needs to know of a wrong order.
@@ -153,15 +155,24 @@ func (e *Entry) Add(faults ...finding.Fault) {
 	for i, f := range faults {
 		located[i] = e.locate(f)
 	}
-	for i, f := range e.masked(located) {
-		e.add(faults[i], f)
-	}
+	e.addAll(faults, located)
 }
 
 // AddAt appends faults whose positions are known.
 func (e *Entry) AddAt(found ...repo.Located) {
-	for i, f := range e.masked(slices.Clone(found)) {
-		e.add(found[i].Fault, f)
+	faults := make([]finding.Fault, len(found))
+	for i, f := range found {
+		faults[i] = f.Fault
+	}
+	e.addAll(faults, slices.Clone(found))
+}
+
+func (e *Entry) addAll(reported []finding.Fault, located []repo.Located) {
+	if e.stage != surveyed {
+		e.mask(located)
+	}
+	for i, f := range located {
+		e.add(reported[i], f)
 	}
 }
 
@@ -189,6 +200,7 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	}))
 	e.Findings = append(e.Findings, Finding{
 		Position: f.Position, Fault: f.Fault, Fingerprint: hex.EncodeToString(sum[:16]), Topic: field + "\x00" + message, reported: reported,
+		unmasked: e.stage == surveyed,
 	})
 }
 

@@ -6,8 +6,5 @@ func (r *Fleet) Revisit(name string) *Cluster {
 	if c == nil || c.stage != checked || !r.options.Keep {
 		return nil
 	}
-	if c.APIServers == nil {
-		c.collect(r.options.CRDs)
-	}
 	return &c.Cluster
 }

@@ -57,10 +57,29 @@ func (e *Entry) Secrets() values.Redactor {
 	return e.snapshot.Secrets()
 }
 
-// masked removes the secrets from faults, in place. Few have any, so the rendered objects are searched only once a text has a suspect.
-func (e *Entry) masked(faults []repo.Located) []repo.Located {
+// Masked returns a finding of the entry without its secrets. Whoever prints or quotes the finding of a survey calls it first.
+func (e *Entry) Masked(f Finding) Finding {
+	if f.unmasked {
+		located := []repo.Located{{Fault: f.Fault}}
+		e.mask(located)
+		f.Fault, f.unmasked = located[0].Fault, false
+	}
+	return f
+}
+
+// Mask makes all findings fit to be printed.
+func (r *Result) Mask() {
+	for _, e := range r.Entries {
+		for i, f := range e.Findings {
+			e.Findings[i] = e.Masked(f)
+		}
+	}
+}
+
+// mask removes the secrets from faults, in place. Few have any, so the rendered objects are searched only once a text has a suspect.
+func (e *Entry) mask(faults []repo.Located) {
 	if len(faults) == 0 {
-		return nil
+		return
 	}
 	suspects := e.Secrets().With(e.credentialsOfValues())
 	secrets := sync.OnceValue(func() values.Redactor { return Secrets(e).With(SecretValues(e)) })
@@ -73,8 +92,10 @@ func (e *Entry) masked(faults []repo.Located) []repo.Located {
 			*text = finding.WithoutCredentials(*text)
 		}
 	}
-	return faults
 }
+
+// CredentialSearches is the kind of result under which a memo.Cache counts the values that were searched for credentials.
+const CredentialSearches = "credentials of values"
 
 // credentialsOfValues returns those of the entry's release and of the releases above it. The caller must not add to them.
 func (e *Entry) credentialsOfValues() *values.Credentials {
@@ -85,7 +106,7 @@ func (e *Entry) credentialsOfValues() *values.Credentials {
 			all, inputs = append(all, at.Release.Effective), append(inputs, at.Release.Effective.CredentialInputs())
 		}
 	}
-	return memo.Shared(e.snapshot.Memo(), "credentials of values", memo.Sum(inputs...), func() (*values.Credentials, bool) {
+	return memo.Shared(e.snapshot.Memo(), CredentialSearches, memo.Sum(inputs...), func() (*values.Credentials, bool) {
 		own := SecretValues(e)
 		for _, effective := range all {
 			own.AddValues(effective)

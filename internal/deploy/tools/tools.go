@@ -61,12 +61,18 @@ func IsResource(u *unstructured.Unstructured) bool {
 	return flux.IsGroup(u.GroupVersionKind().Group) || argocd.IsOwner(kind) || kind == argocd.KindAppProject
 }
 
-var releaseKind = regexp.MustCompile(`(?m)^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
+var releaseKind = regexp.MustCompile(`^["']?kind["']?\s*:\s*["']?(Application|ApplicationSet|HelmRelease)\b`)
 
 // IsTemplateOfRelease reports whether a template holds an Application, an ApplicationSet or a HelmRelease.
 func IsTemplateOfRelease(text []byte) bool {
-	namesOne := bytes.Contains(text, []byte("Application")) || bytes.Contains(text, []byte("HelmRelease")) // The pattern is slow on large texts.
-	return namesOne && releaseKind.Match(text)
+	rest := text
+	for line := range bytes.Lines(text) { // The pattern is slow if it has to search.
+		if bytes.HasPrefix(bytes.TrimLeft(line, `"'`), []byte("kind")) && releaseKind.Match(rest) {
+			return true
+		}
+		rest = rest[len(line):]
+	}
+	return false
 }
 
 // APIs returns the kinds of both tools that decide what a cluster gets.

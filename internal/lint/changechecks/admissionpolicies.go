@@ -26,12 +26,14 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
 		if head == nil || base == nil {
 			continue
 		}
-		for _, cluster := range []*lint.Cluster{head, base} {
-			for _, e := range cluster.Entries {
-				e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.AdmissionDenied })
-			}
-			if checker.CheckOver(ctx, cluster, base) != nil {
-				return // Run reports the interruption.
+		dropDenials(head)
+		if checker.CheckOver(ctx, head, base) != nil {
+			return // Run reports the interruption.
+		}
+		// The findings of the base are never printed. They only tell which of the new revision are old.
+		if hadDenials := dropDenials(base); hadDenials || slices.ContainsFunc(head.Entries, hasDenial) {
+			if checker.CheckOver(ctx, base, base) != nil {
+				return
 			}
 		}
 		for _, note := range head.AdmissionNotes {
@@ -40,4 +42,17 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
 			}
 		}
 	}
+}
+
+func isDenial(f lint.Finding) bool { return f.Code == finding.AdmissionDenied }
+
+func hasDenial(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, isDenial) }
+
+// dropDenials removes what the check of a single revision has found, and reports whether there was anything.
+func dropDenials(cluster *lint.Cluster) bool {
+	found := slices.ContainsFunc(cluster.Entries, hasDenial)
+	for _, e := range cluster.Entries {
+		e.Findings = slices.DeleteFunc(e.Findings, isDenial)
+	}
+	return found
 }

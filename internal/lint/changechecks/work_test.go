@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
@@ -117,6 +118,33 @@ func TestADocumentOfBothRevisionsIsParsedOnce(t *testing.T) {
 	w, _ := compared(t, files.Write(t), nil)
 	if got := w.Computed(repo.Parses); got != unchanged+2 {
 		t.Errorf("%d documents were parsed, want %d", got, unchanged+2)
+	}
+}
+
+func TestAValuesFileOfBothRevisionsIsDecodedOnce(t *testing.T) {
+	files := Chart(ConfigMap("mode: {{ .Values.mode }}")).With(Files{
+		"root.yaml": Application("root", "apps", prune), "charts/web/shared.yaml": "mode: a", "apps/edited.yaml": settings("edited", "<<a|b>>"),
+	})
+	for _, name := range []string{"a", "b", "c"} {
+		files["apps/"+name+".yaml"] = Application(name, "charts/web, helm: {valueFiles: [shared.yaml]}", prune)
+	}
+	w, _ := compared(t, files.Write(t), nil)
+	if got := w.Computed(gitops.ValuesFiles); got != 1 {
+		t.Errorf("the values file was decoded %d times", got)
+	}
+}
+
+// The chart of the release is missing, which is a finding in both revisions.
+func TestTheValuesOfAClusterThatIsNotReachedAreNotSearchedForCredentials(t *testing.T) {
+	for reached, wantSearch := range map[string]bool{"a": false, "b": true} {
+		files := Files{
+			"clusters/a/sync.yaml": Cluster("a") + Object("v1", "Namespace", "web", ""), "clusters/b/sync.yaml": Cluster("b") + Object("v1", "Namespace", "web", ""),
+			"clusters/b/web.yaml": HelmRelease("web", "values: {password: correct-horse}"), "clusters/" + reached + "/edited.yaml": settings("edited", "<<a|b>>"),
+		}
+		w, messages := compared(t, files.Write(t), nil)
+		if got := w.Computed(lint.CredentialSearches); (got > 0) != wantSearch || messages != "" {
+			t.Errorf("an edit in cluster %s takes %d searches, and has these findings:\n%s", reached, got, messages)
+		}
 	}
 }
 

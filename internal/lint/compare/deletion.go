@@ -175,7 +175,14 @@ func (n *Node) Successor() *Node {
 // HoldsData reports whether data is lost if the object is deleted.
 func (n *Node) HoldsData() bool {
 	undeletable := n.Kind == deploy.KindNamespace && IsSystemNamespace(n.ID.Name)
-	return n.Role == deploy.Regular && hazard.Data(n.Unstructured) != "" && !undeletable
+	if n.Role != deploy.Regular || undeletable {
+		return false
+	}
+	holds := func() bool { return hazard.Data(n.Unstructured) != "" }
+	if n.Side == nil {
+		return holds()
+	}
+	return n.Side.holdData.Get(n.Unstructured, holds)
 }
 
 // IsSystemNamespace reports whether every cluster has a namespace. The API server refuses to delete those.

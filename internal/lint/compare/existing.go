@@ -52,7 +52,7 @@ func (c *Comparison) NewFindings(e *lint.Entry) []lint.Finding {
 	old := c.old()[e]
 	for i, f := range e.Findings {
 		if i >= len(old) || !old[i] {
-			out = append(out, f)
+			out = append(out, e.Masked(f))
 		}
 	}
 	return out
@@ -228,7 +228,7 @@ func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 // Obstacle returns the finding that kept a release from being rendered.
 func (r *ReleaseNode) Obstacle() finding.Fault {
 	if i := slices.IndexFunc(r.Entry.Findings, StopsRender); i >= 0 && r.Rendered == nil {
-		return r.Entry.Findings[i].Fault
+		return r.Entry.Masked(r.Entry.Findings[i]).Fault
 	}
 	return finding.Fault{Message: "its values are incomplete"}
 }

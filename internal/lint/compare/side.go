@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -47,6 +48,8 @@ type Side struct {
 	unrendered func() []*ReleaseNode
 	// builders are the buildersOf the nodes.
 	builders func() []builder
+	// holdData has the answers of HoldsData, which reads the whole spec of a custom resource.
+	holdData memo.Map[*unstructured.Unstructured, bool]
 }
 
 func newSide(revision Revision, entries []*lint.Entry) *Side {

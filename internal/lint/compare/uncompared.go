@@ -235,6 +235,9 @@ func withBases(files fs.FS, folders []string) []string {
 	out := slices.DeleteFunc(slices.Clone(folders), func(folder string) bool { return folder == "" })
 	for next := 0; next < len(out); next++ {
 		folder := out[next]
+		if info, err := fs.Stat(files, folder); err == nil && !info.IsDir() {
+			continue
+		}
 		for _, name := range append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml") {
 			text, err := fs.ReadFile(files, path.Join(folder, name))
 			if err != nil {

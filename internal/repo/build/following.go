@@ -17,7 +17,7 @@ func (r Resource) AppliesOthers() bool {
 
 func appliesOthers(apiVersion, kind string) bool {
 	known := []deploy.Kind{flux.KindKustomization, flux.KindResourceSet, flux.KindInstance, argocd.KindApplication, argocd.KindApplicationSet}
-	return slices.Contains(known, deploy.KindIn(map[string]any{"apiVersion": apiVersion, "kind": kind}))
+	return slices.Contains(known, deploy.KindNamed(apiVersion, kind))
 }
 
 // maxNesting ends a chain of resources that keep applying each other under new names.
