@@ -52,7 +52,7 @@ linters:
         pure-floors-take-no-client:
           list-mode: lax
           files:
-            - "**/internal/{finding,values,chart,policy,kube}/**"
+            - "**/internal/{finding,values,object,chart,policy,kube,gitlabchart}/**"
             - "**/internal/gitlab/{rules,version,derive,plan,admit,secretgen,tableset}/**"
             - "**/internal/runtime/{outcome,condition}/**"
             - "**/internal/harbor/rules/**"

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	kubeobject "github.com/portcullis-operator/portcullis/internal/kube/object"
+	kubeobject "github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // configMaps is what the entry for ConfigMaps is called instead of an API group.

@@ -3,7 +3,7 @@ package gitops
 import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/settings"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 

@@ -2,8 +2,8 @@ package gitops
 
 import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/settings"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 )
 
 // notProvided reports what the pods of a release of GitLab are told to use, and nothing provides. Missing values may provide anything.

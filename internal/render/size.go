@@ -3,7 +3,7 @@ package render
 import (
 	"fmt"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // valueSize is about what a value takes in memory besides its text: a field, an entry of a list, or a map.

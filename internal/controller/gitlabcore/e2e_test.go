@@ -31,7 +31,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"

@@ -2,7 +2,7 @@ package helm
 
 import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // Delete deletes the templates that are not marked to be kept. Hooks and the crds folder are no part of the release.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 )
 
 // checkBindings keeps a change from separating a GitLab that ran from its data.

@@ -14,7 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	kube "github.com/portcullis-operator/portcullis/internal/kube/object"
+	kube "github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"

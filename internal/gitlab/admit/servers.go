@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 )
 
 // checkServers keeps a change from removing a server that a GitLab which ran still needs.

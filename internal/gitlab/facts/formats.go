@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/settings"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 )
 
 var _ plan.SecretFormats = WithSecrets{}

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/settings"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 )
 
 // oneSecret serves a Secret and its metadata, and counts how often the content is read.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // Upgrades prints what an upgrade of each GitLabCore would meet, and reports whether one is refused.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 

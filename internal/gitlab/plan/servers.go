@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/binding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // RemovedServers returns the servers among the applied objects that a rendered plan takes from its release.

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 )
 
 // publicMinIO finds MinIO's public hostname in the toolbox's script, which has it whatever routes it.

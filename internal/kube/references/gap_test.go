@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // id reads "Kind.group namespace name".

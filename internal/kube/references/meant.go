@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // Evidence is how an object differs from a missing one that it may be meant for.

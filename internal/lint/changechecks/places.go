@@ -9,10 +9,10 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // placeChange is what a change does at one API server.

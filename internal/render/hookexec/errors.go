@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // FailedError says that a hook ran and did not succeed.

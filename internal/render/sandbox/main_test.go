@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 

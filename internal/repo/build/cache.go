@@ -9,8 +9,8 @@ import (
 
 	nodes "go.yaml.in/yaml/v3"
 
-	"github.com/portcullis-operator/portcullis/internal/gitops/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 )
 
 // Cache holds what builds compute, by the content that each step reads. The two revisions of a comparison share one.

@@ -3,7 +3,7 @@ package boundary_test
 import (
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/boundary"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 )

@@ -35,6 +35,7 @@ func Check(tree fs.FS, module string) ([]string, error) {
 	}
 	found = append(found, cones(packages, plan)...)
 	found = append(found, crossings(packages)...)
+	found = append(found, circles(packages)...)
 	slices.Sort(found)
 	return found, nil
 }

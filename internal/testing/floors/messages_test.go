@@ -29,8 +29,8 @@ func mayReadText() map[string]string {
 		"policy/compile.go":             foreign + "CEL's",
 		"policy/validating/evaluate.go": foreign + "the API server's",
 
-		"gitlab/binding":                    stored + "the descriptions of places in the version record",
-		"lint/changechecks/gitlabrename.go": stored + "the descriptions of gitlab/binding",
+		"gitlabchart/binding":               stored + "the descriptions of places in the version record",
+		"lint/changechecks/gitlabrename.go": stored + "the descriptions of gitlabchart/binding",
 		"gitlab/plan/skipped.go":            stored + "the digest of a message in the status",
 		"gitlab/status":                     stored + "conditions, which any release of the operator may have written",
 

@@ -14,21 +14,20 @@ func separations() []separation {
 			from: []string{
 				"internal/lint", "internal/gitops", "internal/repo", "internal/chartcheck", "internal/render", "internal/chart",
 				"internal/policy", "internal/runtime", "internal/kube", "internal/values", "internal/finding",
+				"internal/gitlabchart",
 			},
-			to: []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
-			// These know GitLab's chart, whatever installs it, and no kind of the operator.
-			except: []string{"internal/gitlab/binding", "internal/gitlab/removal", "internal/gitlab/settings"},
-			why:    "the checker and the shared base know neither operator",
+			to:  []string{"internal/gitlab", "internal/harbor", "internal/harborclient"},
+			why: "the checker and the shared base know neither operator",
 		},
 		{
-			from:   []string{"internal/repo"},
-			to:     []string{"internal/chart", "internal/chartcheck", "internal/render", "internal/gitops"},
-			except: []string{"internal/gitops/applicationset"}, // It generates resources and opens no chart.
-			why:    "repo knows files and positions, not charts",
+			from: []string{"internal/repo"},
+			to:   []string{"internal/chart", "internal/chartcheck", "internal/render", "internal/gitops"},
+			why:  "repo knows files and positions, not charts",
 		},
 		{
 			from: []string{"internal/gitops"}, to: []string{"internal/repo"},
-			except: []string{"internal/repo/argosource", "internal/repo/build", "internal/repo/remote"}, // Sources, post-renderers and URLs.
+			// Generators, sources, post-renderers and URLs.
+			except: []string{"internal/repo/applicationset", "internal/repo/argosource", "internal/repo/build", "internal/repo/remote"},
 			why:    "gitops knows releases, not line numbers",
 		},
 	}

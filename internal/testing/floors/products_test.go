@@ -16,3 +16,16 @@ func TestProductsStayApart(t *testing.T) {
 		}
 	}
 }
+
+func TestFoldersDoNotImportEachOther(t *testing.T) {
+	down := []source{
+		{path: "internal/lint/checks", inside: []string{"internal/lint", "internal/gitops"}},
+		{path: "internal/gitops", inside: []string{"internal/repo/build"}},
+	}
+	if got := circles(down); len(got) != 0 {
+		t.Errorf("imports that go down: got %q", got)
+	}
+	if got := circles(append(down, source{path: "internal/repo", inside: []string{"internal/lint/diskcache"}})); len(got) != 3 {
+		t.Errorf("a circle of three folders: got %q", got)
+	}
+}

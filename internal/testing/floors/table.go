@@ -33,7 +33,7 @@ const testFloor = 100
 // planned has no row yet.
 func table() []room {
 	return []room{
-		{path: "internal/kube/object", floor: 0, nature: pure},
+		{path: "internal/object", floor: 0, nature: pure},
 		{path: "internal/values", floor: 0, nature: pure},
 		{path: "internal/parallel", floor: 0, nature: pure},
 		{path: "internal/repo/convention", floor: 0, nature: pure},
@@ -68,11 +68,11 @@ func table() []room {
 		{path: "internal/chart", floor: 6, nature: pure},
 		{path: "internal/finding", floor: 6, nature: pure},
 		{path: "internal/gitlab/derive", floor: 6, nature: pure},
-		{path: "internal/gitlab/removal", floor: 6, nature: pure},
+		{path: "internal/gitlabchart/removal", floor: 6, nature: pure},
 		{path: "internal/gitlab/secretgen/secretsyml", floor: 6, nature: pure},
 		{path: "internal/gitlab/tableset", floor: 6, nature: pure},
 		{path: "internal/gitlab/version", floor: 6, nature: pure},
-		{path: "internal/gitops/applicationset", floor: 6, nature: pure},
+		{path: "internal/repo/applicationset", floor: 6, nature: pure},
 		{path: "internal/harbor/status", floor: 7, nature: pure},
 		{path: "internal/harbor/ownership", floor: 6, nature: mixed},
 		{path: "internal/kube/diff", floor: 6, nature: pure},
@@ -88,7 +88,7 @@ func table() []room {
 
 		{path: "internal/chart/pull", floor: 7, nature: effect},
 		{path: "internal/chart/schema", floor: 7, nature: pure},
-		{path: "internal/gitlab/binding", floor: 8, nature: pure},
+		{path: "internal/gitlabchart/binding", floor: 8, nature: pure},
 		{path: "internal/gitlab/rules", floor: 7, nature: pure},
 		{path: "internal/gitlab/secretgen", floor: 7, nature: pure},
 		{path: "internal/gitlab/status", floor: 7, nature: pure},
@@ -109,7 +109,7 @@ func table() []room {
 		}},
 
 		{path: "internal/chart/pull/once", floor: 8, nature: mixed},
-		{path: "internal/gitlab/settings", floor: 8, nature: pure},
+		{path: "internal/gitlabchart/settings", floor: 8, nature: pure},
 		{path: "internal/gitlab/decision", floor: 8, nature: pure},
 		{path: "internal/harbor/rules", floor: 8, nature: pure},
 		{path: "internal/kube/gitopscrds", floor: 8, nature: pure},

@@ -17,7 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/controller/orbit"
 	"github.com/portcullis-operator/portcullis/internal/controller/siphon"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )

@@ -25,7 +25,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabsecrets"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 const (

@@ -25,7 +25,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/kube/object"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/runtime/openapi"
 	"github.com/portcullis-operator/portcullis/internal/values"

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 )
 
 func TestServers(t *testing.T) {

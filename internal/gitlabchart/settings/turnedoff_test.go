@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/portcullis-operator/portcullis/internal/gitlab/settings"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/settings"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitlab/removal"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/removal"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
