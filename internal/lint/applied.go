@@ -157,3 +157,11 @@ func (c *Cluster) setNamespace(sent *unstructured.Unstructured, o Object, by *un
 		sent.SetNamespace(tools.Of(by).Destination().Namespace)
 	}
 }
+
+// Built is everything that some clusters get.
+type Built struct {
+	// Objects are sorted by their destination.
+	Objects []Applied
+	// Result has only the findings that say what is missing from the objects, or why an applier would refuse them.
+	Result *Result
+}

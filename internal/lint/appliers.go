@@ -27,7 +27,7 @@ func (e *Entry) UnavailablePaths() []string {
 
 // ReadsThisRepository reports whether the resource of an entry makes Argo CD read the repository that is being checked.
 func (e *Entry) ReadsThisRepository() bool {
-	return isArgoOwner(e.Document) && e.Parent == nil && e.snapshot.ReadByArgoCD(e.Object.Object["spec"])
+	return IsArgoOwner(e.Document) && e.Parent == nil && e.snapshot.ReadByArgoCD(e.Object.Object["spec"])
 }
 
 // Literal reports whether Flux applies the document of an entry without replacing its variables.
@@ -89,7 +89,7 @@ func (e *Entry) Scope() string {
 // ConflictScope is equal for entries whose owners can take an object from each other. Applications of different environments are in
 // different clusters already, wherever their files are.
 func (e *Entry) ConflictScope() string {
-	underArgoCD := isArgoOwner(e.Document) || isApplication(e.Applier())
+	underArgoCD := IsArgoOwner(e.Document) || isApplication(e.Applier())
 	if scope := e.Scope(); !underArgoCD || convention.Samples.In(scope) {
 		return scope
 	}
@@ -103,3 +103,6 @@ func NamespaceOf(u *unstructured.Unstructured, fallback string) string {
 
 // remote names the other API server that a resource applies to, and is empty for its own.
 func remote(owner *unstructured.Unstructured) string { return tools.APIServerOf(owner) }
+
+// Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
+func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }

@@ -3,6 +3,7 @@ package lint
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"slices"
 	"sync"
 
@@ -38,8 +39,10 @@ type Request struct {
 	Policies policy.Set
 	// Survey says that most releases will not be rendered.
 	Survey bool
-
-	entry *Entry
+	// Entry is that of the resource. It is nil outside a run.
+	Entry *Entry
+	// ChartFiles replace the files of the snapshot for its chart, unless they are nil.
+	ChartFiles fs.FS
 }
 
 // Outcome is what a Checker found for one release, or for a resource that has none.

@@ -24,6 +24,8 @@ type Check func(ctx context.Context, cluster *Cluster) error
 // Cluster is everything that one cluster gets. The one without a name holds the files that stand for themselves.
 type Cluster struct {
 	Name string
+	// Snapshot is the revision of the repository that it is made of.
+	Snapshot *repo.Snapshot
 	Target
 	Surroundings
 	// Entries are its documents and releases. A release whose chart is missing, or that does not render, is among them without objects.
@@ -42,13 +44,8 @@ type Cluster struct {
 	// AdmissionNotes are those of the Notes that say what an admission policy was not checked for.
 	AdmissionNotes []string
 
-	// leftOut has the folder of each warning that is not reported because nothing applies its file.
-	leftOut []string
-	// hidden are those of the Notes that say what a gap hid.
-	hidden   []string
-	assumed  assumptions
-	snapshot *repo.Snapshot
-	lines    memo.Map[string, []string]
+	assumed assumptions
+	lines   memo.Map[string, []string]
 }
 
 // Surroundings are all that the checks of a cluster know about the rest of the repository.
@@ -116,8 +113,8 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 	}
 }
 
-// collect sorts the objects of the entries into their API servers, and finds their owners.
-func (c *Cluster) collect(known *KnownCRDs) {
+// Collect sorts the objects of the entries into their API servers, and finds their owners.
+func (c *Cluster) Collect(known *KnownCRDs) {
 	c.APIServers = map[string]*APIServer{}
 	server := func(name string) *APIServer {
 		if c.APIServers[name] == nil {
@@ -173,11 +170,11 @@ func Each(ctx context.Context, entries []*Entry, do func(*Entry)) error {
 // LinesFrom returns the lines of a file from a position on, for checks of how a value is spelled. A file outside the repository has none.
 func (c *Cluster) LinesFrom(at repo.Position) []string {
 	lines := c.lines.Get(at.File, func() []string {
-		name, inside := c.snapshot.Inside(at.File)
+		name, inside := c.Snapshot.Inside(at.File)
 		if !inside {
 			return nil
 		}
-		text, _ := fs.ReadFile(c.snapshot.Files, name)
+		text, _ := fs.ReadFile(c.Snapshot.Files, name)
 		return strings.Split(string(text), "\n")
 	})
 	return lines[min(max(at.Line-1, 0), len(lines)):]

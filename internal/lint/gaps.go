@@ -8,12 +8,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -25,48 +23,6 @@ type Gap struct {
 	Anywhere  bool
 	// By is the resource that applies it, if one is known.
 	By object.ID
-}
-
-// buildGaps returns the builds of a cluster that failed.
-func buildGaps(snapshot *repo.Snapshot, cluster string) []Gap {
-	var out []Gap
-	for _, failed := range snapshot.Gaps() {
-		if failed.Cluster == cluster {
-			out = append(out, buildGap(failed))
-		}
-	}
-	return out
-}
-
-// unassignedGaps returns the releases that may be in any cluster.
-func unassignedGaps(documents []*repo.Document) []Gap {
-	var out []Gap
-	for _, d := range documents {
-		if r := d.OtherRelease; r != nil {
-			owner := "the release " + r.Name + " in " + d.File
-			out = append(out, Gap{Gap: references.ReleaseGap(owner, r.Namespace, []string{r.Name}, nil), Anywhere: true})
-		}
-		if repo.GroupOf(d.GetAPIVersion()) != groupKustomize || d.Built != nil && d.Built.Folder() != "" { // A build has its charts.
-			continue
-		}
-		for _, entry := range slices.Concat(values.MapsAt(d.Object, "helmCharts"), values.MapsAt(d.Object, "generators")) {
-			chart, namespace := values.StringAt(entry, "name"), cmp.Or(values.StringAt(d.Object, "namespace"), values.StringAt(entry, "namespace"))
-			names := []string{values.StringAt(entry, "releaseName"), chart}
-			out = append(out, Gap{Gap: references.ReleaseGap("Kustomize's chart "+chart, namespace, names, nil), Anywhere: true})
-		}
-	}
-	return out
-}
-
-func buildGap(failed build.Gap) Gap {
-	g := Gap{Gap: &references.Gap{Owner: failed.Name}}
-	if failed.Owner == nil {
-		return g
-	}
-	owner := failed.Owner.Unstructured()
-	g.By, g.Namespace = references.IDOf(owner, ""), flux.TargetNamespace(owner)
-	g.APIServer = failed.Owner.APIServer()
-	return g
 }
 
 // addGaps adds those of the cluster and of its entries that reach an API server.
@@ -88,7 +44,7 @@ func (x *Index) addGaps(at *APIServer) {
 		owners[references.IDOf(o.Object.Unstructured, "")] = o
 	}
 	for _, g := range c.Gaps {
-		if g.Anywhere || c.snapshot.Cluster(c.Name).APIServer(g.APIServer) == at.Name {
+		if g.Anywhere || c.Snapshot.Cluster(c.Name).APIServer(g.APIServer) == at.Name {
 			add(g.Gap, owners[g.By])
 		}
 	}
@@ -99,7 +55,7 @@ func (c *Cluster) isUnread(d *repo.Document) bool {
 	if d.Problem == nil || d.FailedBuild != "" || d.OtherRelease != nil {
 		return false
 	}
-	standsAlone := !c.Layout.Managed && !isSample(d.File)
+	standsAlone := !c.Layout.Managed && !IsSample(d.File)
 	return d.Built != nil || d.AppliedBy() != nil || standsAlone
 }
 
@@ -155,8 +111,8 @@ func (c *Cluster) Assume(g *references.Gap, what string) {
 	c.assumed.of[g.Owner] = append(c.assumed.of[g.Owner], what)
 }
 
-// gapNotes has a line for each gap that hides a finding.
-func (c *Cluster) gapNotes() []string {
+// GapNotes has a line for each gap that hides a finding.
+func (c *Cluster) GapNotes() []string {
 	const listed = 5
 	if len(c.assumed.of) == 0 {
 		return nil

@@ -52,11 +52,18 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 	return x
 }
 
+// FreeIndexes releases the memory of what IndexAt has made.
+func (c *Cluster) FreeIndexes() {
+	for _, at := range c.APIServers {
+		at.index = nil
+	}
+}
+
 // Causes returns the objects of the API server that something is provided by.
 func (x *Index) Causes(p references.Provided) []Object { return x.objects[p.By] }
 
 // BelowKustomization reports whether a file lies in or below the folder of a kustomization.
 func (c *Cluster) BelowKustomization(d *repo.Document) bool {
-	name, inside := c.snapshot.Inside(d.File)
-	return inside && above(c.snapshot.Files, name, konfig.RecognizedKustomizationFileNames()...) != ""
+	name, inside := c.Snapshot.Inside(d.File)
+	return inside && FolderAbove(c.Snapshot.Files, name, konfig.RecognizedKustomizationFileNames()...) != ""
 }

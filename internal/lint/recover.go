@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -21,9 +20,4 @@ func Guard(entries []*Entry, work func()) {
 		defer recoverAt(entries[0])
 	}
 	work()
-}
-
-func (c *Cluster) run(ctx context.Context, check Check) (err error) {
-	Guard(c.Entries, func() { err = check(ctx, c) })
-	return err
 }

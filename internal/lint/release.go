@@ -1,16 +1,10 @@
 package lint
 
 import (
-	"bytes"
 	"context"
-	"path"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
-	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -34,12 +28,11 @@ type Release struct {
 	// Rendered is nil if nothing was rendered.
 	Rendered *render.Result
 	// Check and Tools are what it was rendered with.
-	Check chartcheck.Release
-	Tools chartcheck.Tools
-
-	status RenderStatus
-	// render is the Outcome.Render that a survey left out, or nil.
-	render func(context.Context) (Outcome, error)
+	Check  chartcheck.Release
+	Tools  chartcheck.Tools
+	Status RenderStatus
+	// Deferred is the Outcome.Render that a survey left out, or nil.
+	Deferred func(context.Context) (Outcome, error)
 }
 
 // RenderStatus says whether a Flux, Argo CD or Kustomize release was rendered.
@@ -56,10 +49,10 @@ const (
 
 // RenderSkipped renders a release that a survey left out. It returns nil for any other, and for one that does not render.
 func (r *Release) RenderSkipped(ctx context.Context) *render.Result {
-	if r.render == nil {
+	if r.Deferred == nil {
 		return nil
 	}
-	o, err := r.render(ctx)
+	o, err := r.Deferred(ctx)
 	if err != nil { // A check of its cluster reports it.
 		return nil
 	}
@@ -75,25 +68,4 @@ func (r *Release) Rerender(ctx context.Context, c *chart.Chart, effective values
 		return nil, err
 	}
 	return &rendered, nil
-}
-
-// mayDeclareReleases is false only if the release certainly renders no others, which have inputs of their own.
-func (r *Release) mayDeclareReleases(cache *memo.Cache) bool {
-	if namesRelease(memo.Encode(r.Effective.Values())) {
-		return true
-	}
-	return memo.Value(cache, memo.Sum("names a release", r.Chart.Digest), func() (bool, bool) {
-		return slices.ContainsFunc(r.Chart.AllFiles(), func(file chart.File) bool {
-			ext := path.Ext(file.Name)
-			if ext == ".tgz" || ext == ".md" || path.Base(file.Name) == "values.schema.json" {
-				return false
-			}
-			return namesRelease(file.Data) || tools.IsTemplateOfRelease(file.Data)
-		}), true
-	})
-}
-
-func namesRelease(text []byte) bool {
-	has := func(part string) bool { return bytes.Contains(text, []byte(part)) }
-	return has(flux.GroupHelm+"/v") || (has(argocd.Group+"/v") && has(argocd.KindApplication.Name()))
 }

@@ -11,13 +11,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// groupKustomize is that of kustomization files.
-const groupKustomize = "kustomize.config.k8s.io"
+// GroupKustomize is that of kustomization files.
+const GroupKustomize = "kustomize.config.k8s.io"
 
 // Resource names the resource that a result is about.
 type Resource struct {
@@ -63,18 +62,6 @@ func (c Checkers) resource(d *unstructured.Unstructured) *Resource {
 	return &r
 }
 
-// belongsToOperator reports whether a document is a resource that is checked. A GitLab kind without an apiVersion is taken for one;
-// the names of the Harbor kinds, such as User, are those of many other things. A kustomization file is one only with its charts and its folder.
-func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bool {
-	version := d.GetAPIVersion()
-	if repo.GroupOf(version) == groupKustomize && d.Built == nil {
-		return false
-	}
-	sameKind := func(k schema.GroupVersionKind) bool { return k.Group == repo.GroupApps && k.Kind == d.GetKind() }
-	return repo.IsOperatorResource(&d.Unstructured) || slices.Contains(supported, d.GroupVersionKind()) ||
-		version == "" && slices.ContainsFunc(supported, sameKind)
-}
-
 // InNamespace returns a resource in the namespace that kubectl would put it into. The result shares content with the argument.
 func (c Checkers) InNamespace(u *unstructured.Unstructured) *unstructured.Unstructured {
 	metadata, ok := u.Object["metadata"].(map[string]any)
@@ -93,15 +80,6 @@ func (c Checkers) namespace(u *unstructured.Unstructured) string {
 		return u.GetNamespace()
 	}
 	return repo.DefaultNamespace
-}
-
-// unsupportedFault is the fault of a resource whose kind this build does not support.
-func unsupportedFault(gvk schema.GroupVersionKind, supported []schema.GroupVersionKind) finding.Fault {
-	field := "kind"
-	if slices.ContainsFunc(supported, func(k schema.GroupVersionKind) bool { return k.Kind == gvk.Kind }) {
-		field = "apiVersion"
-	}
-	return finding.Fault{Code: finding.KindUnknown, Field: field, Message: Unsupported(gvk, supported)}
 }
 
 // Unsupported names what the person may have meant: the kinds of the group, or, where it is missing, those of the same name.

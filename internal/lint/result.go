@@ -5,14 +5,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -51,13 +49,11 @@ type Entry struct {
 	Failure error
 	// LeftOver says that the repository shows what its clusters get, and that none of them gets the document.
 	LeftOver bool
+	// Surveyed says that its cluster was only surveyed, and not checked. Its findings are then mostly counted, not printed.
+	Surveyed bool
 
 	snapshot *repo.Snapshot
 	siblings siblings
-	// chartFiles replace the files of the snapshot for its chart, unless they are nil.
-	chartFiles fs.FS
-	// stage is that of its cluster. The findings of a survey are only counted.
-	stage stage
 }
 
 // State says how an entry counts when it has no error.
@@ -71,46 +67,6 @@ const (
 	// Unchanged releases have the same inputs in the base revision, or a survey left them out.
 	Unchanged
 )
-
-// Finding is a fault with its position.
-type Finding struct {
-	repo.Position
-	finding.Fault
-	// Fingerprint identifies it by cluster, resource, release, code, field and object. It depends on no file, line or wording.
-	Fingerprint string
-	// Topic is equal for findings at one position that say the same about different releases.
-	Topic string
-	// Late is set for an object that comes after one that needs it.
-	Late *Late
-	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
-	StaysWarning bool
-
-	// reported is the fault before it was traced through parent releases.
-	reported finding.Fault
-	// unmasked marks a finding of a survey. Hardly any is printed, so its secrets are removed only when Entry.Masked is asked.
-	unmasked bool
-}
-
-// Late is what a comparison needs to know of a wrong order.
-type Late struct {
-	Needed object.ID
-	// MessageIfNew replaces the message if no cluster has the object yet. It is not masked.
-	MessageIfNew string
-}
-
-// Reported returns the fault as its check gave it, before it was traced through parent releases.
-func (f Finding) Reported() finding.Fault { return f.reported }
-
-// Keys returns the ways to name what the finding is about: as a field, as a chart value, or as a field of a rendered object.
-func (f Finding) Keys() []string {
-	keys := []string{f.Field, f.Source.Path, f.reported.Field, f.reported.Source.Path, f.Object.Field}
-	for _, parent := range []string{".values.", ".valuesObject.", ".valuesInline."} {
-		if _, key, ok := strings.Cut(f.reported.Field, parent); ok {
-			keys = append(keys, key)
-		}
-	}
-	return keys
-}
 
 // Root returns the outermost entry: the one whose resource is written in the repository.
 func (e *Entry) Root() *Entry {
@@ -143,7 +99,7 @@ func (e *Entry) locate(f finding.Fault) repo.Located {
 	for at := e; at.Parent != nil; at = at.Parent {
 		f = at.inParent(f)
 	}
-	if inFile := f.Source.Name != "" && f.Source.Kind == ""; e.stage == surveyed && e.Document.Built != nil && !inFile {
+	if inFile := f.Source.Name != "" && f.Source.Kind == ""; e.Surveyed && e.Document.Built != nil && !inFile {
 		return repo.Located{Fault: f} // A position in an overlay takes another build.
 	}
 	return repo.Located{Position: e.snapshot.Locate(e.Document, f), Fault: f}
@@ -168,7 +124,7 @@ func (e *Entry) AddAt(found ...repo.Located) {
 }
 
 func (e *Entry) addAll(reported []finding.Fault, located []repo.Located) {
-	if e.stage != surveyed {
+	if !e.Surveyed {
 		e.mask(located)
 	}
 	for i, f := range located {
@@ -200,7 +156,7 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	}))
 	e.Findings = append(e.Findings, Finding{
 		Position: f.Position, Fault: f.Fault, Fingerprint: hex.EncodeToString(sum[:16]), Topic: field + "\x00" + message, reported: reported,
-		unmasked: e.stage == surveyed,
+		unmasked: e.Surveyed,
 	})
 }
 
@@ -209,7 +165,7 @@ func (e *Entry) fingerprintedCluster() string {
 	if e.Document.Built == nil && e.Document.ChartFolder == "" {
 		return ""
 	}
-	if repo.GroupOf(e.Document.GetAPIVersion()) == groupKustomize && e.Document.AppliedBy() == nil {
+	if repo.GroupOf(e.Document.GetAPIVersion()) == GroupKustomize && e.Document.AppliedBy() == nil {
 		return "" // So do those of the charts in an overlay that nothing applies.
 	}
 	return e.Cluster
@@ -220,7 +176,7 @@ func (e *Entry) RenderStatus() RenderStatus {
 	if e.Release == nil {
 		return NoRenderDue
 	}
-	return e.Release.status
+	return e.Release.Status
 }
 
 // Refused reports whether the entry has an error.
@@ -259,4 +215,18 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 		return (len(r.Missing) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
 	})
 	e.Add(faults...)
+}
+
+// Absent reports whether the entry stands for objects that are not known: a part that was not built, or a release that was not rendered.
+func (e *Entry) Absent() bool {
+	return e.Document.Problem != nil || e.Release != nil && e.Release.Rendered == nil
+}
+
+// UnreadValues are the values files of a chart that no known release installs.
+type UnreadValues struct {
+	Folder string
+	// Files are by environment: prod for values-prod.yaml.
+	Files map[string]string
+	// AppOfApps says that the chart renders Applications or HelmReleases.
+	AppOfApps bool
 }

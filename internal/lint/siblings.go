@@ -7,12 +7,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	gitremote "github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -36,30 +35,31 @@ func siblingsOf(r *Release) siblings {
 	return out
 }
 
-// renderedFacts finds what the releases above an entry render before what the repository has.
-type renderedFacts struct {
-	gitops.Facts
-	entry *Entry
-}
-
-func (f renderedFacts) Resource(group, kind, namespace, name string) map[string]any {
-	if group == argocd.Group && f.entry.Followed() && f.entry.Object.GetName() == name {
-		return f.entry.Object.Object
-	}
-	for e := f.entry; e != nil; e = e.Parent {
-		if u := e.siblings[siblingKey{group, kind, namespace, name}]; u != nil {
-			return u.Object
+// Children returns an entry for each resource that the entry's release renders, and that installs charts itself.
+func (e *Entry) Children(checkers Checkers) []*Entry {
+	installing, beside := gitops.Installing(Objects(e.Release.Manifest().Objects)), siblingsOf(e.Release)
+	out := make([]*Entry, len(installing))
+	for i, u := range installing {
+		if deploy.KindOf(u) == flux.KindHelmRelease && u.GetNamespace() == "" { // Its references start from where Helm puts it.
+			u = u.DeepCopy()
+			u.SetNamespace(e.Release.Key.Namespace)
+		}
+		out[i] = &Entry{
+			Cluster: e.Cluster, Document: e.Document, Parent: e, Resource: checkers.resource(u), Object: u, Surveyed: e.Surveyed,
+			snapshot: e.snapshot, siblings: beside,
 		}
 	}
-	return f.Facts.Resource(group, kind, namespace, name)
+	return out
 }
 
-func (f renderedFacts) Repository(url, ref string) (gitremote.Tree, error) {
-	tree, err := f.Facts.Repository(url, ref)
-	if err == nil && tree.Key == "" && f.entry != nil && f.entry.chartFiles != nil {
-		tree.Files = f.entry.chartFiles
+// Sibling returns an object that the nearest release above the entry renders, or nil. The entry may be nil.
+func (e *Entry) Sibling(group, kind, namespace, name string) *unstructured.Unstructured {
+	for at := e; at != nil; at = at.Parent {
+		if u := at.siblings[siblingKey{group, kind, namespace, name}]; u != nil {
+			return u
+		}
 	}
-	return tree, err
+	return nil
 }
 
 // inParent restates a finding as one of the release that renders the entry's resource, or the ConfigMap or Secret with the value.

@@ -18,19 +18,20 @@ import (
 
 // Revision is one state of a repository, with the options to check it.
 type Revision struct {
-	Snapshot *repo.Snapshot
-	Options  lint.Options
+	Snapshot  *repo.Snapshot
+	Options   lint.Options
+	Assembler Assembler
 	// CRDs are known to every cluster, in addition to those that it applies.
 	CRDs []*unstructured.Unstructured
 
-	fleet      *lint.Fleet
+	fleet      Fleet
 	signatures *memo.Map[*lint.Entry, signature]
 	targets    *memo.Map[string, memo.Digest]
 }
 
 func (r Revision) opened() Revision {
 	r.Options.Keep = true
-	r.fleet, r.signatures, r.targets = lint.NewFleet(r.Snapshot, r.Options), &memo.Map[*lint.Entry, signature]{}, &memo.Map[string, memo.Digest]{}
+	r.fleet, r.signatures, r.targets = r.Assembler.Open(r.Snapshot, r.Options), &memo.Map[*lint.Entry, signature]{}, &memo.Map[string, memo.Digest]{}
 	return r
 }
 

@@ -17,17 +17,18 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // Discover proposes a configuration: the clusters that start from a folder, and a cluster for each environment of a root chart.
 func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*Config, error) {
-	fleet := lint.NewFleet(snapshot, options)
-	if _, err := fleet.Survey(ctx); err != nil {
+	surveyed := fleet.New(snapshot, options)
+	if _, err := surveyed.Survey(ctx); err != nil {
 		return nil, err
 	}
-	result := fleet.Result()
+	result := surveyed.Result()
 	exclude, clusters := sampleFolders(snapshot, result), map[string]Cluster{}
 	result.Unread = slices.DeleteFunc(result.Unread, func(u lint.UnreadValues) bool { return lint.Below(u.Folder, exclude...) })
 	leftovers := snapshot.Leftovers()

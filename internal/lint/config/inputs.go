@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
@@ -33,11 +34,11 @@ func (c *Config) Inputs(ctx context.Context, files fs.FS, at repo.Location, path
 			if !lint.Below(c.path("."), name) {
 				folders = append(folders, name)
 			}
-		case excluded(name) || lint.OfChart(files, name):
+		case excluded(name) || fleet.OfChart(files, name):
 			widen, focus = true, append(focus, name)
 			continue
 		default:
-			widen = widen || lint.MayBeUsed(files, name, checkout)
+			widen = widen || fleet.MayBeUsed(files, name, checkout)
 		}
 		load, focus = append(load, p), append(focus, name)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/changechecks"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
@@ -29,6 +30,17 @@ type Revision interface {
 	Branch() string
 	// Gaps returns what cannot be compared with the work tree, as far as it was read.
 	Gaps() []uncloned.Gap
+}
+
+// assembler gives a comparison the functions of package fleet.
+type assembler struct{}
+
+func (assembler) FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
+	return fleet.FollowRendered(ctx, snapshot, options)
+}
+
+func (assembler) Open(snapshot *repo.Snapshot, options lint.Options) compare.Fleet {
+	return fleet.New(snapshot, options)
 }
 
 // lintChange returns the findings that are new since --base.
@@ -112,7 +124,7 @@ func (w *Workspace) loadRevisions(ctx context.Context, files fs.FS, paths []stri
 	if head.Options, err = w.lintOptions(ctx, head.Snapshot); err != nil {
 		return base, head, err
 	}
-	head.CRDs = w.crds
+	head.CRDs, head.Assembler = w.crds, assembler{}
 	if base, err = w.loadBase(ctx, files, head.Snapshot.Location, paths); err != nil {
 		return base, head, fmt.Errorf("--base: %w", err)
 	}
@@ -165,6 +177,7 @@ func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Loc
 		_, err := fs.Stat(files, name)
 		return name, inside && err == nil
 	}
+	out.Assembler = assembler{}
 	base := *w
 	base.Logf = func(string, ...any) {}
 	if name, ok := inBase(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); ok {

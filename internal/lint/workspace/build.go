@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 )
 
 // Build returns everything that the named clusters get from the paths, or that all of them get if none is named.
@@ -17,7 +18,7 @@ func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.
 	if err != nil {
 		return nil, err
 	}
-	built, err := lint.Build(ctx, snapshot, options, clusters)
+	built, err := fleet.Build(ctx, snapshot, options, clusters)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
@@ -68,7 +69,7 @@ func (w *Workspace) readCatalogue(dir string) (*chart.Catalogue, []chart.Problem
 }
 
 // gitopsChecker returns the checker of Flux, Argo CD and Kustomize releases.
-func (w *Workspace) gitopsChecker(ctx context.Context) lint.GitOps {
+func (w *Workspace) gitopsChecker(ctx context.Context) fleet.GitOps {
 	checker, from := schemas.NewChecker(), gitops.Charts{Limits: chart.DefaultLimits(), Folders: &gitops.Folders{}}
 	checker.Helm4 = true
 	if w.Puller != nil {
@@ -84,7 +85,7 @@ func (w *Workspace) gitopsChecker(ctx context.Context) lint.GitOps {
 			return nearby
 		}
 	}
-	return lint.GitOps{
+	return fleet.GitOps{
 		Tools: chartcheck.Tools{Schemas: checker, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
 		Charts: sync.OnceValues(func() (_ gitops.Charts, err error) {
 			if w.choosesCharts() {

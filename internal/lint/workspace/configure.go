@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -78,7 +79,7 @@ func (w *Workspace) withUsers(ctx context.Context, paths []string) ([]string, er
 }
 
 // loadWithUsers loads the paths and, if they need it, the repository around them with the focus on their users.
-func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, *lint.Focus, error) {
+func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Snapshot, *fleet.Focus, error) {
 	wider, err := w.withUsers(ctx, paths)
 	if err != nil {
 		return nil, nil, err
@@ -87,7 +88,7 @@ func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Sn
 	if err != nil || w.focus == nil {
 		return snapshot, nil, err
 	}
-	focus := lint.NewFocus(snapshot, w.focus)
+	focus := fleet.NewFocus(snapshot, w.focus)
 	if focus == nil {
 		snapshot, err = w.load(ctx, paths)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -69,11 +70,11 @@ func (w *Workspace) loadAll(ctx context.Context, paths []string) (*repo.Snapshot
 
 func (w *Workspace) followRendered(ctx context.Context, snapshot *repo.Snapshot) (*repo.Snapshot, error) {
 	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Roots: w.config.Roots(w.loaded), Cache: w.cache}
-	snapshot, err := lint.FollowRendered(ctx, snapshot, options)
+	snapshot, err := fleet.FollowRendered(ctx, snapshot, options)
 	if err != nil {
 		return nil, err
 	}
-	return lint.InflateCharts(ctx, snapshot, options)
+	return fleet.InflateCharts(ctx, snapshot, options)
 }
 
 // keepFormerRoots loads the new revision again if it no longer shows where a root of the base reads.

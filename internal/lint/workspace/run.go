@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/checks"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -32,7 +33,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
 	options.Overview = w.isOverview()
-	result, err := lint.NewFleet(snapshot, options).CheckPart(ctx, w.Shard, focus)
+	result, err := fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	if err == nil {
 		w.repeatable = result.Repeatable()
 		w.applyConfig(result, snapshot, true)
@@ -49,7 +50,7 @@ func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result,
 	if err != nil {
 		return nil, err
 	}
-	result, err := lint.Run(ctx, snapshot, lint.Options{
+	result, err := fleet.Run(ctx, snapshot, lint.Options{
 		Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded),
 	})
 	if err == nil {
@@ -71,7 +72,7 @@ func (w *Workspace) Kind(ctx context.Context, paths []string, kind string, check
 			documents = append(documents, d)
 		}
 	}
-	result, err := lint.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Documents: documents})
+	result, err := fleet.Run(ctx, snapshot, lint.Options{Checkers: checkers, Cluster: w.Target, Documents: documents})
 	if err == nil && len(result.Entries) == 0 {
 		err = fmt.Errorf("no %s found in %s", kind, strings.Join(paths, ", "))
 	}
@@ -101,7 +102,7 @@ func (w *Workspace) lintOptions(ctx context.Context, snapshot *repo.Snapshot) (l
 
 // targets adds to Target what the manifests of a snapshot install.
 func (w *Workspace) targets(snapshot *repo.Snapshot) func(cluster string) lint.Target {
-	return lint.WithInstalledAPIs(snapshot, lint.WithFlux(snapshot, w.Target))
+	return fleet.WithInstalledAPIs(snapshot, fleet.WithFlux(snapshot, w.Target))
 }
 
 // Target returns what is known about the API server of a cluster. Flags win over the configuration.

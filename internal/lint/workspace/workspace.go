@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -51,7 +52,7 @@ type Options struct {
 	KubeVersionSet, NoRender, Pull bool
 	AllWarnings                    bool
 	APIVersions, Policies, CRDs    []string
-	Shard                          lint.Shard
+	Shard                          fleet.Shard
 }
 
 // Workspace holds what the runs of one command share.

@@ -30,6 +30,10 @@ func separations() []separation {
 			except: []string{"internal/repo/applicationset", "internal/repo/argosource", "internal/repo/build", "internal/repo/remote"},
 			why:    "gitops knows releases, not line numbers",
 		},
+		{
+			from: []string{"internal/lint/checks", "internal/lint/changechecks"}, to: []string{"internal/lint/fleet", "internal/lint/config"},
+			why: "a check reads the model in internal/lint, however that was assembled",
+		},
 	}
 }
 

@@ -145,12 +145,13 @@ func table() []room {
 		{path: "internal/lint/argocdchecks", floor: 13, nature: pure},
 		{path: "internal/lint/admissionpolicy", floor: 13, nature: pure},
 		{path: "internal/lint/compare", floor: 13, nature: pure},
-		{path: "internal/lint/config", floor: 13, nature: pure},
+		{path: "internal/lint/fleet", floor: 13, nature: pure},
 		{path: "internal/lint/fluxchecks", floor: 13, nature: pure},
 		{path: "internal/lint/report", floor: 13, nature: pure},
 
 		{path: "internal/lint/changechecks", floor: 14, nature: pure},
 		{path: "internal/lint/checks", floor: 14, nature: pure},
+		{path: "internal/lint/config", floor: 14, nature: pure},
 		{path: "internal/harbor/plan", floor: 14, nature: mixed},
 
 		{path: "internal/controller/*", floor: 15, nature: mixed},
@@ -191,6 +192,7 @@ func sealedCones() []cone {
 		{root: "internal/gitlab/plan"},
 		{root: "internal/gitops"},
 		{root: "internal/lint"},
+		{root: "internal/lint/fleet"},
 		{root: "internal/cli", reaches: []string{"internal/harborclient", "internal/runtime/reconciler", "internal/runtime/refs"}},
 		{root: "cmd/portcullis", reaches: []string{"internal/chart/pull", "internal/harborclient", "internal/lint/diskcache", "internal/repo/gitfs", "internal/runtime/kubeconfig", "internal/runtime/reconciler", "internal/runtime/refs"}},
 	}

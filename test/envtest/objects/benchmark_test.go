@@ -23,6 +23,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/checks"
+	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -81,9 +82,9 @@ func BenchmarkShareOfARun(b *testing.B) {
 	for b.Loop() {
 		catalogue, _ := chart.OpenCatalogue(folder, chart.DefaultLimits())
 		snapshot := must(repo.Load(b.Context(), releases, []string{"."}, repo.Options{Location: repo.Location{Root: "."}}))
-		must(lint.Run(b.Context(), snapshot, lint.Options{
+		must(fleet.Run(b.Context(), snapshot, lint.Options{
 			Cluster: func(string) lint.Target { return lint.NewTarget("v1.37.2", nil) }, Checks: []lint.Check{timed}, CRDs: must(lint.NewKnownCRDs(nil)),
-			Checkers: lint.Checkers{lint.GitOps{
+			Checkers: lint.Checkers{fleet.GitOps{
 				Tools: chartcheck.Tools{Schemas: schema.NewChecker(), Renderer: render.NewInProcess()},
 				Charts: func() (gitops.Charts, error) {
 					return gitops.Charts{Catalogue: catalogue, Limits: chart.DefaultLimits()}, nil

@@ -1,4 +1,5 @@
-package lint
+// Package fleet assembles the clusters of package lint from a snapshot: it resolves and renders their releases, and runs the checks.
+package fleet
 
 import (
 	"context"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -17,7 +19,7 @@ import (
 
 // Fleet is the clusters of a snapshot. A shortcut chooses which of them to check and filters the result; it cannot change what a check sees.
 type Fleet struct {
-	options  Options
+	options  lint.Options
 	snapshot *repo.Snapshot
 	kinds    []schema.GroupVersionKind
 	// slots bounds the checks in progress, nested ones included.
@@ -25,10 +27,10 @@ type Fleet struct {
 	clusters map[string]*member
 	// documents end with the chart folders, and entries are those of each document.
 	documents []*repo.Document
-	entries   [][]*Entry
+	entries   [][]*lint.Entry
 	// charts are the folders whose Chart.yaml is among the documents.
 	charts map[string]bool
-	unread []UnreadValues
+	unread []lint.UnreadValues
 }
 
 // stage is how far the work on a cluster goes.
@@ -43,15 +45,19 @@ const (
 
 // member is a cluster with the indexes of its documents, and how many of them have not reached its stage yet.
 type member struct {
-	Cluster
+	lint.Cluster
 	resources *repo.Cluster
 	stage     stage
 	documents []int
 	left      atomic.Int64
+	// leftOut has the folder of each warning that is not reported because nothing applies its file.
+	leftOut []string
+	// hidden are those of the Notes that say what a gap hid.
+	hidden []string
 }
 
-// NewFleet sorts the documents of a snapshot into their clusters.
-func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
+// New sorts the documents of a snapshot into their clusters.
+func New(snapshot *repo.Snapshot, options lint.Options) *Fleet {
 	r := &Fleet{
 		options: options, snapshot: snapshot, kinds: options.Checkers.Kinds(), slots: make(chan struct{}, runtime.GOMAXPROCS(0)),
 		clusters: map[string]*member{}, charts: map[string]bool{},
@@ -75,21 +81,21 @@ func NewFleet(snapshot *repo.Snapshot, options Options) *Fleet {
 		}
 	}
 	r.documents = append(r.documents, charts...)
-	r.entries = make([][]*Entry, len(r.documents))
+	r.entries = make([][]*lint.Entry, len(r.documents))
 	layout, unassigned := layoutOf(snapshot), unassignedGaps(snapshot.Documents)
 	for i, d := range r.documents {
 		if r.clusters[d.Cluster] == nil {
 			gaps := append(buildGaps(snapshot, d.Cluster), unassigned...)
-			r.clusters[d.Cluster] = r.newMember(d.Cluster, Surroundings{gaps, layout.seenFrom(d.Cluster)})
+			r.clusters[d.Cluster] = r.newMember(d.Cluster, lint.Surroundings{Gaps: gaps, Layout: seenFrom(layout, d.Cluster)})
 		}
 		r.clusters[d.Cluster].documents = append(r.clusters[d.Cluster].documents, i)
 	}
 	return r
 }
 
-func (r *Fleet) newMember(name string, around Surroundings) *member {
-	c := &member{resources: r.snapshot.Cluster(name), Cluster: Cluster{
-		Name: name, Target: r.options.Cluster(name), Surroundings: around, Cache: r.options.Cache, snapshot: r.snapshot,
+func (r *Fleet) newMember(name string, around lint.Surroundings) *member {
+	c := &member{resources: r.snapshot.Cluster(name), Cluster: lint.Cluster{
+		Name: name, Target: r.options.Cluster(name), Surroundings: around, Cache: r.options.Cache, Snapshot: r.snapshot,
 	}}
 	if r.options.Policies != nil {
 		c.Policies = func(namespace string) policy.Set { return r.options.Policies(name, namespace) }
@@ -98,8 +104,8 @@ func (r *Fleet) newMember(name string, around Surroundings) *member {
 }
 
 // Survey finds the releases of every cluster with their charts and values, and returns the clusters by name. They have no APIServers yet.
-func (r *Fleet) Survey(ctx context.Context) (map[string]*Cluster, error) {
-	clusters := make(map[string]*Cluster, len(r.clusters))
+func (r *Fleet) Survey(ctx context.Context) (map[string]*lint.Cluster, error) {
+	clusters := make(map[string]*lint.Cluster, len(r.clusters))
 	for name, c := range r.clusters {
 		clusters[name] = &c.Cluster
 	}
@@ -163,17 +169,17 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	if c.stage != checked {
 		return nil
 	}
-	c.collect(r.options.CRDs)
+	c.Collect(r.options.CRDs)
 	for _, check := range r.options.Checks {
-		if err := c.run(ctx, check); err != nil {
+		var err error
+		lint.Guard(c.Entries, func() { err = check(ctx, &c.Cluster) })
+		if err != nil {
 			return err
 		}
 	}
-	c.hidden = c.gapNotes() // Only the rendered objects tell a name from a secret.
+	c.hidden = c.GapNotes() // Only the rendered objects tell a name from a secret.
 	c.Notes = append(c.Notes, c.hidden...)
-	for _, at := range c.APIServers {
-		at.index = nil
-	}
+	c.FreeIndexes()
 	if !r.options.Keep {
 		c.APIServers, c.Owners = nil, nil
 	}
@@ -184,7 +190,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 		}
 		e.LeftOver = c.Layout.Managed && c.isLeftOver(e) && !c.mayBeGenerated(e.Document)
 		r.skipLocked(e)
-		e.countUnrendered()
+		countUnrendered(e)
 		c.allowForOverlays(e)
 		c.leaveOutWarnings(e, r.options.Overview)
 		if e.Release != nil && !r.options.Keep {
@@ -195,7 +201,25 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 }
 
 // Result returns the entries of the clusters that were surveyed or checked.
-func (r *Fleet) Result() *Result {
+func (r *Fleet) Result() *lint.Result {
 	notes := r.notes(slices.Concat(r.chartNotes(), r.guessNotes(), r.placeholderNotes(), r.HelmNotes()))
-	return &Result{Entries: slices.Concat(r.entries...), Notes: notes, GapNotes: r.gapNotes(), Unread: r.unread}
+	return &lint.Result{Entries: slices.Concat(r.entries...), Notes: notes, GapNotes: r.gapNotes(), Unread: r.unread}
+}
+
+// Run checks every cluster of a snapshot.
+func Run(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*lint.Result, error) {
+	fleet := New(snapshot, options)
+	if err := fleet.Check(ctx, func(string) bool { return true }); err != nil {
+		return nil, err
+	}
+	return fleet.Result(), nil
+}
+
+// Revisit returns a cluster that was checked with Options.Keep, with its APIServers. It is nil for any other.
+func (r *Fleet) Revisit(name string) *lint.Cluster {
+	c := r.clusters[name]
+	if c == nil || c.stage != checked || !r.options.Keep {
+		return nil
+	}
+	return &c.Cluster
 }

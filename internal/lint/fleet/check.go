@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"context"
@@ -7,10 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -25,20 +26,20 @@ const (
 var errTimedOut = errors.New("check timed out")
 
 // document returns the entries of a document. An error ends the run.
-func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*Entry, error) {
-	e := NewEntry(r.snapshot, d, r.options.Checkers)
-	e.stage = r.clusters[d.Cluster].stage
+func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*lint.Entry, error) {
+	e := lint.NewEntry(r.snapshot, d, r.options.Checkers)
+	e.Surveyed = r.clusters[d.Cluster].stage == surveyed
 	switch {
 	case d.Problem != nil:
 		e.AddAt(*d.Problem)
 		if d.Problem.Severity == finding.Warning && e.Findings[0].Unchecked == "" {
-			e.State = Skipped
+			e.State = lint.Skipped
 		}
 	case !belongsToOperator(d, r.kinds):
 		// A second kind means that a separator is missing, so that one resource hides another.
 		e.AddAt(slices.DeleteFunc(d.Duplicates(), func(f repo.Located) bool { return f.Field != "kind" })...)
 		if len(e.Findings) == 0 {
-			e.State = Skipped
+			e.State = lint.Skipped
 			e.Add(d.DataFaults...)
 		}
 	case r.options.Checkers.For(d.GroupVersionKind()) == nil:
@@ -47,29 +48,29 @@ func (r *Fleet) document(ctx context.Context, d *repo.Document) ([]*Entry, error
 	default:
 		e.AddAt(d.Duplicates()...)
 		e.Object = r.options.Checkers.InNamespace(d.DeepCopy())
-		return r.resource(ctx, e, [][]*Entry{{e}})
+		return r.resource(ctx, e, [][]*lint.Entry{{e}})
 	}
-	return []*Entry{e}, nil
+	return []*lint.Entry{e}, nil
 }
 
 // resource returns a copy of an entry for each release of its resource, each followed by the entries of what it renders.
 // Levels are the resources at this depth and above.
-func (r *Fleet) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([]*Entry, error) {
+func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
 	outcomes, err := r.check(ctx, base)
 	if ctx.Err() != nil {
 		return nil, fmt.Errorf("interrupted: %w", ctx.Err())
 	}
-	if _, fatal := errors.AsType[*FatalError](err); fatal {
+	if _, fatal := errors.AsType[*lint.FatalError](err); fatal {
 		return nil, err
 	}
 	if errors.Is(err, errTimedOut) {
-		outcomes = []Outcome{{Faults: []finding.Fault{{Severity: finding.Warning, Code: finding.CheckFailed, Message: err.Error(), Unchecked: finding.TimedOut}}}}
+		outcomes = []lint.Outcome{{Faults: []finding.Fault{{Severity: finding.Warning, Code: finding.CheckFailed, Message: err.Error(), Unchecked: finding.TimedOut}}}}
 	} else if err != nil {
-		base.Failure, outcomes = err, []Outcome{{Faults: []finding.Fault{{Code: finding.CheckFailed, Message: err.Error()}}}}
+		base.Failure, outcomes = err, []lint.Outcome{{Faults: []finding.Fault{{Code: finding.CheckFailed, Message: err.Error()}}}}
 	}
-	var out []*Entry
+	var out []*lint.Entry
 	for _, o := range outcomes {
-		e := base.with(o.Release)
+		e := withRelease(base, o.Release)
 		switch {
 		case r.checkedByItself(e):
 			if len(o.Faults) == 0 || o.Release.Chart == nil {
@@ -77,17 +78,17 @@ func (r *Fleet) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([
 			}
 			e.Release = nil // What remains is about the resource itself.
 		case o.Render != nil:
-			e.State = Unchanged
+			e.State = lint.Unchanged
 			if o.Release.GitOps != nil {
-				o.Release.render = o.Render
+				o.Release.Deferred = o.Render
 			}
 		case r.options.NoRender, o.Release == nil, o.Release.GitOps == nil:
 		case o.Release.Rendered != nil:
-			o.Release.status = Rendered
+			o.Release.Status = lint.Rendered
 		default:
-			o.Release.status = Unrendered
+			o.Release.Status = lint.Unrendered
 		}
-		e.Add(e.belowUnknownValues(o.Faults)...)
+		e.Add(r.belowUnknownValues(e, o.Faults)...)
 		below, err := r.rendered(ctx, e, levels)
 		if err != nil {
 			return nil, err
@@ -99,8 +100,8 @@ func (r *Fleet) resource(ctx context.Context, base *Entry, levels [][]*Entry) ([
 
 // belowUnknownValues turns into warnings what the unknown values of an applier or a parent release may resolve. softenGuesses does so
 // below a chart that nothing installs.
-func (e *Entry) belowUnknownValues(faults []finding.Fault) []finding.Fault {
-	if finding.Refused(faults) && e.snapshot.MayGetValues(e.Document) {
+func (r *Fleet) belowUnknownValues(e *lint.Entry, faults []finding.Fault) []finding.Fault {
+	if finding.Refused(faults) && r.snapshot.MayGetValues(e.Document) {
 		faults = gitops.Provisional(faults, []string{"the Flux Kustomization that applies and patches it"})
 	}
 	for above := e.Parent; above != nil && !e.Guessed(); above = above.Parent {
@@ -109,30 +110,30 @@ func (e *Entry) belowUnknownValues(faults []finding.Fault) []finding.Fault {
 	return faults
 }
 
-func (e *Entry) with(release *Release) *Entry {
+func withRelease(e *lint.Entry, release *lint.Release) *lint.Entry {
 	out := *e
 	out.Release, out.Findings = release, slices.Clone(e.Findings)
 	return &out
 }
 
 // check resolves the releases of a resource, and renders those that the stage of its cluster needs.
-func (r *Fleet) check(ctx context.Context, e *Entry) ([]Outcome, error) {
+func (r *Fleet) check(ctx context.Context, e *lint.Entry) ([]lint.Outcome, error) {
 	r.slots <- struct{}{}
 	defer func() { <-r.slots }()
 	c := r.clusters[e.Cluster]
+	req := lint.Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, Survey: e.Surveyed, Entry: e}
 	if r.options.ChartFiles != nil {
-		e.chartFiles = r.options.ChartFiles(e)
+		req.ChartFiles = r.options.ChartFiles(e)
 	}
-	req := Request{Target: c.Target, Object: e.Object, Resources: c.resources, NoRender: r.options.NoRender, Survey: e.stage == surveyed, entry: e}
 	if c.Policies != nil && !req.Survey {
 		req.Policies = c.Policies(e.Object.GetNamespace())
 	}
 	timer := time.NewTimer(checkLimit)
 	defer timer.Stop()
-	return until(ctx, timer.C, func(ctx context.Context) ([]Outcome, error) {
+	return until(ctx, timer.C, func(ctx context.Context) ([]lint.Outcome, error) {
 		outcomes, err := r.options.Checkers.For(e.Object.GroupVersionKind()).Check(ctx, req)
 		for i := len(outcomes) - 1; i >= 0 && err == nil; i-- {
-			if o := outcomes[i]; o.Render != nil && r.needsRender(e.with(o.Release)) {
+			if o := outcomes[i]; o.Render != nil && r.needsRender(withRelease(e, o.Release)) {
 				timer.Reset(checkLimit) // An ApplicationSet may have thousands of releases.
 				outcomes[i], err = o.Render(ctx)
 			}
@@ -142,36 +143,24 @@ func (r *Fleet) check(ctx context.Context, e *Entry) ([]Outcome, error) {
 }
 
 // needsRender is true for a release without a chart too, whose render only says why.
-func (r *Fleet) needsRender(e *Entry) bool {
+func (r *Fleet) needsRender(e *lint.Entry) bool {
 	if e.Release.Chart == nil {
 		return true
 	}
 	if r.checkedByItself(e) {
 		return false
 	}
-	return e.stage == checked || e.Release.mayDeclareReleases(r.options.Cache)
+	return r.clusters[e.Cluster].stage == checked || mayDeclareReleases(e.Release, r.options.Cache)
 }
 
 // rendered checks the rendered resources of a release that install charts themselves. An app of apps often renders itself too.
-func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) ([]*Entry, error) {
+func (r *Fleet) rendered(ctx context.Context, parent *lint.Entry, levels [][]*lint.Entry) ([]*lint.Entry, error) {
 	if parent.Release == nil || parent.Release.GitOps == nil || parent.Release.Rendered == nil {
 		return nil, nil
 	}
-	var children []*Entry
-	beside := siblingsOf(parent.Release)
-	for _, u := range gitops.Installing(Objects(parent.Release.Manifest().Objects)) {
-		if deploy.KindOf(u) == flux.KindHelmRelease && u.GetNamespace() == "" { // Its references start from where Helm puts it.
-			u = u.DeepCopy()
-			u.SetNamespace(parent.Release.Key.Namespace)
-		}
-		name := r.options.Checkers.resource(u)
-		if !slices.ContainsFunc(slices.Concat(levels...), func(above *Entry) bool { return *above.Resource == *name }) {
-			children = append(children, &Entry{
-				Cluster: parent.Cluster, Document: parent.Document, Parent: parent, Resource: name, Object: u,
-				snapshot: r.snapshot, siblings: beside, stage: parent.stage,
-			})
-		}
-	}
+	children := slices.DeleteFunc(parent.Children(r.options.Checkers), func(child *lint.Entry) bool {
+		return slices.ContainsFunc(slices.Concat(levels...), func(above *lint.Entry) bool { return *above.Resource == *child.Resource })
+	})
 	if len(children) > 0 && len(levels) > maxDepth {
 		parent.Add(finding.Fault{
 			Severity: finding.Warning, Code: finding.RenderSkipped, Unchecked: "releases nested too deeply",
@@ -179,7 +168,7 @@ func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) 
 		})
 		return nil, nil
 	}
-	out := make([][]*Entry, len(children))
+	out := make([][]*lint.Entry, len(children))
 	err := parallel.Each(ctx, len(children), func(ctx context.Context, i int) (err error) {
 		out[i], err = r.resource(ctx, children[i], append(slices.Clip(levels), children))
 		return err
@@ -188,10 +177,10 @@ func (r *Fleet) rendered(ctx context.Context, parent *Entry, levels [][]*Entry) 
 }
 
 // until abandons a check at the deadline; it may run on until the program ends. A panic fails only its own resource.
-func until(ctx context.Context, deadline <-chan time.Time, check func(context.Context) ([]Outcome, error)) ([]Outcome, error) {
+func until(ctx context.Context, deadline <-chan time.Time, check func(context.Context) ([]lint.Outcome, error)) ([]lint.Outcome, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var outcomes []Outcome
+	var outcomes []lint.Outcome
 	ended := make(chan error, 1)
 	go func() {
 		var err error
@@ -211,4 +200,25 @@ func until(ctx context.Context, deadline <-chan time.Time, check func(context.Co
 	case <-deadline:
 		return nil, fmt.Errorf("%w after %dm", errTimedOut, checkLimit/time.Minute)
 	}
+}
+
+// belongsToOperator reports whether a document is a resource that is checked. A GitLab kind without an apiVersion is taken for one;
+// the names of the Harbor kinds, such as User, are those of many other things. A kustomization file is one only with its charts and its folder.
+func belongsToOperator(d *repo.Document, supported []schema.GroupVersionKind) bool {
+	version := d.GetAPIVersion()
+	if repo.GroupOf(version) == lint.GroupKustomize && d.Built == nil {
+		return false
+	}
+	sameKind := func(k schema.GroupVersionKind) bool { return k.Group == repo.GroupApps && k.Kind == d.GetKind() }
+	return repo.IsOperatorResource(&d.Unstructured) || slices.Contains(supported, d.GroupVersionKind()) ||
+		version == "" && slices.ContainsFunc(supported, sameKind)
+}
+
+// unsupportedFault is the fault of a resource whose kind this build does not support.
+func unsupportedFault(gvk schema.GroupVersionKind, supported []schema.GroupVersionKind) finding.Fault {
+	field := "kind"
+	if slices.ContainsFunc(supported, func(k schema.GroupVersionKind) bool { return k.Kind == gvk.Kind }) {
+		field = "apiVersion"
+	}
+	return finding.Fault{Code: finding.KindUnknown, Field: field, Message: lint.Unsupported(gvk, supported)}
 }

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"context"
@@ -13,11 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // byName checks a Thing as its name says.
-type byName struct{ Checker }
+type byName struct{ lint.Checker }
 
 func (byName) Kinds() []schema.GroupVersionKind {
 	return []schema.GroupVersionKind{{Group: "example.com", Version: "v1", Kind: "Thing"}}
@@ -25,7 +26,7 @@ func (byName) Kinds() []schema.GroupVersionKind {
 
 func (byName) Namespaced(string) bool { return true }
 
-func (byName) Check(ctx context.Context, req Request) ([]Outcome, error) {
+func (byName) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {
 	switch req.Object.GetName() {
 	case "fails":
 		return nil, errors.New("the disk is gone")
@@ -34,10 +35,10 @@ func (byName) Check(ctx context.Context, req Request) ([]Outcome, error) {
 	case "hangs":
 		<-ctx.Done()
 	}
-	return []Outcome{{Faults: []finding.Fault{{Code: finding.FieldInvalid, Field: "metadata.name", Message: "wrong"}}}}, nil
+	return []lint.Outcome{{Faults: []finding.Fault{{Code: finding.FieldInvalid, Field: "metadata.name", Message: "wrong"}}}}, nil
 }
 
-func things(t *testing.T, file string, names ...string) []*Entry {
+func things(t *testing.T, file string, names ...string) []*lint.Entry {
 	t.Helper()
 	var text []byte
 	for _, name := range names {
@@ -47,7 +48,7 @@ func things(t *testing.T, file string, names ...string) []*Entry {
 	if err != nil {
 		t.Fatal(err)
 	}
-	result, err := Run(t.Context(), snapshot, Options{Checkers: Checkers{byName{}}, Cluster: func(string) Target { return Target{} }})
+	result, err := Run(t.Context(), snapshot, lint.Options{Checkers: lint.Checkers{byName{}}, Cluster: func(string) lint.Target { return lint.Target{} }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +77,7 @@ func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
 	deadline, u := make(chan time.Time), &unstructured.Unstructured{}
 	close(deadline)
 	u.SetName("hangs")
-	check := func(ctx context.Context) ([]Outcome, error) { return byName{}.Check(ctx, Request{Object: u}) }
+	check := func(ctx context.Context) ([]lint.Outcome, error) { return byName{}.Check(ctx, lint.Request{Object: u}) }
 	if _, err := until(t.Context(), deadline, check); !errors.Is(err, errTimedOut) {
 		t.Errorf("got %v", err)
 	}
@@ -84,11 +85,11 @@ func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
 
 func TestAPanicOfAClusterCheckIsAFinding(t *testing.T) {
 	entries := things(t, "a.yaml", "first", "second")
-	cluster := &Cluster{Entries: entries}
-	if err := cluster.run(t.Context(), func(context.Context, *Cluster) error { panic("oops") }); err != nil {
+	cluster := &lint.Cluster{Entries: entries}
+	if err := cluster.run(t.Context(), func(context.Context, *lint.Cluster) error { panic("oops") }); err != nil {
 		t.Fatal(err)
 	}
-	err := Each(t.Context(), entries[1:], func(*Entry) { panic("oops") })
+	err := lint.Each(t.Context(), entries[1:], func(*lint.Entry) { panic("oops") })
 	for _, e := range entries {
 		if err != nil || e.Failure == nil || e.Findings[len(e.Findings)-1].Code != finding.CheckFailed {
 			t.Errorf("%s has the failure %v and the findings %v; error %v", e.Resource, e.Failure, e.Findings, err)

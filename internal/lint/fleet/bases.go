@@ -1,10 +1,11 @@
-package lint
+package fleet
 
 import (
 	"maps"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -35,7 +36,7 @@ func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 				out[d.Cluster] = map[string]bool{}
 			}
 			files = out[d.Cluster]
-		case d.AppliedBy() == nil && isSample(d.Built.Inputs[0]):
+		case d.AppliedBy() == nil && lint.IsSample(d.Built.Inputs[0]):
 			continue
 		}
 		for _, name := range d.Built.Inputs {
@@ -50,19 +51,19 @@ func overlaidFiles(documents []*repo.Document) map[string]map[string]bool {
 
 // allowForOverlays revises the findings about a base that nothing applies, since an overlay may complete it. Those of a file that a known
 // overlay uses are reported with that overlay. An Application is left alone: one in a base is often the root that is applied by hand.
-func (c *Cluster) allowForOverlays(e *Entry) {
+func (c *member) allowForOverlays(e *lint.Entry) {
 	d := e.Document
-	if len(e.Findings) == 0 || e.Failure != nil || !d.IsOfBareBase() || isArgoOwner(d) {
+	if len(e.Findings) == 0 || e.Failure != nil || !d.IsOfBareBase() || lint.IsArgoOwner(d) {
 		return
 	}
-	overlaid := c.Layout.overlaid[c.Name]
-	if file, _ := c.snapshot.Inside(d.Position("").File); overlaid[file] {
-		e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
-			file, _ := c.snapshot.Inside(f.File)
+	overlaid := c.Layout.Overlaid[c.Name]
+	if file, _ := c.Snapshot.Inside(d.Position("").File); overlaid[file] {
+		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+			file, _ := c.Snapshot.Inside(f.File)
 			return overlaid[file] || !slices.Contains(d.Built.Inputs, file)
 		})
 		if len(e.Findings) == 0 {
-			e.State = Skipped
+			e.State = lint.Skipped
 		}
 	}
 	for i := range e.Findings {
@@ -75,6 +76,6 @@ func (c *Cluster) allowForOverlays(e *Entry) {
 		}
 	}
 	if len(e.Findings) > 0 {
-		e.State = Checked
+		e.State = lint.Checked
 	}
 }

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"cmp"
@@ -10,13 +10,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // leaveOutWarnings drops the warnings that say nothing about a file that no cluster gets, and keeps their folders for the summary.
 // Errors stay, and so does what was not checked. An unknown field is wrong wherever a base is used later, so only an overview drops it.
-func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
+func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
 	if len(e.Findings) == 0 {
 		return
 	}
@@ -29,15 +30,15 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 			e.Findings[i].Minor = true
 		}
 	}
-	inBase := e.Document.IsOfUnappliedBase() && !isArgoOwner(e.Document)
-	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
+	inBase := e.Document.IsOfUnappliedBase() && !lint.IsArgoOwner(e.Document)
+	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
 		switch {
 		case f.Severity != finding.Warning, f.Unchecked != "", f.Code == finding.RenderFailed:
 			return false
 		case sample != "":
 			c.leftOut = append(c.leftOut, sample)
 		case inBase && isAboutPlaceholder(f.Code), inBase && overview && f.Code == finding.FieldUnknown,
-			c.Layout.leftovers[c.Name] && needsACluster(f.Code):
+			c.Layout.Leftovers[c.Name] && needsACluster(f.Code):
 			c.leftOut = append(c.leftOut, cmp.Or(c.Name, path.Dir(e.Document.File)))
 		default:
 			return false
@@ -48,16 +49,16 @@ func (c *Cluster) leaveOutWarnings(e *Entry, overview bool) {
 
 // isLeftOver reports whether an entry is of an overlay or a plain file that no cluster gets. A loose resource that leads to others,
 // such as an Application, is often applied by hand.
-func (c *Cluster) isLeftOver(e *Entry) bool {
+func (c *member) isLeftOver(e *lint.Entry) bool {
 	d := e.Document
 	isPlainFile := d.Built == nil && d.ChartFolder == "" && e.Applier() == nil
 	mayBeRoot := tools.IsResource(&d.Unstructured) && !isLeafOfFlux(d)
-	return c.Layout.leftovers[c.Name] || isPlainFile && !mayBeRoot
+	return c.Layout.Leftovers[c.Name] || isPlainFile && !mayBeRoot
 }
 
 // mayBeGenerated reports whether a plain file lies in a folder that the templated path of an ApplicationSet can match.
-func (c *Cluster) mayBeGenerated(d *repo.Document) bool {
-	return d.Built == nil && c.snapshot.MayBeGenerated(firstFile(c.snapshot, d))
+func (c *member) mayBeGenerated(d *repo.Document) bool {
+	return d.Built == nil && c.Snapshot.MayBeGenerated(firstFile(c.Snapshot, d))
 }
 
 // isLeafOfFlux reports whether a document is a release or an image automation of Flux. Neither leads to other files.
@@ -81,16 +82,16 @@ func needsACluster(code finding.Code) bool {
 
 // unusedPlace returns the folder or file that holds the document of an entry, if its place shows that no cluster gets it.
 // It is empty otherwise.
-func (c *Cluster) unusedPlace(e *Entry, overview bool) string {
-	file := firstFile(c.snapshot, e.Document)
+func (c *member) unusedPlace(e *lint.Entry, overview bool) string {
+	file := firstFile(c.Snapshot, e.Document)
 	switch {
 	case e.Applier() != nil:
 		return ""
-	case overview && c.Layout.unlisted[file]:
+	case overview && c.Layout.Unlisted[file]:
 		return file
 	case c.Layout.Managed:
 		return folderNamed(convention.Samples, file)
-	case overview && c.Layout.releasesOfItsOwn && e.Document.Built == nil:
+	case overview && c.Layout.ReleasesOfItsOwn && e.Document.Built == nil:
 		return folderNamed(convention.Fixtures, file) // Where no applier is known, the name is all the evidence.
 	}
 	return ""

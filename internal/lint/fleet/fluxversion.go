@@ -1,14 +1,15 @@
-package lint
+package fleet
 
 import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // WithFlux returns targets that also know the Flux which the documents of a snapshot install. A version that is set already wins.
-func WithFlux(snapshot *repo.Snapshot, target func(cluster string) Target) func(cluster string) Target {
+func WithFlux(snapshot *repo.Snapshot, target func(cluster string) lint.Target) func(cluster string) lint.Target {
 	installations := fluxInstallationsOf(snapshot.Documents)
-	return func(cluster string) Target {
+	return func(cluster string) lint.Target {
 		t := target(cluster)
 		found := installations.version(cluster)
 		if t.Flux.Exact || t.Flux.Minor > found.Minor {
@@ -33,7 +34,7 @@ func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
 			f.ofCluster[d.Cluster] = &flux.Evidence{}
 		}
 		f.ofCluster[d.Cluster].Add(d.Object)
-		if d.AppliedBy() == nil && !isSample(d.File) {
+		if d.AppliedBy() == nil && !lint.IsSample(d.File) {
 			f.unapplied.Add(d.Object)
 		}
 	}

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"bytes"
@@ -8,20 +8,15 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strings"
 
 	"sigs.k8s.io/kustomize/api/konfig"
 
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// Below reports whether a name is one of the paths, or lies below one.
-func Below(name string, paths ...string) bool {
-	return slices.ContainsFunc(paths, func(p string) bool { return p == "." || name == p || strings.HasPrefix(name, p+"/") })
-}
 
 // MayBeUsed reports whether an overlay, a chart or a release may use a file, so that it cannot be judged by itself.
 // Only in a Git checkout is a complete manifest worth a search for users.
@@ -30,7 +25,7 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 	if err != nil {
 		return false
 	}
-	if !isManifest(text) || above(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
+	if !isManifest(text) || lint.FolderAbove(files, name, append(konfig.RecognizedKustomizationFileNames(), "Chart.yaml")...) != "" {
 		return true
 	}
 	if !checkout {
@@ -42,25 +37,12 @@ func MayBeUsed(files fs.FS, name string, checkout bool) bool {
 
 // OfChart reports whether a file is a part of a chart that is not a manifest, even if it looks like one.
 func OfChart(files fs.FS, name string) bool {
-	folder := above(files, name, "Chart.yaml")
-	return folder != "" && (folder != "." || Below(name, "templates", "Chart.yaml"))
+	folder := lint.FolderAbove(files, name, "Chart.yaml")
+	return folder != "" && (folder != "." || lint.Below(name, "templates", "Chart.yaml"))
 }
 
 func isManifest(text []byte) bool {
 	return bytes.Contains(text, []byte("apiVersion")) && regexp.MustCompile(`(?m)^kind:|"kind"`).Match(text)
-}
-
-// above returns the nearest folder above a name that has one of the files, empty for none.
-func above(files fs.FS, name string, markers ...string) string {
-	for name != "." {
-		name = path.Dir(name)
-		for _, marker := range markers {
-			if _, err := fs.Stat(files, path.Join(name, marker)); err == nil {
-				return name
-			}
-		}
-	}
-	return ""
 }
 
 // Focus selects the entries that some paths of the repository have a part in.
@@ -106,15 +88,15 @@ func NewFocus(snapshot *repo.Snapshot, paths []string) *Focus {
 func (f *Focus) addWritten(p string, text []byte) {
 	type buildName struct{ cluster, by, firstInput string }
 	builds, traced := map[buildName][]*repo.Document{}, map[buildName]bool{}
-	inPath := func(name string) bool { return Below(name, p) }
+	inPath := func(name string) bool { return lint.Below(name, p) }
 	included := f.snapshot.FilesOfOverlays(p)
 	isUsed := func(name string) bool { return inPath(name) || included[name] }
 	reads := map[buildName]bool{} // The resources of a build share their inputs.
 	for _, d := range f.snapshot.Documents {
 		if d.Built == nil || len(d.Built.Inputs) == 0 {
 			name := f.name(d.Position("").File)
-			failedBuild := slices.ContainsFunc(d.Suspects, inPath) || d.Problem != nil && isKustomization(name) && Below(p, path.Dir(name))
-			f.documents[d] = f.documents[d] || failedBuild || Below(name, p) || d.FailedBuild != "" && included[name]
+			failedBuild := slices.ContainsFunc(d.Suspects, inPath) || d.Problem != nil && isKustomization(name) && lint.Below(p, path.Dir(name))
+			f.documents[d] = f.documents[d] || failedBuild || lint.Below(name, p) || d.FailedBuild != "" && included[name]
 			continue
 		}
 		id := buildName{d.Cluster, d.Built.BuiltBy, d.Built.Inputs[0]}
@@ -163,15 +145,15 @@ func (f *Focus) clusters(ctx context.Context, fleet *Fleet) (map[string]bool, er
 	return reached, err
 }
 
-func (f *Focus) has(e *Entry) bool {
+func (f *Focus) has(e *lint.Entry) bool {
 	if f.documents[e.Document] || f.uses(e) || f.uses(e.Parent) {
 		return true
 	}
-	return slices.ContainsFunc(e.Findings, func(found Finding) bool { return found.File != "" && f.named(f.name(found.File)) })
+	return slices.ContainsFunc(e.Findings, func(found lint.Finding) bool { return found.File != "" && f.named(f.name(found.File)) })
 }
 
 // uses reports whether the chart or the values of a release, or of one that renders it, come from the paths.
-func (f *Focus) uses(e *Entry) bool {
+func (f *Focus) uses(e *lint.Entry) bool {
 	if e == nil || e.Release == nil || e.Release.GitOps == nil {
 		return false
 	}
@@ -182,7 +164,7 @@ func (f *Focus) uses(e *Entry) bool {
 	return from.Files != nil && from.Label == nil && (f.hasChart(from.Path) || slices.ContainsFunc(from.ValuesFiles, f.named)) || f.uses(e.Parent)
 }
 
-func (f *Focus) named(name string) bool { return Below(path.Clean(name), f.paths...) }
+func (f *Focus) named(name string) bool { return lint.Below(path.Clean(name), f.paths...) }
 
 func (f *Focus) hasChart(folder string) bool {
 	return f.charts.Get(folder, func() bool { return f.inChart(folder, 0) })
@@ -191,7 +173,7 @@ func (f *Focus) hasChart(folder string) bool {
 // inChart reports whether a path is a part of a chart folder or of a dependency beside it. The values file of an environment is not.
 func (f *Focus) inChart(folder string, depth int) bool {
 	for _, p := range f.paths {
-		if Below(folder, p) || Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p) {
+		if lint.Below(folder, p) || lint.Below(p, folder) && !slices.Contains(slices.Collect(maps.Values(environments(f.snapshot.Files, folder))), p) {
 			return true
 		}
 	}

@@ -1,16 +1,17 @@
-package lint
+package fleet
 
 import (
 	"path"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // skipLocked reports a release as not checked, in place of the errors about a file of it that git-crypt has encrypted.
-func (r *Fleet) skipLocked(e *Entry) {
+func (r *Fleet) skipLocked(e *lint.Entry) {
 	for i, f := range e.Findings {
 		if name := r.lockedFile(e, f); name != "" {
 			e.Findings[i].Fault = repo.Locked(f.Fault, name)
@@ -19,7 +20,7 @@ func (r *Fleet) skipLocked(e *Entry) {
 }
 
 // lockedFile returns the encrypted file that an error is about, empty for none.
-func (r *Fleet) lockedFile(e *Entry, f Finding) string {
+func (r *Fleet) lockedFile(e *lint.Entry, f lint.Finding) string {
 	if f.Severity != finding.Error || e.Release == nil {
 		return ""
 	}

@@ -1,15 +1,16 @@
-package lint
+package fleet
 
 import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // WithInstalledAPIs returns targets that also serve the CRDs among the manifests of their cluster, so that a chart which asks for
 // them renders what it does there.
-func WithInstalledAPIs(snapshot *repo.Snapshot, target func(cluster string) Target) func(cluster string) Target {
+func WithInstalledAPIs(snapshot *repo.Snapshot, target func(cluster string) lint.Target) func(cluster string) lint.Target {
 	installed := map[string][]string{}
 	for _, d := range snapshot.Documents {
 		by := d.AppliedBy()
@@ -23,7 +24,7 @@ func WithInstalledAPIs(snapshot *repo.Snapshot, target func(cluster string) Targ
 			}
 		}
 	}
-	return func(cluster string) Target {
+	return func(cluster string) lint.Target {
 		t := target(cluster)
 		if len(installed[cluster]) > 0 {
 			all := slices.Concat(t.Capabilities.APIVersions, installed[cluster])

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"io/fs"
@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -15,34 +16,34 @@ var hedge = regexp.MustCompile(`; this (?:may change once|follows from the defau
 
 // skipUndeployedDefaults reports a chart as not checked, in place of the findings that only follow from defaults which nobody deploys.
 // Each finding stays with its entry, so that a change to that entry and an ignore still find it. Reports make one line of them.
-func (r *Fleet) skipUndeployedDefaults(e *Entry) {
+func (r *Fleet) skipUndeployedDefaults(e *lint.Entry) {
 	for i := range e.Findings {
 		f := &e.Findings[i]
 		if !r.lacksRealValues(e, *f) || !expectsValues(r.snapshot.Files, e.Document.ChartFolder) {
 			continue
 		}
 		reason := hedge.ReplaceAllString(f.Message, "")
-		f.Code, f.Unchecked, f.Remedy = finding.RenderSkipped, rootValuesUnknown, declareRoot
+		f.Code, f.Unchecked, f.Remedy = finding.RenderSkipped, lint.RootValuesUnknown, declareRoot
 		f.Message = "not checked: no known release installs the chart, and it fails with its default values: " + reason
 	}
 }
 
 // lacksRealValues reports whether a softened finding is about a value that is left open, rather than about one that is written.
-func (r *Fleet) lacksRealValues(e *Entry, f Finding) bool {
+func (r *Fleet) lacksRealValues(e *lint.Entry, f lint.Finding) bool {
 	failed := f.Code == finding.RenderFailed && f.Severity == finding.Warning && !f.OfTemplate
 	ofOpenField := slices.Contains([]finding.Code{finding.ReferenceMissing, finding.FieldInvalid, finding.ObjectInvalid}, f.Code)
-	incomplete := ofOpenField && f.Unchecked == rootValuesUnknown
+	incomplete := ofOpenField && f.Unchecked == lint.RootValuesUnknown
 	if !failed && !incomplete {
 		return false
 	}
 	name, _ := r.snapshot.Inside(f.File)
 	folder := e.Document.ChartFolder
-	ofChart := name == path.Join(folder, "Chart.yaml") || Below(name, path.Join(folder, "templates"))
+	ofChart := name == path.Join(folder, "Chart.yaml") || lint.Below(name, path.Join(folder, "templates"))
 	if failed && ofChart && e.Release != nil && len(e.Release.Missing) > 0 {
 		return true
 	}
 	line, _ := r.lineOf(f)
-	return Below(name, folder) && openLine.MatchString(line)
+	return lint.Below(name, folder) && openLine.MatchString(line)
 }
 
 // expectsValues reports whether a chart shows that its defaults are not what is deployed: it has the values files of environments, or
@@ -55,10 +56,4 @@ func expectsValues(files fs.FS, folder string) bool {
 	defaults, _ := values.DecodeFile(text) // Where it cannot be read, the release says so.
 	isSet := func(_ values.Path, v any) bool { return values.IsScalar(v) && v != nil && v != "" }
 	return len(text) > 0 && !values.Any(defaults, nil, isSet)
-}
-
-// OfUnknownRoot reports whether a finding only says that the real values of the chart at the Root of its entry are not known.
-func (f Finding) OfUnknownRoot() bool {
-	saysNothingElse := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
-	return saysNothingElse && f.Unchecked == rootValuesUnknown
 }

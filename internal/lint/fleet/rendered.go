@@ -1,16 +1,23 @@
-package lint
+package fleet
 
 import (
+	"bytes"
 	"context"
 	"io/fs"
+	"path"
 	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
@@ -19,13 +26,13 @@ import (
 
 // FollowRendered returns a snapshot that also has the Kustomize and directory sources of the Applications that charts render.
 // Those sources may hold further apps of apps.
-func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Options) (*repo.Snapshot, error) {
+func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
 	options.Policies, options.Progress = nil, nil
 	hasAppOfApps := slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool {
 		return d.ChartFolder != "" && gitops.InstallsCharts(snapshot.Files, d.ChartFolder)
 	})
 	// Beside a known root, a chart that nothing installs is a leftover.
-	hasRoot := len(options.Roots) > 0 || slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool { return isArgoOwner(d) && d.AppliedBy() != nil })
+	hasRoot := len(options.Roots) > 0 || slices.ContainsFunc(snapshot.Documents, func(d *repo.Document) bool { return lint.IsArgoOwner(d) && d.AppliedBy() != nil })
 	followed := 0
 	for range maxDepth {
 		options.Documents = slices.DeleteFunc(append([]*repo.Document{}, snapshot.Documents...), func(d *repo.Document) bool {
@@ -37,7 +44,7 @@ func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Option
 		if len(options.Documents)+len(options.Roots) == 0 || options.NoRender {
 			break
 		}
-		fleet := NewFleet(snapshot, options)
+		fleet := New(snapshot, options)
 		if _, err := fleet.Survey(ctx); err != nil {
 			return nil, err
 		}
@@ -54,8 +61,6 @@ func FollowRendered(ctx context.Context, snapshot *repo.Snapshot, options Option
 	return snapshot, nil
 }
 
-func isArgoOwner(d *repo.Document) bool { return argocd.IsOwner(deploy.KindOf(&d.Unstructured)) }
-
 // mayBeRootChart reports whether a chart may be an app of apps whose own values are the real ones.
 func mayBeRootChart(files fs.FS, folder string) bool {
 	return !convention.Samples.In(folder) && gitops.DeclaresReleases(files, folder) && len(environments(files, folder)) == 0
@@ -63,15 +68,10 @@ func mayBeRootChart(files fs.FS, folder string) bool {
 
 // mayRenderApplications spares most releases of Flux and Kustomize a second survey.
 func mayRenderApplications(d *repo.Document, hasAppOfApps bool) bool {
-	if isArgoOwner(d) || len(gitops.Installing([]*unstructured.Unstructured{&d.Unstructured})) == 0 {
-		return isArgoOwner(d)
+	if lint.IsArgoOwner(d) || len(gitops.Installing([]*unstructured.Unstructured{&d.Unstructured})) == 0 {
+		return lint.IsArgoOwner(d)
 	}
 	return hasAppOfApps || values.AnyString(d.Object, func(text string) bool { return strings.Contains(text, "argocd-apps") || text == "repoURL" })
-}
-
-// Followed reports whether the entry is that of a rendered Application or ApplicationSet whose sources are built.
-func (e *Entry) Followed() bool {
-	return e != nil && e.Parent != nil && e.snapshot.Follows(e.Object.Object)
 }
 
 func (r *Fleet) renderedApplications() []build.Rendered {
@@ -88,4 +88,25 @@ func (r *Fleet) renderedApplications() []build.Rendered {
 		out = append(out, rendered)
 	}
 	return out
+}
+
+// mayDeclareReleases is false only if the release certainly renders no others, which have inputs of their own.
+func mayDeclareReleases(r *lint.Release, cache *memo.Cache) bool {
+	if namesRelease(memo.Encode(r.Effective.Values())) {
+		return true
+	}
+	return memo.Value(cache, memo.Sum("names a release", r.Chart.Digest), func() (bool, bool) {
+		return slices.ContainsFunc(r.Chart.AllFiles(), func(file chart.File) bool {
+			ext := path.Ext(file.Name)
+			if ext == ".tgz" || ext == ".md" || path.Base(file.Name) == "values.schema.json" {
+				return false
+			}
+			return namesRelease(file.Data) || tools.IsTemplateOfRelease(file.Data)
+		}), true
+	})
+}
+
+func namesRelease(text []byte) bool {
+	has := func(part string) bool { return bytes.Contains(text, []byte(part)) }
+	return has(flux.GroupHelm+"/v") || (has(argocd.Group+"/v") && has(argocd.KindApplication.Name()))
 }

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
@@ -43,7 +44,7 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	read, given := valuesFiles(slices.Concat(r.entries...)), valuesFiles(slices.Concat(r.entries[:first]...))
 	for i, d := range charts {
 		for _, e := range entries[i] { // A values file that a release gives to another chart has the keys of that chart.
-			e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool { return f.Code == finding.UnknownValue && given[f.reported.Source.Name] })
+			e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.UnknownValue && given[f.Reported().Source.Name] })
 		}
 		if entries[i] != nil && !r.nameUnread(entries[i][0], read) && covered[d.ChartFolder] {
 			entries[i] = nil
@@ -58,7 +59,7 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 // installed are the folders whose charts a release installs.
 type installed map[string]bool
 
-func (i installed) add(entries []*Entry) {
+func (i installed) add(entries []*lint.Entry) {
 	for _, e := range entries {
 		if e.Release == nil || e.Release.GitOps == nil {
 			continue
@@ -71,15 +72,15 @@ func (i installed) add(entries []*Entry) {
 
 // checkedByItself reports whether a chart that nothing installs only passes on another chart of the run without values,
 // or a root chart, whose real values are known.
-func (r *Fleet) checkedByItself(e *Entry) bool {
+func (r *Fleet) checkedByItself(e *lint.Entry) bool {
 	if e.Parent == nil || !e.Guessed() || e.Release == nil {
 		return false
 	}
 	folder := e.Release.GitOps.Chart.Path
-	return e.Release.GitOps.AsItIs && r.charts[folder] || slices.ContainsFunc(r.options.Roots, func(root RootChart) bool { return root.Folder == folder })
+	return e.Release.GitOps.AsItIs && r.charts[folder] || slices.ContainsFunc(r.options.Roots, func(root lint.RootChart) bool { return root.Folder == folder })
 }
 
-func valuesFiles(entries []*Entry) map[string]bool {
+func valuesFiles(entries []*lint.Entry) map[string]bool {
 	out := map[string]bool{}
 	for _, e := range entries {
 		if e.Release != nil {

@@ -1,15 +1,16 @@
-package lint
+package fleet
 
 import (
 	"context"
 
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
 // InflateCharts returns a snapshot in which the builds whose objects depend on those of their helmCharts have seen them. A name prefix,
 // for one, changes the references of a manifest to the Service of a chart.
-func InflateCharts(ctx context.Context, snapshot *repo.Snapshot, options Options) (*repo.Snapshot, error) {
+func InflateCharts(ctx context.Context, snapshot *repo.Snapshot, options lint.Options) (*repo.Snapshot, error) {
 	options.Policies, options.Progress, options.Roots, options.Checks, options.Keep = nil, nil, nil, nil, true
 	options.Documents = nil
 	inflations := map[*repo.Document]*build.Inflation{}

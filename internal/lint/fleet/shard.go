@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"cmp"
@@ -6,14 +6,16 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // Shard is part Index, from 1, of Count parts that together hold every entry once. The zero value is the whole.
 type Shard struct{ Index, Count int }
 
 // CheckPart checks the clusters of a shard that a focus reaches, and reports on the entries of that focus. A nil focus has all entries.
-func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*Result, error) {
-	chosen, wanted := r.clustersOf(shard), func(*Entry) bool { return true }
+func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*lint.Result, error) {
+	chosen, wanted := r.clustersOf(shard), func(*lint.Entry) bool { return true }
 	if focus != nil {
 		reached, err := focus.clusters(ctx, r)
 		if err != nil {
@@ -28,8 +30,8 @@ func (r *Fleet) CheckPart(ctx context.Context, shard Shard, focus *Focus) (*Resu
 	if focus == nil && shard.Count <= 1 {
 		return r.Result(), nil
 	}
-	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *Entry) bool { return !chosen[e.Cluster] || !wanted(e) })
-	return &Result{Entries: entries, Notes: r.notes(nil), GapNotes: r.gapNotes()}, nil
+	entries := slices.DeleteFunc(slices.Concat(r.entries...), func(e *lint.Entry) bool { return !chosen[e.Cluster] || !wanted(e) })
+	return &lint.Result{Entries: entries, Notes: r.notes(nil), GapNotes: r.gapNotes()}, nil
 }
 
 // clustersOf deals out whole clusters, the largest first.

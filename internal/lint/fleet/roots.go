@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"bytes"
@@ -12,32 +12,15 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
-// RootChart is a chart folder that is installed into a cluster from outside the repository.
-type RootChart struct {
-	Cluster, Folder string
-	gitops.Install
-}
-
-// UnreadValues are the values files of a chart that no known release installs.
-type UnreadValues struct {
-	Folder string
-	// Files are by environment: prod for values-prod.yaml.
-	Files map[string]string
-	// AppOfApps says that the chart renders Applications or HelmReleases.
-	AppOfApps bool
-}
-
-const (
-	rootValuesUnknown finding.Cause = "values of a root chart not known"
-	declareRoot       string        = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), or exclude it`
-)
+const declareRoot = `list the chart under rootCharts in .portcullis.yaml ("portcullis init" writes the file), or exclude it`
 
 // rootDocument returns the resource of a root chart, nil where the snapshot does not have the chart.
-func (r *Fleet) rootDocument(root RootChart) *repo.Document {
+func (r *Fleet) rootDocument(root lint.RootChart) *repo.Document {
 	file := path.Join(root.Folder, "Chart.yaml")
 	if _, err := fs.Stat(r.snapshot.Files, file); err != nil {
 		return nil
@@ -48,9 +31,6 @@ func (r *Fleet) rootDocument(root RootChart) *repo.Document {
 	root.Declare(&d.Unstructured)
 	return d
 }
-
-// Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
-func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
 
 // environments returns the values files beside a chart's values.yaml, by environment.
 func environments(files fs.FS, folder string) map[string]string {
@@ -90,9 +70,9 @@ func templatesReadingFiles(files fs.FS, folder string) (all []byte) {
 }
 
 // nameUnread adds to the entry of a chart a finding for each values file that no release has read, and reports whether it did.
-func (r *Fleet) nameUnread(e *Entry, read map[string]bool) bool {
+func (r *Fleet) nameUnread(e *lint.Entry, read map[string]bool) bool {
 	d := e.Document
-	unread := UnreadValues{Folder: d.ChartFolder, Files: environments(r.snapshot.Files, d.ChartFolder)}
+	unread := lint.UnreadValues{Folder: d.ChartFolder, Files: environments(r.snapshot.Files, d.ChartFolder)}
 	if maps.DeleteFunc(unread.Files, func(_, file string) bool { return read[file] }); len(unread.Files) == 0 {
 		return false
 	}
@@ -103,7 +83,7 @@ func (r *Fleet) nameUnread(e *Entry, read map[string]bool) bool {
 	}
 	for _, file := range slices.Sorted(maps.Values(unread.Files)) {
 		e.AddAt(repo.Located{Position: repo.Position{File: r.snapshot.Display(file), Line: 1, Column: 1}, Fault: finding.Fault{
-			Severity: finding.Warning, Code: finding.ValuesFileUnused, Unchecked: rootValuesUnknown, Remedy: declareRoot,
+			Severity: finding.Warning, Code: finding.ValuesFileUnused, Unchecked: lint.RootValuesUnknown, Remedy: declareRoot,
 			Message: path.Base(file) + " is not checked: no known release installs the chart with it",
 		}})
 	}
@@ -111,20 +91,20 @@ func (r *Fleet) nameUnread(e *Entry, read map[string]bool) bool {
 }
 
 // softenGuesses turns into warnings the errors that other values of a root chart could resolve.
-func (r *Fleet) softenGuesses(e *Entry) {
+func (r *Fleet) softenGuesses(e *lint.Entry) {
 	for i := range e.Findings {
 		f := &e.Findings[i]
 		// The check of the chart itself allows for missing values already, except in rendered objects.
 		inObject := f.Code == finding.ObjectInvalid || f.Object != finding.Object{}
 		if f.Severity == finding.Error && e.Failure == nil && (e.Parent != nil || inObject) && !r.writtenOut(e, *f) {
 			f.Message = f.Text() + "; this follows from the default values of chart " + e.Document.ChartFolder
-			f.Severity, f.Unchecked, f.Remedy = finding.Warning, rootValuesUnknown, declareRoot
+			f.Severity, f.Unchecked, f.Remedy = finding.Warning, lint.RootValuesUnknown, declareRoot
 		}
 	}
 }
 
 // writtenOut reports whether a finding stands at a literal that no environment is expected to replace.
-func (r *Fleet) writtenOut(e *Entry, f Finding) bool {
+func (r *Fleet) writtenOut(e *lint.Entry, f lint.Finding) bool {
 	name, _ := r.snapshot.Inside(f.File)
 	folder := e.Document.ChartFolder
 	if f.NeedsMoreValues() || f.Code == finding.RenderFailed || name == path.Join(folder, "Chart.yaml") {
@@ -137,10 +117,10 @@ func (r *Fleet) writtenOut(e *Entry, f Finding) bool {
 	if !found {
 		return false
 	}
-	if !Below(name, folder) || f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":") {
+	if !lint.Below(name, folder) || f.Code == finding.SchemaViolation && !strings.Contains(name, "templates/") && strings.HasSuffix(line, ":") {
 		return true
 	}
-	ofChart := f.reported.Field == "" || e.Release != nil && f.reported.Field == e.Release.GitOps.Fields.Spec
+	ofChart := f.Reported().Field == "" || e.Release != nil && f.Reported().Field == e.Release.GitOps.Fields.Spec
 	return !ofChart && !openLine.MatchString(line)
 }
 
@@ -148,7 +128,7 @@ func (r *Fleet) writtenOut(e *Entry, f Finding) bool {
 var openLine = regexp.MustCompile(`\{\{|:\s*(""|''|null|~|[|>]-?)?\s*(#.*)?$`)
 
 // lineOf returns the line that a finding stands at.
-func (r *Fleet) lineOf(f Finding) (string, bool) {
+func (r *Fleet) lineOf(f lint.Finding) (string, bool) {
 	name, _ := r.snapshot.Inside(f.File)
 	text, _ := fs.ReadFile(r.snapshot.Files, name)
 	lines := strings.Split(string(text), "\n")
@@ -159,11 +139,11 @@ func (r *Fleet) lineOf(f Finding) (string, bool) {
 }
 
 // countUnrendered makes sure that a release which was not rendered, and has no error, does not pass.
-func (e *Entry) countUnrendered() {
-	if e.RenderStatus() != Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f Finding) bool { return f.Unchecked != "" }) {
+func countUnrendered(e *lint.Entry) {
+	if e.RenderStatus() != lint.Unrendered || e.Refused() || slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Unchecked != "" }) {
 		return
 	}
-	i := slices.IndexFunc(e.Findings, func(f Finding) bool { return f.Code == finding.RenderFailed })
+	i := slices.IndexFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.RenderFailed })
 	if i < 0 {
 		i = len(e.Findings)
 		e.Add(finding.Fault{
@@ -174,6 +154,6 @@ func (e *Entry) countUnrendered() {
 	f := &e.Findings[i]
 	f.Unchecked = finding.DependsOnCluster
 	if e.Guessed() && e.Parent == nil {
-		f.Unchecked, f.Remedy = rootValuesUnknown, declareRoot
+		f.Unchecked, f.Remedy = lint.RootValuesUnknown, declareRoot
 	}
 }

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -31,7 +32,7 @@ func (r *Fleet) unfollowed() []string {
 	}
 	slices.Sort(out)
 	return slices.DeleteFunc(slices.Compact(out), func(folder string) bool {
-		return slices.ContainsFunc(r.unread, func(unread UnreadValues) bool { return unread.Folder == folder })
+		return slices.ContainsFunc(r.unread, func(unread lint.UnreadValues) bool { return unread.Folder == folder })
 	})
 }
 

@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"cmp"
@@ -12,36 +12,29 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Built is everything that some clusters get.
-type Built struct {
-	// Objects are sorted by their destination.
-	Objects []Applied
-	// Result has only the findings that say what is missing from the objects, or why an applier would refuse them.
-	Result *Result
-}
-
 // Build builds and renders the named destinations, or all if none is named. It runs no checks across a cluster.
-func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destinations []string) (*Built, error) {
+func Build(ctx context.Context, snapshot *repo.Snapshot, options lint.Options, destinations []string) (*lint.Built, error) {
 	byFolder := clustersByFolder(snapshot, destinations)
 	leftovers := slices.DeleteFunc(snapshot.Leftovers(), func(name string) bool { return slices.Contains(destinations, name) || byFolder[name] })
 	wanted := func(name string) bool { return len(destinations) == 0 || slices.Contains(destinations, name) }
 	var (
 		lock    sync.Mutex
-		objects = map[string][]Applied{}
+		objects = map[string][]lint.Applied{}
 		known   = map[string]bool{}
-		related = map[*Entry]bool{}
+		related = map[*lint.Entry]bool{}
 		loose   []string
 	)
-	options.Checks = []Check{func(_ context.Context, c *Cluster) error {
-		applied := slices.DeleteFunc(c.Applied(), func(a Applied) bool { return c.isLooseRelease(a.Source.Entry) })
+	options.Checks = []lint.Check{func(_ context.Context, c *lint.Cluster) error {
+		applied := slices.DeleteFunc(c.Applied(), func(a lint.Applied) bool { return isLooseRelease(c, a.Source.Entry) })
 		lock.Lock()
 		defer lock.Unlock()
 		objects[c.Name] = applied
 		for _, e := range c.Entries {
-			if c.isLooseRelease(e) {
+			if isLooseRelease(c, e) {
 				loose = append(loose, e.Document.File)
 				continue
 			}
@@ -53,7 +46,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		return nil
 	}}
 	options.Keep = true
-	fleet := NewFleet(snapshot, options)
+	fleet := New(snapshot, options)
 	mayApply := fleet.mayApplyTo(destinations)
 	if err := fleet.Check(ctx, func(name string) bool { return (mayApply(name) || byFolder[name]) && !slices.Contains(leftovers, name) }); err != nil {
 		return nil, err
@@ -64,7 +57,7 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 		}
 	}
 	delete(known, "") // It counts only if it gets objects.
-	built := &Built{Result: fleet.Result()}
+	built := &lint.Built{Result: fleet.Result()}
 	const listed = 5
 	if len(destinations) == 0 && len(loose) > 0 {
 		built.Result.Notes = append(built.Result.Notes, "HelmReleases left out because nothing applies their files: "+finding.List(slices.Compact(loose), listed))
@@ -80,16 +73,16 @@ func Build(ctx context.Context, snapshot *repo.Snapshot, options Options, destin
 	for _, a := range all {
 		known[a.Destination] = true
 	}
-	built.Objects = slices.DeleteFunc(slices.Clone(all), func(a Applied) bool { return !wanted(a.Destination) })
+	built.Objects = slices.DeleteFunc(slices.Clone(all), func(a lint.Applied) bool { return !wanted(a.Destination) })
 	for _, name := range destinations {
-		if !known[name] && !built.addFolder(name, all, related) {
+		if !known[name] && !addFolder(built, name, all, related) {
 			return nil, fmt.Errorf("cluster %q not found; available: %q", name, slices.Sorted(maps.Keys(known)))
 		}
 	}
-	slices.SortStableFunc(built.Objects, func(a, b Applied) int { return cmp.Compare(a.Destination, b.Destination) })
-	built.Result.Entries = slices.DeleteFunc(built.Result.Entries, func(e *Entry) bool { return !related[e] })
+	slices.SortStableFunc(built.Objects, func(a, b lint.Applied) int { return cmp.Compare(a.Destination, b.Destination) })
+	built.Result.Entries = slices.DeleteFunc(built.Result.Entries, func(e *lint.Entry) bool { return !related[e] })
 	for _, e := range built.Result.Entries {
-		e.onlyGaps()
+		onlyGaps(e)
 	}
 	return built, nil
 }
@@ -109,7 +102,7 @@ func clustersByFolder(snapshot *repo.Snapshot, names []string) map[string]bool {
 }
 
 // addFolder adds what is built from a folder as a cluster of that name, and reports whether anything is.
-func (b *Built) addFolder(name string, all []Applied, related map[*Entry]bool) (found bool) {
+func addFolder(b *lint.Built, name string, all []lint.Applied, related map[*lint.Entry]bool) (found bool) {
 	for _, e := range b.Result.Entries {
 		if name != "" && e.Document.StartsFrom(name) {
 			related[e], found = true, true
@@ -125,7 +118,7 @@ func (b *Built) addFolder(name string, all []Applied, related map[*Entry]bool) (
 }
 
 // isLooseRelease reports whether an entry comes from a HelmRelease in a file that nothing applies, beside others that something does.
-func (c *Cluster) isLooseRelease(e *Entry) bool {
+func isLooseRelease(c *lint.Cluster, e *lint.Entry) bool {
 	d := e.Document
 	isPlainFile := c.Name == "" && d.Built == nil && d.AppliedBy() == nil
 	return c.Layout.Managed && isPlainFile && deploy.KindOf(&d.Unstructured) == flux.KindHelmRelease
@@ -133,22 +126,17 @@ func (c *Cluster) isLooseRelease(e *Entry) bool {
 
 // mayApplyTo chooses the clusters that may send objects to the destinations. Argo CD can do so from any.
 func (r *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
-	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, isArgoOwner)
+	argo := len(r.options.Roots) > 0 || slices.ContainsFunc(r.documents, lint.IsArgoOwner)
 	return func(cluster string) bool {
 		named := slices.ContainsFunc(destinations, func(name string) bool { return name == cluster || strings.HasPrefix(name, cluster+"/") })
 		return len(destinations) == 0 || argo || cluster == "" || named
 	}
 }
 
-// Absent reports whether the entry stands for objects that are not known: a part that was not built, or a release that was not rendered.
-func (e *Entry) Absent() bool {
-	return e.Document.Problem != nil || e.Release != nil && e.Release.Rendered == nil
-}
-
 // onlyGaps removes the warnings about objects that are complete, and names what an incomplete release was rendered without.
-func (e *Entry) onlyGaps() {
-	explains := func(f Finding) bool { return f.Severity == finding.Error || f.Unchecked != "" }
-	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool { return !explains(f) && e.Document.Problem == nil })
+func onlyGaps(e *lint.Entry) {
+	explains := func(f lint.Finding) bool { return f.Severity == finding.Error || f.Unchecked != "" }
+	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool { return !explains(f) && e.Document.Problem == nil })
 	switch {
 	case e.Release == nil, slices.ContainsFunc(e.Findings, explains):
 	case e.Release.Rendered == nil:

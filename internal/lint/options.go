@@ -1,10 +1,11 @@
-// Package lint checks the documents of a repository and returns one result. It knows no product: the kinds come from Checkers.
+// Package lint is the model that checks read and write: clusters with their entries, objects, owners, gaps and findings.
+// Package fleet assembles it. Neither knows a product: the kinds come from Checkers.
 package lint
 
 import (
-	"context"
 	"io/fs"
 
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/policy"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -39,11 +40,8 @@ type Options struct {
 	Progress func()
 }
 
-// Run checks every cluster of a snapshot.
-func Run(ctx context.Context, snapshot *repo.Snapshot, options Options) (*Result, error) {
-	fleet := NewFleet(snapshot, options)
-	if err := fleet.Check(ctx, func(string) bool { return true }); err != nil {
-		return nil, err
-	}
-	return fleet.Result(), nil
+// RootChart is a chart folder that is installed into a cluster from outside the repository.
+type RootChart struct {
+	Cluster, Folder string
+	gitops.Install
 }

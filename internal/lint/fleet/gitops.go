@@ -1,4 +1,4 @@
-package lint
+package fleet
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // GitOps is the Checker of Flux HelmReleases, Argo CD Applications, kustomization files and chart folders.
@@ -33,36 +34,36 @@ func (GitOps) Namespaced(kind string) bool {
 }
 
 // Check resolves every chart that a resource installs. A finding of the resource itself concerns each of its releases.
-func (k GitOps) Check(ctx context.Context, req Request) ([]Outcome, error) {
+func (k GitOps) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, error) {
 	charts, err := k.Charts()
 	if err != nil {
 		return nil, err
 	}
-	releases, own := gitops.ReleasesUnder(req.Flux, req.Object, renderedFacts{req.Resources, req.entry})
+	releases, own := gitops.ReleasesUnder(req.Flux, req.Object, renderedFacts{req.Resources, req.Entry, req.ChartFiles})
 	if len(releases) == 0 {
-		return []Outcome{{Faults: own}}, nil
+		return []lint.Outcome{{Faults: own}}, nil
 	}
 	request := gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
 		Flux: req.Flux, ForOwner: true,
 	}
-	found, out := make([]gitops.Outcome, len(releases)), make([]Outcome, len(releases))
+	found, out := make([]gitops.Outcome, len(releases)), make([]lint.Outcome, len(releases))
 	for i, release := range releases {
 		found[i] = release.Resolve(ctx, k.Cache, charts, request)
-		render := func(ctx context.Context) (Outcome, error) {
+		render := func(ctx context.Context) (lint.Outcome, error) {
 			checked, err := found[i].Before(found[i+1:]).Check(ctx)
 			// Only a failure is put down to the patch. Values that are not known would also turn every loss into a warning.
-			if patch := req.valuesPatch(); err == nil && patch != "" && valuesMayRepair(checked) {
+			if patch := valuesPatch(req.Entry); err == nil && patch != "" && valuesMayRepair(checked) {
 				checked, err = release.Lacking("the encrypted patch "+patch).Resolve(ctx, k.Cache, charts, request).Before(found[i+1:]).Check(ctx)
 			}
 			if err != nil {
-				return Outcome{}, err
+				return lint.Outcome{}, err
 			}
 			found[i].Rendered = checked.Rendered
 			violations, err := checkPolicies(ctx, checked, req)
-			return Outcome{Release: releaseOf(checked), Faults: slices.Concat(checked.Faults, own, violations)}, err
+			return lint.Outcome{Release: releaseOf(checked), Faults: slices.Concat(checked.Faults, own, violations)}, err
 		}
-		out[i] = Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
+		out[i] = lint.Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
 	}
 	return out, nil
 }
@@ -73,15 +74,15 @@ func valuesMayRepair(o gitops.Outcome) bool {
 }
 
 // valuesPatch returns a patch that may set values of a written resource and was not applied, or nothing.
-func (r Request) valuesPatch() string {
-	if r.entry == nil || r.entry.Parent != nil || r.entry.Document.Built == nil {
+func valuesPatch(e *lint.Entry) string {
+	if e == nil || e.Parent != nil || e.Document.Built == nil {
 		return ""
 	}
-	return r.entry.Document.Built.ValuesPatch
+	return e.Document.Built.ValuesPatch
 }
 
 // checkPolicies applies the policies that cover a release. The operator's kinds apply them as their webhook does.
-func checkPolicies(ctx context.Context, o gitops.Outcome, req Request) ([]finding.Fault, error) {
+func checkPolicies(ctx context.Context, o gitops.Outcome, req lint.Request) ([]finding.Fault, error) {
 	if len(req.Policies.Policies) == 0 {
 		return nil, nil
 	}
@@ -89,15 +90,15 @@ func checkPolicies(ctx context.Context, o gitops.Outcome, req Request) ([]findin
 	return o.CheckPolicies(ctx, req.Policies, req.Object, nil)
 }
 
-func releaseOf(o gitops.Outcome) *Release {
-	return &Release{
+func releaseOf(o gitops.Outcome) *lint.Release {
+	return &lint.Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
 		Effective: o.Effective.ForOwner(), Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
 	}
 }
 
 // Schema returns the JSON schema of a resource with the values of its chart.
-func (k GitOps) Schema(ctx context.Context, req Request) (map[string]any, error) {
+func (k GitOps) Schema(ctx context.Context, req lint.Request) (map[string]any, error) {
 	u := req.Object
 	if u.Object["spec"] == nil && u.Object["helmCharts"] == nil {
 		return nil, fmt.Errorf("the values of a %s depend on its chart; name a file with one: -f FILE", u.GetKind())
