@@ -114,7 +114,7 @@ func describe(files []File, limits Limits) (*Chart, error) {
 	}
 	meta, err := load(files[i : i+1])
 	if err != nil {
-		return nil, problem(ErrUnreadable, "its Chart.yaml is not valid: %v", err)
+		return nil, notLoaded("its Chart.yaml is not valid", err)
 	}
 	return &Chart{
 		Ref:        Ref{Name: meta.Metadata.Name, Version: meta.Metadata.Version},
@@ -162,7 +162,7 @@ func (c *Chart) Helm() (*helmchart.Chart, error) {
 	}
 	loaded, err := load(files)
 	if err != nil {
-		return nil, problem(ErrUnreadable, "chart %s cannot be loaded: %v", c.Ref, err)
+		return nil, notLoaded(fmt.Sprintf("chart %s cannot be loaded", c.Ref), err)
 	}
 	return loaded, nil
 }

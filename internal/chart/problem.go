@@ -32,6 +32,8 @@ type Problem struct {
 	Sentence string
 	// Cause is one of the Err values of this package.
 	Cause error
+	// OfDefaults and OfDependencies say that Helm refuses a values.yaml, or what Chart.yaml says about dependencies.
+	OfDefaults, OfDependencies bool
 }
 
 // Error returns the entry and the sentence.
@@ -121,4 +123,11 @@ func (e *NotFoundError) Error() string {
 	default:
 		return fmt.Sprintf("chart %s not found; there are no charts", e.Ref)
 	}
+}
+
+// notLoaded returns the problem for an error of Helm's loader, whose words alone tell which part it refuses.
+func notLoaded(what string, err error) *Problem {
+	p := problem(ErrUnreadable, "%s: %v", what, err)
+	p.OfDefaults, p.OfDependencies = strings.Contains(err.Error(), "values.yaml"), strings.Contains(err.Error(), "dependenc")
+	return p
 }

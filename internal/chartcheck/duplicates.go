@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -33,7 +34,8 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 		if !adds && len(repeats) > 0 {
 			continue
 		}
-		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, fmt.Sprintf("chart %s: %s (%s)", r.Chart.Ref, w.Text, w.Template))
+		f := Fault(finding.Warning, finding.FieldDuplicate, r.Fields.Spec, DuplicateMessage(r.Chart.Ref, w.Text, w.Template))
+		f.Template, f.Subject = w.Template, w.Object.String()
 		out, others = append(out, f), append(others, 0)
 	}
 	for i, n := range others {
@@ -41,6 +43,11 @@ func (r Release) duplicateKeys(rendered render.Result) []finding.Fault {
 		out[i] = out[i].AndOthers(n)
 	}
 	return out
+}
+
+// DuplicateMessage returns the message for the text of a warning about a template.
+func DuplicateMessage(of chart.Ref, text, template string) string {
+	return fmt.Sprintf("chart %s: %s (%s)", of, text, template)
 }
 
 // duplicatesOf returns the warnings about duplicate keys. Those of hooks come last, since Flux may accept a hook and refuses the others.

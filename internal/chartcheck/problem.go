@@ -18,6 +18,8 @@ type problem struct {
 	code     finding.Code
 	// text is the reason; template is the one that said it, or that rendered the object.
 	text, template string
+	// noMapAt is that of render.Error.
+	noMapAt string
 	// field is where it lies when no value is found: the spec as a whole, or the version.
 	field string
 	// traceable says that a written value may be behind it.
@@ -52,7 +54,10 @@ func (r Release) problems(tools Tools, err error) []problem {
 	if !ok {
 		return []problem{{severity: finding.Warning, code: finding.RenderSkipped, field: r.Fields.Spec, text: "not rendered, so the templates are not checked: " + err.Error()}}
 	}
-	one := problem{severity: finding.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, paths: e.Paths, unparsable: e.Unparsable}
+	one := problem{
+		severity: finding.Error, code: CodeOf(e), template: e.Template, field: r.Fields.Spec, text: e.Text, noMapAt: e.NoMapAt,
+		paths: e.Paths, unparsable: e.Unparsable,
+	}
 	switch e.Kind {
 	case render.Failed:
 		return r.refusals(tools, one)

@@ -1,11 +1,11 @@
 package chartcheck
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -90,8 +90,7 @@ func (t *trace) locate(ctx context.Context, problems []problem) bool {
 			continue
 		}
 		if m, ok := t.mismatched[culprit.String()]; ok && one.said == "" { // A chart that refuses a value says why.
-			text, _, _ := strings.Cut(one.text, ": looks for ")
-			one.text = m.String() + ": " + text
+			one.text = m.String() + ": " + cmp.Or(one.noMapAt, one.text)
 		}
 		t.faults = append(t.faults, one.fault(t.release, t.release.Effective.Origin(culprit)))
 		culprits = append(culprits, culprit)

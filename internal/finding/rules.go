@@ -71,8 +71,12 @@ type Fault struct {
 	Expected Expectation
 	// Suggestion is the field of a CRD that an unknown one resembles.
 	Suggestion string
-	// Template is the template in which a render failed.
-	Template string
+	// Template is the template in which a render failed, or that has a duplicate key. Subject names the object with that key.
+	Template, Subject string
+	// OfDefaults and OfDependencies say which part of a chart keeps it from being used: its values.yaml, or a dependency.
+	OfDefaults, OfDependencies bool
+	// SharedCause is equal for findings that one edit resolves, although their messages start differently. Reports fold them.
+	SharedCause string
 	// Others counts the further problems that the finding stands for.
 	Others int
 	// DependsOnInstall marks what Flux refuses only in a release that it installed with server-side apply.

@@ -58,9 +58,13 @@ func (r Release) Unchecked(err error, withoutChart Values) []finding.Fault {
 		why.Remedy = `run "git lfs pull"`
 	} else if problem, ok := errors.AsType[*chart.Problem](err); ok {
 		why = chartcheck.Fault(finding.Error, finding.ChartFault, r.Fields.Chart, "the chart cannot be used: "+problem.Sentence)
+		why.OfDefaults, why.OfDependencies = problem.OfDefaults, problem.OfDependencies
 	}
 	if errors.Is(err, chart.ErrUnavailable) {
 		why = chartcheck.Fault(finding.Error, finding.ChartNotFound, r.Fields.Chart, err.Error())
+	}
+	if _, ok := errors.AsType[dependencyError](err); ok {
+		why.OfDependencies = true
 	}
 	return append([]finding.Fault{why}, withoutChart.Faults...)
 }

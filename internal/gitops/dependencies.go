@@ -33,7 +33,7 @@ func (c Charts) withDependencies(ctx context.Context, from Source, opened *chart
 		}
 		sub, err := c.dependency(ctx, from, loaded, i)
 		if err != nil {
-			return nil, asDependency(err, d.Name, opened.Ref.Name)
+			return nil, dependencyError{asDependency(err, d.Name, opened.Ref.Name)}
 		}
 		if added[sub.Ref] {
 			continue
@@ -45,10 +45,15 @@ func (c Charts) withDependencies(ctx context.Context, from Source, opened *chart
 	}
 	complete, err := chart.FromFiles(files, c.Limits)
 	if err != nil {
-		return nil, fmt.Errorf("add the dependencies: %w", err)
+		return nil, dependencyError{fmt.Errorf("add the dependencies: %w", err)}
 	}
 	return complete, nil
 }
+
+// dependencyError marks why a chart cannot be completed with its dependencies.
+type dependencyError struct{ error }
+
+func (e dependencyError) Unwrap() error { return e.error }
 
 func asDependency(err error, dependency, parent string) error {
 	if missing, ok := errors.AsType[*UnreadError](err); ok {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -28,9 +29,12 @@ func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
 	version, _, _ := strings.Cut(c.Ref.Version, "+")
 	for i, f := range faults {
 		switch {
-		case f.Code == finding.FieldDuplicate && len(checked.Missing) == 0 && r.refusesDuplicate(c, *checked.Rendered, f):
-			faults[i].Severity, faults[i].Remedy = finding.Error, "set it only once"
-			faults[i].Message = strings.Replace(f.Message, "and the last value is used", "which Flux refuses", 1)
+		case f.Code == finding.FieldDuplicate && len(checked.Missing) == 0:
+			if w, refused := r.refusedDuplicate(c, *checked.Rendered, f); refused {
+				f.Severity, f.Remedy = finding.Error, "set it only once"
+				f.Message = chartcheck.DuplicateMessage(c.Ref, w.WithEffect("which Flux refuses"), w.Template)
+				faults[i] = chartcheck.Masked([]finding.Fault{f.AndOthers(f.Others)}, checked.Effective, r.Key.Name, r.Key.Namespace, c.Ref.Name)[0]
+			}
 		case f.Code == finding.ObjectInvalid && len(r.Chart.ValuesFiles) > 0 && strings.Contains(f.Message, version+valuesFilesSuffix):
 			faults[i].Message += "; with valuesFiles, Flux appends " + valuesFilesSuffix + " to the chart version"
 			faults[i].Field, faults[i].Remedy = r.Fields.Chart+".spec.valuesFiles", `the template needs | replace "+" "_"`
@@ -39,18 +43,18 @@ func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
 	return faults
 }
 
-// refusesDuplicate reports whether the object of a finding certainly fails in the Kustomize step with which helm-controller labels
-// every object. A patch may remove the key first, and a key that overrides one of a YAML merge is no duplicate there.
-func (r Release) refusesDuplicate(c *chart.Chart, rendered render.Result, f finding.Fault) bool {
+// refusedDuplicate returns the warning behind a finding, if its object certainly fails in the Kustomize step with which helm-controller
+// labels every object. A patch may remove the key first, and a key that overrides one of a YAML merge is no duplicate there.
+func (r Release) refusedDuplicate(c *chart.Chart, rendered render.Result, f finding.Fault) (render.Warning, bool) {
 	i := slices.IndexFunc(rendered.Warnings, func(w render.Warning) bool {
-		return w.Reason == render.DuplicateKey && strings.Contains(f.Message, w.Text)
+		return w.Reason == render.DuplicateKey && w.Template == f.Template && w.Object.String() == f.Subject
 	})
 	if i < 0 || len(r.PostRender.Steps) > 0 {
-		return false
+		return render.Warning{}, false
 	}
 	isHook := slices.ContainsFunc(rendered.Hooks, func(h render.Hook) bool { return object.RefOf(h.Object) == rendered.Warnings[i].Object })
 	merges := slices.ContainsFunc(c.AllFiles(), func(file chart.File) bool {
 		return strings.Contains(file.Name, "templates/") && strings.Contains(string(file.Data), "<<:")
 	})
-	return !merges && (!isHook || r.PostRender.HooksForCertain)
+	return rendered.Warnings[i], !merges && (!isHook || r.PostRender.HooksForCertain)
 }

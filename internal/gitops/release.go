@@ -164,7 +164,7 @@ func (l *layers) unreadFile(field, file, reason, remedy string) {
 	l.lacks("file " + file)
 	l.faults = append(l.faults, finding.Fault{
 		Severity: finding.Warning, Code: finding.ReferenceMissing, Field: field, Unchecked: "values file not available", Remedy: remedy,
-		Message: fmt.Sprintf("file %q is not checked: %s", file, reason),
+		Message: fmt.Sprintf("file %q is not checked: %s", file, reason), SharedCause: reason, // One unknown source hides all its values files.
 	})
 }
 

@@ -18,6 +18,8 @@ type Finding struct {
 	Topic string
 	// Late is set for an object that comes after one that needs it.
 	Late *Late
+	// Involves names the owners and the object that the finding of a wrong order speaks of.
+	Involves []string
 	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
 	StaysWarning bool
 

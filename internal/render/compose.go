@@ -153,8 +153,12 @@ func duplicateWarning(doc document, ref object.Ref) Warning {
 	for i, d := range doc.duplicates {
 		keys[i], places[i] = d.key, fmt.Sprintf("key %s on %s", d.key, d.line)
 	}
-	return Warning{
-		Reason: DuplicateKey, Template: doc.template, Object: ref, Keys: keys,
-		Text: fmt.Sprintf("%s sets a key twice, and the last value is used: %s", ref, strings.Join(places, ", ")),
-	}
+	w := Warning{Reason: DuplicateKey, Template: doc.template, Object: ref, Keys: keys, Places: strings.Join(places, ", ")}
+	w.Text = w.WithEffect("and the last value is used")
+	return w
+}
+
+// WithEffect returns the text of a DuplicateKey that says what follows from it.
+func (w Warning) WithEffect(effect string) string {
+	return fmt.Sprintf("%s sets a key twice, %s: %s", w.Object, effect, w.Places)
 }

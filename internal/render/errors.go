@@ -36,6 +36,8 @@ type Error struct {
 	Template string
 	// Text says in plain words what is wrong; several lines where the chart wrote several.
 	Text string
+	// NoMapAt is the place with which Text begins, if the template reads a field there from a value that is not a map.
+	NoMapAt string
 	// Paths are the values that the template reads where it failed, as far as it names them, the nearest first.
 	Paths []values.Path
 	// KubeVersions is the range that Chart.yaml demands, where the cluster's version is outside it.

@@ -47,7 +47,8 @@ func explain(err error) *Error {
 	}
 	outer, inner := frames[0], frames[len(frames)-1]
 	inner.expr = fromRoot(inner.expr, outer.file)
-	return &Error{Kind: Template, Template: outer.file, Text: where(outer, inner) + plain(cause), Cause: err}
+	place := where(outer, inner)
+	return &Error{Kind: Template, Template: outer.file, Text: place + plain(cause), NoMapAt: noMapAt(place, cause), Cause: err}
 }
 
 // where says in which place of which template a cause lies, as seen from the template that was being rendered.

@@ -5,16 +5,30 @@ import "strings"
 // plain says a cause of the template engine in words for somebody who does not know Go. A cause it does not know is
 // passed on with the names of types replaced. Values that the engine quotes are dropped where it is known to quote them.
 func plain(cause string) string {
-	function := ""
-	if rest, ok := strings.CutPrefix(cause, "error calling "); ok {
-		if name, inner, ok := strings.Cut(rest, ": "); ok {
-			function, cause = name+": ", inner
-		}
-	}
+	function, cause := withoutFunction(cause)
 	if said, ok := known(cause); ok {
 		return function + said
 	}
 	return function + typesInWords(cause)
+}
+
+// withoutFunction splits off the function that failed, as "name: ".
+func withoutFunction(cause string) (function, inner string) {
+	if rest, ok := strings.CutPrefix(cause, "error calling "); ok {
+		if name, inner, ok := strings.Cut(rest, ": "); ok {
+			return name + ": ", inner
+		}
+	}
+	return "", cause
+}
+
+// noMapAt returns Error.NoMapAt for a cause of the template engine at a place.
+func noMapAt(place, cause string) string {
+	function, inner := withoutFunction(cause)
+	if at, isExpression := strings.CutSuffix(place+function, ": "); isExpression && strings.HasPrefix(inner, "can't evaluate field ") {
+		return at
+	}
+	return ""
 }
 
 // known translates the causes that come up in practice.

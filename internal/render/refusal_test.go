@@ -61,7 +61,7 @@ func TestRefusals(t *testing.T) {
 		},
 		"a value below text": {
 			template("b: {{ .Values.tls.secret }}"), map[string]any{"tls": "on"},
-			Error{Kind: Template, Template: at, Text: "line 1, at tls.secret: looks for secret in a value that is not a map"},
+			Error{Kind: Template, Template: at, Text: "line 1, at tls.secret: looks for secret in a value that is not a map", NoMapAt: "line 1, at tls.secret"},
 		},
 		"a function that wants something else": {
 			template("b: {{ upper .Values.tls }}"), map[string]any{"tls": map[string]any{}},

@@ -144,6 +144,8 @@ type Warning struct {
 	Text string
 	// Keys are those of a DuplicateKey, as Text quotes them.
 	Keys []string `json:",omitempty"`
+	// Places lists them with their lines.
+	Places string `json:",omitempty"`
 }
 
 // Render renders a chart once; who renders the same chart again keeps a Prepared. Values are not checked against the

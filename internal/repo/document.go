@@ -39,6 +39,8 @@ type Document struct {
 	// FailedBuild is the build that has the Problem, as in Built.BuiltBy, and Suspects are the files that may cause it.
 	FailedBuild string
 	Suspects    []string
+	// ofEnvFile says that one of the Suspects is an env file that is not UTF-8.
+	ofEnvFile bool
 	// OtherRelease is the release of helmfile or Fleet that the Problem is about. What is not known of it is a placeholder or empty.
 	OtherRelease *types.NamespacedName
 	// ChartFolder is the folder of the repository whose Chart.yaml the document is.

@@ -3,7 +3,6 @@ package repo
 import (
 	"io/fs"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -36,7 +35,7 @@ func (r *Snapshot) skipLocked() {
 		}
 		name, _ := r.Inside(d.Problem.File)
 		causes := []string{name}
-		if strings.Contains(d.Problem.Message, "is not UTF-8") && !slices.ContainsFunc(d.Suspects, r.isOtherBinary) { // Kustomize names no env file.
+		if d.ofEnvFile && !slices.ContainsFunc(d.Suspects, r.isOtherBinary) {
 			causes = d.Suspects
 		}
 		if i := slices.IndexFunc(causes, r.IsLocked); i >= 0 {

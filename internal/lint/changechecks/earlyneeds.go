@@ -57,6 +57,7 @@ func rewordLateAdditions(c *compare.Comparison) {
 			}
 			if slices.ContainsFunc(c.Head.Named[f.Late.Needed], isAdded) {
 				e.Findings[i].Message = c.Masker().Known(f.Late.MessageIfNew)
+				e.Findings[i].SharedCause += "\x00new" // It does not fold with those that spare the running cluster.
 			}
 		}
 	}

@@ -43,23 +43,27 @@ func order(ctx context.Context, c *lint.Cluster) error {
 			continue
 		}
 		reported[key] = true
-		p := s.problem(r)
+		why := s.explain(r)
+		p := r.problem(why)
 		reportAtCause(ctx, r.by, p, finding.Digest(key.owner.String()+" "+key.what))
+		added := &r.by.Entry.Findings[len(r.by.Entry.Findings)-1]
+		added.Involves = slices.Concat(why.owners, []string{r.what})
 		if !r.binds {
-			noteForNewObject(r, p)
+			added.SharedCause = why.reason // One edit brings all that waits for the same release.
+			added.Late = lateness(r, p)
 		}
 	}
 	return nil
 }
 
-// noteForNewObject gives the finding that was just added the message for a change that adds what is needed.
-func noteForNewObject(r *requirement, p objectcheck.Problem) {
+// lateness has the message for a change that adds what is needed.
+func lateness(r *requirement, p objectcheck.Problem) *lint.Late {
 	p.Note = "this change adds it, so the running cluster stops too"
 	fault, e := p.Fault(r.by.Unstructured), r.by.Entry
 	if r.by.Rendered {
 		fault = e.Release.Check.FaultOf(r.by.Unstructured, p, *e.Release.Rendered)
 	}
-	e.Findings[len(e.Findings)-1].Late = &lint.Late{Needed: r.id, MessageIfNew: fault.Message}
+	return &lint.Late{Needed: r.id, MessageIfNew: fault.Message}
 }
 
 // mayBeForArgoCD reports whether an entry is a chart that nothing known installs, beside Applications. Its order need not be Helm's.
@@ -133,37 +137,46 @@ func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, id
 	o.Entry.AddRendered(f)
 }
 
-func (s *startup) problem(r *requirement) objectcheck.Problem {
-	reason, remedy := s.explain(r)
+func (r *requirement) problem(why explanation) objectcheck.Problem {
 	p := objectcheck.Problem{
-		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path, Remedy: remedy,
-		Rule: fmt.Sprintf("needs %s, which comes too late: %s", r.what, reason), Note: "a cluster that has it already works, but a new cluster fails",
+		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path, Remedy: why.remedy,
+		Rule: fmt.Sprintf("needs %s, which comes too late: %s", r.what, why.reason), Note: "a cluster that has it already works, but a new cluster fails",
 	}
 	if r.binds {
-		p.Rule = fmt.Sprintf("leaves %s pending until its pod comes, which is too late: %s", r.what, reason)
+		p.Rule = fmt.Sprintf("leaves %s pending until its pod comes, which is too late: %s", r.what, why.reason)
 		p.Note, p.Remedy = "a cluster in which the claim is bound works, but a new cluster fails", "apply the claim together with its pod"
 	}
 	return p
 }
 
-// explain says why the provider of a requirement comes after it, and what to do.
-func (s *startup) explain(r *requirement) (reason, remedy string) {
+// explanation says why the provider of a requirement comes after it, and what to do.
+type explanation struct {
+	reason, remedy string
+	// owners are those that the reason names.
+	owners []string
+}
+
+func (s *startup) explain(r *requirement) explanation {
 	const earlier = "apply it separately and earlier"
 	waiter, provider, own := r.blocks.owner, r.providers[0], s.stepOf(r.by)
 	steps := s.owners[waiter]
+	why := explanation{remedy: earlier, owners: []string{waiter.String(), provider.owner.String()}}
 	switch {
 	case r.mutual:
-		return fmt.Sprintf("it comes from %s, which in turn needs something of %s", provider.owner, waiter), earlier
+		why.reason = fmt.Sprintf("it comes from %s, which in turn needs something of %s", provider.owner, waiter)
 	case provider.owner != waiter && provider.owner.Below(waiter) && r.blocks != steps.ready:
-		return fmt.Sprintf("it comes from %s, which %s does not create until this object works", provider.owner, waiter), earlier
+		why.reason = fmt.Sprintf("it comes from %s, which %s does not create until this object works", provider.owner, waiter)
 	case provider.owner != waiter:
-		return fmt.Sprintf("it comes from %s, which waits for %s", provider.owner, waiter), earlier
+		why.reason = fmt.Sprintf("it comes from %s, which waits for %s", provider.owner, waiter)
 	case r.blocks == steps.start || own == nil || provider.stage == nil:
-		return waiter.String() + " applies it itself, and cannot start without it", earlier
+		why.reason = waiter.String() + " applies it itself, and cannot start without it"
 	case r.blocks.stage != nil && len(r.blocks.stage.Objects) == 0:
-		return waiter.String() + " looks up the kinds of its objects before it applies the CRD", "apply the CRD separately and earlier, or from a chart's crds folder"
+		why.reason = waiter.String() + " looks up the kinds of its objects before it applies the CRD"
+		why.remedy = "apply the CRD separately and earlier, or from a chart's crds folder"
 	case own.stage.Name == provider.stage.Name:
-		return fmt.Sprintf("both are applied %s, and this object comes first by its name", own.stage.Name), steps.plan.Remedy
+		return explanation{reason: fmt.Sprintf("both are applied %s, and this object comes first by its name", own.stage.Name), remedy: steps.plan.Remedy}
+	default:
+		return explanation{reason: fmt.Sprintf("it is applied %s, and this object before it, %s", provider.stage.Name, own.stage.Name), remedy: steps.plan.Remedy}
 	}
-	return fmt.Sprintf("it is applied %s, and this object before it, %s", provider.stage.Name, own.stage.Name), steps.plan.Remedy
+	return why
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -193,7 +192,7 @@ func (c *Comparison) uncomparedOrders() func(*lint.Entry, lint.Finding) bool {
 	})
 	return func(e *lint.Entry, f lint.Finding) bool {
 		return !reordered[e.Cluster] && slices.ContainsFunc(revealed, func(r *ReleaseNode) bool {
-			provides := r.Entry.Cluster == e.Cluster && !edited[e] && mentions(f.Message, r.Resource.String())
+			provides := r.Entry.Cluster == e.Cluster && !edited[e] && slices.Contains(f.Involves, r.Resource.String())
 			return r.Entry == e || provides
 		})
 	}
@@ -204,11 +203,6 @@ func sameOrder(a, b *Node) bool {
 	differs := func(field string) bool { return !reflect.DeepEqual(a.Value("spec", field), b.Value("spec", field)) }
 	sameOwner := a.Owner == nil || a.Owner.Counterpart == b.Owner
 	return sameOwner && !slices.ContainsFunc([]string{"dependsOn", "wait", "healthChecks"}, differs)
-}
-
-// mentions reports whether a message has a name, and not only a longer one.
-func mentions(message, name string) bool {
-	return regexp.MustCompile(regexp.QuoteMeta(name) + `($|[^\w.-])`).MatchString(message)
 }
 
 // changedEntries returns the entries whose release or, without one, whose resource is edited.

@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"path"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -27,7 +26,7 @@ func (r *Fleet) lockedFile(e *lint.Entry, f lint.Finding) string {
 	if name, _ := r.snapshot.Inside(f.File); f.Code == finding.ValuesReferenceInvalid && r.snapshot.IsLocked(name) {
 		return name
 	}
-	if f.Code == finding.ChartFault && e.Release.GitOps != nil && strings.Contains(f.Message, "values.yaml") {
+	if f.OfDefaults && e.Release.GitOps != nil {
 		if name := path.Join(e.Release.GitOps.Chart.Path, "values.yaml"); r.snapshot.IsLocked(name) {
 			return name
 		}

@@ -36,6 +36,8 @@ type Line struct {
 
 	// said is the Message without the names of other resources.
 	said string
+	// sharedCause takes its place where results are folded, unless it is empty.
+	sharedCause string
 }
 
 // Affected is one occurrence of a finding.
@@ -112,7 +114,7 @@ func (g *group) field() string {
 	case g.entries[0].Document.ChartFolder == "":
 	case g.Source.Reference == release && strings.HasSuffix(g.File, g.Source.Name):
 		return g.Source.Path
-	case g.Field == release && !strings.Contains(g.Message, "dependenc"):
+	case g.Field == release && !g.OfDependencies:
 		return ""
 	}
 	return g.Field
@@ -143,6 +145,9 @@ func (g *group) line(releases int) Line {
 	out := Line{
 		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
 		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
+	}
+	if g.SharedCause != "" {
+		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.Remedy}, "\x00")
 	}
 	var applications, others []string
 	for _, e := range g.entries {

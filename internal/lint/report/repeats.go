@@ -1,9 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 )
@@ -89,12 +89,6 @@ func (f Line) cause() string {
 	// These name what is missing, whichever field needs it.
 	if slices.Contains([]finding.Code{finding.ReferenceMissing, finding.AppliedTooLate}, f.Code) {
 		f.Field = ""
-		if _, reason, isGap := strings.Cut(f.said, " is not checked: "); isGap {
-			f.said = reason // One unknown source hides all its values files.
-		}
-		if _, reason, isLate := strings.Cut(f.said, " which comes too late: "); isLate {
-			f.said = reason // One edit brings all that waits for the same release.
-		}
 	}
-	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", listIndex.ReplaceAllString(f.said, ""))
+	return fmt.Sprint(f.Severity, f.Code, "\x00", listIndex.ReplaceAllString(f.Field, ""), "\x00", listIndex.ReplaceAllString(cmp.Or(f.sharedCause, f.said), ""))
 }

@@ -62,6 +62,7 @@ type failure struct {
 	Kind     render.ErrorKind
 	Template string
 	Text     string
+	NoMapAt  string
 	Paths    []values.Path
 }
 

@@ -52,7 +52,7 @@ func replyTo(r render.Result, err error) reply {
 	if !errors.As(err, &failed) {
 		failed = &render.Error{Kind: render.Internal, Text: err.Error()}
 	}
-	return reply{answer: answer{Failure: &failure{Kind: failed.Kind, Template: failed.Template, Text: failed.Text, Paths: failed.Paths}}}
+	return reply{answer: answer{Failure: &failure{Kind: failed.Kind, Template: failed.Template, Text: failed.Text, NoMapAt: failed.NoMapAt, Paths: failed.Paths}}}
 }
 
 // send writes a reply.
@@ -112,7 +112,7 @@ func packObject(u *unstructured.Unstructured) ([]byte, error) {
 // this process.
 func (a answer) receive(from io.Reader) (render.Result, error) {
 	if a.Failure != nil {
-		return render.Result{}, &render.Error{Kind: a.Failure.Kind, Template: a.Failure.Template, Text: a.Failure.Text, Paths: a.Failure.Paths}
+		return render.Result{}, &render.Error{Kind: a.Failure.Kind, Template: a.Failure.Template, Text: a.Failure.Text, NoMapAt: a.Failure.NoMapAt, Paths: a.Failure.Paths}
 	}
 	out := render.Result{Hooks: a.Hooks, Notes: a.Notes, AppVersion: a.AppVersion, Warnings: a.Warnings, Lookups: a.Lookups}
 	out.Templates = a.Templates

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -92,11 +93,17 @@ func (c *Cache) rows(key memo.Digest, compute func() [][]string) [][]string {
 	return rows
 }
 
-// resources returns the result of a build. Any error wraps errBuild, and is stored as a row with one cell.
+// errEnvEncoding is the failure of a build that Kustomize reports without naming the file.
+var errEnvEncoding = fmt.Errorf("%w: an env file of a generator is not UTF-8; unlock it if it is encrypted, or else save it as UTF-8", errBuild)
+
+// resources returns the result of a build. Any error wraps errBuild. It is stored as a row with one cell, and errEnvEncoding as an empty row.
 func (c *Cache) resources(key memo.Digest, build func() ([]resource, error)) ([]resource, error) {
 	return c.builds.Get(key, func() ([]resource, error) {
 		rows := c.rows(key, func() (rows [][]string) {
 			found, err := build()
+			if errors.Is(err, errEnvEncoding) {
+				return [][]string{{}}
+			}
 			if err != nil {
 				return [][]string{{strings.TrimPrefix(err.Error(), errBuild.Error())}}
 			}
@@ -107,6 +114,9 @@ func (c *Cache) resources(key memo.Digest, build func() ([]resource, error)) ([]
 		})
 		out := make([]resource, len(rows))
 		for i, row := range rows {
+			if len(row) == 0 {
+				return nil, errEnvEncoding
+			}
 			if len(row) == 1 {
 				return nil, fmt.Errorf("%w%s", errBuild, row[0])
 			}

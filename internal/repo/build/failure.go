@@ -34,7 +34,7 @@ func NeedsEdit(cause string) bool {
 // The Flux Kustomizations in its files are built as they stand there.
 func (r *run) fail(b kustomized, common Resource, at Position) {
 	r.consume(b)
-	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs}
+	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs, ofEnvFile: errors.Is(b.err, errEnvEncoding)}
 	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
 	if common.AppliedBy != nil {
 		stop.certain = stop.certain && !common.AppliedBy.Assumed
@@ -48,6 +48,7 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	}
 	if where, reason := r.malformed(b); reason != "" {
 		at, stop.reason, stop.certain = where, reason, isRefused // No part that is left out can cure the file.
+		stop.ofEnvFile = false
 	} else if absent != "" {
 		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
 		root := b.folders[0]
@@ -142,7 +143,7 @@ func (r *run) stopped(at Position, name string, by obstacle) {
 	r.repository.files.relabel(&line.File)
 	r.result.Suspects[line] = append(r.result.Suspects[line], by.inputs...)
 	if by.certain {
-		r.problem(Problem{File: at.File, Line: at.Line, Name: name, Message: by.reason})
+		r.problem(Problem{File: at.File, Line: at.Line, Name: name, Message: by.reason, OfEnvFile: by.ofEnvFile})
 		return
 	}
 	r.skip(Skipped{File: at.File, Line: at.Line, Name: name, Reason: by.reason, Cause: by.cause, Remedy: by.remedy})

@@ -95,6 +95,9 @@ func copiedBuild(root *folder, folders []*folder, content func(copied) []byte) (
 	found, err := krusty.MakeKustomizer(&krusty.Options{
 		Reorder: krusty.ReorderOptionNone, LoadRestrictions: types.LoadRestrictionsNone, PluginConfig: types.DisabledPluginConfig(),
 	}).Run(files, copyPath(repositoryRoot, root.dir))
+	if err != nil && strings.Contains(err.Error(), "has invalid utf8 bytes") { // Kustomize prints the line, which may be a Secret's.
+		return nil, errEnvEncoding
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s", errBuild, sentence(err.Error()))
 	}
@@ -253,9 +256,6 @@ func targetOf(document *nodes.Node) *types.Selector {
 
 // sentence takes the reason out of a message of Kustomize, which repeats itself for every folder on the way.
 func sentence(message string) string {
-	if strings.Contains(message, "has invalid utf8 bytes") { // Kustomize prints the line, which may be a Secret's.
-		return "an env file of a generator is not UTF-8; unlock it if it is encrypted, or else save it as UTF-8"
-	}
 	message = strings.NewReplacer(`\"`, `"`, repositoryRoot+"/", "", patchRoot+"/", "", inputRoot+"/", "").Replace(message)
 	if found := regexp.MustCompile(`accumulating resources from '([^']*)': (.*)': new root '`).FindStringSubmatch(message); found != nil {
 		message = found[1] + ": " + found[2]

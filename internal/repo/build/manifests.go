@@ -132,6 +132,8 @@ type Problem struct {
 	Name string
 	// Message is one sentence without a final stop.
 	Message string
+	// OfEnvFile says that the env file of a generator is not UTF-8. Kustomize does not tell which.
+	OfEnvFile bool
 }
 
 // Resource is an object as it would be applied.

@@ -23,6 +23,8 @@ type location struct {
 type obstacle struct {
 	reason, cause, remedy string
 	certain               bool
+	// ofEnvFile is that of Problem.
+	ofEnvFile bool
 	// inputs are the files whose content may cause it.
 	inputs []string
 }
@@ -72,11 +74,14 @@ func (r *run) gitFolder(cluster string, source map[string]any, wanted string) (l
 		tree, err = git.Open(files.resolver.OpenOther, wanted)
 	}
 	if err != nil {
-		return location{}, &obstacle{err.Error(), remote.Cause, remote.Remedy(err), errors.Is(err, remote.ErrNoRevision), nil}
+		return location{}, &obstacle{reason: err.Error(), cause: remote.Cause, remedy: remote.Remedy(err), certain: errors.Is(err, remote.ErrNoRevision)}
 	}
 	dir, ok := resolve(files.mount(tree, git.URL, git.Ref), wanted)
 	if !ok || !r.repository.isDir(dir) || remote.EmptySubmodule(tree.Files, wanted) != "" {
-		return location{}, &obstacle{fmt.Sprintf("folder %q not found", tree.Label(wanted)), remote.CauseNotCheckedOut, remote.RemedyCheckOut, tree.Lacks(wanted), nil}
+		return location{}, &obstacle{
+			reason: fmt.Sprintf("folder %q not found", tree.Label(wanted)), cause: remote.CauseNotCheckedOut, remedy: remote.RemedyCheckOut,
+			certain: tree.Lacks(wanted),
+		}
 	}
 	if !git.Ignore.ChecksOutPartOf(wanted) {
 		return location{}, &obstacle{reason: fmt.Sprintf("sparseCheckout leaves folder %q out of the source", wanted), certain: true}

@@ -16,9 +16,9 @@ import (
 // mayReadText lists the files and folders below internal/ that search or cut a message, each with its reason.
 func mayReadText() map[string]string {
 	const foreign, stored, layout = "the words are not ours: ", "a stored format: ", "it lays out text, whatever that says: "
-	const open = "it still depends on our wording: "
 	return map[string]string{
 		"gitlab/plan/placeholder.go":    foreign + "a value that the chart quotes",
+		"gitops/fluxrelease.go":         foreign + "the chart version in a value that the API server quotes",
 		"gitops/postrender.go":          foreign + "Kustomize's, and a quoted variable",
 		"harbor/kind":                   foreign + "Harbor's",
 		"harborclient":                  foreign + "Harbor's",
@@ -37,16 +37,8 @@ func mayReadText() map[string]string {
 		"finding/finding.go":       layout + "the Remedy stands once",
 		"gitlab/plan/disclose.go":  layout + "it compares what a reader would see, without the suffix that the plan itself appended",
 		"gitlab/secretgen/plan.go": layout + "a full stop",
+		"lint/fleet/defaults.go":   "it still depends on our wording: the suffix of a softened finding",
 		"lint/report/terminal.go":  layout + "the Remedy gets its own line",
-
-		"chartcheck/trace.go":      open + "the end of a template's error, which a type mismatch replaces",
-		"gitops/fluxrelease.go":    open + "which duplicate key a finding is about",
-		"lint/compare/existing.go": open + "which release a wrong order names",
-		"lint/fleet/defaults.go":   open + "the suffix of a softened finding",
-		"lint/fleet/locked.go":     open + "whether a ChartFault is about values.yaml",
-		"lint/report/lines.go":     open + "whether a finding is about dependencies",
-		"lint/report/repeats.go":   open + "the reason by which findings fold",
-		"repo/locked.go":           open + "whether a build failed at an env file",
 	}
 }
 
