@@ -160,8 +160,9 @@ func (r Release) AfterLookup(faults []finding.Fault, err error) []finding.Fault 
 	}
 	for i := range faults {
 		if f := &faults[i]; f.Code == finding.RenderFailed {
-			f.Severity, f.Code, f.Unchecked = finding.Warning, finding.RenderSkipped, finding.NeedsLookup
-			f.Message = "a template fails after lookup, which finds nothing without a cluster: " + f.Message
+			why := finding.Because("a template fails after lookup, which finds nothing without a cluster")
+			f.Code, f.Unchecked, f.Message = finding.RenderSkipped, finding.NeedsLookup, why.Reason+": "+f.Message
+			*f = f.Lower(why)
 			f.Remedy = "pass the looked-up data as values, or ignore RenderSkipped for this release"
 		}
 	}

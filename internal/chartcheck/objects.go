@@ -70,8 +70,8 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
 		found, gvk := tools.Passed.Check(ctx, u, target), u.GroupVersionKind()
 		for _, p := range objectcheck.Kubelet(u, target) {
-			if r.Applier == Operator { // An error would stop the repair of an instance that runs despite it.
-				p.Severity = finding.Warning
+			if r.Applier == Operator {
+				p = p.Warn("it is applied, so that an instance that runs despite it can be repaired")
 			}
 			found = append(found, p)
 		}

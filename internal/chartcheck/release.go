@@ -172,6 +172,9 @@ func Masked(faults []finding.Fault, effective values.Effective, names ...string)
 			message, clean = f.Message, secrets.Clean(f.Message)
 		}
 		faults[i].Message = clean
+		if f.Lowered != "" {
+			faults[i].Lowered = secrets.Clean(f.Lowered)
+		}
 		if f.Remedy != "" || f.Object != (finding.Object{}) {
 			o := &faults[i].Object
 			faults[i].Remedy, o.Name, o.Namespace, o.Field = secrets.Clean(f.Remedy), secrets.Clean(o.Name), secrets.Clean(o.Namespace), secrets.Clean(o.Field)

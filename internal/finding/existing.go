@@ -102,8 +102,8 @@ func offenders(faults []Fault) (found []string, indexes []int) {
 func Ratchet(stored, next []Fault) []Fault {
 	out := slices.Clone(next)
 	for i, existed := range Existing(stored, next) {
-		if existed && !out[i].Transition {
-			out[i].Severity = Warning
+		if f := out[i]; existed && f.Severity == Error && !f.Transition {
+			out[i] = f.Lower(Because("the stored resource has this error too"))
 		}
 	}
 	return out

@@ -66,17 +66,6 @@ func (f Fault) Text() string {
 // NeedsMoreValues reports whether values that are not known yet could resolve the finding by adding a key.
 func (f Fault) NeedsMoreValues() bool { return f.Value == Absent || f.Lacking }
 
-// Soften turns the errors that are uncertain into warnings, in place, and appends the suffix to their messages.
-func Soften(faults []Fault, suffix string, uncertain func(Fault) bool) []Fault {
-	for i, f := range faults {
-		if f.Severity == Error && uncertain(f) {
-			faults[i].Severity = Warning
-			faults[i].Message += suffix
-		}
-	}
-	return faults
-}
-
 // WithoutCredentials removes the user information from the URLs in a text. A user name alone may be a token.
 func WithoutCredentials(text string) string {
 	if !strings.Contains(text, ":/") || !strings.Contains(text, "@") {

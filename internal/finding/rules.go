@@ -60,6 +60,8 @@ type Fault struct {
 	Reason metav1.StatusReason
 	// Transition marks a fault of the change itself, not of the object; it never becomes a warning by age.
 	Transition bool
+	// Lowered is the reason for which Lower made a warning of an error. WarningReason returns it for printing.
+	Lowered string
 	// Minor marks a warning that is true, but whose correction would change little or is up to a chart's publisher.
 	Minor bool
 

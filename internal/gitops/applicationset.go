@@ -37,17 +37,22 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 	}
 	for i, object := range expanded.Applications {
 		for _, p := range applicationset.Refusals(object) {
-			if p.Passes = expanded.Partial[i]; !slices.Contains(expanded.Problems, p) {
+			if expanded.Partial[i] {
+				p.Passes, p.Doubt = true, "the template patch may set more than is known here"
+			}
+			if !slices.Contains(expanded.Problems, p) {
 				expanded.Problems = append(expanded.Problems, p)
 			}
 		}
 	}
 	for _, p := range expanded.Problems {
 		f := chartcheck.Fault(finding.Error, finding.ManifestInvalid, p.Field, p.Message)
-		f.Lacking = strings.HasPrefix(p.Field, "spec.generators") || p.Field == "spec.template.metadata.name" // Values of a chart often fill these.
-		if p.Passes {
-			f.Severity = finding.Warning
+		if p.Doubt != "" {
+			f = f.Lower(finding.Because(p.Doubt))
+		} else if p.Passes {
+			f = chartcheck.Fault(finding.Warning, finding.ManifestInvalid, p.Field, p.Message)
 		}
+		f.Lacking = strings.HasPrefix(p.Field, "spec.generators") || p.Field == "spec.template.metadata.name" // Values of a chart often fill these.
 		if p.Limit {
 			f.Code = finding.NotBuilt
 		}

@@ -134,8 +134,12 @@ func (r Release) judge(ctx context.Context, req Request, release *chartcheck.Rel
 
 // tolerated turns into warnings what does not stop the controller of the release.
 func (r Release) tolerated(faults []finding.Fault) []finding.Fault {
-	finding.Soften(faults, "; the release skips schema validation", func(f finding.Fault) bool { return r.SkipsSchema && f.Code == finding.SchemaViolation })
-	return finding.Soften(faults, "", func(f finding.Fault) bool { return r.KeepsLast && f.Code == finding.DuplicateObject })
+	finding.Soften(faults, finding.Because("the release skips schema validation"), func(f finding.Fault) bool {
+		return r.SkipsSchema && f.Code == finding.SchemaViolation
+	})
+	return finding.Soften(faults, finding.Because("the last one is applied"), func(f finding.Fault) bool {
+		return r.KeepsLast && f.Code == finding.DuplicateObject
+	})
 }
 
 // render renders a release. If that fails for what is only assumed about the cluster, the release gets the capabilities that it needs.
@@ -182,12 +186,12 @@ func softened(faults, without []finding.Fault, unknown []string) []finding.Fault
 	}
 	uncertain := func(f finding.Fault) bool { return f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] }
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return uncertain(f) && slices.Contains(unknown, f.Field) })
-	return finding.Soften(faults, "; this may change once the variables of the values are known", uncertain)
+	return finding.Soften(faults, finding.Because("this may change once the variables of the values are known"), uncertain)
 }
 
 // Provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.
 func Provisional(faults []finding.Fault, missing []string) []finding.Fault {
-	return finding.Soften(faults, "; this may change once "+strings.Join(missing, ", ")+" is known", func(f finding.Fault) bool {
+	return finding.Soften(faults, finding.Because("this may change once "+strings.Join(missing, ", ")+" is known"), func(f finding.Fault) bool {
 		return len(missing) > 0 && (f.NeedsMoreValues() || f.Code == finding.RenderFailed || f.Code == finding.DuplicateObject)
 	})
 }

@@ -41,11 +41,11 @@ func (o Outcome) CheckPolicies(ctx context.Context, policies policy.Set, resourc
 	}
 	missing := strings.Join(o.Missing, ", ")
 	if missing != "" {
-		release.Provisional = "; this may change once " + missing + " is known"
+		release.Provisional = finding.Because("this may change once " + missing + " is known")
 	} else if release.Input.ChartName == "" {
 		missing = "the chart"
 	}
-	release.Undecided = "; not checked, because " + cmp.Or(missing, "a value that it reads") + " is not known here"
+	release.Undecided = finding.Because("not checked, because " + cmp.Or(missing, "a value that it reads") + " is not known here")
 	found, err := release.Check(ctx, policies)
 	faults := make([]finding.Fault, len(found))
 	for i, f := range found {

@@ -243,7 +243,7 @@ func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, e
 	ofObject := func(f finding.Fault) bool { return f.Object != finding.Object{} }
 	undecided := values.HasVariable(fmt.Sprint(r.PostRender.Steps))
 	if renderer.failure == nil {
-		out.Faults = finding.Soften(out.Faults, "; this may change once the variables of the patches are known", func(f finding.Fault) bool {
+		out.Faults = finding.Soften(out.Faults, finding.Because("this may change once the variables of the patches are known"), func(f finding.Fault) bool {
 			return undecided && ofObject(f) && strings.Contains(f.Message+f.Value, "${")
 		})
 		return out, nil
@@ -251,7 +251,8 @@ func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, e
 	failure := *renderer.failure
 	incomplete := r.PostRender.Inflation != nil && r.PostRender.Inflation.Incomplete
 	if undecided || incomplete || len(out.Missing) > 0 || mayRenderMore(req, out, failure) {
-		failure.Severity, failure.Unchecked = finding.Warning, "patch depends on the cluster"
+		failure = failure.Lower(finding.Because("this may change with what only the cluster knows"))
+		failure.Unchecked = "patch depends on the cluster"
 	}
 	out.Rendered = nil
 	out.Faults = append(slices.DeleteFunc(out.Faults, ofObject), chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)

@@ -44,7 +44,9 @@ type Entry struct {
 	// Release is nil for a resource that installs no chart.
 	Release  *Release
 	Findings []Finding
-	State    State
+	// Hidden has a reason for each finding that Hide has removed.
+	Hidden []Hidden
+	State  State
 	// Failure says why the check did not finish.
 	Failure error
 	// LeftOver says that the repository shows what its clusters get, and that none of them gets the document.
@@ -211,7 +213,7 @@ func (e *Entry) AddRendered(faults ...finding.Fault) {
 			unresolved = append(unresolved, leaf.Origin.Field)
 		}
 	}
-	finding.Soften(faults, "; this may change once all values are known", func(f finding.Fault) bool {
+	finding.Soften(faults, finding.Because("this may change once all values are known"), func(f finding.Fault) bool {
 		return (len(r.Missing) > 0 && f.NeedsMoreValues()) || slices.Contains(unresolved, f.Field)
 	})
 	e.Add(faults...)

@@ -85,7 +85,7 @@ func (e *Entry) mask(faults []repo.Located) {
 	secrets := sync.OnceValue(func() values.Redactor { return Secrets(e).With(SecretValues(e)) })
 	for i := range faults {
 		f := &faults[i]
-		for _, text := range []*string{&f.Message, &f.Remedy, &f.Field, &f.Object.Namespace, &f.Object.Name, &f.Object.Field} {
+		for _, text := range []*string{&f.Message, &f.Remedy, &f.Lowered, &f.Field, &f.Object.Namespace, &f.Object.Name, &f.Object.Field} {
 			if suspects.Clean(*text) != *text {
 				*text = secrets().Clean(*text)
 			}

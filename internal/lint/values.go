@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -9,7 +8,7 @@ import (
 
 // OnlyValues reduces the findings to those that matter to a listing of the values: errors, and warnings that values are left out.
 func (e *Entry) OnlyValues(withDefaults bool) {
-	e.Findings = slices.DeleteFunc(e.Findings, func(f Finding) bool {
+	e.Hide(ForValidate, func(_ int, f Finding) bool {
 		matters := f.Code == finding.ManifestInvalid || f.Code == finding.ValuesReferenceInvalid || f.Code == finding.CheckFailed ||
 			f.Code == finding.ChartPending && withDefaults
 		return f.Severity == finding.Warning && !matters

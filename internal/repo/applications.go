@@ -108,7 +108,7 @@ func (r *Snapshot) addRefused(built *build.Result) {
 		problem.Message += "; " + p.Name + " applies nothing"
 		problem.Remedy = cmp.Or(problem.Remedy, `move the file, list it under directory.exclude, or add the comment "# +argocd:skip-file-rendering"`)
 		if p.Uncertain {
-			problem.Severity = finding.Warning
+			problem.Fault = problem.Lower(finding.Because("only Argo CD knows whether it reads this source"))
 		}
 		r.Documents = slices.DeleteFunc(r.Documents, func(d *Document) bool { return d.File == file && d.Built == nil })
 		r.Documents = append(r.Documents, &Document{File: file, Problem: &problem, FailedBuild: p.Name})

@@ -199,8 +199,10 @@ func (d *Document) mayMatter(text []byte) bool {
 	has := func(word string) bool { return bytes.Contains(text, []byte(word)) }
 	checked := slices.ContainsFunc([]string{GroupApps, groupHarbor, GroupPolicy, flux.Domain, argocd.Group}, has)
 	template := (has("{{") || has("{%")) && !isApplicationSet(text)
-	if !checked || template {
-		d.Problem.Severity = finding.Warning
+	if template {
+		d.Problem.Fault = d.Problem.Lower(finding.Because("the file may be a template of another tool"))
+	} else if !checked {
+		d.Problem.Fault = d.Problem.Lower(finding.Because("nothing is known to apply the file"))
 	}
 	if checked && template {
 		d.Problem.Code = finding.NotBuilt

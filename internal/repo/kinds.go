@@ -67,9 +67,9 @@ func mistakenType(apiVersion, kind string) (unknown finding.Fault) {
 		switch {
 		case served && kind == "":
 			f.Message = "must be set"
-		case served && near < 0 && group != argocd.Group: // A newer Flux may have it. Several projects share the group of Argo CD.
-			f.Severity, f.Unchecked = finding.Warning, "unknown kind of Flux"
-			unknown = f
+		case served && near < 0 && group != argocd.Group: // Several projects share the group of Argo CD.
+			f.Unchecked = "unknown kind of Flux"
+			unknown = f.Lower(finding.Because("a newer Flux may have it"))
 			continue
 		case near < 0, served && kinds[near] == kind:
 			continue

@@ -11,9 +11,10 @@ import (
 
 // Locked returns a fault as what it is if git-crypt has encrypted the file that causes it: not checked. The cluster may have the key.
 func Locked(f finding.Fault, name string) finding.Fault {
-	f.Severity, f.Code, f.Unchecked = finding.Warning, finding.NotBuilt, "file encrypted with git-crypt"
-	f.Message, f.Remedy = "not checked: "+name+" is encrypted with git-crypt", "run git-crypt unlock first"
-	return f
+	why := finding.Because(name + " is encrypted with git-crypt")
+	f.Code, f.Unchecked, f.Lowered = finding.NotBuilt, "file encrypted with git-crypt", why.Reason
+	f.Message, f.Remedy = "not checked: "+why.Reason, "run git-crypt unlock first"
+	return f.Lower(why)
 }
 
 // IsLocked reports whether git-crypt has encrypted a file of the repository.

@@ -45,7 +45,7 @@ func checkRender(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	lacksFields := slices.ContainsFunc(s.found[definitionCheck], func(f finding.Fault) bool {
 		return f.Severity == finding.Error && f.Value == finding.Absent
 	})
-	return finding.Soften(faults, "; this may change once the missing fields are there", func(f finding.Fault) bool {
+	return finding.Soften(faults, finding.Because("this may change once the missing fields are there"), func(f finding.Fault) bool {
 		return lacksFields && f.Code == finding.RenderFailed
 	}), nil
 }

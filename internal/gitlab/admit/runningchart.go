@@ -102,8 +102,8 @@ func ofRunningChart(known, found []finding.Fault, running string) []finding.Faul
 		if repeated || slices.Contains(ofVersion, f.Code) || strings.HasPrefix(f.Field, "spec.version") {
 			continue
 		}
-		if !slices.Contains(refusing, f.Code) {
-			f.Severity = finding.Warning
+		if f.Severity == finding.Error && !slices.Contains(refusing, f.Code) {
+			f = f.Lower(finding.Because("the values may be written for the newer chart"))
 		}
 		f.Message = fmt.Sprintf("with the running chart %s: %s", running, f.Message)
 		out = append(out, f)

@@ -36,8 +36,11 @@ func checkServers(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	for _, r := range removals {
 		// A hop that has begun cannot be taken back, and holding it would not bring the server back.
 		begun := s.request.Baseline != nil && core.Status.BegunHop() != nil
-		old := begun || storedRemoves(s.baseline.Plan(ctx), applied, r)
-		found = append(found, finding.Soften(s.plan.RemovalFaults([]binding.Removal{r}), "", func(finding.Fault) bool { return old })...)
+		old, why := begun || storedRemoves(s.baseline.Plan(ctx), applied, r), plan.NotByThisEdit()
+		if begun {
+			why = finding.Because("the upgrade has begun")
+		}
+		found = append(found, finding.Soften(s.plan.RemovalFaults([]binding.Removal{r}), why, func(finding.Fault) bool { return old })...)
 	}
 	return s.storedSuspended(found), nil
 }

@@ -22,21 +22,22 @@ const MaxSize = 1 << 20
 func tooLarge(next, stored *unstructured.Unstructured) []finding.Fault {
 	content, before := written(next), written(stored)
 	var f finding.Fault
+	var grows bool
 	if size := sizeOf(content); size > MaxSize {
 		f = finding.Fault{Message: fmt.Sprintf("has %.1f MiB, and at most %d MiB is accepted:", math.Ceil(float64(size)/MaxSize*10)/10, MaxSize>>20)}
-		if size <= sizeOf(before) {
-			f.Severity = finding.Warning
-		}
+		grows = size > sizeOf(before)
 	} else if count := values.Count(content); count > values.CountLimit {
 		f = finding.Fault{Message: fmt.Sprintf("has %d keys and list items, and at most %d are accepted:", count, values.CountLimit)}
-		if count <= values.Count(before) {
-			f.Severity = finding.Warning
-		}
+		grows = count > values.Count(before)
 	} else {
 		return nil
 	}
 	f.Code = finding.FieldInvalid
-	return []finding.Fault{f.Advise(smaller(next.GetKind()))}
+	f = f.Advise(smaller(next.GetKind()))
+	if !grows {
+		f = f.Lower(finding.Because("this edit does not make it larger"))
+	}
+	return []finding.Fault{f}
 }
 
 // smaller says what helps.

@@ -174,5 +174,7 @@ func (s *subject) notRead(err error, message string) []finding.Fault {
 // resumed, and the reconciler checks it then.
 func (s *subject) storedSuspended(faults []finding.Fault) []finding.Fault {
 	suspended, _, _ := unstructured.NestedBool(s.object.Object, "spec", "suspend")
-	return finding.Soften(faults, "", func(finding.Fault) bool { return suspended && s.request.Baseline == nil })
+	return finding.Soften(faults, finding.Because("nothing is applied while the resource is suspended"), func(finding.Fault) bool {
+		return suspended && s.request.Baseline == nil
+	})
 }

@@ -67,11 +67,7 @@ func (r *Reviewer) referencedVersion(core *v2alpha1.GitLabCore, data map[string]
 	if err != nil {
 		return nil, fmt.Errorf("check version %s of GitLabCore %s: %w", target, core.Name, err)
 	}
-	faults := in.UpgradeFaults()
-	for i, f := range faults {
-		if f.Code != finding.VersionDowngrade {
-			faults[i].Severity = finding.Warning
-		}
-	}
-	return faults, nil
+	return finding.Soften(in.UpgradeFaults(), finding.Because("the instance stays at its version meanwhile"), func(f finding.Fault) bool {
+		return f.Code != finding.VersionDowngrade
+	}), nil
 }

@@ -38,7 +38,7 @@ func (i *Import) withoutGuesses(faults []finding.Fault) []finding.Fault {
 		value, _ := values.LookupField(all, below)
 		return inValues && f.Severity == finding.Error && values.IsScalar(value) && values.Unknown(value)
 	})
-	return finding.Soften(faults, "; this may change once the variables of the values are known", func(f finding.Fault) bool {
+	return finding.Soften(faults, finding.Because("this may change once the variables of the values are known"), func(f finding.Fault) bool {
 		return f.Code == finding.RenderFailed && values.Unknown(all)
 	})
 }

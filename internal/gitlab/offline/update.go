@@ -49,7 +49,7 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 			!slices.Contains([]finding.Code{finding.MajorUpgrade, finding.UpgradePathBroken, finding.NotCompared}, f.Code)
 	})
 	kind, _, _ := unstructured.NestedString(before.Object.Object, "spec", "version", "type")
-	return finding.Soften(faults, ", if chart "+ran.Target+" runs as the base revision suggests", func(f finding.Fault) bool {
+	return finding.Soften(faults, finding.If("chart "+ran.Target+" runs as the base revision suggests"), func(f finding.Fault) bool {
 		if f.Code == finding.DataDetached || f.Code == finding.DataLoss || f.Code == finding.ServerRemoved && ran.Target == review.Plan.Target {
 			return ran.Incomplete()
 		}

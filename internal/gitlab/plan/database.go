@@ -106,7 +106,7 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, h History) ([]fi
 		Advise(fmt.Sprintf("use another database; to use this one, as after a rename, add the annotation %s: %s; if it was emptied, delete ConfigMap %s",
 			version.AnnotationUseDatabaseOf, other, version.RecordName(other))).
 		At(p.Effective.Origin(values.Path{"global", "psql", "host"}))
-	return finding.Soften([]finding.Fault{f}, "; this may change with the values that were not read", func(finding.Fault) bool { return p.Incomplete() }), nil
+	return finding.Soften([]finding.Fault{f}, finding.Because("this may change with the values that were not read"), func(finding.Fault) bool { return p.Incomplete() }), nil
 }
 
 // furthest returns the GitLabCore that has migrated a database the furthest, and of equals the preferred one.

@@ -102,7 +102,10 @@ type said struct {
 
 // said leaves out whether missing values may resolve the fault.
 func (p *Plan) said(f finding.Fault) said {
-	return said{f.Code, f.Field, strings.TrimSuffix(f.Message, p.provisional()), f.Remedy}
+	if f.Lowered == p.provisional().Reason {
+		f.Message = f.BeforeReason()
+	}
+	return said{f.Code, f.Field, f.Message, f.Remedy}
 }
 
 func (p *Plan) note(all map[said]bool, faults []finding.Fault) {
@@ -121,15 +124,16 @@ func (p *Plan) withheld(f finding.Fault, hidden []string, repeated map[said]bool
 		}
 		p.RenderErr = &render.Error{Kind: e.Kind, Template: e.Template, Text: "the message depends on referenced values"}
 	}
-	suffix := ""
-	if strings.HasSuffix(f.Message, p.provisional()) {
-		suffix = p.provisional()
+	cause, isProvisional := string(f.Code)+template, f.Lowered == p.provisional().Reason
+	key := fmt.Sprint(cause, isProvisional)
+	if texts[key] == "" {
+		f.Message = fmt.Sprintf("%s, caused by referenced values; for details, run: %s", cause, p.showing(hidden))
+		if isProvisional {
+			f = f.Lower(p.provisional())
+		}
+		texts[key] = f.Message
 	}
-	cause := string(f.Code) + template
-	if texts[cause+suffix] == "" {
-		texts[cause+suffix] = fmt.Sprintf("%s, caused by referenced values; for details, run: %s%s", cause, p.showing(hidden), suffix)
-	}
-	f.Message = texts[cause+suffix]
+	f.Message = texts[key]
 	f.Remedy, f.Object = "", finding.Object{}
 	if f.Source.Reference != "" {
 		f = f.At(values.Origin{Field: f.Source.Reference}) // Without the path of the value.

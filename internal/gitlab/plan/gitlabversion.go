@@ -88,7 +88,7 @@ func (in Inputs) GitLabVersionFaults(migrated string) []finding.Fault {
 		}
 		from = to.version
 	}
-	return finding.Soften(out, "; this may change with the values that were not read", func(f finding.Fault) bool {
+	return finding.Soften(out, finding.Because("this may change with the values that were not read"), func(f finding.Fault) bool {
 		return in.Incomplete() && f.Source.Reference != ""
 	})
 }

@@ -28,6 +28,9 @@ type Applied struct {
 // acceptEmptyVolumes and the name of a StatefulSet are the entry of binding.AnnotationAccept that lets another one replace it.
 const acceptEmptyVolumes = "empty-volumes."
 
+// NotByThisEdit is the doubt about a hazard that the stored spec has too.
+func NotByThisEdit() finding.Doubt { return finding.Because("this edit does not cause it") }
+
 // suspicion is a hazard before it is traced to a value.
 type suspicion struct {
 	finding.Fault
@@ -77,7 +80,7 @@ func (p *Plan) placeHazard(f finding.Fault, path values.Path) finding.Fault {
 		f = f.At(origin)
 	}
 	if p.Incomplete() && (path == nil || origin.Kind != values.FreeForm) {
-		f.Severity, f.Message = finding.Warning, f.Message+p.provisional()
+		f = f.Lower(p.provisional())
 	}
 	if p.Audience == FileOwner {
 		secrets := p.Effective.Secrets(p.Release.Name, p.Release.Namespace)
@@ -92,15 +95,18 @@ func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructure
 	var out []suspicion
 	for _, r := range hazard.Refusals(ctx, old, next, true) {
 		f := finding.Fault{Code: finding.UpdateRefused}
-		if edited := applied.edited(next, r); len(edited) > 0 {
+		edited := applied.edited(next, r)
+		if len(edited) > 0 {
 			r.Changed = edited
-		} else if f.Severity = finding.Warning; len(r.Changed) == 0 || next.GetKind() == "Job" {
+		} else if len(r.Changed) == 0 || next.GetKind() == "Job" {
 			continue // Admission webhooks add to the pods of Jobs, and server-side apply keeps that.
 		}
 		f.Message = r.Message(object.RefOf(named).String())
 		f.Remedy = cmp.Or(r.Remedy, "revert the change, or set spec.suspend: true, "+hazard.Procedure(named, r)+", then apply the change and resume")
 		if r.Unless != "" {
-			f.Severity, f.Message = finding.Warning, f.Message+", unless "+r.Unless
+			f = f.Lower(finding.Unless(r.Unless))
+		} else if len(edited) == 0 {
+			f = f.Lower(NotByThisEdit())
 		}
 		out = append(out, suspicion{f, chartcheck.Symptom{Object: next, Field: r.Changed[0].Path}})
 	}
@@ -149,7 +155,7 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, add the annotation " + binding.AnnotationAccept + ": " + entry,
 		}
 		if applied.stored(next) != nil {
-			f.Severity = finding.Warning
+			f = f.Lower(NotByThisEdit())
 		}
 		if p.Audience == FileOwner { // An ignore may name it.
 			f.Object = finding.Object{APIVersion: next.GetAPIVersion(), Kind: next.GetKind(), Namespace: p.Release.Namespace, Name: next.GetName()}

@@ -29,9 +29,9 @@ func (p *Plan) asWarnings(faults []finding.Fault, mayResolve func(finding.Fault)
 	return finding.Soften(faults, p.provisional(), mayResolve)
 }
 
-// provisional is what follows the message of a fault that missing values may resolve.
-func (p *Plan) provisional() string {
-	return "; this may change once " + p.Resource.missing() + " are known"
+// provisional is the doubt about a fault that missing values may resolve.
+func (p *Plan) provisional() finding.Doubt {
+	return finding.Because("this may change once " + p.Resource.missing() + " are known")
 }
 
 // mayResolveValue reports whether what is missing may mend a fault of the effective values: it may bring a value or a key that is

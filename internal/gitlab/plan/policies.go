@@ -34,7 +34,7 @@ func (p *Plan) CheckPolicies(ctx context.Context, tools chartcheck.Tools, object
 	}
 	release := enforce.Release{
 		Release: p.Check(), Tools: tools, Rendered: p.Rendered, Input: in, Quick: p.Audience != FileOwner,
-		Undecided: "; not checked until " + p.Resource.missing() + " are known",
+		Undecided: finding.Because("not checked until " + p.Resource.missing() + " are known"),
 	}
 	if p.Incomplete() {
 		release.Provisional = p.provisional()

@@ -53,7 +53,7 @@ func transitions(fresh, old *v2alpha1.GitLabCore, target *semver.Version) []find
 		faults[i].Message += fmt.Sprintf(". For a fresh install or a restored older database, delete the GitLabCore, then the ConfigMaps %s and %s",
 			version.RecordName(fresh.Name), version.ChartInfoName(fresh.Name))
 		if sameVersion && !reflect.DeepEqual(fresh.Spec, old.Spec) {
-			faults[i].Severity = finding.Warning
+			faults[i] = faults[i].Lower(finding.Because("this edit does not change the version"))
 		}
 	}
 	return faults

@@ -127,10 +127,10 @@ func (r *Reviewer) verdict(ctx context.Context, next, stored *unstructured.Unstr
 		}
 		faults, violations = finding.Ratchet(before, faults), finding.Ratchet(existing, violations)
 	}
-	finding.Soften(faults, "; the same commit may change the chart that spec.chartRef names", func(finding.Fault) bool { return chartMayChange })
+	finding.Soften(faults, finding.Because("the same commit may change the chart that spec.chartRef names"), func(finding.Fault) bool { return chartMayChange })
 	faults = append(faults, violations...)
 	if gate != GateEnforce {
-		finding.Soften(faults, "", func(finding.Fault) bool { return true })
+		finding.Soften(faults, finding.Because("this namespace does not enforce the checks"), func(finding.Fault) bool { return true })
 	}
 	if finding.Refused(faults) {
 		faults = append(faults, enforced(next))

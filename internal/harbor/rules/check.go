@@ -81,7 +81,8 @@ func reject(code finding.Code, field, format string, args ...any) []finding.Faul
 
 // warn returns one warning.
 func warn(code finding.Code, field, format string, args ...any) []finding.Fault {
-	return asWarnings(reject(code, field, format, args...))
+	message := fmt.Sprintf(format, args...)
+	return []finding.Fault{{Severity: finding.Warning, Code: code, Field: field, Value: finding.Digest(message), Message: message}}
 }
 
 // advise gives findings their remedy. It may quote the value, so it also tells an old finding from a new one.
@@ -93,9 +94,7 @@ func advise(found []finding.Fault, format string, args ...any) []finding.Fault {
 	return found
 }
 
-func asWarnings(found []finding.Fault) []finding.Fault {
-	for i := range found {
-		found[i].Severity = finding.Warning
-	}
-	return found
+// ofDisabledRule lowers the errors of a rule that Harbor does not use.
+func ofDisabledRule(found []finding.Fault) []finding.Fault {
+	return finding.Soften(found, finding.Because("the rule is disabled"), func(finding.Fault) bool { return true })
 }

@@ -15,7 +15,7 @@ func checkImmutable(spec v1alpha1.ImmutableTagRuleSpec) []finding.Fault {
 		out = slices.Concat(out, l.checkEach(spec.ProjectRef.Name), checkSingleSelector(l), l.checkNoExtras())
 	}
 	if spec.Disabled {
-		return asWarnings(out)
+		return ofDisabledRule(out)
 	}
 	return out
 }

@@ -70,7 +70,7 @@ func permissionFault(place, resource, action string) (finding.Fault, bool) {
 		f := fault(finding.PermissionUnknown, "resource", place+"/"+resource, fmt.Sprintf(
 			"unsupported resource %q for kind %s; allowed: %s", resource, place, strings.Join(names, ", ")))
 		if resource != "*" {
-			f.Severity = finding.Warning
+			f = f.Lower(finding.Because("a newer Harbor may have it"))
 		}
 		return f, true
 	}

@@ -49,7 +49,7 @@ func checkRetention(spec v1alpha1.RetentionPolicySpec) []finding.Fault {
 			ofRepositories.checkEach(spec.ProjectRef.Name), ofRepositories.checkIntersection(), ofRepositories.checkNoExtras(),
 		)
 		if rule.Disabled {
-			found = asWarnings(found)
+			found = ofDisabledRule(found)
 		}
 		out = append(append(out, found...), checkParameterKey(field+".params", rule)...)
 	}

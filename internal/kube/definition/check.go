@@ -130,8 +130,7 @@ func merge(created, updated []finding.Fault) []finding.Fault {
 	}
 	for _, f := range created {
 		if !asUpdated[identity(f)] {
-			f.Severity = finding.Warning
-			out = append(out, f)
+			out = append(out, f.Lower(finding.Because("the API server accepts it while the field stays as it is")))
 		}
 	}
 	return out

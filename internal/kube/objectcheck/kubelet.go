@@ -109,7 +109,9 @@ func unknownProbePorts(u *unstructured.Unstructured, c references.Container, t T
 				p.Remedy = "use the number of the port, or its name: " + finding.List(names, 3)
 			}
 			if probe == "livenessProbe" {
-				p.Severity, p.Rule = finding.Warning, "names no port of its container, so the probe never runs"
+				const onlyEffect = "the probe never runs"
+				p.Rule = "names no port of its container, so " + onlyEffect
+				p = p.Warn(onlyEffect)
 			}
 			out = append(out, p)
 		}

@@ -24,8 +24,9 @@ func (t Target) validate(ctx context.Context, u *unstructured.Unstructured) (api
 			p.Remedy = fmt.Sprintf("remove it, or upgrade to Kubernetes 1.%d", f.Since)
 		}
 		if f.Dropped {
-			p.Severity = finding.Warning
-			p.Rule = fmt.Sprintf("is dropped by Kubernetes 1.%d unless its feature gate is enabled; %s", t.minor(), p.Remedy)
+			dropped := fmt.Sprintf("is dropped by Kubernetes 1.%d unless its feature gate is enabled", t.minor())
+			p.Rule = dropped + "; " + p.Remedy
+			p = p.Warn(dropped)
 		} else {
 			// Flux keeps the field: its own Go types have it.
 			p.Rule = fmt.Sprintf("is an unknown field in Kubernetes 1.%d; %s", t.minor(), p.Remedy)

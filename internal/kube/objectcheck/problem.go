@@ -33,7 +33,8 @@ type Problem struct {
 	Missing bool
 	// Unchecked is set if the check itself failed.
 	Unchecked finding.Cause
-	// Minor and DependsOnInstall are those of finding.Fault.
+	// Lowered, Minor and DependsOnInstall are those of finding.Fault.
+	Lowered                 string
 	Minor, DependsOnInstall bool
 	// Expected is the kind of rule that the value breaks, and Allowed the values of a CRD's enum.
 	Expected finding.Expectation
@@ -57,10 +58,15 @@ func (p Problem) Message() string {
 	return text
 }
 
-// Warn returns the problem as a warning, with the reason for which it is not certain.
-func (p Problem) Warn(note string) Problem {
-	if p.Severity == finding.Error {
-		p.Severity, p.Note, p.DependsOnInstall = finding.Warning, note, false
+// Warn is finding.Fault.Lower for a problem. The reason takes the place of the Note, unless the Rule gives it.
+func (p Problem) Warn(reason string) Problem {
+	if p.Severity != finding.Error {
+		return p
+	}
+	f := finding.Fault{Message: p.Rule}.Lower(finding.Because(reason))
+	p.Severity, p.Lowered, p.DependsOnInstall = f.Severity, f.Lowered, false
+	if f.Message != p.Rule {
+		p.Note = reason
 	}
 	return p
 }
@@ -79,7 +85,7 @@ func (p Problem) Identity(u *unstructured.Unstructured) string {
 func (p Problem) Fault(u *unstructured.Unstructured) finding.Fault {
 	return finding.Fault{
 		Severity: p.Severity, Code: p.Code, Field: p.Path.String(), Message: p.Message(), Remedy: p.Remedy, Value: p.Identity(u),
-		Unchecked: p.Unchecked, Minor: p.Minor, DependsOnInstall: p.DependsOnInstall,
+		Unchecked: p.Unchecked, Lowered: p.Lowered, Minor: p.Minor, DependsOnInstall: p.DependsOnInstall,
 	}
 }
 

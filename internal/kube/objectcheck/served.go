@@ -33,7 +33,7 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		if t.mayLackSuccessor(gvk, life) {
 			return nil
 		}
-		p.Severity, p.Code = finding.Warning, finding.APIDeprecated
+		p = Problem{Severity: finding.Warning, Code: finding.APIDeprecated, Path: p.Path}
 		p.Rule = fmt.Sprintf("%s is deprecated, and is removed in Kubernetes 1.%d", u.GetAPIVersion(), life.Removed)
 	case minor < life.Introduced:
 		p.Rule = fmt.Sprintf("%s needs Kubernetes 1.%d for this kind", u.GetAPIVersion(), life.Introduced)

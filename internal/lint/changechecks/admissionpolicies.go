@@ -50,9 +50,9 @@ func hasDenial(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, isDe
 
 // dropDenials removes what the check of a single revision has found, and reports whether there was anything.
 func dropDenials(cluster *lint.Cluster) bool {
-	found := slices.ContainsFunc(cluster.Entries, hasDenial)
+	dropped := 0
 	for _, e := range cluster.Entries {
-		e.Findings = slices.DeleteFunc(e.Findings, isDenial)
+		dropped += e.Hide(lint.Replaced, func(_ int, f lint.Finding) bool { return isDenial(f) })
 	}
-	return found
+	return dropped > 0
 }

@@ -52,7 +52,7 @@ func atEdit(e *lint.Entry, at compare.Edit, f finding.Fault) Finding {
 // harm returns a finding about an object of either side. It is an error unless a condition can prevent the harm.
 func harm(n *compare.Node, at compare.Edit, f finding.Fault, unless string) Finding {
 	if unless != "" {
-		f.Severity, f.Message = finding.Warning, f.Message+", unless "+unless
+		f = f.Lower(finding.Unless(unless))
 	}
 	if f.Code == finding.DataLoss {
 		f.Remedy += "; to accept the loss, " + acceptance(n, at)

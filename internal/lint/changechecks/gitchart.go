@@ -42,7 +42,9 @@ func addPending(c *compare.Comparison) {
 					continue
 				}
 				if f.Transition {
-					f.Severity, f.Message = finding.Warning, "once the chart is deployed, "+f.Message
+					why := finding.Because("once the chart is deployed")
+					f.Message = why.Reason + ", " + f.Message
+					f.Fault = f.Lower(why)
 				}
 				e.Findings, e.State = append(e.Findings, f), lint.Checked
 			}

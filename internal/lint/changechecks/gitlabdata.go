@@ -31,7 +31,7 @@ func detachedData(_ context.Context, c *compare.Comparison) []Finding {
 		})
 		faults = append(faults, removedServers(u, changes)...)
 		unless := doubtOfPlaces(u, changes)
-		finding.Soften(faults, ", unless "+unless, func(finding.Fault) bool { return unless != "" })
+		finding.Soften(faults, finding.Unless(unless), func(finding.Fault) bool { return unless != "" })
 		for _, f := range append(faults, binding.NotRead(before, after, r.GitOps.Fields.Spec)...) {
 			out = append(out, Finding{Fault: f, Entry: r.Entry}) // Hidden takes the place of masks, which could hit the text that accepts a change.
 		}

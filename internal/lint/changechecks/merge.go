@@ -6,6 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -57,9 +58,9 @@ type softening struct {
 
 func softenings() []softening {
 	return []softening{
-		{dependsOnInstallMethod, ""}, // Its message says so.
-		{onlyAtInstall, "; the upgrade of the running release is not affected, but an install on a new cluster fails"},
-		{curedByReinstall, "; Flux then uninstalls the release and installs it again"},
+		{dependsOnInstallMethod, objectcheck.UnlessInstalledEarlier},
+		{onlyAtInstall, "the upgrade of the running release is not affected, but an install on a new cluster fails"},
+		{curedByReinstall, "Flux then uninstalls the release and installs it again"},
 	}
 }
 
@@ -119,7 +120,7 @@ func merge(c *compare.Comparison, found []Finding) {
 		for i, f := range r.Entry.Findings {
 			for _, row := range softenings() {
 				if f.Severity == finding.Error && row.applies(r, f) {
-					f.Severity, f.Message = finding.Warning, f.Message+row.because
+					f.Fault = f.Lower(finding.Because(row.because))
 				}
 			}
 			r.Entry.Findings[i] = f
@@ -131,7 +132,7 @@ func merge(c *compare.Comparison, found []Finding) {
 func removeReplaced(f Finding) (fingerprint string) {
 	for i, at := range f.Covers {
 		for _, e := range at.entries(f) {
-			e.Findings = slices.DeleteFunc(e.Findings, func(other lint.Finding) bool {
+			e.Hide(lint.Replaced, func(_ int, other lint.Finding) bool {
 				result, overlaps := outcomeOf(f, at, other, replaces, inherits)
 				if result == inherits && i == 0 {
 					fingerprint = cmp.Or(fingerprint, other.Fingerprint)
@@ -185,7 +186,8 @@ func isSubjectOf(n *compare.Node, f lint.Finding) bool {
 func add(c *compare.Comparison, f Finding) {
 	e, n, known := f.Entry, f.Subject, c.Masker().Known
 	if !slices.Contains(c.Result.Entries, e) {
-		e.Findings, e.Failure, c.Result.Entries = nil, nil, append(c.Result.Entries, e)
+		e.Findings, e.Hidden, e.Failure = nil, nil, nil
+		c.Result.Entries = append(c.Result.Entries, e)
 	}
 	e.State = lint.Checked
 	if n != nil {
@@ -197,7 +199,8 @@ func add(c *compare.Comparison, f Finding) {
 	case f.At == nil:
 		e.Add(f.Fault)
 	default:
-		f.Transition, f.Message, f.Remedy = true, known(f.Message), known(f.Remedy)
+		f.Transition = true
+		f.Message, f.Remedy, f.Lowered = known(f.Message), known(f.Remedy), known(f.Lowered)
 		e.AddAt(repo.Located{Position: f.At.Position, Fault: f.Fault.At(f.At.Origin)})
 	}
 	if n != nil && n.Release == nil && e.Object.GetKind() == n.GetKind() && e.Object.GetNamespace() == "" && n.ID.Namespace != "" {

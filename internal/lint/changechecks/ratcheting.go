@@ -37,9 +37,7 @@ func ratcheted(ctx context.Context, c *compare.Comparison, n *compare.Node, crds
 			}
 		}
 		if tolerated && f.Severity == finding.Error {
-			softened := f.Reported()
-			softened.Severity = finding.Warning
-			softened.Message += "; the running cluster accepts it while the field stays as it is, but a new cluster fails"
+			softened := f.Reported().Lower(finding.Because("the running cluster accepts it while the field stays as it is, but a new cluster fails"))
 			out = append(out, Finding{Fault: softened, Entry: n.Entry, Covers: []field{at}})
 		}
 	}

@@ -171,7 +171,7 @@ func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) (o
 		if f.Severity == finding.Error {
 			f.Message = "the upgrade fails, although an install would not: " + f.Message
 			if unless != "" {
-				f.Severity, f.Message = finding.Warning, f.Message+", unless "+unless
+				f = f.Lower(finding.Unless(unless))
 			}
 		}
 		out = append(out, atEdit(r.Entry, at, f))

@@ -83,8 +83,8 @@ func cycle(way []lint.Milestone) objectcheck.Problem {
 			notes = append(notes, fmt.Sprintf("%s has a health check of %s", from.Owner, to.Owner))
 		case !to.Ready:
 			// An owner that exists already does not wait for its parent.
-			p.Severity = finding.Warning
 			notes = append(notes, fmt.Sprintf("on a new cluster, %s exists only after %s has applied it", from.Owner, to.Owner))
+			p = p.Warn(notes[len(notes)-1])
 		}
 		names = append(names, to.Owner.Key())
 	}

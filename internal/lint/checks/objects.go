@@ -29,7 +29,7 @@ func renderedObjects(ctx context.Context, c *lint.Cluster) error {
 			}
 			return check.once(ctx, at, u, r.Key.Namespace, r.Check.ObjectTarget(), "rendered", func() []objectcheck.Problem { return nil })
 		})
-		e.AddRendered(finding.Soften(faults, "; the chart may choose another one given --api-versions", func(f finding.Fault) bool {
+		e.AddRendered(finding.Soften(faults, finding.Because("the chart may choose another one given --api-versions"), func(f finding.Fault) bool {
 			return f.Code == finding.APINotServed && c.Assumed
 		})...)
 	})

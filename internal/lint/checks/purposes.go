@@ -24,17 +24,14 @@ func keysWithPurpose(_ context.Context, c *lint.Cluster) error {
 		w.unused[e], w.children[e.Parent] = unknownKeys(e), append(w.children[e.Parent], e)
 	}
 	for _, e := range releases {
-		var kept []lint.Finding
-		for i, f := range e.Findings {
-			path := w.unused[e][i]
+		for i, path := range w.unused[e] {
 			if path != nil {
-				f.Topic = path.String() // The message names the chart, and the key is one finding for all of them.
-			}
-			if f.Code != finding.UnknownValue || !w.hasPurpose(e, f, path) {
-				kept = append(kept, f)
+				e.Findings[i].Topic = path.String() // The message names the chart, and the key is one finding for all of them.
 			}
 		}
-		e.Findings = kept
+		e.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
+			return f.Code == finding.UnknownValue && w.hasPurpose(e, f, w.unused[e][i])
+		})
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package checks
 
 import (
 	"context"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -33,9 +32,11 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 		p.Code = finding.RecreatedOnSync
 		if own {
 			p.Rule += ", and no webhook can prevent that"
-			o.Entry.Findings = slices.DeleteFunc(o.Entry.Findings, func(f lint.Finding) bool { return f.Code == p.Code && f.Severity == finding.Warning && !o.Rendered })
+			o.Entry.Hide(lint.Replaced, func(_ int, f lint.Finding) bool {
+				return f.Code == p.Code && f.Severity == finding.Warning && !o.Rendered
+			})
 		} else {
-			p.Severity, p.Rule = finding.Warning, p.Rule+", with "+data
+			p = objectcheck.Problem{Severity: finding.Warning, Code: p.Code, Path: p.Path, Rule: p.Rule + ", with " + data, Remedy: p.Remedy}
 		}
 		p.Rule += "; " + p.Remedy
 		o.Report(p)

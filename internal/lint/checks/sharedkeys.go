@@ -24,17 +24,13 @@ func sharedKeys(_ context.Context, c *lint.Cluster) error {
 		unknown[e] = unknownKeys(e)
 	}
 	for _, e := range releases {
-		var kept []lint.Finding
-		for i, f := range e.Findings {
+		e.Hide(lint.UsedElsewhere, func(i int, f lint.Finding) bool {
 			k := key{f.Position, f.Topic}
 			if _, ok := decided[k]; !ok && unknown[e][i] != nil {
 				decided[k] = readElsewhere(e, f.Position, unknown[e][i], releases, unknown)
 			}
-			if !decided[k] {
-				kept = append(kept, f)
-			}
-		}
-		e.Findings = kept
+			return decided[k]
+		})
 	}
 	return nil
 }

@@ -36,7 +36,6 @@ func unstableOutput(ctx context.Context, c *lint.Cluster) error {
 			if u == nil {
 				return nil, err
 			}
-			p.Severity, p.Code = finding.Warning, finding.RenderUnstable
 			f := r.Check.FaultOf(u, p, *r.Rendered)
 			f.Value = finding.Digest(f.Object.Template + "\x00" + p.Rule) // The value of the field differs in every render.
 			return []finding.Fault{f}, err
@@ -57,6 +56,7 @@ func randomOutput(ctx context.Context, e *lint.Entry) (*unstructured.Unstructure
 	for i, u := range r.Rendered.Objects {
 		if !reflect.DeepEqual(u.Object, again.Objects[i].Object) && compared(e, u) {
 			return u, objectcheck.Problem{
+				Severity: finding.Warning, Code: finding.RenderUnstable,
 				Path: difference(u.Object, again.Objects[i].Object), Rule: "differs in every render, so Argo CD keeps changing it",
 				Note: "set the value, use an existing Secret, or add ignoreDifferences",
 			}, nil
@@ -87,6 +87,7 @@ func lookupOutput(e *lint.Entry) (*unstructured.Unstructured, objectcheck.Proble
 		if foreign >= 0 && slices.Contains(rendered.LookedUp, rendered.Templates[object.RefOf(u)]) && compared(e, u) {
 			key := rendered.Lookups[foreign]
 			return u, objectcheck.Problem{
+				Severity: finding.Warning, Code: finding.RenderUnstable,
 				Rule:  fmt.Sprintf("uses lookup (%s); under Argo CD lookup finds nothing", strings.TrimSpace(key.Kind+" "+key.Name)),
 				Minor: e.Release.Check.IsPublished(rendered.Templates[object.RefOf(u)]),
 			}

@@ -2,7 +2,6 @@ package checks
 
 import (
 	"context"
-	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
@@ -20,7 +19,7 @@ func valuesFromElsewhere(_ context.Context, c *lint.Cluster) error {
 		if at == nil || deploy.KindOf(e.Object) != flux.KindHelmRelease {
 			continue
 		}
-		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+		e.Hide(lint.ProvidedElsewhere, func(_ int, f lint.Finding) bool {
 			path := values.PathOf(e.Object.Object, f.Reported().Field)
 			if f.Code != finding.ReferenceMissing || f.Severity != finding.Warning || len(path) != 3 || path[1] != "valuesFrom" {
 				return false

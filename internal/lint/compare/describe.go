@@ -249,7 +249,7 @@ func (c *Comparison) hazards() []Hazard {
 		for _, f := range e.Findings {
 			h := Hazard{
 				Severity: f.Severity.String(), Code: string(f.Code), File: f.File, Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Message, ": "),
-				Remedy: f.Remedy, Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
+				Remedy: f.Remedy, WarningReason: f.WarningReason(), Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
 			}
 			if f.Text() == f.Message {
 				h.Remedy = "" // It is printed below the message, which has it already.

@@ -26,6 +26,8 @@ type Hazard struct {
 	Line     int      `json:"line"`
 	Message  string   `json:"message"`
 	Remedy   string   `json:"remedy,omitempty"`
+	// WarningReason is that of finding.Fault.
+	WarningReason string `json:"warningReason,omitempty"`
 	// Incomplete says that the diff is missing something because of this finding.
 	Incomplete bool `json:"incomplete,omitempty"`
 }

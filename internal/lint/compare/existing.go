@@ -69,9 +69,10 @@ func (c *Comparison) HideExisting() {
 				broken = appendNew(broken, e.Document.FailedBuild)
 			}
 		}
-		kept := c.Head.editedFilesFirst(c.NewFindings(e))
-		c.Result.Existing += len(e.Findings) - len(kept)
-		if e.Findings = kept; e.Resource == nil && len(kept) == 0 {
+		old := c.old()[e]
+		c.Result.Existing += e.Hide(lint.Existing, func(i int, _ lint.Finding) bool { return i < len(old) && old[i] })
+		e.Findings = c.Head.editedFilesFirst(e.Findings)
+		if e.Resource == nil && len(e.Findings) == 0 {
 			e.State = lint.Skipped
 		}
 	}

@@ -81,7 +81,7 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 // filter returns how many findings it removed from an entry.
 func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
 	before := len(e.Findings)
-	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+	removed := e.Hide(lint.Ignored, func(_ int, f lint.Finding) bool {
 		ignored := c.levelOf(f) == Off
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
 			if r.hasCodeOf(f) && (r.matches == nil || r.matches(e, f)) {
@@ -99,11 +99,13 @@ func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][
 		return ignored
 	})
 	for i, f := range e.Findings {
-		if severity, set := map[Level]finding.Severity{Error: finding.Error, Warning: finding.Warning}[c.levelOf(f)]; set && !f.StaysWarning {
-			e.Findings[i].Severity = severity
+		if level := c.levelOf(f); level == Error && !f.StaysWarning {
+			e.Findings[i].Severity = finding.Error
+		} else if level == Warning && f.Severity == finding.Error {
+			e.Findings[i].Fault = f.Lower(finding.Because("the configuration makes this code a warning"))
 		}
 	}
-	return before - len(e.Findings)
+	return removed
 }
 
 func (c *Config) rules(at repo.Location, scope Scope) []*rule {

@@ -32,7 +32,7 @@ func (c *Config) countMinor(result *lint.Result) {
 	}
 	counts := map[finding.Code]int{}
 	for _, e := range result.Entries {
-		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+		e.Hide(lint.Minor, func(_ int, f lint.Finding) bool {
 			at := placeOf(f)
 			if !listed[at] && !left[at] {
 				left[at] = true

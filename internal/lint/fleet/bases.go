@@ -58,7 +58,7 @@ func (c *member) allowForOverlays(e *lint.Entry) {
 	}
 	overlaid := c.Layout.Overlaid[c.Name]
 	if file, _ := c.Snapshot.Inside(d.Position("").File); overlaid[file] {
-		e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+		e.Hide(lint.CheckedWithOverlay, func(_ int, f lint.Finding) bool {
 			file, _ := c.Snapshot.Inside(f.File)
 			return overlaid[file] || !slices.Contains(d.Built.Inputs, file)
 		})
@@ -71,8 +71,8 @@ func (c *member) allowForOverlays(e *lint.Entry) {
 		// Where nothing is known to apply anything, the base may be all there is.
 		mayBeCorrected := c.Layout.Managed || f.NeedsMoreValues()
 		if f.Severity == finding.Error && e.Release != nil && mayBeCorrected {
-			f.Message = f.Text() + "; this holds if the base is applied without an overlay"
-			f.Severity, f.Unchecked, f.Remedy = finding.Warning, overlayUnknown, declareBase
+			f.Fault = f.Advise(f.Remedy).Lower(finding.Because("this holds if the base is applied without an overlay"))
+			f.Unchecked, f.Remedy = overlayUnknown, declareBase
 		}
 	}
 	if len(e.Findings) > 0 {

@@ -136,7 +136,7 @@ func (r *Fleet) mayApplyTo(destinations []string) func(cluster string) bool {
 // onlyGaps removes the warnings about objects that are complete, and names what an incomplete release was rendered without.
 func onlyGaps(e *lint.Entry) {
 	explains := func(f lint.Finding) bool { return f.Severity == finding.Error || f.Unchecked != "" }
-	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool { return !explains(f) && e.Document.Problem == nil })
+	e.Hide(lint.ForValidate, func(_ int, f lint.Finding) bool { return !explains(f) && e.Document.Problem == nil })
 	switch {
 	case e.Release == nil, slices.ContainsFunc(e.Findings, explains):
 	case e.Release.Rendered == nil:

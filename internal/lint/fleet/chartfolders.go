@@ -44,7 +44,9 @@ func (r *Fleet) chartFolders(ctx context.Context, first int) error {
 	read, given := valuesFiles(slices.Concat(r.entries...)), valuesFiles(slices.Concat(r.entries[:first]...))
 	for i, d := range charts {
 		for _, e := range entries[i] { // A values file that a release gives to another chart has the keys of that chart.
-			e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.UnknownValue && given[f.Reported().Source.Name] })
+			e.Hide(lint.UsedElsewhere, func(_ int, f lint.Finding) bool {
+				return f.Code == finding.UnknownValue && given[f.Reported().Source.Name]
+			})
 		}
 		if entries[i] != nil && !r.nameUnread(entries[i][0], read) && covered[d.ChartFolder] {
 			entries[i] = nil

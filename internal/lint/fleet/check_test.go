@@ -17,6 +17,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
+const password = "x7Kq92LmPz4Rt8"
+
 // byName checks a Thing as its name says.
 type byName struct{ lint.Checker }
 
@@ -32,6 +34,8 @@ func (byName) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, erro
 		return nil, errors.New("the disk is gone")
 	case "panics":
 		panic("oops")
+	case "quotes":
+		return []lint.Outcome{{Faults: []finding.Fault{{Code: finding.FieldInvalid, Message: "cannot use " + password}}}}, nil
 	case "hangs":
 		<-ctx.Done()
 	}
@@ -85,7 +89,7 @@ func TestACheckThatDoesNotEndIsAbandoned(t *testing.T) {
 
 func TestAPanicOfAClusterCheckIsAFinding(t *testing.T) {
 	entries := things(t, "a.yaml", "first", "second")
-	cluster := &lint.Cluster{Entries: entries}
+	cluster := &member{Cluster: lint.Cluster{Entries: entries}}
 	if err := cluster.run(t.Context(), func(context.Context, *lint.Cluster) error { panic("oops") }); err != nil {
 		t.Fatal(err)
 	}
@@ -94,5 +98,23 @@ func TestAPanicOfAClusterCheckIsAFinding(t *testing.T) {
 		if err != nil || e.Failure == nil || e.Findings[len(e.Findings)-1].Code != finding.CheckFailed {
 			t.Errorf("%s has the failure %v and the findings %v; error %v", e.Resource, e.Failure, e.Findings, err)
 		}
+	}
+}
+
+func TestTheFindingsOfASurveyAreMaskedBeforeTheyArePrinted(t *testing.T) {
+	const text = "apiVersion: example.com/v1\nkind: Thing\nmetadata: {name: quotes}\n---\n" +
+		"apiVersion: v1\nkind: Secret\nmetadata: {name: db}\nstringData: {password: " + password + "}\n"
+	snapshot, err := repo.Load(t.Context(), fstest.MapFS{"a.yaml": {Data: []byte(text)}}, []string{"."}, repo.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	surveyed := New(snapshot, lint.Options{Checkers: lint.Checkers{byName{}}, Cluster: func(string) lint.Target { return lint.Target{} }})
+	if _, err := surveyed.Survey(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	result := surveyed.Result()
+	result.Mask()
+	if got := result.Entries[0].Findings[0].Message; got != "cannot use [masked]" {
+		t.Errorf("got %q", got)
 	}
 }

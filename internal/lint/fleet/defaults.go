@@ -3,16 +3,12 @@ package fleet
 import (
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
-
-// hedge is the end of a message that says which values may resolve it.
-var hedge = regexp.MustCompile(`; this (?:may change once|follows from the default values) .*`)
 
 // skipUndeployedDefaults reports a chart as not checked, in place of the findings that only follow from defaults which nobody deploys.
 // Each finding stays with its entry, so that a change to that entry and an ignore still find it. Reports make one line of them.
@@ -22,9 +18,10 @@ func (r *Fleet) skipUndeployedDefaults(e *lint.Entry) {
 		if !r.lacksRealValues(e, *f) || !expectsValues(r.snapshot.Files, e.Document.ChartFolder) {
 			continue
 		}
-		reason := hedge.ReplaceAllString(f.Message, "")
+		const unknown = "no known release installs the chart"
 		f.Code, f.Unchecked, f.Remedy = finding.RenderSkipped, lint.RootValuesUnknown, declareRoot
-		f.Message = "not checked: no known release installs the chart, and it fails with its default values: " + reason
+		f.Message = "not checked: " + unknown + ", and it fails with its default values: " + f.BeforeReason()
+		f.Lowered = unknown
 	}
 }
 

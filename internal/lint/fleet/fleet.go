@@ -171,9 +171,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	}
 	c.Collect(r.options.CRDs)
 	for _, check := range r.options.Checks {
-		var err error
-		lint.Guard(c.Entries, func() { err = check(ctx, &c.Cluster) })
-		if err != nil {
+		if err := c.run(ctx, check); err != nil {
 			return err
 		}
 	}
@@ -198,6 +196,11 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 		}
 	}
 	return nil
+}
+
+func (c *member) run(ctx context.Context, check lint.Check) (err error) {
+	lint.Guard(c.Entries, func() { err = check(ctx, &c.Cluster) })
+	return err
 }
 
 // Result returns the entries of the clusters that were surveyed or checked.

@@ -31,7 +31,7 @@ func (c *member) leaveOutWarnings(e *lint.Entry, overview bool) {
 		}
 	}
 	inBase := e.Document.IsOfUnappliedBase() && !lint.IsArgoOwner(e.Document)
-	e.Findings = slices.DeleteFunc(e.Findings, func(f lint.Finding) bool {
+	e.Hide(lint.NotApplied, func(_ int, f lint.Finding) bool {
 		switch {
 		case f.Severity != finding.Warning, f.Unchecked != "", f.Code == finding.RenderFailed:
 			return false

@@ -97,8 +97,8 @@ func (r *Fleet) softenGuesses(e *lint.Entry) {
 		// The check of the chart itself allows for missing values already, except in rendered objects.
 		inObject := f.Code == finding.ObjectInvalid || f.Object != finding.Object{}
 		if f.Severity == finding.Error && e.Failure == nil && (e.Parent != nil || inObject) && !r.writtenOut(e, *f) {
-			f.Message = f.Text() + "; this follows from the default values of chart " + e.Document.ChartFolder
-			f.Severity, f.Unchecked, f.Remedy = finding.Warning, lint.RootValuesUnknown, declareRoot
+			f.Fault = f.Advise(f.Remedy).Lower(finding.Because("this follows from the default values of chart " + e.Document.ChartFolder))
+			f.Unchecked, f.Remedy = lint.RootValuesUnknown, declareRoot
 		}
 	}
 }

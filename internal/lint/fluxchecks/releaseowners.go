@@ -45,7 +45,7 @@ func SharedReleaseNames(_ context.Context, c *lint.Cluster) error {
 			f.Field = "metadata.name"
 		}
 		if e.Applier() == nil && e.Document.File != first.Document.File {
-			f.Severity, f.Message = finding.Warning, f.Message+", if one cluster gets both"
+			f = f.Lower(finding.If("one cluster gets both"))
 		}
 		e.Add(f)
 	}

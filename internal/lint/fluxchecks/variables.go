@@ -163,7 +163,9 @@ func undefinedProblem(k *lint.Owner, name string, version flux.Version) objectch
 	case flux.Yes:
 		p.Rule += fmt.Sprintf(", so %s applies nothing", k)
 	case flux.No:
-		p.Severity, p.Rule = finding.Warning, p.Rule+fmt.Sprintf(", so Flux replaces it with nothing; from Flux 2.9 on %s applies nothing", k)
+		const onlyEffect = "Flux replaces it with nothing"
+		p.Rule += fmt.Sprintf(", so %s; from Flux 2.9 on %s applies nothing", onlyEffect, k)
+		p = p.Warn(onlyEffect)
 	case flux.Unknown:
 		p = p.Warn(fmt.Sprintf("from Flux 2.9 on %s applies nothing, and before that the variable is empty (%s)", k, flux.VersionRemedy))
 	}

@@ -26,6 +26,8 @@ type Line struct {
 	Code    finding.Code   `json:"code"`
 	Remedy  string         `json:"remedy,omitempty"`
 	Object  finding.Object `json:"object,omitzero"`
+	// WarningReason is the part of Message that says why a finding that would be an error is only a warning.
+	WarningReason string `json:"warningReason,omitempty"`
 	// Fingerprint is that of the first occurrence.
 	Fingerprint string `json:"fingerprint,omitempty"`
 	// Affects lists where the finding occurs, if Resource does not say it all.
@@ -145,6 +147,7 @@ func (g *group) line(releases int) Line {
 	out := Line{
 		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
 		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
+		WarningReason: g.WarningReason(),
 	}
 	if g.SharedCause != "" {
 		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.Remedy}, "\x00")

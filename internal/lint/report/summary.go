@@ -21,6 +21,8 @@ type Summary struct {
 	Existing   int      `json:"existing,omitempty"`
 	Ignored    int      `json:"ignored,omitempty"`
 	Notes      []string `json:"notes,omitempty"`
+	// Hidden counts the findings that are not reported, by reason, once for each release and cluster that has them.
+	Hidden map[lint.Hidden]int `json:"hidden,omitempty"`
 	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered the others that have their chart.
 	Rendered    int `json:"rendered,omitempty"`
 	NotRendered int `json:"notRendered,omitempty"`
@@ -41,6 +43,7 @@ type Gap struct {
 func Summarize(found *lint.Result, options Options) Summary {
 	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes}
 	for _, e := range found.Entries {
+		s.addHidden(e)
 		s.Incomplete = s.Incomplete || e.Failure != nil
 		if e.RenderStatus() == lint.Rendered {
 			s.Rendered++
@@ -62,6 +65,15 @@ func Summarize(found *lint.Result, options Options) Summary {
 	s.Warnings = countWarnings(Lines(found.Entries...))
 	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
 	return s
+}
+
+func (s *Summary) addHidden(e *lint.Entry) {
+	for _, why := range e.Hidden {
+		if s.Hidden == nil {
+			s.Hidden = map[lint.Hidden]int{}
+		}
+		s.Hidden[why]++
+	}
 }
 
 func countWarnings(results []Line) (count int) {

@@ -32,8 +32,7 @@ func doubtLosses(result *lint.Result, unread string) {
 	for _, e := range result.Entries {
 		for i, f := range e.Findings {
 			if f.Code == finding.DataLoss && f.Severity == finding.Error {
-				e.Findings[i].Severity = finding.Warning
-				e.Findings[i].Message += ", unless it moved to " + unread
+				e.Findings[i].Fault = f.Lower(finding.Unless("it moved to " + unread))
 			}
 		}
 	}

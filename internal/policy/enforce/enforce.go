@@ -29,10 +29,10 @@ type Release struct {
 	// ObjectField is where Input.Object is written in the checked resource; empty if it is that resource.
 	ObjectField string
 	// Undecided ends the message of a rule that depends on an unknown value.
-	Undecided string
+	Undecided finding.Doubt
 	// Provisional is set while missing values may change the objects. It ends the message of an offending object, which is only a
 	// warning unless a known written value causes it.
-	Provisional string
+	Provisional finding.Doubt
 	// Quick spends fewer renders on finding the written values.
 	Quick bool
 }

@@ -2,6 +2,7 @@ package enforce
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -24,11 +25,13 @@ func (r Release) finding(v traced, secrets values.Redactor) Finding {
 	if v.State == policy.Undecided {
 		f.Code = finding.PolicyUndecided
 	}
-	doubt := r.doubt(v)
-	if !v.Deny || doubt != "" {
-		f.Severity = finding.Warning
+	f.Message = fmt.Sprintf("%s (%s)", v.Message, strings.Join(details, ", "))
+	for _, why := range r.doubts(v) {
+		f = f.Lower(why)
 	}
-	f.Message = fmt.Sprintf("%s (%s)%s", v.Message, strings.Join(details, ", "), doubt)
+	if !v.Deny && f.Severity == finding.Error {
+		f = f.Lower(finding.Because("the policy does not deny it"))
+	}
 	offender := r.offender(v)
 	f.Value = offender.String()
 	if c := v.Cause; c != nil && (v.Hidden || fmt.Sprint(c.Value) != secrets.Clean(fmt.Sprint(values.Concealed(c.Path, c.Value)))) {
@@ -48,20 +51,20 @@ func (r Release) offender(v traced) finding.Offender {
 	return o
 }
 
-// doubt says why a violation is not certain; empty if it is.
-func (r Release) doubt(v traced) string {
-	text := ""
+// doubts says why a violation is not certain; empty if it is.
+func (r Release) doubts(v traced) []finding.Doubt {
+	var out []finding.Doubt
 	if v.State == policy.Undecided {
-		text = r.Undecided
+		out = append(out, r.Undecided)
 	}
 	certain := v.written != nil && v.Cause.Value != nil && len(v.Cause.Path) > 0 && (r.Input.Unknown == nil || !r.Input.Unknown(v.written, true))
 	switch {
 	case v.Unsure:
-		return text + "; the policy may not apply here: the labels of the namespace, or a condition, are not known"
+		out = append(out, finding.Because("the policy may not apply here: the labels of the namespace, or a condition, are not known"))
 	case v.State != policy.Undecided && v.Objects && !certain:
-		return r.Provisional
+		out = append(out, r.Provisional)
 	}
-	return text
+	return slices.DeleteFunc(out, func(why finding.Doubt) bool { return why.Reason == "" })
 }
 
 // origin returns where the offending value is written, and what else the message says about it. It is zero for the whole release.

@@ -45,6 +45,8 @@ type Problem struct {
 	Field string
 	// Passes says that Argo CD goes on.
 	Passes bool
+	// Doubt says why it may go on, where it would fail with what the files show.
+	Doubt string
 	// Message is one sentence without a final stop.
 	Message string
 	// Remedy is set if a Git repository is not available, and says how to provide it.
@@ -122,7 +124,7 @@ func (e *expansion) failed(field string, err error, p parameters) {
 	}
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
 	e.localFails = e.localFails || p.local
-	e.note(Problem{Field: field, Message: err.Error() + unlessLocalSecret(p), Passes: p.local})
+	e.note(Problem{Field: field, Message: err.Error(), Passes: p.local, Doubt: unlessLocalSecret(p)})
 }
 
 func (e *expansion) problem(field, message string) { e.note(Problem{Field: field, Message: message}) }

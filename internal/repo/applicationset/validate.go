@@ -22,10 +22,10 @@ func (e *expansion) findMissing(application map[string]any, p parameters) bool {
 		switch {
 		case strings.Contains(v, "<no value>"):
 			found = true
-			e.note(Problem{Field: field, Message: missingParameter + unlessLocalSecret(p), Passes: true})
+			e.note(Problem{Field: field, Message: missingParameter, Passes: true, Doubt: unlessLocalSecret(p)})
 		case strings.Contains(v, "{{") && (field == "spec.template.metadata.name" || p.local && strings.Contains(v, "metadata.")):
 			found = true
-			e.note(Problem{Field: field, Message: missingParameter + ": " + v + unlessLocalSecret(p), Passes: p.local})
+			e.note(Problem{Field: field, Message: missingParameter + ": " + v, Passes: p.local, Doubt: unlessLocalSecret(p)})
 		}
 	}
 	return found
@@ -35,7 +35,7 @@ func unlessLocalSecret(p parameters) string {
 	if !p.local {
 		return ""
 	}
-	return "; this holds unless cluster " + argocd.LocalName + " has a Secret outside the repository"
+	return "this holds unless cluster " + argocd.LocalName + " has a Secret outside the repository"
 }
 
 // Refusals returns the names, labels and annotations of a generated Application that the API server refuses.

@@ -2,11 +2,7 @@ package floors
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
-	"io/fs"
-	"os"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -35,42 +31,15 @@ func mayReadText() map[string]string {
 		"gitlab/status":                     stored + "conditions, which any release of the operator may have written",
 
 		"finding/finding.go":       layout + "the Remedy stands once",
-		"gitlab/plan/disclose.go":  layout + "it compares what a reader would see, without the suffix that the plan itself appended",
+		"finding/lower.go":         layout + "the reason of a warning stands once",
 		"gitlab/secretgen/plan.go": layout + "a full stop",
-		"lint/fleet/defaults.go":   "it still depends on our wording: the suffix of a softened finding",
 		"lint/report/terminal.go":  layout + "the Remedy gets its own line",
 	}
 }
 
 func TestNoCodeReadsOurOwnMessages(t *testing.T) {
-	tree, excepted := os.DirFS("../../.."), mayReadText()
-	err := fs.WalkDir(tree, ".", func(file string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case file == "internal/testing":
-			return fs.SkipDir
-		case entry.IsDir():
-			return enter(tree, file)
-		case !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go"):
-			return nil
-		}
-		if below := strings.TrimPrefix(file, "internal/"); excepted[below] != "" || excepted[path.Dir(below)] != "" {
-			return nil
-		}
-		code, err := fs.ReadFile(tree, file)
-		for _, at := range textReads(t, file, string(code)) {
-			t.Errorf("%s reads a message; give the finding or error a field that holds the fact", at)
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for file := range excepted {
-		if _, err := fs.Stat(tree, "internal/"+file); err != nil {
-			t.Errorf("an exception is outdated: %v", err)
-		}
+	for _, at := range productCodeThat(t, readsText, mayReadText()) {
+		t.Errorf("%s reads a message; give the finding or error a field that holds the fact", at)
 	}
 }
 
@@ -86,7 +55,7 @@ func TestReadingAMessageIsToldFromWritingOne(t *testing.T) {
 		`strings.TrimPrefix(f.Field+f.Message, ": ")`:  0,
 		`strings.HasPrefix(f.Field, "spec.")`:          0,
 	} {
-		if got := textReads(t, "a.go", "package a\nvar _ = "+expression); len(got) != want {
+		if got := nodesThat(t, readsText, "a.go", "package a\nvar _ = "+expression); len(got) != want {
 			t.Errorf("%s: got %v, want %d", expression, got, want)
 		}
 	}
@@ -96,25 +65,8 @@ func TestReadingAMessageIsToldFromWritingOne(t *testing.T) {
 var searches = regexp.MustCompile(`^(Contains|Has(Pre|Suf)fix|Cut(Prefix|Suffix)?|Trim(Pre|Suf)fix|(Last)?Index|Split(N|Seq)?|Count|` +
 	`Replace(All)?|(Match|Find|FindAll|ReplaceAll)String\w*)$`)
 
-// textReads returns where a file searches or cuts a message, or compares it with a literal. It goes by the names of fields, so it
+// readsText reports whether code searches or cuts a message, or compares it with a literal. It goes by the names of fields, so it
 // sees no message that was copied to a variable, and no text of an error.
-func textReads(t *testing.T, file, code string) []token.Position {
-	t.Helper()
-	files := token.NewFileSet()
-	parsed, err := parser.ParseFile(files, file, code, parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var out []token.Position
-	ast.Inspect(parsed, func(n ast.Node) bool {
-		if readsText(n) {
-			out = append(out, files.Position(n.Pos()))
-		}
-		return true
-	})
-	return out
-}
-
 func readsText(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.BinaryExpr:

@@ -1,0 +1,63 @@
+package finding
+
+import "strings"
+
+// Doubt says why a finding that would be an error is only a warning.
+type Doubt struct {
+	// Reason is a clause without a capital letter or a full stop.
+	Reason string
+	// joint stands between a message and the Reason.
+	joint string
+}
+
+// Because returns a reason that follows a message as a clause of its own.
+func Because(reason string) Doubt { return Doubt{Reason: reason, joint: "; "} }
+
+// Unless returns the reason that a condition may prevent what a message says.
+func Unless(condition string) Doubt { return Doubt{Reason: "unless " + condition, joint: ", "} }
+
+// If returns the reason that what a message says happens only under a condition.
+func If(condition string) Doubt { return Doubt{Reason: "if " + condition, joint: ", "} }
+
+// Lower is the only place where an error becomes a warning. It records the reason, and adds it to a message that does not have it yet.
+// A finding that is a warning already gets the words, and keeps the reason for which it is one.
+func (f Fault) Lower(why Doubt) Fault {
+	if !strings.Contains(f.Message, why.Reason) {
+		f.Message += why.joint + why.Reason
+	}
+	if f.Severity == Error {
+		f.Severity, f.Lowered = Warning, why.Reason
+	}
+	return f
+}
+
+// Soften lowers the errors that are uncertain, in place.
+func Soften(faults []Fault, why Doubt, uncertain func(Fault) bool) []Fault {
+	for i, f := range faults {
+		if f.Severity == Error && uncertain(f) {
+			faults[i] = f.Lower(why)
+		}
+	}
+	return faults
+}
+
+// WarningReason returns why a warning is not an error, as its text has it. It is empty for an error, and for a finding that its check
+// reports as a warning. Where a mask has changed the text, the reason is masked whole, so that it shows no more than that.
+func (f Fault) WarningReason() string {
+	switch {
+	case f.Severity != Warning:
+		return ""
+	case strings.Contains(f.Text(), f.Lowered):
+		return f.Lowered
+	}
+	return "[masked]"
+}
+
+// BeforeReason returns the message as it was before Lower added a clause to it.
+func (f Fault) BeforeReason() string {
+	if f.Lowered == "" {
+		return f.Message
+	}
+	before, _, _ := strings.Cut(f.Message, Because(f.Lowered).joint+f.Lowered)
+	return before
+}
