@@ -99,16 +99,21 @@ func expandsFar(text []byte, limit extent) bool {
 		return false
 	}
 	limit = extent{margin * limit.values, margin * limit.bytes}
-	anchors := map[*nodes.Node]extent{}
-	var measure func(n *nodes.Node) extent
-	measure = func(n *nodes.Node) extent {
+	anchors := map[*nodes.Node]expansion{}
+	var measure func(n *nodes.Node) expansion
+	measure = func(n *nodes.Node) expansion {
 		if n.Kind == nodes.AliasNode {
 			return anchors[n.Alias] // An anchor stands before its aliases.
 		}
-		e := extent{values: 1, bytes: len(n.Value)}
+		e := expansion{kept: extent{values: 1, bytes: len(n.Value)}}
+		if isConverted(n) {
+			e.converted = len(n.Value)
+		}
 		for i, below := range n.Content {
-			if size := measure(below); !mayBeReplaced(n, i) {
-				e.add(size)
+			size := measure(below)
+			e.converted += size.converted
+			if !mayBeReplaced(n, i) {
+				e.kept.add(size.kept)
 			}
 			if e.exceeds(limit) {
 				break
@@ -120,6 +125,26 @@ func expandsFar(text []byte, limit extent) bool {
 		return e
 	}
 	return measure(&root).exceeds(limit)
+}
+
+// expansion is the cost of a node with its aliases.
+type expansion struct {
+	// kept is what the result certainly has.
+	kept extent
+	// converted counts the bytes that the parser reads again at every alias, also in merged entries that are then replaced.
+	converted int
+}
+
+func (e expansion) exceeds(limit extent) bool {
+	return e.kept.exceeds(limit) || e.converted > limit.bytes
+}
+
+// isConverted reports whether the parser tries to read a node as a number or a time, or converts it for its tag. It shares other texts.
+func isConverted(n *nodes.Node) bool {
+	if n.Kind != nodes.ScalarNode || n.Value == "" {
+		return false
+	}
+	return n.Style&nodes.TaggedStyle != 0 || n.Style == 0 && strings.IndexByte("0123456789+-.", n.Value[0]) >= 0
 }
 
 // mayBeReplaced reports whether a child of a node is merged into a map that has other entries, which win over its own.
