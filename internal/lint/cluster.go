@@ -133,6 +133,19 @@ func (c *Cluster) Collect(known *KnownCRDs) {
 	c.Owners = NewOwners(c.Entries)
 }
 
+// Free releases the APIServers and Owners. If keepApplied is set and a check has asked AppliedAt, it releases only the indexes: the
+// comparison of that cluster asks again.
+func (c *Cluster) Free(keepApplied bool) {
+	asked := false
+	for _, at := range c.APIServers {
+		at.index = nil
+		asked = asked || at.applied != nil
+	}
+	if !keepApplied || !asked {
+		c.APIServers, c.Owners = nil, nil
+	}
+}
+
 // APIServerOfDocument returns where the resource of an entry is applied.
 func (c *Cluster) APIServerOfDocument(e *Entry) *APIServer { return c.APIServers[documentServer(e)] }
 

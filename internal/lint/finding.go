@@ -23,6 +23,9 @@ type Finding struct {
 	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
 	StaysWarning bool
 
+	// HidesSecret says that a mask has changed its message.
+	HidesSecret bool
+
 	// reported is the fault before it was traced through parent releases.
 	reported finding.Fault
 	// unmasked marks a finding of a survey. Hardly any is printed, so its secrets are removed only when Entry.Masked is asked.

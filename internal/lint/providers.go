@@ -52,13 +52,6 @@ func (c *Cluster) IndexAt(at *APIServer) *Index {
 	return x
 }
 
-// FreeIndexes releases the memory of what IndexAt has made.
-func (c *Cluster) FreeIndexes() {
-	for _, at := range c.APIServers {
-		at.index = nil
-	}
-}
-
 // Causes returns the objects of the API server that something is provided by.
 func (x *Index) Causes(p references.Provided) []Object { return x.objects[p.By] }
 

@@ -122,15 +122,17 @@ func (e *Entry) AddAt(found ...repo.Located) {
 	for i, f := range found {
 		faults[i] = f.Fault
 	}
-	e.addAll(faults, slices.Clone(found))
+	e.addAll(faults, found)
 }
 
 func (e *Entry) addAll(reported []finding.Fault, located []repo.Located) {
+	masked := slices.Clone(located)
 	if !e.Surveyed {
-		e.mask(located)
+		e.mask(masked)
 	}
-	for i, f := range located {
+	for i, f := range masked {
 		e.add(reported[i], f)
+		e.Findings[len(e.Findings)-1].HidesSecret = f.Message != located[i].Message
 	}
 }
 

@@ -77,3 +77,14 @@ func TestAWrongOrderIsNotNewBecauseTheBaseLacksAChart(t *testing.T) {
 		t.Run(name, v.check)
 	}
 }
+
+// The second cluster is checked only if the change reaches it, which must not decide whether its finding is old.
+func TestAFindingStaysOldWhenAWordOfItBecomesAPassword(t *testing.T) {
+	const word = "x7Kq92LmPz4Rt8"
+	for name, edit := range map[string]string{"not reached": "", "reached": added("# a comment\n")} {
+		t.Run(name, verdict{files: Files{
+			"clusters/a/sync.yaml": Cluster("a"), "clusters/b/sync.yaml": Cluster("b") + edit, "clusters/b/gone.yaml": Kustomization("gone", "./"+word, "prune: true"),
+			"clusters/a/secret.yaml": Object("v1", "Secret", "db, namespace: flux-system", "stringData: {password: <<p4Wn83KdXc1Vb6|"+word+">>}"),
+		}, has: "1 existing", lacks: anyFinding + "|" + word}.check)
+	}
+}

@@ -35,14 +35,38 @@ func withoutOrigin(f finding.Fault) finding.Fault {
 }
 
 // findings returns those of each subject, in the order of the entries.
-func (s *Side) findings() map[subject][]finding.Fault {
-	out := map[subject][]finding.Fault{}
+func (s *Side) findings() map[subject][]lint.Finding {
+	out := map[subject][]lint.Finding{}
 	for _, e := range s.Entries {
 		for _, f := range e.Findings {
-			out[s.subject(e)] = append(out[s.subject(e)], withoutOrigin(f.Fault))
+			out[s.subject(e)] = append(out[s.subject(e)], f)
 		}
 	}
 	return out
+}
+
+// existing is finding.Existing for those of one subject. A finding stays old if only its masks differ, as when the change makes a
+// password of a word in its message.
+func existing(before, after []lint.Finding) []bool {
+	compare := func(message func(lint.Finding) string) []bool {
+		faults := func(found []lint.Finding) []finding.Fault {
+			out := make([]finding.Fault, len(found))
+			for i, f := range found {
+				out[i] = withoutOrigin(f.Fault)
+				out[i].Message = message(f)
+			}
+			return out
+		}
+		return finding.Existing(faults(before), faults(after))
+	}
+	old := compare(func(f lint.Finding) string { return f.Message })
+	hidesSecret := func(f lint.Finding) bool { return f.HidesSecret }
+	if slices.ContainsFunc(before, hidesSecret) || slices.ContainsFunc(after, hidesSecret) {
+		for i, unmaskedIsOld := range compare(func(f lint.Finding) string { return f.Reported().Message }) {
+			old[i] = old[i] || unmaskedIsOld
+		}
+	}
+	return old
 }
 
 // NewFindings returns the findings of an entry that the change is to answer for.
@@ -107,7 +131,7 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 		if old == nil {
 			old = displaced[subject{resource: of.resource, application: of.application}]
 		}
-		existed[of] = finding.Existing(old, found)
+		existed[of] = existing(old, found)
 	}
 	changed, late, mayBeOld := c.changedEntries(), wrongOrders(before), c.uncomparedOrders()
 	out := map[*lint.Entry][]bool{}
@@ -128,11 +152,11 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 
 // displacedWarnings returns those of the base that their cluster no longer has, without that cluster, if a build fails in one revision.
 // The folders of that build are then checked by themselves.
-func (c *Comparison) displacedWarnings(before, after map[subject][]finding.Fault) map[subject][]finding.Fault {
+func (c *Comparison) displacedWarnings(before, after map[subject][]lint.Finding) map[subject][]lint.Finding {
 	if len(c.Base.OwnProblems())+len(c.Head.OwnProblems()) == 0 {
 		return nil
 	}
-	out := map[subject][]finding.Fault{}
+	out := map[subject][]lint.Finding{}
 	for of, found := range before {
 		anywhere := subject{resource: of.resource, application: of.application}
 		for _, f := range found {
@@ -160,7 +184,7 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 // wrongOrder belongs to its cluster: its finding stands at any one of the objects that wait.
 type wrongOrder struct{ cluster, identity string }
 
-func wrongOrders(findings map[subject][]finding.Fault) map[wrongOrder]bool {
+func wrongOrders(findings map[subject][]lint.Finding) map[wrongOrder]bool {
 	out := map[wrongOrder]bool{}
 	for of, found := range findings {
 		for _, f := range found {

@@ -177,10 +177,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	}
 	c.hidden = c.GapNotes() // Only the rendered objects tell a name from a secret.
 	c.Notes = append(c.Notes, c.hidden...)
-	c.FreeIndexes()
-	if !r.options.Keep {
-		c.APIServers, c.Owners = nil, nil
-	}
+	c.Free(r.options.Keep)
 	for _, e := range c.Entries {
 		if e.Guessed() {
 			r.softenGuesses(e)
@@ -223,6 +220,9 @@ func (r *Fleet) Revisit(name string) *lint.Cluster {
 	c := r.clusters[name]
 	if c == nil || c.stage != checked || !r.options.Keep {
 		return nil
+	}
+	if c.APIServers == nil {
+		c.Collect(r.options.CRDs)
 	}
 	return &c.Cluster
 }
