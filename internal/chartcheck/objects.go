@@ -146,7 +146,7 @@ func symptomsOf(problems []objectProblem, check ObjectCheck) []Symptom {
 	for i, p := range problems {
 		identity := p.Identity(p.object)
 		out[i] = Symptom{
-			Object: p.object, Field: p.Path, Hint: p.Message(),
+			Object: p.object, Field: p.Path, Hint: p.Rule + " " + p.Found,
 			// Many charts have harmless flaws of their own, which are not worth a search in every release.
 			Quick: p.Severity == finding.Warning && p.Code != finding.APINotServed && p.Code != finding.PodSecurityViolated,
 			Persists: func(other render.Result) bool {

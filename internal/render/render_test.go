@@ -255,8 +255,9 @@ func TestOfAKeyThatIsSetTwiceTheLastValueIsRendered(t *testing.T) {
 	}
 	want := []Warning{{
 		Reason: DuplicateKey, Template: "small/templates/t.yaml", Object: object.RefOf(result.Objects[0]),
-		Text: `ConfigMap c sets a key twice, and the last value is used: key "team" on line 7`,
-		Keys: []string{`"team"`},
+		Text:   `ConfigMap c sets a key twice, and the last value is used: key "team" on line 7`,
+		Keys:   []string{`"team"`},
+		Places: `key "team" on line 7`,
 	}}
 	if diff := cmp.Diff(want, result.Warnings); diff != "" {
 		t.Errorf("warnings (-want +got):\n%s", diff)

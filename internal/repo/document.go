@@ -202,7 +202,7 @@ func (d *Document) mayMatter(text []byte) bool {
 	if template {
 		d.Problem.Fault = d.Problem.Lower(finding.Because("the file may be a template of another tool"))
 	} else if !checked {
-		d.Problem.Fault = d.Problem.Lower(finding.Because("nothing is known to apply the file"))
+		d.Problem.Fault = d.Problem.Lower(finding.Because("the file names no kind of Flux, Argo CD or the operator"))
 	}
 	if checked && template {
 		d.Problem.Code = finding.NotBuilt

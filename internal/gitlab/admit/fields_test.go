@@ -90,7 +90,7 @@ func TestAnObjectThatIsTooLarge(t *testing.T) {
 		"is refused, without a look at the rest of it":       {next: sized(1300000), want: []string{"error" + large}},
 		"is no fault below the bound":                        {next: sized(1040000)},
 		"is refused when it grows past the bound":            {next: sized(1300000), stored: sized(1040000), want: []string{"error" + large}},
-		"is warned of while it gets smaller step by step":    {next: sized(1300000), stored: sized(1310000), want: []string{"warning" + large}},
+		"is warned of while it gets smaller step by step":    {next: sized(1300000), stored: sized(1310000), want: []string{"warning" + large + "; this edit does not make it larger"}},
 		"is refused when it grows and was too large already": {next: sized(1300000), stored: sized(1290000), want: []string{"error" + large}},
 	}
 	for name, c := range cases {

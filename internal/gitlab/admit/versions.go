@@ -53,13 +53,14 @@ func readsVersion(core *v2alpha1.GitLabCore, name string) bool {
 // referencedVersion checks what a ConfigMap says to one GitLabCore. The values are left out: what is wrong with them is not for who
 // writes the ConfigMap to know.
 func (r *Reviewer) referencedVersion(core *v2alpha1.GitLabCore, data map[string]string) ([]finding.Fault, error) {
+	stays := finding.Because("the instance stays at its version meanwhile")
 	target, err := version.Resolve(core.Spec.Version, version.Referenced{Found: true, Data: data})
 	if unresolved, ok := errors.AsType[*version.ReferenceError](err); ok {
-		severity := finding.Error
-		if unresolved.Missing { // As with a ConfigMap that is deleted, the instance stays at its version.
-			severity = finding.Warning
+		f := finding.Fault{Code: finding.VersionUnresolved, Message: unresolved.Text}
+		if unresolved.Missing { // As with a ConfigMap that is deleted.
+			f = f.Lower(stays)
 		}
-		return []finding.Fault{{Severity: severity, Code: finding.VersionUnresolved, Message: unresolved.Text}}, nil
+		return []finding.Fault{f}, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("read the version of GitLabCore %s: %w", core.Name, err)
 	}
@@ -67,7 +68,7 @@ func (r *Reviewer) referencedVersion(core *v2alpha1.GitLabCore, data map[string]
 	if err != nil {
 		return nil, fmt.Errorf("check version %s of GitLabCore %s: %w", target, core.Name, err)
 	}
-	return finding.Soften(in.UpgradeFaults(), finding.Because("the instance stays at its version meanwhile"), func(f finding.Fault) bool {
+	return finding.Soften(in.UpgradeFaults(), stays, func(f finding.Fault) bool {
 		return f.Code != finding.VersionDowngrade
 	}), nil
 }

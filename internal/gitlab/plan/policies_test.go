@@ -109,7 +109,7 @@ func TestABrokenPolicyStandsAtTheFieldThatSetTheValue(t *testing.T) {
 		"a warning": {
 			rule: "values.global.hosts.https == false", core: instance(""),
 			change: func(s *v1alpha1.ReleasePolicySpec) { s.ValidationActions = []v1alpha1.ValidationAction{v1alpha1.Warn} },
-			want:   "warning spec.chart.values.global.hosts.https: not so (found true, the default of chart gitlab 10.4.1, ReleasePolicy house) [PolicyViolated]",
+			want:   "warning spec.chart.values.global.hosts.https: not so (found true, the default of chart gitlab 10.4.1, ReleasePolicy house); the policy does not deny it [PolicyViolated]",
 		},
 		"a message with a secret": {
 			rule: "false", core: build.GitLabCore(func(c *v2alpha1.GitLabCore) {

@@ -70,22 +70,25 @@ func chartFaults(in Inputs) []finding.Fault {
 	if !ok {
 		return nil
 	}
-	severity, message := finding.Error, unavailable(missing)+hintOf(in.ChartErr)
-	if missing.MayExist {
-		severity = finding.Warning
-	}
+	message := unavailable(missing) + hintOf(in.ChartErr)
 	if in.Audience == AnyCaller && in.versionReferenced() {
 		ref := in.Resource.version().VersionRef
 		message = fmt.Sprintf("chart %s not found in the version that key %s of ConfigMap %s holds", missing.Ref.Name, ref.Key, ref.Name)
 	}
-	return []finding.Fault{chartcheck.Fault(severity, finding.VersionUnavailable, in.versionField(), message)}
+	f := chartcheck.Fault(finding.Error, finding.VersionUnavailable, in.versionField(), message)
+	if missing.MayExist {
+		f = f.Lower(finding.Because(askedAgain))
+	}
+	return []finding.Fault{f}
 }
+
+const askedAgain = "the repository is asked again"
 
 // unavailable names the missing chart and the nearest versions there are.
 func unavailable(missing *chart.NotFoundError) string {
 	suffix := ""
 	if missing.MayExist {
-		suffix = "; the repository is asked again"
+		suffix = "; " + askedAgain
 	}
 	if len(missing.Available) == 0 {
 		return fmt.Sprintf("chart %s %s not found; put its archive into the folder of HELM_CHARTS%s", missing.Ref.Name, missing.Ref.Version, suffix)

@@ -34,7 +34,7 @@ func TestTheValuesFilesOfOneUnknownSourceAreOneFinding(t *testing.T) {
 	all := make([]Line, maxRepeats+1)
 	for i := range all {
 		said := fmt.Sprintf("file \"%d.yaml\" is not checked: its repository is not known", i)
-		all[i] = Line{File: "app.yaml", Line: i + 1, Code: finding.ReferenceMissing, Message: said, said: said}
+		all[i] = Line{File: "app.yaml", Line: i + 1, Code: finding.ReferenceMissing, Message: said, said: said, sharedCause: "its repository is not known"}
 	}
 	if got := byCause(all); len(got) != 1 || !strings.HasPrefix(got[0].Message, all[0].Message+" (4 times") {
 		t.Errorf("got %+v", got)

@@ -22,7 +22,11 @@ func (e *expansion) findMissing(application map[string]any, p parameters) bool {
 		switch {
 		case strings.Contains(v, "<no value>"):
 			found = true
-			e.note(Problem{Field: field, Message: missingParameter, Passes: true, Doubt: unlessLocalSecret(p)})
+			message := missingParameter
+			if p.local {
+				message += "; " + unlessLocalSecret(p)
+			}
+			e.doubt(field, message)
 		case strings.Contains(v, "{{") && (field == "spec.template.metadata.name" || p.local && strings.Contains(v, "metadata.")):
 			found = true
 			e.note(Problem{Field: field, Message: missingParameter + ": " + v, Passes: p.local, Doubt: unlessLocalSecret(p)})
