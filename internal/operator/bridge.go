@@ -35,6 +35,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -206,6 +207,7 @@ func (b *bridge) reviewer(known plan.Facts) *admit.Reviewer {
 		Tools:       chartcheck.Tools{Schemas: b.schemas, Renderer: b.renders.reviews, CRDs: b.crds.Current, Passed: objectcheck.NewPassed()},
 		Settings:    derive.Settings{ManagerServiceAccount: b.options.ManagerServiceAccount},
 		Facts:       known,
+		Files:       &binding.Recent{},
 	}
 }
 

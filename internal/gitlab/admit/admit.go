@@ -41,6 +41,8 @@ type Reviewer struct {
 	Facts plan.Facts
 	// Settings are the operator's own.
 	Settings derive.Settings
+	// Files keeps what earlier reviews have read from rendered files. It may be nil.
+	Files *binding.Recent
 }
 
 // Request is one object to check.
@@ -91,7 +93,9 @@ func (r *Reviewer) Review(ctx context.Context, req Request) (Review, error) {
 		}
 		written = append(written, definition.Recreation(req.New.GetAnnotations())...)
 	}
-	req.files = &binding.Files{}
+	files, done := r.Files.Borrow()
+	defer done()
+	req.files = files
 	s, err := r.prepare(ctx, req)
 	if err != nil {
 		return Review{}, err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -76,5 +77,22 @@ func TestSharedFilesGiveEachCheckWhatItReadsAlone(t *testing.T) {
 	files.Mounts(objects, "prod")
 	if got, want := files.Of(objects, "prod"), binding.Of(objects, "prod"); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestFilesAreKeptBetweenRequestsUntilTheyAreTooLarge(t *testing.T) {
+	var recent binding.Recent
+	request := func(content string) *binding.Files {
+		files, done := recent.Borrow()
+		defer done()
+		files.Mounts(releaseWithFile(t, "a.yml", content), "prod")
+		return files
+	}
+	first := request("host: db")
+	if large := request("hosts: [" + strings.Repeat("a,", 15_000) + "]\n# " + strings.Repeat("x", 3<<20)); large != first {
+		t.Error("the files of a small request were forgotten")
+	}
+	if request("host: db") == first {
+		t.Error("the files of a large request were kept")
 	}
 }

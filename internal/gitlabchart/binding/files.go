@@ -5,11 +5,13 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Files reads each configuration file once, however many checks and renders of a request have it. The zero value is ready, and safe
@@ -17,6 +19,8 @@ import (
 type Files struct {
 	decoded memo.Results[string, map[string]any]
 	files   memo.Map[[2]string, *configFile]
+	// size is about the memory that both take.
+	size atomic.Int64
 }
 
 // configFile is a key of a ConfigMap. Settings is its content if it is YAML or JSON, without the sections that are turned off.
@@ -37,7 +41,11 @@ func (f *Files) reader(objects []*unstructured.Unstructured, namespace string) *
 
 // decodeERB is DecodeERB for a caller that only reads the result.
 func (f *Files) decodeERB(text string) (map[string]any, error) {
-	return f.decoded.Get(text, func() (map[string]any, error) { return DecodeERB(text) })
+	return f.decoded.Get(text, func() (map[string]any, error) {
+		tree, err := DecodeERB(text)
+		f.size.Add(int64(len(text) + entrySize*values.Count(tree)))
+		return tree, err
+	})
 }
 
 var structuredFile = regexp.MustCompile(`\.(ya?ml|json)(\.erb|\.tpl)?$`)
@@ -58,6 +66,7 @@ func (f *Files) filesOf(configMap *unstructured.Unstructured) []*configFile {
 
 func (f *Files) newFile(name, text string) *configFile {
 	file := &configFile{name: name, text: text}
+	f.size.Add(int64(len(name) + len(text) + entrySize))
 	file.hosts = sync.OnceValue(file.findHosts)
 	if structuredFile.MatchString(name) {
 		if tree, err := f.decodeERB(text); err == nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/render"
@@ -36,6 +37,7 @@ func Reviewer(tb testing.TB, facts plan.Facts, renderer Renderer) *admit.Reviewe
 	tb.Helper()
 	return &admit.Reviewer{
 		Definitions: Definitions(tb), Tools: Tools(renderer), Facts: facts, Settings: derive.Settings{ManagerServiceAccount: "gitlab-manager"},
+		Files: &binding.Recent{},
 	}
 }
 
