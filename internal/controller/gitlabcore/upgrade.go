@@ -105,6 +105,8 @@ func (u *upgrader) act(ctx context.Context, action decision.Action) (o outcome.O
 	case decision.Await:
 		return action.Outcome, true
 	case decision.NextStep:
+		// The first step of a hop can begin and end in one pass, so no status may have it yet.
+		p.history.Enter(p.hop.Version, p.hop.Step, p.hop.StepStartedAt.Time)
 		p.hop.Step, p.hop.StepStartedAt = action.Upgrade.Step, action.Upgrade.StepStartedAt
 	case decision.CompleteHop:
 		p.NewStatus.Version, p.NewStatus.GitLabVersion = p.hop.Version, p.hop.GitLabVersion
