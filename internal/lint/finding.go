@@ -22,7 +22,6 @@ type Finding struct {
 	Involves []string
 	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
 	StaysWarning bool
-
 	// HidesSecret says that a mask has changed its message.
 	HidesSecret bool
 

@@ -57,7 +57,7 @@ func (e *Entry) Secrets() values.Redactor {
 	return e.snapshot.Secrets()
 }
 
-// Masked returns a finding of the entry without its secrets. Whoever prints or quotes the finding of a survey calls it first.
+// Masked returns a finding of the entry without its secrets. Call it before printing or quoting a finding of a survey.
 func (e *Entry) Masked(f Finding) Finding {
 	if f.unmasked {
 		located := []repo.Located{{Fault: f.Fault}}

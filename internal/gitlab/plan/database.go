@@ -106,7 +106,10 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, h History) ([]fi
 		Advise(fmt.Sprintf("use another database; to use this one, as after a rename, add the annotation %s: %s; if it was emptied, delete ConfigMap %s",
 			version.AnnotationUseDatabaseOf, other, version.RecordName(other))).
 		At(p.Effective.Origin(values.Path{"global", "psql", "host"}))
-	return finding.Soften([]finding.Fault{f}, finding.Because("this may change with the values that were not read"), func(finding.Fault) bool { return p.Incomplete() }), nil
+	if p.Incomplete() {
+		f = f.Lower(finding.Because("this may change with the values that were not read"))
+	}
+	return []finding.Fault{f}, nil
 }
 
 // furthest returns the GitLabCore that has migrated a database the furthest, and of equals the preferred one.

@@ -88,3 +88,13 @@ func TestAFindingStaysOldWhenAWordOfItBecomesAPassword(t *testing.T) {
 		}, has: "1 existing", lacks: anyFinding + "|" + word}.check)
 	}
 }
+
+// The edit is no input of the build, so its cluster is only surveyed. The finding is printed because it hides that edit.
+func TestAPrintedFindingOfAClusterThatIsNotReachedIsMasked(t *testing.T) {
+	const password = "x7Kq92LmPz4Rt8"
+	verdict{files: Files{
+		"clusters/a/sync.yaml":     Cluster("a") + Object("v1", "Secret", "db, namespace: flux-system", "stringData: {password: "+password+"}"),
+		"loose/kustomization.yaml": "resources: [https://git.example.com/" + password + ".git//base]\n",
+		"loose/notes.txt":          "<<a|b>>",
+	}, code: 2, has: `\[masked\]`, lacks: password}.check(t)
+}
