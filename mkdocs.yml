@@ -31,6 +31,7 @@ theme:
     - {media: "(prefers-color-scheme: dark)", scheme: slate, primary: blue grey}
 extra_css: [site.css]
 markdown_extensions:
+  - admonition
   - sane_lists
   - tables
   - toc: {permalink: true}
