@@ -14,18 +14,43 @@ import (
 	"github.com/portcullis-operator/portcullis/test/cluster/internal/pins"
 )
 
-// upFlux adds Flux to a cluster that runs. Its programs have a cache folder of their own, so that another version of Flux
-// does not build Kubernetes again.
-func upFlux(ctx context.Context, place workplace, progress io.Writer) error {
+// fluxPrograms returns Flux's controllers. They have a cache folder of their own, so that another version of Flux does not
+// build Kubernetes again.
+func fluxPrograms(place workplace) (folders.Cache, []build.Target, error) {
 	goMod, err := os.ReadFile(filepath.Join(place.sources.Flux, "go.mod"))
 	if err != nil {
-		return fmt.Errorf("read the pinned versions: %w", err)
+		return folders.Cache{}, nil, fmt.Errorf("read the pinned versions: %w", err)
 	}
 	controllers, err := pins.ParseFlux(string(goMod))
 	if err != nil {
-		return fmt.Errorf("read flux/go.mod: %w", err)
+		return folders.Cache{}, nil, fmt.Errorf("read flux/go.mod: %w", err)
 	}
-	cache, targets := folders.CacheFor(place.root, controllers.Key()), build.Flux(place.sources, controllers)
+	return folders.CacheFor(place.root, controllers.Key()), build.Flux(place.sources, controllers), nil
+}
+
+func hasFlux(_ context.Context, opts options, out, progress io.Writer) error {
+	place, err := locate(opts, progress)
+	if err != nil {
+		return err
+	}
+	cache, targets, err := fluxPrograms(place)
+	if err != nil {
+		return err
+	}
+	if !build.Has(cache, targets) {
+		fmt.Fprintln(out, "Flux is not built yet.")
+		return errReported
+	}
+	fmt.Fprintln(out, "Flux is built.")
+	return nil
+}
+
+// upFlux adds Flux to a cluster that runs.
+func upFlux(ctx context.Context, place workplace, progress io.Writer) error {
+	cache, targets, err := fluxPrograms(place)
+	if err != nil {
+		return err
+	}
 	if err := build.Ensure(ctx, progress, cache, targets); err != nil {
 		return fmt.Errorf("build Flux: %w", err)
 	}

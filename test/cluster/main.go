@@ -1,6 +1,6 @@
 //go:build unix
 
-// Command cluster builds and runs a real Kubernetes cluster on this machine from Go modules alone:
+// Command cluster runs a real Kubernetes cluster on this machine:
 // etcd, the API server, the controller manager, the scheduler, and kwok in place of kubelets.
 // Run it in its folder with "go run . help".
 package main
@@ -36,12 +36,15 @@ var (
 
 const usage = `usage: go run . VERB [flags]
 
-  assets   build etcd, kube-apiserver and kubectl and print their folder (for KUBEBUILDER_ASSETS;
+  assets   get etcd, kube-apiserver and kubectl and print their folder (for KUBEBUILDER_ASSETS;
            where that is set already, it is printed and nothing is built)
-  up       build what is missing, start the cluster, wait until it is ready; a running one is reused
+  up       get what is missing, start the cluster, wait until it is ready; a running one is reused
   down     stop the cluster; with --purge its data goes as well
   status   say what runs; exit status 1 when the cluster is not ready
   env      print lines for a shell that point kubectl at the cluster: eval "$(go run . env)"
+  has-flux exit status 0 when Flux's controllers are built already
+
+Kubernetes comes from the first source that has it: the cache, the official downloads, conda-forge, a build.
 
 flags:
 `
@@ -63,7 +66,7 @@ func run(ctx context.Context, args []string, out, progress io.Writer) error {
 		return fmt.Errorf("%q is one word too many: %w", flags.Arg(0), errUsage)
 	}
 	verbs := map[string]func(context.Context, options, io.Writer, io.Writer) error{
-		"assets": assets, "up": up, "down": down, "status": status, "env": env,
+		"assets": assets, "up": up, "down": down, "status": status, "env": env, "has-flux": hasFlux,
 	}
 	verb, known := verbs[args[0]]
 	if !known {

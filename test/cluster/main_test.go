@@ -67,7 +67,7 @@ func TestHelpNamesEveryVerb(t *testing.T) {
 	if err := run(t.Context(), []string{"help"}, io.Discard, &text); err != nil {
 		t.Fatal(err)
 	}
-	for _, verb := range []string{"assets", "up", "down", "status", "env"} {
+	for _, verb := range []string{"assets", "up", "down", "status", "env", "has-flux"} {
 		if !strings.Contains(text.String(), "\n  "+verb+" ") {
 			t.Errorf("%s is missing", verb)
 		}

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/portcullis-operator/portcullis/test/cluster/internal/build"
 	"github.com/portcullis-operator/portcullis/test/cluster/internal/cluster"
 	"github.com/portcullis-operator/portcullis/test/cluster/internal/folders"
 	"github.com/portcullis-operator/portcullis/test/cluster/internal/pins"
@@ -18,6 +20,12 @@ import (
 // defaultName is the cluster that is meant when none is named.
 const defaultName = "portcullis"
 
+// The variables set the defaults of flags, so that they reach this program through scripts and tutorials.
+const (
+	nameVariable   = "TEST_CLUSTER_NAME"
+	pinnedVariable = "TEST_CLUSTER_PINNED"
+)
+
 // options are the flags, the same for every verb.
 type options struct {
 	name    string
@@ -25,13 +33,16 @@ type options struct {
 	timeout time.Duration
 	purge   bool
 	flux    bool
+	pinned  bool
 }
 
 func newFlags(progress io.Writer) (*options, *flag.FlagSet) {
 	var opts options
 	flags := flag.NewFlagSet("cluster", flag.ContinueOnError)
 	flags.SetOutput(progress)
-	flags.StringVar(&opts.name, "name", defaultName, "which cluster; several run side by side")
+	flags.StringVar(&opts.name, "name", cmp.Or(os.Getenv(nameVariable), defaultName), "which cluster; several run side by side ("+nameVariable+")")
+	flags.BoolVar(&opts.pinned, "pinned", os.Getenv(pinnedVariable) != "",
+		"use the Kubernetes of controlplane/go.mod even if it must be built, never conda-forge's older one ("+pinnedVariable+")")
 	flags.IntVar(&opts.nodes, "nodes", 2, "simulated nodes that up makes sure of")
 	flags.DurationVar(&opts.timeout, "timeout", 5*time.Minute, "how long up waits for a started cluster to be ready")
 	flags.BoolVar(&opts.purge, "purge", false, "with down: remove the data of the cluster as well")
@@ -48,7 +59,6 @@ type workplace struct {
 	root     string
 	sources  folders.Sources
 	versions pins.Versions
-	cache    folders.Cache
 	cluster  cluster.Cluster
 }
 
@@ -78,9 +88,19 @@ func locate(opts options, progress io.Writer) (workplace, error) {
 	if opts.nodes < 1 || opts.nodes > 100 {
 		return workplace{}, fmt.Errorf("--nodes %d: use a number from 1 to 100: %w", opts.nodes, errUsage)
 	}
-	cache := folders.CacheFor(root, versions.Key())
-	return workplace{root: root, sources: sources, versions: versions, cache: cache, cluster: cluster.Cluster{
-		Name: opts.name, Versions: versions.Key(), Bin: cache.Bin, Stages: sources.Stages, Run: run,
-		Nodes: opts.nodes, Timeout: opts.timeout, Progress: progress,
+	return workplace{root: root, sources: sources, versions: versions, cluster: cluster.Cluster{
+		Name: opts.name, Stages: sources.Stages, Run: run, Nodes: opts.nodes, Timeout: opts.timeout, Progress: progress,
 	}}, nil
+}
+
+// choices returns the sets of programs that the options allow. The targets are build.Assets or build.All.
+func (w workplace) choices(opts options, targets func(folders.Sources, pins.Versions) []build.Target) build.Choices {
+	set := func(v pins.Versions) build.Set {
+		return build.Set{Versions: v, Cache: folders.CacheFor(w.root, v.Key()), Targets: targets(w.sources, v)}
+	}
+	choices := build.Choices{Pinned: set(w.versions)}
+	if !opts.pinned {
+		choices.Conda = new(set(w.versions.FromConda()))
+	}
+	return choices
 }

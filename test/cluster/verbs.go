@@ -26,10 +26,11 @@ func assets(ctx context.Context, opts options, out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := build.Ensure(ctx, progress, place.cache, build.Assets(place.sources, place.versions)); err != nil {
+	programs, err := place.choices(opts, build.Assets).Obtain(ctx, progress)
+	if err != nil {
 		return err
 	}
-	fmt.Fprintln(out, place.cache.Bin)
+	fmt.Fprintln(out, programs.Cache.Bin)
 	return nil
 }
 
@@ -38,9 +39,12 @@ func up(ctx context.Context, opts options, out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := build.Ensure(ctx, progress, place.cache, build.All(place.sources, place.versions)); err != nil {
+	programs, err := place.choices(opts, build.All).Obtain(ctx, progress)
+	if err != nil {
 		return err
 	}
+	place.cluster.Versions = programs.Versions.Key()
+	place.cluster.Bin = programs.Cache.Bin
 	start := time.Now()
 	reused, err := place.cluster.Up(ctx)
 	if err != nil {
@@ -62,8 +66,8 @@ Use it:    export KUBECONFIG=%s
            kubectl is %s
   or both: eval "$(%s)"
 Stop it:   %s
-`, opts.name, how, place.versions.Kubernetes, opts.nodes,
-		shellWord(place.cluster.Run.Kubeconfig), shellWord(place.cache.Bin+"/kubectl"),
+`, opts.name, how, programs.Versions.Kubernetes, opts.nodes,
+		shellWord(place.cluster.Run.Kubeconfig), shellWord(programs.Cache.Bin+"/kubectl"),
 		command(place, opts, "env"), command(place, opts, "down"))
 	return nil
 }
@@ -128,8 +132,9 @@ func env(_ context.Context, opts options, out, progress io.Writer) error {
 	if _, err := os.Stat(place.cluster.Run.Kubeconfig); err != nil {
 		return fmt.Errorf("cluster %q has no kubeconfig yet; run \"up\" first: %w", opts.name, err)
 	}
+	programs, _ := place.choices(opts, build.All).Cached()
 	fmt.Fprintf(out, "export KUBECONFIG=%s\n", shellWord(place.cluster.Run.Kubeconfig))
-	fmt.Fprintf(out, "export PATH=%s:\"$PATH\"\n", shellWord(place.cache.Bin))
+	fmt.Fprintf(out, "export PATH=%s:\"$PATH\"\n", shellWord(programs.Cache.Bin))
 	return nil
 }
 

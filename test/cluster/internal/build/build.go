@@ -45,26 +45,32 @@ func names(targets []Target) string {
 	return strings.Join(list, ", ")
 }
 
-// Ensure downloads or builds the targets that the cache lacks and returns when all of them are there. Progress
+// Ensure builds the targets that the cache lacks and returns when all of them are there. Progress
 // goes to out. Two builds at once wait for each other.
 func Ensure(ctx context.Context, out io.Writer, cache folders.Cache, targets []Target) error {
-	if len(missing(cache, targets)) == 0 {
+	if Has(cache, targets) {
 		return nil
 	}
-	lock, err := filelock.Acquire(ctx, cache.Lock, func() {
-		fmt.Fprintln(out, "waiting: another process is building the programs of the cluster")
-	})
+	lock, err := lockCache(ctx, out, cache)
 	if err != nil {
 		return err
 	}
 	defer lock.Release()
-	download(ctx, out, cache, missing(cache, targets))
 	var errs []error
 	for _, group := range together(missing(cache, targets)) {
 		errs = append(errs, build(ctx, out, cache, group))
 	}
 	return errors.Join(errs...)
 }
+
+func lockCache(ctx context.Context, out io.Writer, cache folders.Cache) (*filelock.Lock, error) {
+	return filelock.Acquire(ctx, cache.Lock, func() {
+		fmt.Fprintln(out, "waiting: another process is getting the programs of the cluster")
+	})
+}
+
+// Has reports whether the cache has every target.
+func Has(cache folders.Cache, targets []Target) bool { return len(missing(cache, targets)) == 0 }
 
 func missing(cache folders.Cache, targets []Target) []Target {
 	var absent []Target

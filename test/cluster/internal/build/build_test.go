@@ -1,12 +1,8 @@
 package build
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"io"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -76,41 +72,6 @@ func TestEnsure(t *testing.T) {
 	write(t, filepath.Join(root, "main.go"), "package main\n\nfunc main() { nonsense }\n")
 	if err := Ensure(t.Context(), io.Discard, cache, []Target{good, bad}); err != nil {
 		t.Fatalf("only what is missing is built: got %v", err)
-	}
-}
-
-func TestAPublishedProgramIsDownloadedOrBuilt(t *testing.T) {
-	const program = "#!/bin/sh\n"
-	sum := sha256.Sum256([]byte(program))
-	served := map[string]string{"/good": program, "/good.sha256": hex.EncodeToString(sum[:]) + "\n", "/changed": program + "rm -rf /", "/changed.sha256": hex.EncodeToString(sum[:])}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		text, found := served[r.URL.Path]
-		if !found {
-			http.NotFound(w, r)
-			return
-		}
-		_, _ = io.WriteString(w, text)
-	}))
-	defer server.Close()
-	root := filepath.Join(t.TempDir(), "hello")
-	if err := os.Mkdir(root, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	write(t, filepath.Join(root, "go.mod"), "module example.org/hello\n\ngo 1.26.0\n")
-	write(t, filepath.Join(root, "main.go"), "package main\n\nfunc main() {}\n")
-	for address, downloaded := range map[string]bool{"/good": true, "/changed": false, "/missing": false} {
-		cache := folders.CacheFor(root, strings.Trim(address, "/"))
-		target := Target{Name: "hello", Module: root, Package: ".", Flags: "-s -w", Published: server.URL + address}
-		if err := Ensure(t.Context(), io.Discard, cache, []Target{target}); err != nil {
-			t.Fatal(err)
-		}
-		text, err := os.ReadFile(filepath.Join(cache.Bin, "hello"))
-		if err != nil || (string(text) == program) != downloaded {
-			t.Errorf("%s: downloaded %v, want %v (%v)", address, string(text) == program, downloaded, err)
-		}
-		if left, err := os.ReadDir(cache.Bin); err != nil || len(left) != 1 {
-			t.Errorf("%s: the folder of programs has %d files (%v)", address, len(left), err)
-		}
 	}
 }
 

@@ -21,7 +21,7 @@ import (
 // systems than Linux.
 const releases = "https://dl.k8s.io/"
 
-// patience is how long the first byte of an answer may take: without a way to the internet the programs are built.
+// patience is how long the first byte of an answer may take: without a way to the internet the next source is tried.
 const patience = 5 * time.Second
 
 // errPublished says that a published program is not to be had.
@@ -35,28 +35,20 @@ func published(version, name string) string {
 	return releases + version + "/bin/linux/" + runtime.GOARCH + "/" + name
 }
 
-// download gets the targets that are published, and stops at the first that cannot be had: what is missing afterwards is built.
-func download(ctx context.Context, out io.Writer, cache folders.Cache, targets []Target) {
+// download gets the targets from where they are published, and stops at the first that cannot be had.
+func download(ctx context.Context, cache folders.Cache, targets []Target) error {
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:forcetypeassert // it is one
 	transport.ResponseHeaderTimeout = patience
 	client := &http.Client{Transport: transport}
-	start, number := time.Now(), 0
 	for _, t := range targets {
 		if t.Published == "" {
-			continue
-		}
-		if number == 0 {
-			fmt.Fprintf(out, "downloading %s ...\n", names(targets))
+			return fmt.Errorf("%w: %s is not published for %s/%s", errPublished, t.Name, runtime.GOOS, runtime.GOARCH)
 		}
 		if err := t.download(ctx, client, cache); err != nil {
-			fmt.Fprintf(out, "building instead: %v\n", err)
-			return
+			return err
 		}
-		number++
 	}
-	if number > 0 {
-		fmt.Fprintf(out, "downloaded in %s\n", time.Since(start).Round(time.Second))
-	}
+	return nil
 }
 
 func (t Target) download(ctx context.Context, client *http.Client, cache folders.Cache) error {

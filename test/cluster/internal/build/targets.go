@@ -1,5 +1,5 @@
-// Package build turns the pinned modules into programs. Effect: it runs "go build" and writes the
-// cache folder. The one idea: a program appears in the cache under its name only when it is whole
+// Package build downloads, installs or builds the programs of a cluster. Effect: it runs "go build" or a conda installer
+// and writes the cache folder. The one idea: a program appears in the cache under its name only when it is whole
 // (it is renamed into place), so "the file exists" means "the file is usable".
 package build
 
@@ -22,6 +22,8 @@ type Target struct {
 	Flags   string // for the linker
 	// Published is where the same program can be downloaded, with its checksum at the same address and .sha256; empty for nowhere.
 	Published string
+	// Kubernetes marks the programs that the official downloads and conda-forge have.
+	Kubernetes bool
 }
 
 // Assets are the programs that controller-runtime's envtest looks for.
@@ -41,7 +43,7 @@ func kubernetes(src folders.Sources, v pins.Versions, programs ...string) []Targ
 	for _, name := range programs {
 		out = append(out, Target{
 			Name: name, Version: v.Kubernetes, Module: src.ControlPlane, Package: "k8s.io/kubernetes/cmd/" + name, Flags: kubernetesFlags(v),
-			Published: published(v.Kubernetes, name),
+			Published: published(v.Kubernetes, name), Kubernetes: true,
 		})
 	}
 	return out

@@ -31,6 +31,8 @@ type Cache struct {
 	Bin  string // the programs, and nothing else that a user needs
 	Logs string // output of the builds
 	Lock string
+	// Conda holds the packages of conda-forge, which the programs in Bin may link to.
+	Conda string
 }
 
 // Run holds the data of one named cluster.
@@ -80,9 +82,10 @@ func SourcesIn(root string) Sources {
 func CacheFor(root, key string) Cache {
 	dir := filepath.Join(root, ".cache", "cluster", key)
 	return Cache{
-		Bin:  filepath.Join(dir, "bin"),
-		Logs: filepath.Join(dir, "logs"),
-		Lock: filepath.Join(dir, "build.lock"),
+		Bin:   filepath.Join(dir, "bin"),
+		Logs:  filepath.Join(dir, "logs"),
+		Lock:  filepath.Join(dir, "build.lock"),
+		Conda: filepath.Join(dir, "conda"),
 	}
 }
 

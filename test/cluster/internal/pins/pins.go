@@ -16,6 +16,9 @@ const (
 	kwokModule       = "sigs.k8s.io/kwok"
 )
 
+// condaKubernetes is the version that is taken from conda-forge, whose packages lag behind the releases.
+const condaKubernetes = "v1.34.3"
+
 // ErrNotPinned says that a go.mod does not require a module that the cluster is built from.
 var ErrNotPinned = errors.New("module is not pinned")
 
@@ -46,6 +49,12 @@ func Parse(controlPlane, kwok string) (Versions, error) {
 // Key names the folder that holds the programs of exactly these versions.
 func (v Versions) Key() string {
 	return "kubernetes-" + v.Kubernetes + "_etcd-" + v.Etcd + "_kwok-" + v.Kwok
+}
+
+// FromConda returns the same versions with the Kubernetes that conda-forge has.
+func (v Versions) FromConda() Versions {
+	v.Kubernetes = condaKubernetes
+	return v
 }
 
 // MajorMinor splits the Kubernetes version into the two numbers that its version stamp wants.
