@@ -12,6 +12,7 @@ vars:
   FUZZ_TIME: '{{.FUZZ_TIME | default "1m"}}'
   IMG: '{{.IMG | default "portcullis:latest"}}'
   REGISTRY: '{{.REGISTRY | default "ghcr.io/portcullis-operator"}}'
+  REPOSITORY_URL: '{{.REPOSITORY_URL | default "https://github.com/portcullis-operator/portcullis"}}'
 
 tasks:
   default:
@@ -173,10 +174,10 @@ tasks:
     cmd: bash scripts/check_bundle.sh
 
   release:snapshot:
-    desc: Make everything a release has into dist/, without a Docker daemon. VERSION is its version (0.0.0-snapshot), PLATFORMS=linux/amd64,... limits it. Cross-compiling takes long the first time.
+    desc: Make everything a release has into dist/, without a Docker daemon. VERSION is its version (0.0.0-snapshot), PLATFORMS=linux/amd64,... limits it. The charts take their images from REGISTRY, and links point to REPOSITORY_URL. Cross-compiling takes long the first time.
     cmd: >-
       go run ./scripts/release -version "{{.VERSION | default "0.0.0-snapshot"}}" -platforms "{{.PLATFORMS}}"
-      -date "$(git log -1 --format=%cI)"
+      -registry "{{.REGISTRY}}" -repository "{{.REPOSITORY_URL}}" -date "$(git log -1 --format=%cI)"
 
   release:publish:
     desc: Put the images and the chart in dist/ into REGISTRY (ghcr.io/portcullis-operator), with the credentials of docker login. VERSION is that of the snapshot.

@@ -24,8 +24,6 @@ jobs:
     permissions:
       contents: write # the page of the release
       packages: write # images and chart
-    env:
-      REGISTRY: ghcr.io/portcullis-operator
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -39,7 +37,14 @@ jobs:
         run: |
           go build -modfile=tools/task/go.mod -o "$RUNNER_TEMP/bin/task" github.com/go-task/task/v3/cmd/task
           echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
-          echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
+      # The token can write only to the packages of the repository's owner, and a registry takes no capital letters.
+      - name: Set the version and the addresses
+        run: |
+          {
+            echo "VERSION=${GITHUB_REF_NAME#v}"
+            echo "REGISTRY=ghcr.io/$(tr '[:upper:]' '[:lower:]' <<< "$GITHUB_REPOSITORY_OWNER")"
+            echo "REPOSITORY_URL=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+          } >> "$GITHUB_ENV"
       - name: Check the examples against the charts that the image bundles
         run: |
           task retrieve-charts -- -pinned

@@ -7,9 +7,6 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// repository is where the source and the files of a release are.
-const repository = "https://github.com/portcullis-operator/portcullis"
-
 // makeCommands writes the offline command for each platform, and the manifest by which krew installs it as a plugin of kubectl.
 // It always has the GitLab kinds: without them it could validate nothing.
 func (r release) makeCommands(ctx context.Context) error {
@@ -45,7 +42,7 @@ func (r release) makeCommands(ctx context.Context) error {
 		}
 		plugins = append(plugins, map[string]any{
 			"selector": map[string]any{"matchLabels": map[string]any{"os": p.OS, "arch": p.Arch}},
-			"uri":      repository + "/releases/download/v" + r.version + "/" + name, "sha256": digest(archive), "bin": binary,
+			"uri":      r.downloadURL(name), "sha256": digest(archive), "bin": binary,
 		})
 	}
 	return r.writePlugin(plugins)
@@ -56,7 +53,7 @@ func (r release) writePlugin(platforms []map[string]any) error {
 		"apiVersion": "krew.googlecontainertools.github.com/v1alpha2", "kind": "Plugin",
 		"metadata": map[string]any{"name": "portcullis"},
 		"spec": map[string]any{
-			"version": "v" + r.version, "homepage": repository, "platforms": platforms,
+			"version": "v" + r.version, "homepage": r.repository, "platforms": platforms,
 			"shortDescription": "Validate GitLab resources offline",
 			"description":      "Validates GitLabCore, Siphon and Orbit resources in files as the webhooks of the operator do, without a cluster.",
 		},

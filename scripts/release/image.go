@@ -111,7 +111,7 @@ func (r release) assemble(i image, p platform, contents map[string][]entry) (v1.
 		Entrypoint: []string{"/manager"}, User: "65532:65532", WorkingDir: "/", Env: []string{"HELM_CHARTS=/charts"},
 		Labels: map[string]string{
 			"org.opencontainers.image.title": i.name, "org.opencontainers.image.description": i.description,
-			"org.opencontainers.image.version": r.version, "org.opencontainers.image.source": repository,
+			"org.opencontainers.image.version": r.version, "org.opencontainers.image.source": r.repository,
 		},
 	}
 	img, err = mutate.ConfigFile(img, config)

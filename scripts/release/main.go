@@ -48,7 +48,9 @@ func run(ctx context.Context, args []string) error {
 	limit := flags.String("platforms", "", "build for these only, such as linux/amd64,darwin/arm64; empty: for all")
 	to := flags.String("to", "dist", "the folder of the release")
 	charts := flags.String("charts", "charts", "the folder with the chart archives of the images")
-	push := flags.String("push", "", "put the images of the folder into this registry, such as ghcr.io/portcullis-operator, and build nothing")
+	repository := flags.String("repository", defaultRepository, "the URL of the repository that publishes the release")
+	registry := flags.String("registry", defaultRegistry, "the registry from which the charts take the images")
+	push := flags.String("push", "", "put the images of the folder into this registry, such as ghcr.io/OWNER, and build nothing")
 	manager := flags.String("manager", "", "make only the image with the GitLab kinds, for this machine, from this manager that is built already")
 	noticesOf := flags.String("notices", "", "only write the notices of the dependencies of this program, and the licence, into the folder")
 	if err := flags.Parse(args); err != nil {
@@ -70,6 +72,9 @@ func run(ctx context.Context, args []string) error {
 	}
 	r := release{version: *version, at: at.UTC(), to: *to, charts: *charts, installers: []string{"charts/portcullis", "charts/harbor-operator"}, platforms: chosen, out: os.Stdout}
 	r.licence = "LICENSE"
+	if r.addresses, err = parseAddresses(*repository, *registry); err != nil {
+		return err
+	}
 	if *noticesOf != "" {
 		return r.makeNoticesOf(ctx, *noticesOf)
 	}

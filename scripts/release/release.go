@@ -14,6 +14,8 @@ import (
 
 // release is what is made, and from what.
 type release struct {
+	addresses
+
 	version string
 	at      time.Time
 	// to is the folder of the release, charts that of the archives in the images, installers those of the operator's charts.

@@ -41,7 +41,8 @@ func made(t *testing.T) string {
 		t.Fatal(err)
 	}
 	r := release{
-		version: "1.2.3", at: time.Date(2031, 5, 4, 12, 0, 0, 0, time.UTC), to: filepath.Join(t.TempDir(), "dist"), charts: charts, licence: licence,
+		addresses: addresses{repository: otherRepository, registry: otherRegistry},
+		version:   "1.2.3", at: time.Date(2031, 5, 4, 12, 0, 0, 0, time.UTC), to: filepath.Join(t.TempDir(), "dist"), charts: charts, licence: licence,
 		installers: []string{"../../charts/portcullis", "../../charts/harbor-operator"}, platforms: platforms(), out: io.Discard,
 		compile: func(context.Context, program) (string, error) { return self, nil },
 	}
@@ -56,6 +57,7 @@ func TestARelease(t *testing.T) {
 	t.Run("is complete, and the same bytes each time", func(t *testing.T) { isComplete(t, folder, made(t)) })
 	t.Run("has images that can be pulled for both processors", func(t *testing.T) { canBePulled(t, folder) })
 	t.Run("has a chart of its version", func(t *testing.T) { hasChart(t, folder) })
+	t.Run("names its own repository and registry", func(t *testing.T) { namesOwnAddresses(t, folder) })
 	t.Run("has the notices in every archive", func(t *testing.T) { archivesHaveNotices(t, folder) })
 	t.Run("lists modules and charts in its bills of materials", func(t *testing.T) { listsParts(t, folder) })
 }
@@ -90,7 +92,7 @@ func canBePulled(t *testing.T, folder string) {
 	t.Helper()
 	server := httptest.NewServer(registry.New())
 	defer server.Close()
-	address := strings.TrimPrefix(server.URL, "http://") + "/portcullis-operator"
+	address := strings.TrimPrefix(server.URL, "http://") + "/acme"
 	if err := publish(t.Context(), folder, address, "1.2.3"); err != nil {
 		t.Fatal(err)
 	}
@@ -113,6 +115,9 @@ func canBePulled(t *testing.T, folder string) {
 			}
 			if config.Architecture != arch || config.Config.User != "65532:65532" || config.Config.Entrypoint[0] != "/manager" {
 				t.Errorf("%s for %s: the configuration is %+v", image, arch, config)
+			}
+			if source := config.Config.Labels["org.opencontainers.image.source"]; source != otherRepository {
+				t.Errorf("%s for %s: the source is %q", image, arch, source)
 			}
 			files := contents(t, mutate.Extract(pulled))
 			hasNotices(t, image+" for "+arch, files, "licenses/")

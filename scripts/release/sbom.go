@@ -63,7 +63,7 @@ func (r release) describe(name, file string, charts []entry) error {
 	}
 	document := spdxDocument{
 		SPDXVersion: "SPDX-2.3", DataLicense: "CC0-1.0", SPDXID: spdxRoot, Name: name,
-		DocumentNamespace: repository + "/releases/download/v" + r.version + "/" + name + ".spdx.json",
+		DocumentNamespace: r.downloadURL(name + ".spdx.json"),
 		CreationInfo:      spdxCreation{Created: r.at.Format(time.RFC3339), Creators: []string{"Tool: portcullis-release-" + r.version}},
 		Packages:          []spdxPackage{{SPDXID: spdxProduct, Name: name, VersionInfo: r.version, DownloadLocation: unknown}},
 		Relationships:     []spdxRelationship{{spdxRoot, "DESCRIBES", spdxProduct}},
