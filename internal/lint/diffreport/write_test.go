@@ -85,6 +85,48 @@ func TestMarkdownFitsAndCutsHazardsLast(t *testing.T) {
 	}
 }
 
+// noSandbox matches the messages with which Chromium ends when it cannot start its sandbox: as root, and where user namespaces
+// are restricted, as on Ubuntu 24.04 and in containers.
+var noSandbox = regexp.MustCompile(`Running as root without --no-sandbox|No usable sandbox|SUID sandbox helper binary|Failed to move to new namespace`)
+
+// dumpDOM returns a page after its scripts ran. It turns the sandbox off only after Chromium failed to start it.
+func dumpDOM(t *testing.T, browser, file string) ([]byte, error) {
+	t.Helper()
+	run := func(flags ...string) ([]byte, error) {
+		return exec.CommandContext(t.Context(), browser, append(flags,
+			"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
+			"--disable-sync", "--host-resolver-rules=MAP * ~NOTFOUND", "--user-data-dir="+t.TempDir(), "--dump-dom", "file://"+file,
+		)...).CombinedOutput()
+	}
+	out, err := run()
+	if reason := noSandbox.Find(out); err != nil && reason != nil {
+		t.Logf("Chromium runs without its sandbox: %s", reason)
+		return run("--no-sandbox")
+	}
+	return out, err
+}
+
+func TestChromiumKeepsASandboxThatStarts(t *testing.T) {
+	for name, c := range map[string]struct {
+		script    string
+		sandboxed bool
+	}{
+		"it starts":               {"true", true},
+		"another failure":         {"echo out of memory; exit 1", true},
+		"no user namespaces":      {"echo 'FATAL: No usable sandbox! If you are running on Ubuntu 23.10+'; exit 1", false},
+		"a helper without setuid": {"echo 'The SUID sandbox helper binary was found, but is not configured correctly.'; exit 1", false},
+	} {
+		browser := filepath.Join(t.TempDir(), "chromium")
+		script := "#!/bin/sh\nif [ \"$1\" = --no-sandbox ]; then echo unprotected; exit; fi\n" + c.script
+		if err := os.WriteFile(browser, []byte(script), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if out, err := dumpDOM(t, browser, "page.html"); strings.Contains(string(out), "unprotected") == c.sandboxed {
+			t.Errorf("%s: got %q, %v", name, out, err)
+		}
+	}
+}
+
 func TestPageFiltersInChromium(t *testing.T) {
 	browser, err := exec.LookPath("chromium")
 	if err != nil {
@@ -103,14 +145,7 @@ func TestPageFiltersInChromium(t *testing.T) {
 	if err := os.WriteFile(file, []byte(write(t, "html", sample(markup, 1, 2), diffreport.Options{})+user), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{
-		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
-		"--disable-sync", "--host-resolver-rules=MAP * ~NOTFOUND", "--user-data-dir=" + t.TempDir(), "--dump-dom", "file://" + file,
-	}
-	if os.Geteuid() == 0 {
-		args = append(args, "--no-sandbox") // Chromium does not start as root with it.
-	}
-	out, err := exec.CommandContext(t.Context(), browser, args...).CombinedOutput()
+	out, err := dumpDOM(t, browser, file)
 	if want := "<title>12,2,2,0,12,12 images 0 requests 0</title>"; err != nil || !strings.Contains(string(out), want) {
 		t.Errorf("%v; want %s in:\n%.2000s", err, want, out)
 	}
