@@ -43,9 +43,11 @@ markdown_extensions:
 nav:
   - Start:
       - README.md
+      - concepts.md
       - Install and upgrade GitLab: start/gitlab.md
       - Configure Harbor: start/harbor.md
       - Check a repository: start/repository.md
+      - troubleshooting.md
   - Operator:
       - operator/install.md
       - operator/admission.md
@@ -108,11 +110,14 @@ nav:
           - reference/checks/admission-policies.md
           - reference/checks/references.md
           - reference/checks/order.md
+          - reference/checks/comparison.md
           - reference/checks/hazards.md
           - reference/checks/steps.md
       - API: reference/api.md
       - Conditions of GitLab: reference/conditions-gitlab.md
       - Conditions of Harbor: reference/conditions-harbor.md
+      - reference/retention.md
+      - reference/harbor.md
       - reference/labels.md
       - reference/gitlabsecrets.md
       - Commands: reference/cli.md
