@@ -120,6 +120,8 @@ nav:
       - reference/harbor.md
       - reference/labels.md
       - reference/gitlabsecrets.md
+      - reference/gitlab-upgrades.md
+      - reference/webhooks.md
       - Commands: reference/cli.md
       - reference/output.md
       - reference/limits.md
