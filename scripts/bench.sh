@@ -32,6 +32,6 @@ echo "== the keys of a full GitLabSecrets against openssl and ssh-keygen making 
 go test ./internal/gitlab/secretgen/recipe -run '^$' -bench FullManifest -benchtime 5x
 echo "== a neighbour's apply, first reconcile and keys while tenants attack for ATTACK_TIME (5m), against the same without"
 go build -tags bridge -o bin/manager ./cmd/manager
-MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/tenants -run '^$' -bench Neighbour -benchtime 1x
+MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/manager -run '^$' -bench Neighbour -benchtime 1x
 echo "== 1,000 instances to Ready against the first 100"
-MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/tenants -run '^$' -bench Instances -benchtime 1x
+MANAGER=$PWD/bin/manager go test -tags bridge -timeout 30m ./test/envtest/manager -run '^$' -bench Instances -benchtime 1x

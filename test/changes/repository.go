@@ -1,5 +1,5 @@
 // Package changes builds small repositories in two revisions and runs the command on them. Expected results are model-labelled;
-// test/envtest/helmupgrade confirms those about Helm with a real upgrade.
+// test/envtest/objects confirms those about Helm with a real upgrade.
 package changes
 
 import (

@@ -26,7 +26,7 @@ var update = flag.Bool("update", false, "write the golden files")
 
 var now = time.Date(2026, time.May, 2, 3, 0, 0, 0, time.UTC)
 
-// cluster answers lists from a file. test/envtest/status reads a real one.
+// cluster answers lists from a file. test/envtest/manager reads a real one.
 type cluster struct {
 	objects   []*unstructured.Unstructured
 	forbidden string

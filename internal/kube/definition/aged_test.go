@@ -13,7 +13,7 @@ import (
 )
 
 // TestANameOfYesterday: a name never changes, so a stored object whose name the rules refuse today still takes every other
-// change. The real API server is held to the same in test/envtest/crd.
+// change. The real API server is held to the same in test/envtest/controllers.
 func TestANameOfYesterday(t *testing.T) {
 	set := build.Definitions(t)
 	named := func(spec, status string) *unstructured.Unstructured {

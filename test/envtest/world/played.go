@@ -52,6 +52,27 @@ func EndJob(ctx context.Context, c client.Client, key client.ObjectKey, how batc
 	return EndJobAt(ctx, c, key, how, time.Now())
 }
 
+// EndJobs plays the Job controller and the garbage collector once: the Jobs of a namespace complete, and deleted ones go.
+func EndJobs(ctx context.Context, c client.Client, namespace string) error {
+	var jobs batchv1.JobList
+	if err := c.List(ctx, &jobs, client.InNamespace(namespace)); err != nil {
+		return fmt.Errorf("list the Jobs that end: %w", err)
+	}
+	for _, job := range jobs.Items {
+		if !job.DeletionTimestamp.IsZero() {
+			job.Finalizers = nil
+			if err := client.IgnoreNotFound(c.Update(ctx, &job)); err != nil {
+				return fmt.Errorf("remove the finalizers of Job %s: %w", job.Name, err)
+			}
+		} else if len(job.Status.Conditions) == 0 {
+			if err := EndJob(ctx, c, client.ObjectKeyFromObject(&job), batchv1.JobComplete); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // EndJobAt is EndJob at another time than now.
 func EndJobAt(ctx context.Context, c client.Client, key client.ObjectKey, how batchv1.JobConditionType, at time.Time) error {
 	job := &batchv1.Job{}

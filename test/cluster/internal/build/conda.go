@@ -42,9 +42,8 @@ func installFromConda(ctx context.Context, cache folders.Cache, targets []Target
 	version := strings.TrimPrefix(targets[0].Version, "v")
 	cmd := exec.CommandContext(ctx, installer, "create", "--yes", "--prefix", prefix, "--override-channels", "--channel", "conda-forge",
 		"kubernetes-server="+version, "kubernetes-client="+version)
-	// Without these, the installer keeps its downloads and a list of environments in the user's home.
-	cmd.Env = append(os.Environ(), "CONDA_PKGS_DIRS="+filepath.Join(cache.Conda, "packages"), "MAMBA_ROOT_PREFIX="+cache.Conda,
-		"CONDA_REGISTER_ENVS=false", "MAMBA_REGISTER_ENVS=false")
+	// Without these, the installer keeps its downloads in the user's home.
+	cmd.Env = append(os.Environ(), "CONDA_PKGS_DIRS="+filepath.Join(cache.Conda, "packages"), "MAMBA_ROOT_PREFIX="+cache.Conda)
 	cmd.Stdout = logFile
 	cmd.Stderr = logFile
 	if err := cmd.Run(); err != nil {

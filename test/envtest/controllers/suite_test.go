@@ -1,0 +1,38 @@
+// Package controllers_test runs the smaller controllers, and the packages that all controllers are built from, against one real
+// API server: Siphon and Orbit (addons_*), GitLabSecrets, apply and prune, hooks, status, and the definitions (crd_*), which must
+// refuse and accept the same examples as the check that runs without a server.
+package controllers_test
+
+import (
+	"testing"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+
+	"github.com/portcullis-operator/portcullis/internal/kube/definition"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
+)
+
+var (
+	server   *world.Server
+	live     client.WithWatch
+	releases *world.Releases
+	offline  *definition.Set
+)
+
+func TestControllers(t *testing.T) {
+	// Some specs add and remove definitions, so the suite does not use the shared server.
+	widgets := suiteDefinition("Widget", "widgets", apiextensionsv1.NamespaceScoped)
+	server = world.StartWith(t, world.Lean(), world.Own(t), world.Routing(t), []*apiextensionsv1.CustomResourceDefinition{widgets})
+	live = server.Live
+	releases = server.Releases(t, catalogue(t))
+	offline = build.Definitions(t)
+	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
+	RegisterFailHandler(Fail)
+	RunSpecs(t, "Controllers against a real API server")
+}

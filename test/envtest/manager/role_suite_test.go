@@ -1,0 +1,42 @@
+//go:build bridge
+
+// The suite in the files role_* starts the whole manager as its own ServiceAccount, with the rights of config/rbac and no others, on
+// an API server that lets nobody block the deletion of an owner without a right to its finalizers. Every answer that
+// something is forbidden is counted, also those that nobody would see in a status.
+
+package manager_test
+
+import (
+	"testing"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
+)
+
+const (
+	// home is the namespace of the manager, and place that of what it looks after.
+	home, place = world.Home, "gitlab"
+)
+
+var (
+	live   client.Client
+	denied *world.Requests
+)
+
+func TestRole(t *testing.T) {
+	if !world.InOwnProcess(t) {
+		return
+	}
+	installed := world.Install(t, world.StandIns(t), nil)
+	live, denied = installed.Live, installed.Denied
+	BeforeSuite(func(ctx SpecContext) {
+		Expect(live.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: place}})).To(Succeed())
+	})
+	AfterEach(func() { Expect(denied.All()).To(BeEmpty(), "the manager asked for what it may not") })
+	runSpecs(t, "role", "The manager with the rights of config/rbac and no others")
+}

@@ -1,0 +1,66 @@
+//go:build bridge
+
+package world
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
+	"github.com/portcullis-operator/portcullis/internal/testing/servers"
+	"github.com/portcullis-operator/portcullis/webhooks"
+)
+
+// kubeconfig writes a file with the administrator's access to the server, and returns its path.
+func (s *Server) kubeconfig(tb testing.TB) string {
+	tb.Helper()
+	config := clientcmdapi.NewConfig()
+	config.Clusters["test"] = &clientcmdapi.Cluster{Server: "https://" + strings.TrimPrefix(s.Config.Host, "https://"), CertificateAuthorityData: s.Config.CAData}
+	config.AuthInfos["test"] = &clientcmdapi.AuthInfo{ClientCertificateData: s.Config.CertData, ClientKeyData: s.Config.KeyData}
+	config.Contexts["test"] = &clientcmdapi.Context{Cluster: "test", AuthInfo: "test"}
+	config.CurrentContext = "test"
+	path := filepath.Join(tb.TempDir(), "kubeconfig")
+	must(tb, clientcmd.WriteToFile(*config, path))
+	return path
+}
+
+// RunProgram registers the webhooks and runs the built manager with the given chart archives until the test ends. It returns the
+// process ID. A test that fails shows the manager's log.
+func (s *Server) RunProgram(tb testing.TB, program string, archives fstest.MapFS) int {
+	tb.Helper()
+	port := servers.FreePort(tb)
+	mutating, validating := webhooks.Configurations(webhooks.Target{URL: fmt.Sprintf("https://localhost:%d", port)}, kinds.Checked()...)
+	for _, o := range []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Home}}, mutating, validating} {
+		must(tb, s.Live.Create(tb.Context(), o))
+	}
+	charts := tb.TempDir()
+	must(tb, os.CopyFS(charts, archives))
+	log, err := os.Create(filepath.Join(tb.TempDir(), "manager.log"))
+	must(tb, err)
+
+	command := exec.CommandContext(tb.Context(), program, "--kubeconfig", s.kubeconfig(tb), "--webhook-host=localhost", fmt.Sprintf("--webhook-port=%d", port),
+		"--webhook-dns-names=localhost", "--health-probe-bind-address=0", "--metrics-bind-address=0", "--trusted-registries=127.0.0.1")
+	command.Env = append(os.Environ(), "ENABLE_BRIDGE=true", "ENABLE_DYNAMIC_CHART_PULL=false", "HELM_CHARTS="+charts)
+	command.Stdout = log
+	command.Stderr = log
+	must(tb, command.Start())
+	tb.Cleanup(func() {
+		_ = command.Wait() // The test's context has killed it.
+		_ = log.Close()
+		if text, err := os.ReadFile(log.Name()); err == nil && tb.Failed() {
+			tb.Logf("the manager's log:\n%s", text)
+		}
+	})
+	return command.Process.Pid
+}
