@@ -68,6 +68,9 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 		crds = tools.CRDs(ctx)
 	}
 	return r.CheckObjects(ctx, tools, rendered, func(u *unstructured.Unstructured) []objectcheck.Problem {
+		if r.AsApplied != nil {
+			u = r.AsApplied(u)
+		}
 		found, gvk := tools.Passed.Check(ctx, u, target), u.GroupVersionKind()
 		for _, p := range objectcheck.Kubelet(u, target) {
 			if r.Applier == Operator {

@@ -95,3 +95,48 @@ func TestEveryChartKindIsJudgedByItsObjects(t *testing.T) {
 		review("the revert", larger, running)
 	}
 }
+
+// onKubernetes is a cluster of the given version.
+type onKubernetes struct {
+	build.Facts
+	version string
+}
+
+func (f onKubernetes) Capabilities(context.Context) (plan.Capabilities, error) {
+	return plan.Capabilities{Capabilities: render.BuiltIn(f.version)}, nil
+}
+
+func TestTheTablesOfASiphonAreCheckedAsTheyAreApplied(t *testing.T) {
+	catalogue := build.Catalogue(t, chartsWithStore(t))
+	for _, c := range []struct {
+		kubernetes string
+		source     v2alpha1.TablesSource
+		reported   bool
+	}{
+		{"v1.30.0", "", false},
+		{"v1.34.3", v2alpha1.TablesSourceConfigMap, false},
+		{"v1.34.3", v2alpha1.TablesSourceImageVolume, true},
+		{"v1.35.0", v2alpha1.TablesSourceImageVolume, false},
+	} {
+		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(build.Siphon(func(s *v2alpha1.Siphon) {
+			s.Spec.Chart = &v2alpha1.ChartValues{Values: build.Values(`{"store": {"pull": "Always", "size": "1Gi"}}`)}
+			if c.source != "" {
+				s.Spec.Tables = &v2alpha1.SiphonTables{Source: c.source}
+			}
+		}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		siphon := &unstructured.Unstructured{Object: content}
+		siphon.SetGroupVersionKind(v2alpha1.GroupVersion.WithKind(v2alpha1.KindSiphon))
+		reviewer := build.Reviewer(t, onKubernetes{build.Facts{Charts: catalogue}, c.kubernetes}, render.NewInProcess().Render)
+		found, err := reviewer.Review(t.Context(), admit.Request{New: siphon})
+		if err != nil || found.Plan.Rendered == nil {
+			t.Fatalf("%+v: not rendered: %v (%v)", c, found.Verdict.Faults, err)
+		}
+		reported := slices.ContainsFunc(found.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.ObjectInvalid })
+		if reported != c.reported {
+			t.Errorf("%+v: got %v", c, found.Verdict.Faults)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -53,18 +54,20 @@ func TestAReviewFetchesTheChartsOnItsWay(t *testing.T) {
 		"a slow repository":      {slow: true, calls: "[[10.4.1 10.3.0]]"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			facts := &fetching{Facts: build.Facts{Available: []string{"10.2.1", "10.3.0", "10.4.1"}}, onDisk: c.onDisk, slow: c.slow}
-			core := build.GitLabCore(func(core *v2alpha1.GitLabCore) { core.Status.Version = "10.2.1" })
-			end := time.Now().Add(5 * time.Second)
-			ctx, cancel := context.WithDeadline(t.Context(), end)
-			defer cancel()
-			in, err := plan.Gather(ctx, facts, plan.OfGitLabCore(core), derive.Settings{})
-			if err != nil || fmt.Sprint(facts.calls) != c.calls || (in.Chart == nil) != c.slow || (in.Path[0].Chart == nil) != c.slow {
-				t.Errorf("error %v, fetched %v, path %v", err, facts.calls, in.Path)
-			}
-			if left := end.Sub(facts.deadline); left < 4*time.Second {
-				t.Errorf("the wait leaves %s for the check", left)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				facts := &fetching{Facts: build.Facts{Available: []string{"10.2.1", "10.3.0", "10.4.1"}}, onDisk: c.onDisk, slow: c.slow}
+				core := build.GitLabCore(func(core *v2alpha1.GitLabCore) { core.Status.Version = "10.2.1" })
+				end := time.Now().Add(5 * time.Second)
+				ctx, cancel := context.WithDeadline(t.Context(), end)
+				defer cancel()
+				in, err := plan.Gather(ctx, facts, plan.OfGitLabCore(core), derive.Settings{})
+				if err != nil || fmt.Sprint(facts.calls) != c.calls || (in.Chart == nil) != c.slow || (in.Path[0].Chart == nil) != c.slow {
+					t.Errorf("error %v, fetched %v, path %v", err, facts.calls, in.Path)
+				}
+				if left := end.Sub(facts.deadline); left < 4*time.Second {
+					t.Errorf("the wait leaves %s for the check", left)
+				}
+			})
 		})
 	}
 }

@@ -100,11 +100,15 @@ type Plan struct {
 
 // Check is what the chart is checked against.
 func (p *Plan) Check() chartcheck.Release {
-	return chartcheck.Release{
+	release := chartcheck.Release{
 		Key: p.Release, Chart: p.Chart, Effective: p.Effective, Capabilities: p.Capabilities.Capabilities,
 		Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
 		Target: objectcheck.Target{Literal: p.Audience != FileOwner, VersionAssumed: p.Audience == FileOwner && p.Capabilities.VersionAssumed},
 	}
+	if siphon, ok := p.Resource.(siphonResource); ok {
+		release.AsApplied = siphon.withTables
+	}
+	return release
 }
 
 // Request returns what the plan renders, so that it can be rendered again with live objects for lookup.

@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/derive"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/rules"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/tableset"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
@@ -109,4 +112,15 @@ func (r siphonResource) layers(in Inputs) ([]values.Layer, error) {
 		return nil, fmt.Errorf("derive the values of Siphon %s: %w", r.Name, err)
 	}
 	return layers, nil
+}
+
+// withTables returns a rendered object as the operator applies it. The chart mounts the tables from an image, which Kubernetes
+// before 1.35 does not support by default, and the operator mounts a ConfigMap instead unless the spec asks for the image.
+func (r siphonResource) withTables(rendered *unstructured.Unstructured) *unstructured.Unstructured {
+	if derive.SiphonTablesSource(r.Spec) == v2alpha1.TablesSourceImageVolume {
+		return rendered
+	}
+	applied := rendered.DeepCopy()
+	tableset.ReplaceImageVolume([]*unstructured.Unstructured{applied}, tableset.Volume, derive.SiphonTablesConfigMap(r.Name), nil)
+	return applied
 }
