@@ -16,6 +16,8 @@ go test ./test/speed -run '^$' -bench "${1:-.}" -benchtime 1x -timeout 30m -args
 [[ $# -eq 0 ]] || exit 0
 echo "== warm schema check against the Helm SDK's own"
 go test -tags bridge ./internal/chart/schema -run '^$' -bench SchemaCheck -benchtime 2s
+echo "== a review of 12,000 unknown keys against one of 1,500, and against the API server's timeout"
+go test -tags bridge ./webhooks -run '^$' -bench UnknownKeys -benchtime 5x
 INSTANCES=${INSTANCES:-200} IDLE=${IDLE:-10m} bash scripts/bench_operator.sh
 echo "== an unchanged pass against the first pass of the same resource"
 KUBEBUILDER_ASSETS="$(go run -C test/cluster . assets)"

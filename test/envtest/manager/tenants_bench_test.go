@@ -152,7 +152,7 @@ func attack(ctx context.Context) (end func()) {
 	again(10*time.Second, func(number int) { _ = slower(number) })
 	all.Go(func() { reviewer.reviewSlowTemplates(ctx, 12, &atomic.Int64{}) })
 	again(time.Second, func(number int) {
-		_ = unknown.Create(ctx, unknown.instance(fmt.Sprint("unknown", number), unknownKeys(number)))
+		_ = unknown.Create(ctx, unknown.instance(fmt.Sprint("unknown", number), unknownKeys(number, 12_000)))
 	})
 	again(time.Second, func(number int) { _ = aliases.Create(ctx, aliases.referring(fmt.Sprint("aliases", number), "aliases")) })
 	again(time.Second, func(number int) { _, _ = forge(ctx, forger.namespace, forger.instance("forged", endless(number))) })

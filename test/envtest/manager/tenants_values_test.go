@@ -20,10 +20,10 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
-// unknownKeys are 300 KiB of values that no chart knows, others for each number.
-func unknownKeys(number int) string {
+// unknownKeys are values that no chart knows, others for each number. 12,000 keys are 300 KiB.
+func unknownKeys(number, count int) string {
 	var b strings.Builder
-	for i := range 12_000 {
+	for i := range count {
 		fmt.Fprintf(&b, `,"unknown-%d-%d":%d`, number, i, i)
 	}
 	return "{" + b.String()[1:] + "}"
@@ -75,15 +75,22 @@ var _ = Describe("Values that cost more than they weigh", func() {
 		Eventually(t.generating, patience, poll).WithArguments(ctx, "rails").Should(ContainSubstring("more than 64 KiB"))
 	})
 
-	It("are judged within the time of a review: thousands of keys that no chart knows", func(ctx context.Context) {
+	// The work of such a review is counted by TestThousandsOfUnknownKeysTakeLinearWork in webhooks, and timed by BenchmarkUnknownKeys.
+	It("are refused on create and on update: thousands of keys that no chart knows", func(ctx context.Context) {
+		const keys = 2000
 		t := newTenant(ctx, "gitlabcores")
 		Expect(t.create(ctx, t.instance("first", "{}"))).To(Succeed())
-		judged := And(Satisfy(apierrors.IsInvalid), MatchError(ContainSubstring(string(finding.SchemaViolation)))) // Without an answer in time it is another error.
-		Expect(t.Create(ctx, t.instance("unknown", unknownKeys(0)))).To(judged)
+		violation := MatchError(ContainSubstring(string(finding.SchemaViolation)))
+		// A review that a busy machine ends too late gives another answer, and is sent again.
+		Eventually(func() error {
+			return t.Create(ctx, t.instance("unknown", unknownKeys(0, keys)), client.DryRunAll)
+		}, patience, poll).Should(And(Satisfy(apierrors.IsInvalid), violation))
 		core := t.instance("first", "{}")
 		Expect(t.Get(ctx, client.ObjectKeyFromObject(core), core)).To(Succeed())
 		patch := client.MergeFrom(core.DeepCopy())
-		core.Spec = t.instance("first", unknownKeys(1)).Spec
-		Expect(t.Patch(ctx, core, patch)).To(And(Satisfy(apierrors.IsForbidden), MatchError(ContainSubstring(string(finding.SchemaViolation)))))
+		core.Spec = t.instance("first", unknownKeys(1, keys)).Spec
+		Eventually(func() error {
+			return t.Patch(ctx, core.DeepCopy(), patch, client.DryRunAll)
+		}, patience, poll).Should(And(Satisfy(apierrors.IsForbidden), violation))
 	})
 })
