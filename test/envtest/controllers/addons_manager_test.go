@@ -20,10 +20,11 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/tables"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
+	"github.com/portcullis-operator/portcullis/test/polling"
 )
 
-// atOnce is how soon a watch must have had its effect: well below the 30 seconds of the interval.
-const atOnce = 20 * time.Second
+// woken bounds the wait for the effect of a watch. It only catches a hang, because polling is disabled.
+const woken = 2 * time.Minute
 
 // managed starts a manager over the namespace, with the reconcilers of the two add-ons and, where asked, of the instance.
 func (p *addonPlace) managed(ctx context.Context, withCores bool) {
@@ -36,7 +37,7 @@ func (p *addonPlace) managed(ctx context.Context, withCores bool) {
 	metadata := mgr.Cache(GinkgoTB(), nil)
 	add := func(kind string, e *release.Engine, setup func(manager.Manager, int) (controller.Controller, error)) {
 		GinkgoHelper()
-		c, err := setup(mgr, 1)
+		c, err := setup(polling.Disable(mgr), 1)
 		Expect(err).NotTo(HaveOccurred())
 		e.Metadata = metadata
 		e.Drift = &release.Drift{Cache: metadata, Controller: c, Mapper: mgr.GetRESTMapper(), Memory: e.Memory, Kind: kind, Now: time.Now}
@@ -58,7 +59,7 @@ func (p *addonPlace) becomes(ctx context.Context, o client.Object, name, conditi
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(found).To(BeTrue())
 		g.Expect(string(c.Status)+"/"+c.Reason).To(Equal(string(status)+"/"+reason), c.Message)
-	}, atOnce, 100*time.Millisecond).Should(Succeed())
+	}, woken, 100*time.Millisecond).Should(Succeed())
 }
 
 // comesUp rolls workloads out until a resource is ready.
@@ -67,7 +68,7 @@ func (p *addonPlace) comesUp(ctx context.Context, o client.Object, name string) 
 	Eventually(func(g Gomega) {
 		g.Expect(releases.Live.Get(ctx, key(p.namespace, name), o)).To(Succeed())
 		g.Expect(world.RollOut(ctx, releases.Live, p.namespace)).To(Succeed())
-	}, atOnce, 200*time.Millisecond).Should(Succeed())
+	}, woken, 200*time.Millisecond).Should(Succeed())
 	p.becomes(ctx, o, name, v2alpha1.ConditionReady, metav1.ConditionTrue, v2alpha1.ReasonReconcileSucceeded)
 }
 
@@ -104,12 +105,12 @@ var _ = Describe("A running manager", func() {
 		edit(ctx, p, &corev1.ConfigMap{}, "of-orbits", func(c *corev1.ConfigMap) { c.Data["chart"] = "4.1.0" })
 		Eventually(func() string {
 			return p.get(ctx, &v2alpha1.Orbit{}, orbitName).(*v2alpha1.Orbit).Status.Version
-		}, atOnce, 100*time.Millisecond).Should(Equal("4.1.0"))
+		}, woken, 100*time.Millisecond).Should(Equal("4.1.0"))
 		p.siphon(ctx, func(s *v2alpha1.Siphon) { s.Spec.Queue.URL = "nats://moved:4222" })
 		Eventually(func(g Gomega) {
 			g.Expect(world.RollOut(ctx, releases.Live, p.namespace, producer, consumer)).To(Succeed())
 			g.Expect(p.config(ctx, sdlc+"-config")).To(ContainSubstring("nats://moved:4222"))
-		}, atOnce, 200*time.Millisecond).Should(Succeed(), "the pods of the Siphon roll, and the Orbit waits for them")
+		}, woken, 200*time.Millisecond).Should(Succeed(), "the pods of the Siphon roll, and the Orbit waits for them")
 	})
 
 	It("publishes the tables as soon as their image is read", func(ctx context.Context) {
@@ -127,7 +128,7 @@ var _ = Describe("A running manager", func() {
 			g.Expect(releases.Live.Get(ctx, key(p.namespace, siphonName), s)).To(Succeed())
 			g.Expect(apimeta.IsStatusConditionTrue(s.Status.Conditions, v2alpha1.ConditionTablesResolved)).To(BeTrue())
 			g.Expect(s.Status.TablesDigest).To(Equal("sha256:one"))
-		}, atOnce, 100*time.Millisecond).Should(Succeed())
+		}, woken, 100*time.Millisecond).Should(Succeed())
 		Expect(p.published(ctx).Data).To(Equal(map[string]string{"a.yaml": "table: a\n"}))
 	})
 
@@ -139,7 +140,7 @@ var _ = Describe("A running manager", func() {
 		// The Orbit first: it waits for its Siphon, which is not available without a producer.
 		for _, name := range []string{webserver, producer} {
 			Expect(releases.Live.Delete(ctx, &appsv1.Deployment{ObjectMeta: objectMeta(p.namespace, name)})).To(Succeed())
-			Eventually(func() bool { return p.exists(ctx, &appsv1.Deployment{}, name) }, atOnce, 100*time.Millisecond).Should(BeTrue(), name)
+			Eventually(func() bool { return p.exists(ctx, &appsv1.Deployment{}, name) }, woken, 100*time.Millisecond).Should(BeTrue(), name)
 		}
 	})
 
@@ -170,7 +171,7 @@ var _ = Describe("A running manager", func() {
 		p.becomes(ctx, o, orbitName, v2alpha1.ConditionInitialized, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
 		p.rolledOut(ctx, webserver)
 		endpoint := "tls://" + webserver + "." + p.namespace + ".svc:50054"
-		Eventually(func() string { return p.config(ctx, "gitlab-webservice") }, atOnce, 100*time.Millisecond).Should(ContainSubstring(endpoint))
+		Eventually(func() string { return p.config(ctx, "gitlab-webservice") }, woken, 100*time.Millisecond).Should(ContainSubstring(endpoint))
 		Expect(p.config(ctx, "older-webservice")).NotTo(ContainSubstring(endpoint))
 
 		// The endpoint rolls the pods of the instance, and the Orbit waits until they are up again.
@@ -178,6 +179,6 @@ var _ = Describe("A running manager", func() {
 		Eventually(func(g Gomega) {
 			g.Expect(world.RollOut(ctx, releases.Live, p.namespace)).To(Succeed())
 			g.Expect(p.config(ctx, "gitlab-webservice")).NotTo(ContainSubstring(endpoint))
-		}, atOnce, 200*time.Millisecond).Should(Succeed())
+		}, woken, 200*time.Millisecond).Should(Succeed())
 	})
 })

@@ -22,7 +22,7 @@ import (
 )
 
 // eventually bounds what the API server does in its own time, such as serving a new definition.
-const eventually = 20 * time.Second
+const eventually = 2 * time.Minute
 
 func quantity(text string) resource.Quantity { return resource.MustParse(text) }
 

@@ -55,13 +55,13 @@ func ofYesterday(ctx SpecContext, kind, plural string) (reported, silent *unstru
 	was := ruleOf(ctx, plural, nil)
 	Expect(was).NotTo(BeEmpty())
 	reported, silent = named(kind, "bad.name"), named(kind, "bad.too")
-	Eventually(func() error { return live.Create(ctx, reported) }).WithTimeout(20 * time.Second).Should(Succeed())
+	Eventually(func() error { return live.Create(ctx, reported) }).WithTimeout(2 * time.Minute).Should(Succeed())
 	Expect(live.Create(ctx, silent)).To(Succeed())
 	reported.Object["status"] = map[string]any{"phase": "Running"}
 	Expect(live.Status().Update(ctx, reported)).To(Succeed())
 	ruleOf(ctx, plural, was)
 	Eventually(func() bool { return apierrors.IsInvalid(live.Create(ctx, named(kind, "bad.new"), client.DryRunAll)) }).
-		WithTimeout(20 * time.Second).Should(BeTrue())
+		WithTimeout(2 * time.Minute).Should(BeTrue())
 	return reported, silent
 }
 

@@ -2,6 +2,10 @@ package controllers_test
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/rsa"
+	"io"
+	"sync"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -12,7 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/controller/gitlabsecrets"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/polling"
 )
 
 // managed starts a manager with one worker over the namespace of an instance, as the operator puts it together.
@@ -21,7 +27,7 @@ func (i *instance) managed(ctx context.Context) {
 	mgr := server.Manager(GinkgoTB(), i.namespace)
 	names := mgr.Cache(GinkgoTB(), nil)
 	i.reconciler.Cached, i.reconciler.Names, i.reconciler.Now = mgr.GetClient(), names, time.Now
-	Expect(i.reconciler.Setup(mgr, names, 1)).To(Succeed())
+	Expect(i.reconciler.Setup(polling.Disable(mgr), names, 1)).To(Succeed())
 	mgr.Run(ctx, GinkgoTB())
 }
 
@@ -35,7 +41,19 @@ func (i *instance) becomes(ctx context.Context, resource string, status metav1.C
 		g.Expect(c).NotTo(BeNil())
 		g.Expect(c.ObservedGeneration).To(Equal(s.Generation))
 		g.Expect(string(c.Status)+"/"+c.Reason).To(Equal(string(status)+"/"+reason), c.Message)
-	}, atOnce, 50*time.Millisecond).Should(Succeed())
+	}, woken, 50*time.Millisecond).Should(Succeed())
+}
+
+// stalledRSA generates no RSA key until resume is closed, so that generation is in progress for as long as a spec needs.
+type stalledRSA struct {
+	io.Reader
+
+	resume chan struct{}
+}
+
+func (s stalledRSA) RSA(bits int) (*rsa.PrivateKey, error) {
+	<-s.resume
+	return rsa.GenerateKey(s.Reader, bits)
 }
 
 var _ = Describe("A running manager", func() {
@@ -45,7 +63,7 @@ var _ = Describe("A running manager", func() {
 		i.becomes(ctx, name, metav1.ConditionTrue, v2alpha1.ReasonSecretsReady)
 		backup := i.secret(ctx, "password").Data
 		i.remove(ctx, "token")
-		Eventually(func() *corev1.Secret { return i.secret(ctx, "token") }, atOnce, 50*time.Millisecond).ShouldNot(BeNil())
+		Eventually(func() *corev1.Secret { return i.secret(ctx, "token") }, woken, 50*time.Millisecond).ShouldNot(BeNil())
 		i.remove(ctx, "password")
 		i.becomes(ctx, name, metav1.ConditionFalse, v2alpha1.ReasonUnitsReported)
 		Expect(i.secret(ctx, "password")).To(BeNil())
@@ -59,6 +77,10 @@ var _ = Describe("A running manager", func() {
 			large = append(large, v2alpha1.Generator{Type: v2alpha1.GeneratorRSA, Key: key, Bits: 4096})
 		}
 		i := create(ctx, entry("keys", large...))
+		source := stalledRSA{Reader: rand.Reader, resume: make(chan struct{})}
+		resume := sync.OnceFunc(func() { close(source.resume) })
+		DeferCleanup(resume)
+		i.reconciler.Keys = gitlabsecrets.NewKeyGenerator(keysAtOnce, source, time.Now)
 		i.managed(ctx)
 		i.becomes(ctx, name, metav1.ConditionUnknown, v2alpha1.ReasonProgressing)
 		second := build.GitLabSecrets(func(s *v2alpha1.GitLabSecrets) { s.Namespace, s.Name = i.namespace, "second" })
@@ -69,6 +91,7 @@ var _ = Describe("A running manager", func() {
 		i.edit(ctx, func(s *v2alpha1.GitLabSecrets) {
 			s.Spec.Secrets = []v2alpha1.SecretEntry{entry("small", rsaKey("key"))}
 		})
+		resume()
 		i.becomes(ctx, name, metav1.ConditionTrue, v2alpha1.ReasonSecretsReady)
 		Expect(i.secret(ctx, "small")).NotTo(BeNil())
 	})
@@ -82,8 +105,8 @@ var _ = Describe("A running manager", func() {
 			_, err := i.requeue(ctx)
 			g.Expect(err).NotTo(HaveOccurred())
 			g.Expect(i.counts.Total()).To(Equal(before))
-		}, atOnce, 100*time.Millisecond).Should(Succeed())
+		}, woken, 100*time.Millisecond).Should(Succeed())
 		i.drop(ctx, "token", "token")
-		Eventually(func() []string { return keys(i.secret(ctx, "token")) }, atOnce, 50*time.Millisecond).Should(Equal([]string{"token"}))
+		Eventually(func() []string { return keys(i.secret(ctx, "token")) }, woken, 50*time.Millisecond).Should(Equal([]string{"token"}))
 	})
 })

@@ -17,6 +17,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/operator"
 )
 
+// beforePoll tells a watch from the periodic reconcile after 30 seconds, which the assembled operator cannot turn off.
+const beforePoll = 20 * time.Second
+
 var _ = Describe("The operator as it is put together", func() {
 	It("makes the Secrets of a GitLabSecrets and sees a deleted one, whatever labels it had", func(ctx context.Context) {
 		i := create(ctx, entry("token", random("token", 32)), entry("found", random("token", 32)))
@@ -36,7 +39,7 @@ var _ = Describe("The operator as it is put together", func() {
 		i.becomes(ctx, name, metav1.ConditionTrue, v2alpha1.ReasonSecretsReady)
 		for _, secret := range []string{"token", "found"} {
 			i.remove(ctx, secret)
-			Eventually(func() *corev1.Secret { return i.secret(ctx, secret) }, atOnce, 50*time.Millisecond).ShouldNot(BeNil())
+			Eventually(func() *corev1.Secret { return i.secret(ctx, secret) }, beforePoll, 50*time.Millisecond).ShouldNot(BeNil())
 		}
 	})
 })

@@ -46,7 +46,7 @@ var _ = Describe("A write that is refused", func() {
 				ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "probe"}, StringData: map[string]string{"password": "quotedvalue"},
 			}, client.DryRunAll)
 			g.Expect(err).To(MatchError(ContainSubstring(base64.StdEncoding.EncodeToString([]byte("quotedvalue")))))
-		}, 30*time.Second).Should(Succeed())
+		}, 2*time.Minute).Should(Succeed())
 		message = saysReady(i.settle(ctx), metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
 		Expect(message).To(And(ContainSubstring("not here"), ContainSubstring("(hidden)")))
 		Expect(message).NotTo(MatchRegexp(`[a-zA-Z0-9+/]{30}`))

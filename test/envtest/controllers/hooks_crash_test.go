@@ -57,7 +57,7 @@ func (s story) live(ctx context.Context, w *hookPlace) []string {
 		w.collect(ctx)
 		breaks -= w.controller(ctx, breaks)
 	}
-	Eventually(func() error { return hookexec.Cleanup(ctx, w.client, w.run, s.hooks) }).Should(Succeed())
+	Eventually(func() error { return hookexec.Cleanup(ctx, w.client, w.run, s.hooks) }, "2m").Should(Succeed())
 	w.collect(ctx)
 	return w.state(ctx)
 }

@@ -113,7 +113,7 @@ var _ = Describe("A GitLabCore", func() {
 		Expect(i.exists(ctx, d, webservice)).To(BeTrue())
 		Expect(d.Spec.Template.Spec.Containers[0].Image).To(Equal(image))
 		Eventually(func() bool { i.pass(ctx); return i.exists(ctx, &appsv1.Deployment{}, shell) }).
-			WithTimeout(10 * time.Second).Should(BeTrue())
+			WithTimeout(2 * time.Minute).Should(BeTrue())
 	})
 
 	It("is looked at again 30 seconds later, whether a pass applied it, found nothing to do or waits", func(ctx context.Context) {

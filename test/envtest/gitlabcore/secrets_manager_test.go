@@ -3,7 +3,6 @@ package gitlabcore_test
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -26,11 +25,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/test/polling"
 )
 
 const (
-	// atOnce is how soon a watch must have had its effect: half of the 30 seconds of the interval.
-	atOnce = 15 * time.Second
+	// woken bounds the wait for the effect of a watch. It only catches a hang, because polling is disabled.
+	woken = 2 * time.Minute
 	// quiet is how long nothing may happen before a spec believes that every wake of before is served.
 	quiet = 3 * time.Second
 	// madeWithin is how long all keys of a release may take on a busy machine.
@@ -46,7 +46,7 @@ func (i *instance) managed(ctx context.Context, madeForReal bool) {
 	Expect(err).NotTo(HaveOccurred())
 	applied := mgr.Cache(GinkgoTB(), labelled)
 	i.reconciler.Cached, i.reconciler.Now, i.reconciler.Engine.Metadata = mgr.GetClient(), time.Now, applied
-	c, err := i.reconciler.Setup(mgr, 1)
+	c, err := i.reconciler.Setup(polling.Disable(mgr), 1)
 	Expect(err).NotTo(HaveOccurred())
 	i.reconciler.Engine.Drift = &release.Drift{
 		Cache: applied, Controller: c, Mapper: mgr.GetRESTMapper(), Memory: i.reconciler.Engine.Memory, Kind: plan.ReleaseKindGitLabCore, Now: time.Now,
@@ -57,7 +57,7 @@ func (i *instance) managed(ctx context.Context, madeForReal bool) {
 			Client: w.Live, Cached: mgr.GetClient(), Names: names, Random: rand.Reader, Now: time.Now,
 			Keys: gitlabsecrets.NewKeyGenerator(2, rand.Reader, time.Now), Events: events.NewFakeRecorder(1000),
 		}
-		Expect(secrets.Setup(mgr, names, 1)).To(Succeed())
+		Expect(secrets.Setup(polling.Disable(mgr), names, 1)).To(Succeed())
 	}
 	mgr.Run(ctx, GinkgoTB())
 }
@@ -141,9 +141,7 @@ var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func(
 		i.becomes(ctx, time.Minute, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)
 		i.settles()
 		i.secretsReady(ctx)
-		start := time.Now()
-		i.becomes(ctx, atOnce, metav1.ConditionFalse, v2alpha1.ReasonHooksRunning)
-		_, _ = fmt.Fprintf(GinkgoWriter, "the wait ended after %s\n", time.Since(start).Round(time.Millisecond))
+		i.becomes(ctx, woken, metav1.ConditionFalse, v2alpha1.ReasonHooksRunning)
 		i.ends(ctx, hookJob, batchv1.JobComplete)
 		i.becomes(ctx, time.Minute, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
 		i.settles()
@@ -155,11 +153,11 @@ var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func(
 			time.Minute, 50*time.Millisecond).Should(BeTrue())
 		i.settles()
 		i.secretsLost(ctx)
-		core := i.becomes(ctx, atOnce, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)
+		core := i.becomes(ctx, woken, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhasePreparing))
 		i.settles()
 		i.secretsReady(ctx)
-		core = i.becomes(ctx, atOnce, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
+		core = i.becomes(ctx, woken, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseRunning))
 	})
 
@@ -184,7 +182,7 @@ var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func(
 		Eventually(func() bool {
 			again := &v2alpha1.GitLabSecrets{}
 			return i.exists(ctx, again, "instance") && again.UID != secrets.UID
-		}, atOnce, 50*time.Millisecond).Should(BeTrue())
+		}, woken, 50*time.Millisecond).Should(BeTrue())
 		i.becomes(ctx, time.Minute, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
 		Expect(i.versions(ctx)).To(Equal(before), "a present value keeps its value")
 
@@ -193,7 +191,7 @@ var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func(
 		rails := &corev1.Secret{}
 		Expect(i.exists(ctx, rails, "instance-rails-secret")).To(BeTrue())
 		Expect(w.Live.Delete(ctx, rails)).To(Succeed())
-		core := i.becomes(ctx, atOnce, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)
+		core := i.becomes(ctx, woken, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)
 		Expect(waits(core)).To(And(ContainSubstring(v2alpha1.ReasonUnitsReported), ContainSubstring(rails.Name)))
 		i.settles()
 		Expect(i.exists(ctx, &corev1.Secret{}, rails.Name)).To(BeFalse())

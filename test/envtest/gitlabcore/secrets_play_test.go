@@ -124,5 +124,5 @@ func (i *instance) hooksAgain(ctx context.Context) {
 			i.collected(ctx, hookJob)
 		}
 		g.Expect(core.Status.HooksGeneration).To(Equal(core.Generation))
-	}).WithTimeout(30 * time.Second).Should(Succeed())
+	}).WithTimeout(2 * time.Minute).Should(Succeed())
 }

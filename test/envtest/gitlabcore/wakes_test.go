@@ -69,7 +69,7 @@ var _ = Describe("A running manager with GitLabCores that refer to other objects
 			now := i.statuses(ctx)
 			g.Expect(now["instance"].TargetVersion).To(Equal("10.4.1"))
 			g.Expect(now["twin"].TargetVersion).To(Equal("10.4.1"))
-		}, atOnce, 50*time.Millisecond).Should(Succeed())
+		}, woken, 50*time.Millisecond).Should(Succeed())
 		i.settles()
 
 		By("changing the Secret of the values")
@@ -82,7 +82,7 @@ var _ = Describe("A running manager with GitLabCores that refer to other objects
 			for _, name := range []string{"instance", "twin"} {
 				g.Expect(now[name].EffectiveValuesDigest).NotTo(Or(BeEmpty(), Equal(before[name].EffectiveValuesDigest)), name)
 			}
-		}, atOnce, 50*time.Millisecond).Should(Succeed())
+		}, woken, 50*time.Millisecond).Should(Succeed())
 		Expect(i.statuses(ctx)["unconcerned"]).To(Equal(untouched))
 	})
 })

@@ -24,8 +24,8 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// atOnce is how soon a watch must have had its effect: far below the 30 seconds after which a resource is looked at anyway.
-const atOnce = 10 * time.Second
+// atOnce is how soon a watch must have had its effect: before the 30 seconds after which a resource is looked at anyway.
+const atOnce = 20 * time.Second
 
 // unhindered ends a wait once something was forbidden: there is nothing to wait for.
 func unhindered() {

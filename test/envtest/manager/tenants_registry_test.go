@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -109,13 +108,17 @@ var _ = Describe("The image of a Siphon's tables", func() {
 			last := &v2alpha1.Siphon{}
 			g.Expect(attacker.Get(ctx, client.ObjectKey{Namespace: attacker.namespace, Name: "stalls-11"}, last)).To(Succeed())
 			g.Expect(last).To(expect.HaveCondition(v2alpha1.ConditionTablesResolved, metav1.ConditionUnknown, v2alpha1.ReasonTablesPending))
-		}, 30*time.Second, poll).Should(Succeed(), "none of them waits for the registry of another")
+		}, patience, poll).Should(Succeed(), "none of them waits for the registry of another")
 		s := neighbour.siphon("events", "")
 		s.Spec.Tables = &v2alpha1.SiphonTables{Source: v2alpha1.TablesSourceImageVolume}
 		Expect(neighbour.create(ctx, s)).To(Succeed())
 		Eventually(func(g Gomega) {
 			g.Expect(neighbour.Get(ctx, client.ObjectKeyFromObject(s), s)).To(Succeed())
 			g.Expect(s).To(expect.HaveCondition(v2alpha1.ConditionTablesResolved, metav1.ConditionTrue, v2alpha1.ReasonTablesMounted))
-		}, 30*time.Second, poll).Should(Succeed())
+		}, patience, poll).Should(Succeed())
+		stalled := &v2alpha1.SiphonList{}
+		Expect(attacker.List(ctx, stalled, client.InNamespace(attacker.namespace))).To(Succeed())
+		Expect(stalled.Items).To(ContainElement(HaveField("Status.Conditions", ContainElement(HaveField("Reason", v2alpha1.ReasonTablesPending)))),
+			"the neighbour did not wait until every read had timed out")
 	})
 })

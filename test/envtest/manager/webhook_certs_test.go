@@ -78,14 +78,14 @@ var _ = Describe("The webhook certificate", Ordered, func() {
 		go func() { ended <- keeper.Start(running) }()
 		DeferCleanup(func() {
 			cancel()
-			Eventually(ended).WithTimeout(20 * time.Second).Should(Receive(Not(HaveOccurred())))
+			Eventually(ended).WithTimeout(patience).Should(Receive(Not(HaveOccurred())))
 		})
 	})
 
 	It("is not ready while a configuration is missing", func(ctx SpecContext) {
 		Eventually(func() error {
 			return webhookSuite.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "authority"}, &corev1.Secret{})
-		}).WithTimeout(20 * time.Second).Should(Succeed())
+		}).WithTimeout(patience).Should(Succeed())
 		Consistently(func() error { return keeper.Check(nil) }).WithTimeout(time.Second).Should(MatchError(certs.ErrNotReady))
 		_, err := keeper.Certificate(nil)
 		Expect(err).To(MatchError(certs.ErrNotReady))
@@ -93,7 +93,7 @@ var _ = Describe("The webhook certificate", Ordered, func() {
 
 	It("is served once both configurations trust its authority", func(ctx SpecContext) {
 		configurations(ctx)
-		Eventually(func() error { return keeper.Check(nil) }).WithTimeout(20 * time.Second).Should(Succeed())
+		Eventually(func() error { return keeper.Check(nil) }).WithTimeout(patience).Should(Succeed())
 		served, err := keeper.Certificate(nil)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(trusted(ctx, served)).To(Succeed())
@@ -109,8 +109,8 @@ var _ = Describe("The webhook certificate", Ordered, func() {
 		Eventually(func() (bool, error) {
 			now, err := keeper.Certificate(nil)
 			return now != before && now.Leaf.CheckSignatureFrom(authorityOf(old[0])) != nil, err
-		}).WithTimeout(40*time.Second).Should(BeTrue(), "a certificate of the new authority is served in the end")
-		Eventually(watched.looks.Load).WithTimeout(20 * time.Second).Should(BeNumerically(">", watched.looks.Load()+20))
+		}).WithTimeout(patience).Should(BeTrue(), "a certificate of the new authority is served in the end")
+		Eventually(watched.looks.Load).WithTimeout(patience).Should(BeNumerically(">", watched.looks.Load()+20))
 		stop()
 		Expect(watched.failure.Load()).To(BeNil())
 		_, _, now, err := bundles(ctx)
@@ -133,7 +133,7 @@ var _ = Describe("The webhook certificate", Ordered, func() {
 				return err
 			}
 			return trusted(ctx, served)
-		}).WithTimeout(20 * time.Second).Should(Succeed())
+		}).WithTimeout(patience).Should(Succeed())
 	})
 })
 
