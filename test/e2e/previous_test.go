@@ -10,6 +10,8 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/upgrade"
@@ -34,9 +36,12 @@ var _ = Describe("An upgrade that the previous release began", func() {
 			defer func() { kill(running) }()
 			install(ctx, ns, "10.3.0")
 			seen := watchJobs(ctx, ns)
+			changes := watchObjects(ctx, &v2alpha1.GitLabCoreList{}, client.InNamespace(ns))
 			change(ctx, ns, "10.5.0", map[string]string{simulated: "slow", "portcullis.dev/simulate-delay": "1s"})
-			Eventually(func() string { place, _ := at(ctx, ns); return place }).
-				WithContext(ctx).WithTimeout(8 * time.Minute).WithPolling(50 * time.Millisecond).Should(HaveSuffix(" " + string(step)))
+			Eventually(changes.ResultChan()).WithContext(ctx).WithTimeout(8 * time.Minute).Should(Receive(Satisfy(func(e watch.Event) bool {
+				core, ok := e.Object.(*v2alpha1.GitLabCore)
+				return ok && core.Status.Upgrade != nil && core.Status.Upgrade.Step == step
+			})))
 			kill(running)
 			place, _ := at(ctx, ns)
 			GinkgoWriter.Printf("the previous release stopped at %s\n", place)

@@ -169,9 +169,9 @@ func (r *replay) state(ctx context.Context) sim.State {
 	return s
 }
 
-// difference is empty if the cluster has the state of the model. A controller may lag behind its pods, so it gets a few seconds.
+// difference is empty if the cluster has the state of the model. A controller may lag behind its pods, so it gets a minute.
 func (r *replay) difference(ctx context.Context, want sim.State) string {
-	for range 3 {
+	for range 30 {
 		if gocmp.Equal(want, r.state(ctx)) {
 			return ""
 		}

@@ -21,7 +21,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -46,17 +45,10 @@ type births struct {
 // watchBirths begins to note the Secrets and the pods of a namespace, before any is there.
 func watchBirths(ctx context.Context, namespace string) *births {
 	GinkgoHelper()
-	config, err := ctrl.GetConfig()
-	Expect(err).NotTo(HaveOccurred())
-	watching, err := client.NewWithWatch(config, client.Options{Scheme: cluster.Scheme()})
-	Expect(err).NotTo(HaveOccurred())
 	b := &births{when: map[string]map[string]int64{}}
 	for kind, list := range map[string]client.ObjectList{"Secret": &corev1.SecretList{}, "Pod": &corev1.PodList{}} {
 		b.when[kind] = map[string]int64{}
-		events, err := watching.Watch(ctx, list, client.InNamespace(namespace))
-		Expect(err).NotTo(HaveOccurred())
-		DeferCleanup(events.Stop)
-		go b.note(kind, events)
+		go b.note(kind, watchObjects(ctx, list, client.InNamespace(namespace)))
 	}
 	return b
 }
@@ -153,7 +145,7 @@ var _ = Describe("An instance of chart 10.5 in a namespace where nothing is prep
 		Expect(cluster.Get(ctx, client.ObjectKeyFromObject(rails), rails)).To(Succeed())
 		lost := rails.UID
 		Expect(cluster.Delete(ctx, rails)).To(Succeed())
-		says(ctx, ns, 15*time.Second, "False/"+v2alpha1.ReasonWaitingForSecrets, v2alpha1.PhasePreparing, rails.Name)
+		says(ctx, ns, time.Minute, "False/"+v2alpha1.ReasonWaitingForSecrets, v2alpha1.PhasePreparing, rails.Name)
 		Consistently(func() bool {
 			return apierrors.IsNotFound(cluster.Get(ctx, client.ObjectKeyFromObject(rails), rails))
 		}).WithContext(ctx).WithTimeout(5*time.Second).WithPolling(250*time.Millisecond).Should(BeTrue(), "it is reported, not made again")

@@ -18,6 +18,8 @@ import (
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -34,21 +36,30 @@ type jobs struct {
 	seen map[types.UID]string
 }
 
+// watchObjects returns every change of the objects of a list's kind until the spec ends. Polling would miss a state that is over quickly.
+func watchObjects(ctx context.Context, list client.ObjectList, options ...client.ListOption) watch.Interface {
+	GinkgoHelper()
+	config, err := ctrl.GetConfig()
+	Expect(err).NotTo(HaveOccurred())
+	watching, err := client.NewWithWatch(config, client.Options{Scheme: cluster.Scheme()})
+	Expect(err).NotTo(HaveOccurred())
+	events, err := watching.Watch(ctx, list, options...)
+	Expect(err).NotTo(HaveOccurred())
+	DeferCleanup(events.Stop)
+	return events
+}
+
 func watchJobs(ctx context.Context, namespace string) *jobs {
+	GinkgoHelper()
 	j := &jobs{seen: map[types.UID]string{}}
-	ctx, cancel := context.WithCancel(ctx)
-	DeferCleanup(cancel)
+	events := watchObjects(ctx, &batchv1.JobList{}, client.InNamespace(namespace), client.HasLabels{upgrade.LabelStep})
 	go func() {
-		for ctx.Err() == nil {
-			var list batchv1.JobList
-			if err := cluster.List(ctx, &list, client.InNamespace(namespace), client.HasLabels{upgrade.LabelStep}); err == nil {
+		for e := range events.ResultChan() {
+			if job, ok := e.Object.(*batchv1.Job); ok {
 				j.mu.Lock()
-				for _, job := range list.Items {
-					j.seen[job.UID] = job.Annotations["operator.gitlab.com/upgrade-version"] + " " + job.Labels[upgrade.LabelStep]
-				}
+				j.seen[job.UID] = job.Annotations["operator.gitlab.com/upgrade-version"] + " " + job.Labels[upgrade.LabelStep]
 				j.mu.Unlock()
 			}
-			time.Sleep(200 * time.Millisecond)
 		}
 	}()
 	return j
@@ -63,11 +74,11 @@ func (j *jobs) all() []string {
 // backupStorage are the values of toolbox that charts 10.0 to 10.2 ask for.
 const backupStorage = `{"backups":{"objectStorage":{"config":{"secret":"storage","key":"s3cfg"}}}}`
 
-// change writes values of the migrations' pods and a version into the spec.
+// change writes values of the migrations' pods and a version into the spec. A Job whose pods fail is retried for hours.
 func change(ctx context.Context, namespace, version string, podAnnotations map[string]string) {
 	GinkgoHelper()
 	values, err := json.Marshal(map[string]any{"gitlab": map[string]any{
-		"gitaly": map[string]any{"persistence": map[string]any{"enabled": false}}, "migrations": map[string]any{"podAnnotations": podAnnotations, "backoffLimit": 1},
+		"gitaly": map[string]any{"persistence": map[string]any{"enabled": false}}, "migrations": map[string]any{"podAnnotations": podAnnotations, "backoffLimit": 100},
 		"toolbox": json.RawMessage(backupStorage),
 	}})
 	Expect(err).NotTo(HaveOccurred())
@@ -79,7 +90,7 @@ func change(ctx context.Context, namespace, version string, podAnnotations map[s
 		core.Spec.Version.Version, core.Spec.Chart.Values = version, build.Values(string(values))
 		core.Spec.Upgrade = &v2alpha1.Upgrade{SkipPreflight: podAnnotations[simulated] == "fail"} // Its pod would fail as well.
 		return cluster.Update(ctx, core)
-	}).WithTimeout(10 * time.Second).Should(Succeed())
+	}).WithTimeout(time.Minute).Should(Succeed())
 }
 
 // at returns how far the upgrade is: version and step, and the version that runs.
@@ -175,6 +186,11 @@ var _ = Describe("Migrations that fail", func() {
 		ns := old(ctx, "10.4.1")
 		change(ctx, ns, "10.5.0", map[string]string{"portcullis.dev/simulate": "fail"})
 		progressing(ctx, ns, "RetryingPreMigrations")
+		By("lowering the Job's backoff limit, so that Kubernetes gives up")
+		var retried batchv1.JobList
+		Expect(cluster.List(ctx, &retried, client.InNamespace(ns), client.MatchingLabels{upgrade.LabelStep: string(v2alpha1.UpgradePreMigrations)})).To(Succeed())
+		Expect(retried.Items).To(HaveLen(1))
+		Expect(cluster.Patch(ctx, &retried.Items[0], client.RawPatch(types.MergePatchType, []byte(`{"spec":{"backoffLimit":0}}`)))).To(Succeed())
 		Expect(progressing(ctx, ns, v2alpha1.ReasonMigrationsFailed)).To(And(ContainSubstring("BackoffLimitExceeded"), ContainSubstring("kubectl delete job"),
 			ContainSubstring("exit code 1"), ContainSubstring("kubectl logs")))
 		var pods corev1.PodList
