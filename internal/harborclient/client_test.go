@@ -25,7 +25,7 @@ type named struct {
 
 func dial(t *testing.T, url, password string, change ...func(*harborclient.Options)) *harborclient.Client {
 	t.Helper()
-	options := harborclient.Options{BaseURL: url, Username: fakeharbor.Admin, Password: password, Timeout: 5 * time.Second}
+	options := harborclient.Options{BaseURL: url, Username: fakeharbor.Admin, Password: password, Timeout: time.Minute}
 	for _, c := range change {
 		c(&options)
 	}

@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -375,29 +376,39 @@ func TestAPolicyIsCompiledOnce(t *testing.T) {
 
 // TestASlowReviewOfOneNamespaceHoldsUpNoOther: with two processors one namespace gets one of them, however much it sends.
 func TestASlowReviewOfOneNamespaceHoldsUpNoOther(t *testing.T) {
-	slow, err := NewCompiler().Compile(written("objects.all(o, [1,2,3,4,5,6,7,8,9,10].all(i, o.kind != string(i)))"))
+	policy, err := NewCompiler().Compile(written("true"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := Set{Policies: []*Policy{slow}, Turns: turns.NewQueue(turns.Limits{Slots: 2}, nil)}
-	attack := release()
-	attack.Objects = many(20000, 1)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	var ended sync.WaitGroup
-	defer ended.Wait()
-	for range 20 {
-		ended.Go(func() { _, _ = set.Evaluate(ctx, attack) }) // Most of them end with the test.
-	}
-	other := release()
-	other.Object = other.Object.DeepCopy()
-	other.Object.SetNamespace("other")
-	start := time.Now()
-	if found, err := set.Evaluate(t.Context(), other); err != nil || len(found) > 0 {
-		t.Errorf("found %+v, %v", found, err)
-	}
-	if took := time.Since(start); took > maxReviewTime {
-		t.Errorf("it waited %s", took)
-	}
-	cancel()
+	synctest.Test(t, func(t *testing.T) {
+		set := Set{Policies: []*Policy{policy}, Turns: turns.NewQueue(turns.Limits{Slots: 2}, nil)}
+		busy, other := release(), release()
+		other.Object = other.Object.DeepCopy()
+		other.Object.SetNamespace("other")
+		// The slot stands for a review that does not end.
+		slow, err := set.Turns.Take(t.Context(), busy.Object.GetNamespace(), turns.Urgent)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var reviews sync.WaitGroup
+		var ended atomic.Int32
+		for range 20 {
+			reviews.Go(func() {
+				if _, err := set.Evaluate(t.Context(), busy); err != nil {
+					t.Error(err)
+				}
+				ended.Add(1)
+			})
+		}
+		synctest.Wait()
+		// If it had to wait, synctest would report a deadlock.
+		if found, err := set.Evaluate(t.Context(), other); err != nil || len(found) > 0 {
+			t.Errorf("found %+v, %v", found, err)
+		}
+		if count := ended.Load(); count > 0 {
+			t.Errorf("%d reviews of the busy namespace took the second slot", count)
+		}
+		slow.Release()
+		reviews.Wait()
+	})
 }

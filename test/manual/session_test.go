@@ -64,7 +64,7 @@ func newSession(t *testing.T) *session {
 	t.Helper()
 	s := &session{dir: t.TempDir()}
 	const profile = `export TERM=xterm GIT_PAGER=cat GIT_CONFIG_GLOBAL=/dev/null GIT_AUTHOR_NAME=user GIT_COMMITTER_NAME=user EMAIL=user@example.com
-unset NO_COLOR HELM_CHARTS NAMESPACE CHART_VERSION GITHUB_ACTIONS GITLAB_CI
+unset NO_COLOR HELM_CHARTS NAMESPACE CHART_VERSION GITHUB_ACTIONS GITHUB_BASE_REF GITHUB_REF_NAME GITLAB_CI
 `
 	must(t, os.WriteFile(filepath.Join(s.dir, "state"), []byte(profile), 0o600))
 	return s

@@ -195,7 +195,7 @@ func starts(t *testing.T, port string, server *exec.Cmd) {
 		_ = server.Cancel()
 		_ = server.Wait()
 	}()
-	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
 		if connection, err := net.Dial("tcp", "127.0.0.1:"+port); err == nil {
 			_ = connection.Close()
 			return

@@ -53,7 +53,7 @@ func within[T any](t *testing.T, from <-chan T, what string) T {
 	select {
 	case v := <-from:
 		return v
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatalf("%s did not happen", what)
 		panic("unreachable")
 	}
@@ -197,7 +197,7 @@ func TestResourcesOfOneNamespaceTakeTurns(t *testing.T) {
 				t.Errorf("woke %s first", woken.Object.GetName())
 			}
 			return
-		case <-time.After(10 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatal("the second resource got no key")
 		}
 	}

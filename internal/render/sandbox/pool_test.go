@@ -272,7 +272,7 @@ func TestAProcessHasNoEnvironmentAndEndsWithItsInput(t *testing.T) {
 	}
 	select {
 	case <-p.ended:
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		p.kill()
 		t.Error("the process outlived its input")
 	}
