@@ -38,11 +38,15 @@ tasks:
     cmd: bash scripts/lint.sh
 
   test:
-    desc: Every test. Builds the API server and the cluster the first time.
+    desc: The unit tests and the suites against a real API server.
     cmd: bash scripts/test.sh
 
+  test:all:
+    desc: Every test, with the end-to-end specs and the race detector, on the newest Kubernetes.
+    cmd: bash scripts/test.sh all
+
   test:quick:
-    desc: The unit tests of the packages that differ from main, or of those named after --.
+    desc: The unit tests that the difference from main can break, or those of the packages named after --.
     cmd: bash scripts/test.sh quick {{.CLI_ARGS}}
 
   test:unit:
@@ -89,7 +93,7 @@ tasks:
     cmd: '{{.GINKGO}} --tags bridge,e2e --timeout 30m {{.TEST_PKGS}}'
 
   check:
-    desc: What a change must pass before it is committed - verify, test, test:race. CI also builds the site.
+    desc: What a change must pass before it is committed - verify, test, test:race. CI also builds the site and runs some end-to-end specs.
     cmds:
       - task: verify
       - task: test

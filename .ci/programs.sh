@@ -18,17 +18,24 @@ from_debian() {
     dpkg -s "$library" >/dev/null 2>&1 || missing+=("$library")
   done
   ((EUID == 0)) || as_root=(sudo env)
-  if ((${#missing[@]})) || ! command -v promtool >/dev/null; then
-    "${as_root[@]}" apt-get update -qq
-  fi
   if ((${#missing[@]})); then
+    "${as_root[@]}" apt-get update -qq
     "${as_root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
   fi
-  # The package is only unpacked, because installing it starts a server.
-  if ! command -v promtool >/dev/null; then
-    (cd "$programs" && apt-get download -qq prometheus && dpkg -x prometheus_*.deb debian && rm prometheus_*.deb)
+  # With current package lists this needs no rights.
+  if ! command -v promtool >/dev/null && ! unpack_prometheus 2>/dev/null; then
+    "${as_root[@]}" apt-get update -qq
+    unpack_prometheus
   fi
 }
+
+# unpack_prometheus only unpacks the package, because installing it starts a server.
+unpack_prometheus() (
+  cd "$programs" || exit
+  # Later releases of Debian and Ubuntu have promtool in a package of its own.
+  apt-get download -qq promtool 2>/dev/null || apt-get download -qq prometheus || exit
+  dpkg -x prom*.deb debian && rm prom*.deb
+)
 
 # required NAME ends a run on GitHub, where a skipped test would let a release through.
 required() {

@@ -5,7 +5,9 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
 
-stop_manager .cache/demo/manager.pid
+for state in .cache/demo*/; do
+  stop_manager "$state/manager.pid"
+done
 for folder in .cache/cluster/run/*/; do
   [[ -d $folder ]] || continue
   # shellcheck disable=SC2034 # read by lib.sh

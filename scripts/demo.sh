@@ -6,10 +6,11 @@
 # "demo.sh harbor" starts a simulated Harbor and prints its address, and "demo.sh down" stops them all.
 set -euo pipefail
 # shellcheck disable=SC2034 # read by lib.sh
-cluster_name=portcullis
+cluster_name=${TEST_CLUSTER_NAME:-portcullis}
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
-state=.cache/demo
+# The tests run the demo on a cluster of their own, and leave the manager of a person's demo alone.
+state=.cache/demo${TEST_CLUSTER_NAME:+-$TEST_CLUSTER_NAME}
 mkdir -p "$state"
 
 if [[ ${1:-} == down ]]; then

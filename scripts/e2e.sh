@@ -1,35 +1,67 @@
 #!/usr/bin/env bash
-# Brings up a cluster of its own, installs the definitions, runs the specs that carry the e2e tag, and ends the cluster.
-# The argument "operator" leaves out the specs that need Flux, and "flux" all others; those two can run side by side.
+# Brings up a cluster of its own, runs the parts that the arguments name on it, and removes the cluster:
+#   core      the specs for install, upgrade and a killed manager
+#   operator  all specs that need neither Flux nor Argo CD
+#   flux      the specs with real Flux
+#   demo      the demo and the operator's tutorials, which must come last because they stop the cluster
+# Without arguments it runs operator and flux. Runs with different arguments can go side by side.
 set -euo pipefail
-specs=${1:-all}
-if [[ ! $specs =~ ^(all|operator|flux)$ ]]; then
-  echo "usage: bash scripts/e2e.sh [operator|flux]" >&2
-  exit 2
-fi
-cluster_name=e2e-$specs
+(($#)) && [[ $1 != all ]] || set -- operator flux
+for part in "$@"; do
+  if [[ ! $part =~ ^(core|operator|flux|demo)$ ]]; then
+    echo "usage: bash scripts/e2e.sh [core|operator|flux|demo] ..." >&2
+    exit 2
+  fi
+done
+cluster_name=$(IFS=- && echo "e2e-$*")
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"
 own=$root/.cache/$cluster_name
 
 # run NAME ARGUMENT ... runs tests that need the cluster.
-run() { bash scripts/record.sh "$1" -tags bridge,e2e -count=1 -timeout 45m "${@:2}"; }
+run() { HELM_CHARTS=${charts:?} CHART_VERSION=10.4.1 bash scripts/record.sh "$1" -tags bridge,e2e -count=1 -timeout 45m "${@:2}"; }
 
-operator_specs() {
+# prepare starts the cluster with the definitions, and builds the programs. Only the first call does anything.
+prepare() {
+  [[ -z ${cluster_config:-} ]] || return 0
+  cluster up
+  use_cluster
+  build_command "$own"
+  build_manager "$own"
+  install_definitions
+  export MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
+}
+
+# prepare_install builds Helm and the image, with which the specs install the operator.
+prepare_install() {
+  prepare
   # What a person deploys is read by a real API server, which keeps none of it.
-  kubectl create namespace portcullis-system >/dev/null
+  kubectl create namespace portcullis-system --dry-run=client -o yaml | kubectl apply -f - >/dev/null
   for config in default separate-webhooks; do
-    CONFIG=$config IMG=registry.example.com:5000/portcullis-gitlab:1.0 bash scripts/deploy.sh --dry-run=server -o name
+    CONFIG=$config IMG=registry.example.com:5000/portcullis-gitlab:1.0 bash scripts/deploy.sh --dry-run=server -o name >/dev/null
   done
   go build -modfile=tools/helm/go.mod -o bin/helm helm.sh/helm/v3/cmd/helm
   rm -rf "$own/release"
   go run ./scripts/release -manager bin/manager -charts "$charts" -to "$own/release"
   export HELM=$root/bin/helm IMAGE=$own/release/images/portcullis-gitlab
+}
+
+core_part() {
+  echo "== end-to-end specs for install, upgrade and a killed manager"
+  prepare_install
+  run core ./test/e2e -ginkgo.label-filter=core
+}
+
+operator_part() {
+  echo "== end-to-end specs without Flux"
+  prepare_install
   run controllers -p 1 ./internal/controller/gitlabcore ./test/e2e/harbor
   run operator ./test/e2e -ginkgo.label-filter='!flux && !argocd'
 }
 
-flux_specs() {
+flux_part() {
+  echo "== end-to-end specs with Flux"
+  prepare
   cluster up --flux >/dev/null
   run flux ./test/e2e -ginkgo.label-filter=flux
   # A sample of the differential suite: a step between two revisions, upgrades, a harmless change, three remedies and a blind edit.
@@ -37,14 +69,23 @@ flux_specs() {
     run judge ./test/judge -run '^TestFlux$'
 }
 
-trap 'cluster down --purge >&2' EXIT
+demo_part() {
+  echo "== the demo of the README, and the tutorials of the operator"
+  export TEST_CLUSTER_NAME=$cluster_name
+  bash scripts/demo.sh offline
+  bash scripts/demo.sh
+  bash scripts/record.sh tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestOperatorTutorials
+  bash scripts/demo.sh down
+}
+
+finish() {
+  [[ ${TEST_CLUSTER_NAME:-} != "$cluster_name" ]] || bash scripts/demo.sh down >&2
+  cluster down --purge >&2
+}
+
+trap finish EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
-cluster up
-use_cluster
-build_command "$own"
-build_manager "$own"
-install_definitions
-export HELM_CHARTS=${charts:?} CHART_VERSION=10.4.1 MANAGER=$root/bin/manager PORTCULLIS=$root/bin/portcullis
-[[ $specs == flux ]] || operator_specs
-[[ $specs == operator ]] || flux_specs
+for part in "$@"; do
+  "${part}_part"
+done

@@ -1,8 +1,5 @@
 #!/usr/bin/env bash
-# Every test: those that need no cluster (unit), the suites against a real API server (envtest), and those against a whole
-# cluster with controllers and simulated nodes (e2e, and then the demo of the README). An argument runs one of the four, or the
-# race detector (race), which needs a C compiler. "quick [PACKAGE ...]" runs only the unit tests of the packages that you have changed.
-# Long series of trials run as a sample unless ALL_TRIALS is set. The output has the time of each package and stage, and ends with what was skipped.
+# Runs the unit tests and the suites against a real API server, and ends with what it left out. See usage for the longer runs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # One setting for all builds, so that each package is compiled once.
@@ -16,22 +13,41 @@ export GOFLAGS GOGC=400
 results=$PWD/.cache/test-results
 record=$PWD/scripts/record.sh
 
-summary() {
-  echo "== tests that were skipped or failed, and why"
-  bash "$record" summary
-  [[ -n ${PUBLISHED_CHARTS:-} ]] || echo "The end-to-end specs ran on stand-ins only: PUBLISHED_CHARTS is not set."
-  ((EUID == 0)) && unshare --mount true 2>/dev/null || echo "The operator's pods did not run from the release image: that needs root and a mount namespace."
-  echo "The specs with a real Argo CD did not run: bash scripts/judge.sh runs them."
-  [[ -n ${HARBOR_URL:-} ]] || echo "The Harbor specs ran on the simulator only: HARBOR_URL is not set."
+usage() {
+  cat >&2 <<'TEXT'
+usage: bash scripts/test.sh [ARGUMENT]
+
+  (none)               unit and envtest
+  quick [PACKAGE ...]  the unit tests that your change can break, or those of the named packages
+  unit                 the tests that need no server
+  envtest              the suites against a real API server
+  core                 install, upgrade, a killed manager and the demo, on one cluster with simulated nodes
+  flux                 the end-to-end specs with real Flux
+  e2e                  every end-to-end spec, with those of Flux
+  demo                 the demo and the operator's tutorials
+  race                 the race detector, which needs a C compiler
+  untagged             the programs built without the GitLab kinds
+  all                  all of these, on the newest Kubernetes
+
+Long series of trials run as a sample unless ALL_TRIALS=1.
+TEXT
+  exit 2
 }
 
-# timed STAGE runs a stage and prints how long it took. The servers of a whole cluster are not in its processor time.
-timed() {
-  local TIMEFORMAT="== $1 took %0R s, and %0U + %0S s of processor time"
-  time "$1"
+# run STAGE ... runs stages one after another, each also if the one before failed, and prints how long each took.
+# The servers of a whole cluster are not in that processor time.
+failed=()
+run() {
+  local stage TIMEFORMAT
+  for stage in "$@"; do
+    TIMEFORMAT="== $stage took %0R s, and %0U + %0S s of processor time"
+    # As a condition the stage would go on after a failed command, so it runs as a job.
+    time "$stage" &
+    wait $! || failed+=("$stage")
+  done
 }
 
-# programs are linked once, for every stage. The variables keep the tests from linking their own.
+# programs links the programs once, for every stage. The variables keep the tests from linking their own.
 programs() {
   echo "== building the programs"
   go build -tags bridge -o bin/ ./cmd/... ./test/charts/generate ./test/envtest/share
@@ -44,71 +60,54 @@ programs() {
   export PORTCULLIS=$copies/portcullis MANAGER=$copies/manager
 }
 
+# Without the tag, most packages are compiled a second time.
+untagged_test=TestUntaggedProgramsCarryNoGitLabKind
+
 unit() {
   echo "== unit tests"
   # shellcheck disable=SC2046 # a list of packages
-  bash "$record" unit -tags bridge -timeout 30m $(go list -tags bridge ./... | grep -v /test/envtest)
+  bash "$record" unit -tags bridge -timeout 30m -skip "$untagged_test" $(go list -tags bridge ./... | grep -v /test/envtest)
   (cd test/cluster && bash "$record" cluster ./...)
   (cd test/releases && bash "$record" releases ./...)
   bash scripts/lib_test.sh
 }
 
-# quick tests the named packages, or else those with a file that differs from the branch main. It leaves out suites that need a server.
-quick() {
-  local packages=("$@") folder
-  if (($# == 0)); then
-    while read -r folder; do
-      packages+=("./$folder")
-    done < <(changed_packages)
-  fi
-  if ((${#packages[@]} == 0)); then
-    echo "no package with unit tests differs from main; name one: bash scripts/test.sh quick ./internal/values" >&2
-    return 2
-  fi
-  go test -tags bridge "${packages[@]}"
+untagged() {
+  echo "== the programs without the GitLab kinds"
+  bash "$record" untagged -tags bridge -run "$untagged_test" ./cmd/portcullis
 }
 
-# changed_packages prints the nearest folder with Go files above each changed file, so that test data and embedded files count too.
-changed_packages() {
-  local file folder
-  { git diff --name-only --merge-base main && git ls-files --others --exclude-standard; } | while read -r file; do
-    folder=$(dirname "${file%%/testdata/*}/.")
-    until [[ $folder == . ]] || compgen -G "$folder/*.go" >/dev/null; do folder=$(dirname "$folder"); done
-    echo "$folder"
-  done | sort -u | grep -vE '^(\.$|tools/|test/(envtest|e2e|cluster|releases|flux|judge|argocd|speed)(/|$))'
+quick() {
+  local packages=("$@") affected package
+  if (($# == 0)); then
+    affected=$({ git diff --name-only --no-renames --merge-base main && git ls-files --others --exclude-standard; } | bash scripts/affected.sh)
+    for package in $affected; do
+      case $package in
+      ./test/envtest/*) echo "left out: $package needs an API server (bash scripts/test.sh envtest)" ;;
+      *) packages+=("$package") ;;
+      esac
+    done
+  fi
+  if ((${#packages[@]} == 0)); then
+    echo "no unit test depends on what differs from main; name a package: bash scripts/test.sh quick ./internal/values" >&2
+    return 2
+  fi
+  go test -tags bridge -timeout 30m -skip "$untagged_test" "${packages[@]}"
 }
 
 envtest() {
   echo "== suites against a real API server"
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
-  go build -tags bridge -o bin/ ./test/envtest/share
+  "$KUBEBUILDER_ASSETS/kube-apiserver" --version
   # The longest suites start first, so that none of them is left to run alone.
-  bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{gitlabcore,harbor,tenants,addons,gitlabsecrets,releases,...}
+  bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{manager,gitlabcore,harbor,controllers,...}
 }
 
-e2e() {
-  echo "== end-to-end suites"
-  bash scripts/e2e.sh
-}
-
-operator() {
-  echo "== end-to-end suites without Flux"
-  bash scripts/e2e.sh operator
-}
-
-flux() {
-  echo "== end-to-end specs with Flux"
-  bash scripts/e2e.sh flux
-}
-
-demo() {
-  echo "== the demo of the README, and the tutorials of the operator"
-  bash scripts/demo.sh offline
-  bash scripts/demo.sh
-  bash "$record" tutorial -tags bridge,e2e -count=1 -timeout 15m ./test/manual -run TestOperatorTutorials
-  bash scripts/demo.sh down
-}
+core() { bash scripts/e2e.sh core demo; }
+flux() { bash scripts/e2e.sh flux; }
+e2e() { bash scripts/e2e.sh; }
+demo() { bash scripts/e2e.sh demo; }
 
 # The packages that start goroutines or share caches between them, and whose tests need no cluster.
 concurrent=(
@@ -126,50 +125,63 @@ race() {
   [[ -z ${ALL_TRIALS:-} ]] || with_race test -timeout 60m ./internal/lint/... ./test/changes
 }
 
-# lane STAGE ... runs stages one after another, each also if the one before failed, and prints a stage's output when it ends.
-lane() {
-  local stage
-  for stage in "$@"; do
-    timed "$stage" >"$results/$stage.log" 2>&1 &
-    if wait $!; then touch "$results/$stage.passed"; fi
-    cat "$results/$stage.log"
-  done
+# recorded STAGE ... runs stages on newly built programs, and then names the tests that were skipped or failed.
+recorded() {
+  rm -rf "$results" && mkdir -p "$results"
+  programs
+  run "$@"
+  echo "== tests that were skipped or failed, and why"
+  bash "$record" summary || true
 }
 
-# The stages with a cluster wait for much of their time, so they run beside each other and beside the unit tests. The suites
-# against an API server come last: beside the others, two cores leave their webhooks too little time.
-all() {
-  local stage failed=0
-  rm -rf "$results" && mkdir -p "$results"
-  # Jobs in the background ignore Ctrl-C, so it is passed on to them.
-  trap 'trap "" TERM; kill 0; wait; exit 130' INT
-  timed programs
-  echo "== running the stages side by side; until one ends, its output is in $results"
-  lane unit &
-  lane operator &
-  lane flux demo &
-  wait
-  lane envtest &
-  wait
-  summary
-  for stage in unit envtest operator demo flux; do
-    [[ -e $results/$stage.passed ]] || { echo "FAILED: the stage $stage" >&2 && failed=1; }
-  done
-  return "$failed"
+# left_out WHAT COMMAND prints one line of the list that a run ends with.
+left_out() { printf '  %-68s %s\n' "$1" "$2"; }
+
+left_to_longer_runs() {
+  left_out "install, upgrade, a killed manager and the demo on a whole cluster" "bash scripts/test.sh core"
+  left_out "the race detector" "bash scripts/test.sh race"
+  left_out "the programs without the GitLab kinds" "bash scripts/test.sh untagged"
+  left_out "those three, the linter, the generated files and the site" "bash .ci/run"
+  left_out "the other end-to-end specs, real Flux, the newest Kubernetes" "bash scripts/test.sh all"
 }
 
-case ${1:-all} in
-all) all ;;
-quick) quick "${@:2}" ;;
-unit | envtest)
-  rm -rf "$results" && mkdir -p "$results"
-  timed "$1"
-  summary
+left_to_you() {
+  [[ -n ${ALL_TRIALS:-} ]] || left_out "most trials of the long series" "ALL_TRIALS=1 bash scripts/test.sh all"
+  [[ -n ${PUBLISHED_CHARTS:-} ]] || left_out "the published charts; stand-ins took their place" "PUBLISHED_CHARTS=DIR bash scripts/test.sh all"
+  [[ -n ${HARBOR_URL:-} ]] || left_out "a real Harbor; a simulated one took its place" "see HARBOR_URL in CONTRIBUTING.md"
+  left_out "real Argo CD" "bash scripts/judge.sh argocd"
+}
+
+# Jobs ignore Ctrl-C, so it is passed on to them.
+trap 'trap "" TERM; kill 0; wait; exit 130' INT
+case ${1:-} in
+"")
+  recorded unit envtest
+  echo "== left out"
+  left_to_longer_runs
+  left_to_you
   ;;
-e2e | demo | race) timed "$1" ;;
-compile-race) with_race build "${concurrent[@]}" ./internal/cli ;;
-*)
-  echo "usage: bash scripts/test.sh [quick [PACKAGE ...]|unit|envtest|e2e|demo|race]" >&2
-  exit 2
+all)
+  export TEST_CLUSTER_PINNED=1
+  recorded unit envtest untagged e2e demo race
+  echo "== left out"
+  ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
+  left_to_you
   ;;
+unit | envtest) recorded "$1" ;;
+core | flux | e2e | demo | race | untagged) run "$1" ;;
+quick)
+  quick "${@:2}"
+  exit
+  ;;
+compile-race)
+  with_race build "${concurrent[@]}" ./internal/cli
+  exit
+  ;;
+*) usage ;;
 esac
+if ((${#failed[@]})); then
+  echo "FAILED after $SECONDS s: ${failed[*]}" >&2
+  exit 1
+fi
+echo "passed in $SECONDS s"

@@ -23,12 +23,10 @@ jobs:
           go-version: "1.26" # its newest patch; go.mod has the oldest
           check-latest: true
           cache-dependency-path: "**/go.sum"
-      - name: Install micromamba, with which .ci/run gets the programs that tests need
-        run: |
-          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/micromamba" --override-channels -c conda-forge micromamba
-          mkdir "$RUNNER_TEMP/bin" && ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" "$RUNNER_TEMP/bin/"
-          echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
+      - uses: ./.github/actions/micromamba
       - run: bash .ci/run
+        env:
+          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
   # Everything that a release has for each platform. One job each, because they share no compiled package.
   platforms:
     runs-on: ubuntu-24.04

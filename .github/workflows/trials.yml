@@ -1,32 +1,30 @@
-# The seeded tests and the fault sweeps in full. CI runs a sample of each.
-name: All trials
+# Every test, with the seeded tests and the fault sweeps in full. CI runs a part of the tests, and a sample of each series.
+name: All tests
 on:
   workflow_dispatch:
   workflow_call: # by a release
   schedule:
-    - cron: "11 2 * * 4"
+    - cron: "11 2 * * *"
 permissions:
   contents: read
 defaults:
   run:
     shell: bash
 jobs:
-  trials:
+  all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        stage: [envtest, e2e, race]
+    timeout-minutes: 240
     env:
-      STAGE: ${{ matrix.stage }}
       ALL_TRIALS: "1"
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
+          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
           go-version: "1.26" # its newest patch, which a release is built with
           check-latest: true
-      - run: bash scripts/test.sh "$STAGE"
+          cache-dependency-path: "**/go.sum"
+      - uses: ./.github/actions/micromamba
+      - run: bash .ci/run all

@@ -70,7 +70,7 @@ func load(ctx context.Context, ns string) *traffic {
 	return t
 }
 
-var _ = Describe("The chart, installed by Helm, with processes in place of its pods", Ordered, func() {
+var _ = Describe("The chart, installed by Helm, with processes in place of its pods", Label("core"), Ordered, func() {
 	var (
 		n      *node
 		by     clone

@@ -161,7 +161,7 @@ func listKind(kind string) schema.GroupVersionKind {
 	return gv.WithKind(kind[i+1:] + "List")
 }
 
-var _ = Describe("Killing the manager during a first reconcile", func() {
+var _ = Describe("Killing the manager during a first reconcile", Label("core"), func() {
 	It("ends in the same cluster state wherever it is killed", func(ctx context.Context) {
 		undisturbed := namespace(ctx)
 		running := manager()

@@ -130,7 +130,7 @@ func install(ctx context.Context, ns, version string) {
 	Expect(ready(ctx, ns).Status.Version).To(Equal(version))
 }
 
-var _ = Describe("An upgrade over three minors", func() {
+var _ = Describe("An upgrade over three minors", Label("core"), func() {
 	It("ends at its target although the manager is killed in every step, with each Job created once", func(ctx context.Context) {
 		running := manager()
 		ns := old(ctx, "10.2.1")
@@ -165,7 +165,7 @@ var _ = Describe("An upgrade over three minors", func() {
 	}, NodeTimeout(10*time.Minute))
 })
 
-var _ = Describe("Migrations that fail", func() {
+var _ = Describe("Migrations that fail", Label("core"), func() {
 	progressing := func(ctx context.Context, ns, reason string) string {
 		GinkgoHelper()
 		message := ""

@@ -64,7 +64,7 @@ func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
 // The README's scripts start a cluster or run this test, so CI executes them as steps of their own.
 func TestCIRunsTheScriptsOfTheREADME(t *testing.T) {
 	steps := map[string]bool{}
-	for line := range strings.Lines(read(t, ".ci/run") + read(t, "scripts/test.sh")) {
+	for line := range strings.Lines(read(t, ".ci/run") + read(t, "scripts/e2e.sh")) {
 		steps[strings.TrimSpace(line)] = true
 	}
 	scripts := strings.Join(blocks(t, "README.md", "sh"), "")

@@ -6,14 +6,25 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/internal/testing/upgradesim"
 )
 
 var (
-	histories  = flag.Uint64("histories", 10_000, "how many histories to simulate")
+	histories  = flag.Uint64("histories", defaultHistories(), "how many histories to simulate")
 	firstSeed  = flag.Uint64("seed", 0, "the seed of the first history")
 	everyState = flag.Bool("every-state", false, "follow the advice from every state, not only from each new situation")
 )
+
+// allHistories reach every state that TestNoHistoryBreaksALaw lists.
+const allHistories = 10_000
+
+func defaultHistories() uint64 {
+	if spec.AllTrials() {
+		return allHistories
+	}
+	return 400
+}
 
 func wayOut(m *upgradesim.Model, _ upgradesim.Event) {
 	m.CheckWayOut(true)
@@ -46,7 +57,7 @@ func TestNoHistoryBreaksALaw(t *testing.T) {
 		"PreMigrations/MigrationsFailed", "Rollout/Rollout", "Migrations/MigrationsFailed", "Restart/JobFailed", "BatchedMigrations/JobFailed",
 		"BatchedMigrations/BatchedMigrationsCheckFailed",
 	} {
-		if reached[state] == 0 && *histories >= 10_000 {
+		if reached[state] == 0 && *histories >= allHistories {
 			t.Errorf("no history reaches %s", state)
 		}
 	}

@@ -53,7 +53,7 @@ var _ = Describe("whose an object is", func() {
 			Expect(other.Other).To(ContainSubstring(named))
 			Expect(changes.Failed()).To(HaveLen(1))
 		},
-		Entry("made by hand is not", func(*corev1.ConfigMap) {}, apply.Foreign, "no release (written by apply.test)"),
+		Entry("made by hand is not", func(*corev1.ConfigMap) {}, apply.Foreign, "no release (written by controllers.test)"),
 		Entry("with the labels of the release, which is how a person hands it over, is", func(c *corev1.ConfigMap) {
 			c.Labels = object.ReleaseKey{Name: "acme", Namespace: c.Namespace, Kind: "gitlabcore"}.Labels()
 		}, apply.Configured, ""),

@@ -2,6 +2,7 @@ package controllers_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -92,6 +93,10 @@ var _ = Describe("A broken GitLabCore", func() { describeBroken("gitlabcore") })
 var _ = Describe("A broken GitLabSecrets", func() { describeBroken("gitlabsecrets") })
 
 func refusedAtTheSameFields(ctx SpecContext, e corpus.Example) {
+	// For a number that does not fit its type, newer servers add a cause without a field.
+	if slices.Contains(e.Want.Server, "<nil>") && !server.AtLeast(GinkgoTB(), "1.37") {
+		Skip("it needs Kubernetes 1.37 (bash scripts/test.sh all)")
+	}
 	err := ask(ctx, e.Object, e.Old)
 	Expect(err).To(HaveOccurred())
 	if apierrors.IsBadRequest(err) {

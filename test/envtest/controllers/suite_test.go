@@ -15,6 +15,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -34,5 +35,5 @@ func TestControllers(t *testing.T) {
 	offline = build.Definitions(t)
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)
-	RunSpecs(t, "Controllers against a real API server")
+	spec.Run(t, "Controllers against a real API server")
 }

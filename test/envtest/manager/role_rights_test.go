@@ -86,6 +86,8 @@ func countEvents(ctx context.Context, kind, reason string) func() int {
 }
 
 var _ = Describe("The manager with the rights of config/rbac and no others", Ordered, func() {
+	AfterEach(expectNothingDenied)
+
 	It("holds its lease, and keeps its certificate authority, which it makes anew once it is damaged", func(ctx context.Context) {
 		Eventually(reads(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: home, Name: "portcullis.portcullis.dev"}}), patience, poll).Should(Succeed())
 		authority := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: home, Name: "portcullis-webhook-ca"}}

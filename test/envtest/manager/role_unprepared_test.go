@@ -21,6 +21,8 @@ import (
 )
 
 var _ = Describe("A namespace where nothing is prepared", func() {
+	AfterEach(expectNothingDenied)
+
 	It("gets an instance of chart 10.5 that is available, with no ServiceAccount and no RBAC but its own", func(ctx context.Context) {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "unprepared"}}
 		Expect(live.Create(ctx, namespace)).To(Succeed())

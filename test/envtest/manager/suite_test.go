@@ -22,7 +22,8 @@ const (
 
 func TestMain(m *testing.M) { world.Main(m) }
 
-// runSpecs runs the specs of the files whose names begin with the prefix.
+// runSpecs runs the specs of the files whose names begin with the prefix. An AfterEach outside a container would be part of
+// every spec, and so select them all.
 func runSpecs(t *testing.T, prefix, description string) {
 	t.Helper()
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))

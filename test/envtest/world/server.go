@@ -17,6 +17,8 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -111,6 +113,14 @@ func (s *Server) Connect(tb testing.TB, config *rest.Config) client.WithWatch {
 	c, err := client.NewWithWatch(config, client.Options{Scheme: s.Scheme})
 	must(tb, err)
 	return c
+}
+
+// AtLeast reports whether the server is of a version of Kubernetes, such as 1.37, or of a later one.
+func (s *Server) AtLeast(tb testing.TB, minimum string) bool {
+	tb.Helper()
+	info, err := discovery.NewDiscoveryClientForConfigOrDie(s.Config).ServerVersion()
+	must(tb, err)
+	return version.MustParse(info.GitVersion).AtLeast(version.MustParse(minimum))
 }
 
 // Namespace makes a namespace of its own for a spec and returns its name.

@@ -1,0 +1,42 @@
+//go:build bridge
+
+package scripts_test
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
+)
+
+func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
+	const script = "../../scripts/affected.sh"
+	testfile.Text(t, script) // go test then repeats this test when the script changes.
+	for file, c := range map[string]struct{ selected, notSelected []string }{
+		"internal/lint/compare/any.go": {
+			selected:    []string{"./internal/lint/compare", "./internal/cli", "./test/changes", "./test/cases"},
+			notSelected: []string{"./internal/values", "./internal/harbor/plan"},
+		},
+		"internal/values/any_test.go":       {selected: []string{"./internal/values"}, notSelected: []string{"./internal/cli", "./test/cases"}},
+		"internal/render/testdata/a/b.yaml": {selected: []string{"./internal/render"}, notSelected: []string{"./internal/cli"}},
+		"go.mod":                            {selected: []string{"./internal/values", "./internal/memo"}},
+	} {
+		t.Run(file, func(t *testing.T) {
+			t.Parallel()
+			command := exec.CommandContext(t.Context(), "bash", script)
+			command.Stdin = strings.NewReader(file + "\n")
+			output, err := command.Output()
+			if err != nil {
+				t.Fatal(err)
+			}
+			got := strings.Fields(string(output))
+			for _, name := range slices.Concat(c.selected, c.notSelected) {
+				if want := slices.Contains(c.selected, name); slices.Contains(got, name) != want {
+					t.Errorf("%s is selected: want %v, got %v", name, want, got)
+				}
+			}
+		})
+	}
+}
