@@ -1,9 +1,15 @@
 #!/usr/bin/env bash
 # Reads the paths of changed files, and prints the packages whose tests they can break: the package of each file, those that
-# import it, directly or in their tests, and those that run a program that is built from it.
+# import it, directly or in their tests, and those that run a program that is built from it. A file outside every package, such
+# as a chart or an example, selects the packages whose tests name its top folder.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 module=$(go list -m)
+
+# readers_of NAME prints the packages whose tests have a path with that file or folder of the repository's root.
+readers_of() {
+  { git grep -lF -e "/$1" -e "\"$1" -- '*_test.go' ':!*/testdata/*' || true; } | sed "s|/[^/]*\$||; s|^|test $module/|"
+}
 
 # changed_packages prints the nearest folder with Go files above each file, so that test data and embedded files count too.
 # The word before it says whether other packages can see the change.
@@ -13,7 +19,12 @@ changed_packages() {
     [[ $file != go.mod && $file != go.sum ]] || echo "modules ."
     folder=$(dirname "${file%%/testdata/*}/.")
     until [[ $folder == . ]] || compgen -G "$folder/*.go" >/dev/null; do folder=$(dirname "$folder"); done
+    if [[ $folder == . ]]; then
+      readers_of "${file%%/*}"
+      continue
+    fi
     case $file in
+    test/cluster/* | test/releases/*) echo "module ./$(cut -d/ -f1,2 <<<"$file")" ;;
     *_test.go | */testdata/*) echo "test $module/$folder" ;;
     *) echo "source $module/$folder" ;;
     esac
@@ -26,6 +37,7 @@ changed_packages() {
   go list -tags bridge -test -f '{{if eq .Name "main"}}program {{.ImportPath}}{{range .Deps}} {{.}}{{end}}{{end}}' ./... | sed 's/ \[[^]]*\]//g'
 } | awk -v module="$module" '
   $1 == "modules" { everything = 1 }
+  $1 == "module" { if (!seen[$2]++) print $2 }
   $1 == "source" { source[$2] }
   $1 == "source" || $1 == "test" { changed[$2] }
   $1 == "program" {

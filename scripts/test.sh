@@ -17,10 +17,11 @@ usage() {
   cat >&2 <<'TEXT'
 usage: bash scripts/test.sh [ARGUMENT]
 
-  (none)               unit and envtest
+  (none)               unit and short
   quick [PACKAGE ...]  the unit tests that your change can break, or those of the named packages
   unit                 the tests that need no server
   envtest              the suites against a real API server
+  short, slow          those suites without their slow specs, and only these specs
   core                 install, upgrade, a killed manager and the demo, on one cluster with simulated nodes
   flux                 the end-to-end specs with real Flux
   e2e                  every end-to-end spec, with those of Flux
@@ -41,9 +42,14 @@ run() {
   local stage TIMEFORMAT
   for stage in "$@"; do
     TIMEFORMAT="== $stage took %0R s, and %0U + %0S s of processor time"
-    # As a condition the stage would go on after a failed command, so it runs as a job.
-    time "$stage" &
-    wait $! || failed+=("$stage")
+    # As the condition of an if or an ||, the stage would go on after a failed command.
+    set +e
+    (
+      set -e
+      time "$stage"
+    )
+    (($? == 0)) || failed+=("$stage")
+    set -e
   done
 }
 
@@ -67,8 +73,8 @@ unit() {
   echo "== unit tests"
   # shellcheck disable=SC2046 # a list of packages
   bash "$record" unit -tags bridge -timeout 30m -skip "$untagged_test" $(go list -tags bridge ./... | grep -v /test/envtest)
-  (cd test/cluster && bash "$record" cluster ./...)
-  (cd test/releases && bash "$record" releases ./...)
+  (cd test/cluster && bash "$record" cluster ./...) || return
+  (cd test/releases && bash "$record" releases ./...) || return
   bash scripts/lib_test.sh
 }
 
@@ -84,6 +90,7 @@ quick() {
     for package in $affected; do
       case $package in
       ./test/envtest/*) echo "left out: $package needs an API server (bash scripts/test.sh envtest)" ;;
+      ./test/cluster | ./test/releases) echo "left out: $package is a module of its own (bash scripts/test.sh unit)" ;;
       *) packages+=("$package") ;;
       esac
     done
@@ -95,13 +102,31 @@ quick() {
   go test -tags bridge -timeout 30m -skip "$untagged_test" "${packages[@]}"
 }
 
-envtest() {
-  echo "== suites against a real API server"
+# with_api_server NAME ARGUMENT ... is go test beside the API server that some suites share.
+with_api_server() {
   KUBEBUILDER_ASSETS=$(go run -C test/cluster . assets)
   export KUBEBUILDER_ASSETS
   "$KUBEBUILDER_ASSETS/kube-apiserver" --version
-  # The longest suites start first, so that none of them is left to run alone.
-  bin/share bash "$record" envtest -tags bridge -p 3 -timeout 60m ./test/envtest/{manager,gitlabcore,harbor,controllers,...}
+  # Tests and servers mostly wait for each other, and spend less on waking threads if each has only half of the cores.
+  GOMAXPROCS=$((($(getconf _NPROCESSORS_ONLN) + 1) / 2)) bin/share bash "$record" "$1" -tags bridge -p 4 -timeout 90m "${@:2}"
+}
+
+# The longest suites start first, so that none of them is left to run alone.
+suites=(./test/envtest/{gitlabcore,manager,harbor,controllers})
+
+envtest() {
+  echo "== suites against a real API server"
+  with_api_server envtest "${suites[@]}" ./test/envtest/...
+}
+
+short() {
+  echo "== suites against a real API server, without their slow specs"
+  with_api_server short -short "${suites[@]}" ./test/envtest/...
+}
+
+slow() {
+  echo "== the slow specs of the suites against a real API server"
+  with_api_server slow "${suites[@]}" -run '^Test(GitLabCore|Tenants|AnotherModuleUsesTheWebhooks|Harbor|Controllers)$' -ginkgo.label-filter=slow
 }
 
 core() { bash scripts/e2e.sh core demo; }
@@ -138,10 +163,11 @@ recorded() {
 left_out() { printf '  %-68s %s\n' "$1" "$2"; }
 
 left_to_longer_runs() {
+  left_out "the API-server specs that are labelled slow" "bash scripts/test.sh slow"
   left_out "install, upgrade, a killed manager and the demo on a whole cluster" "bash scripts/test.sh core"
   left_out "the race detector" "bash scripts/test.sh race"
   left_out "the programs without the GitLab kinds" "bash scripts/test.sh untagged"
-  left_out "those three, the linter, the generated files and the site" "bash .ci/run"
+  left_out "those four, the linter, the generated files and the site" "bash .ci/run"
   left_out "the other end-to-end specs, real Flux, the newest Kubernetes" "bash scripts/test.sh all"
 }
 
@@ -152,23 +178,24 @@ left_to_you() {
   left_out "real Argo CD" "bash scripts/judge.sh argocd"
 }
 
-# Jobs ignore Ctrl-C, so it is passed on to them.
-trap 'trap "" TERM; kill 0; wait; exit 130' INT
+trap 'exit 130' INT
+(($# <= 1)) || [[ $1 == quick ]] || usage
 case ${1:-} in
 "")
-  recorded unit envtest
+  recorded unit short
   echo "== left out"
   left_to_longer_runs
   left_to_you
   ;;
 all)
+  unset KUBEBUILDER_ASSETS
   export TEST_CLUSTER_PINNED=1
   recorded unit envtest untagged e2e demo race
   echo "== left out"
   ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
   left_to_you
   ;;
-unit | envtest) recorded "$1" ;;
+unit | envtest | short | slow) recorded "$1" ;;
 core | flux | e2e | demo | race | untagged) run "$1" ;;
 quick)
   quick "${@:2}"

@@ -23,10 +23,12 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/validate"
 	"sigs.k8s.io/yaml"
+
+	testprogram "github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
-// made makes a release in which each program is the one that runs this test.
-func made(t *testing.T) string {
+// made makes a release in which each program is the given one.
+func made(t *testing.T, binary string) string {
 	t.Helper()
 	charts := t.TempDir()
 	if err := os.WriteFile(filepath.Join(charts, "gitlab-10.5.0.tgz"), []byte("a chart"), 0o600); err != nil {
@@ -36,15 +38,11 @@ func made(t *testing.T) string {
 	if err := os.WriteFile(licence, []byte("our own licence"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
 	r := release{
 		addresses: addresses{repository: otherRepository, registry: otherRegistry},
 		version:   "1.2.3", at: time.Date(2031, 5, 4, 12, 0, 0, 0, time.UTC), to: filepath.Join(t.TempDir(), "dist"), charts: charts, licence: licence,
 		installers: []string{"../../charts/portcullis", "../../charts/harbor-operator"}, platforms: platforms(), out: io.Discard,
-		compile: func(context.Context, program) (string, error) { return self, nil },
+		compile: func(context.Context, program) (string, error) { return binary, nil },
 	}
 	if err := r.make(t.Context()); err != nil {
 		t.Fatal(err)
@@ -53,8 +51,10 @@ func made(t *testing.T) string {
 }
 
 func TestARelease(t *testing.T) {
-	folder := made(t) // Compressing takes its time, so the tests share one.
-	t.Run("is complete, and the same bytes each time", func(t *testing.T) { isComplete(t, folder, made(t)) })
+	// Compressing takes its time, so the program is small and the tests share one release.
+	binary := testprogram.Build(t, "scripts/release/testdata/program", "")
+	folder := made(t, binary)
+	t.Run("is complete, and the same bytes each time", func(t *testing.T) { isComplete(t, folder, made(t, binary)) })
 	t.Run("has images that can be pulled for both processors", func(t *testing.T) { canBePulled(t, folder) })
 	t.Run("has a chart of its version", func(t *testing.T) { hasChart(t, folder) })
 	t.Run("names its own repository and registry", func(t *testing.T) { namesOwnAddresses(t, folder) })

@@ -21,6 +21,8 @@ func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 		},
 		"internal/values/any_test.go":       {selected: []string{"./internal/values"}, notSelected: []string{"./internal/cli", "./test/cases"}},
 		"internal/render/testdata/a/b.yaml": {selected: []string{"./internal/render"}, notSelected: []string{"./internal/cli"}},
+		"examples/gitlab.yaml":              {selected: []string{"./test/manual", "./test/envtest/manager"}, notSelected: []string{"./internal/memo"}},
+		"test/cluster/main.go":              {selected: []string{"./test/cluster"}, notSelected: []string{"./internal/cli"}},
 		"go.mod":                            {selected: []string{"./internal/values", "./internal/memo"}},
 	} {
 		t.Run(file, func(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package spec adds to Ginkgo what the suites need: trials that run side by side, and skips that go test knows of.
+// Package spec adds to Ginkgo what the suites need: trials that run side by side, short runs, and skips that go test knows of.
 package spec
 
 import (
@@ -41,9 +41,30 @@ func SideBySide[T any](inputs []T, trial func(T)) {
 	all.Wait()
 }
 
-// Run is ginkgo.RunSpecs. It repeats each call of Skip as a skipped subtest, because go test does not see Ginkgo's own skips.
+// Configuration is ginkgo.GinkgoConfiguration. With go test -short, it leaves out the specs that have the label slow.
+func Configuration() (types.SuiteConfig, types.ReporterConfig) {
+	suite, reporter := ginkgo.GinkgoConfiguration()
+	if testing.Short() && suite.LabelFilter == "" {
+		suite.LabelFilter = "!slow"
+	}
+	return suite, reporter
+}
+
+// SlowUnless returns the label slow, except for the few specs of a long series that stand for it in a short run.
+func SlowUnless(short bool) ginkgo.Labels {
+	if short {
+		return ginkgo.Labels{}
+	}
+	return ginkgo.Label("slow")
+}
+
+// Run is ginkgo.RunSpecs, by default with Configuration. It repeats each call of Skip as a skipped subtest, because go test does not see Ginkgo's own skips.
 func Run(t *testing.T, description string, configurations ...any) {
 	t.Helper()
+	if len(configurations) == 0 {
+		suite, reporter := Configuration()
+		configurations = []any{suite, reporter}
+	}
 	var reports types.SpecReports
 	ginkgo.ReportAfterSuite("skipped specs", func(suite ginkgo.Report) { reports = suite.SpecReports })
 	ginkgo.RunSpecs(t, description, configurations...)

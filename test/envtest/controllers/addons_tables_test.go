@@ -190,6 +190,7 @@ var _ = Describe("The tables of a Siphon", func() {
 	})
 
 	It("are refused when they are too large for a ConfigMap, with the way out", func(ctx context.Context) {
+		needsKubernetes("1.35") // for image volumes
 		p := newAddonPlace(ctx)
 		store(ctx, newCore(p.namespace), serving)
 		store(ctx, newSiphon(p.namespace), nil)
@@ -205,6 +206,7 @@ var _ = Describe("The tables of a Siphon", func() {
 	})
 
 	It("are mounted from the image with ImageVolume: nothing is read or published, and what was is pruned", func(ctx context.Context) {
+		needsKubernetes("1.35") // for image volumes
 		p, _ := fed(ctx, nil)
 		asked := p.shelf.asked
 		p.siphon(ctx, func(s *v2alpha1.Siphon) {

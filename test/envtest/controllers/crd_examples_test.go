@@ -94,8 +94,8 @@ var _ = Describe("A broken GitLabSecrets", func() { describeBroken("gitlabsecret
 
 func refusedAtTheSameFields(ctx SpecContext, e corpus.Example) {
 	// For a number that does not fit its type, newer servers add a cause without a field.
-	if slices.Contains(e.Want.Server, "<nil>") && !server.AtLeast(GinkgoTB(), "1.37") {
-		Skip("it needs Kubernetes 1.37 (bash scripts/test.sh all)")
+	if slices.Contains(e.Want.Server, "<nil>") {
+		needsKubernetes("1.37")
 	}
 	err := ask(ctx, e.Object, e.Old)
 	Expect(err).To(HaveOccurred())

@@ -37,3 +37,11 @@ func TestControllers(t *testing.T) {
 	RegisterFailHandler(Fail)
 	spec.Run(t, "Controllers against a real API server")
 }
+
+// needsKubernetes skips the spec on an older API server.
+func needsKubernetes(minimum string) {
+	GinkgoHelper()
+	if !server.AtLeast(GinkgoTB(), minimum) {
+		Skip("it needs Kubernetes " + minimum + " (bash scripts/test.sh all)")
+	}
+}

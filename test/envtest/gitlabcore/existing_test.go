@@ -160,7 +160,7 @@ var _ = Describe("An existing instance", func() {
 		Expect(w.Live.Update(ctx, theirs)).To(Succeed(), "it has the resource version it was created with")
 	})
 
-	DescribeTable("finishes the hop that a backup was taken in", func(ctx context.Context, withRecord bool) {
+	DescribeTable("finishes the hop that a backup was taken in", Label("slow"), func(ctx context.Context, withRecord bool) {
 		i := old(ctx)
 		i.asks(ctx, "10.5.0")
 		i.begin(ctx)
@@ -196,7 +196,7 @@ var _ = Describe("An existing instance", func() {
 		Expect(d.Annotations).To(HaveKey("note"))
 	}, Entry("after a restore", true), Entry("without any managed fields", false))
 
-	It("of Helm is left alone without the opt-in, and upgraded hop by hop with it", func(ctx context.Context) {
+	It("of Helm is left alone without the opt-in, and upgraded hop by hop with it", Label("slow"), func(ctx context.Context) {
 		i := old(ctx)
 		i.restore(ctx, world.AsHelm)
 		i.ended(ctx, nil)

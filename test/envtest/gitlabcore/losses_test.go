@@ -157,7 +157,7 @@ var _ = Describe("A lost Rails Secret", func() {
 })
 
 var _ = Describe("An instance with an external Gitaly", func() {
-	It("takes patches by itself, and a new minor only when approved or declared safe", func(ctx context.Context) {
+	It("takes patches by itself, and a new minor only when approved or declared safe", Label("slow"), func(ctx context.Context) {
 		i := old(ctx)
 		i.setValues(ctx, `{"global":{"gitaly":{"external":[{"name":"outside","hostname":"gitaly.example.com"}]}}}`)
 		i.pass(ctx)

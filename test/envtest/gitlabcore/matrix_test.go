@@ -30,6 +30,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/internal/values"
 	"github.com/portcullis-operator/portcullis/test/charts"
 )
@@ -309,8 +310,8 @@ func (e gateEdit) inUpgradePlan(ctx context.Context) []gateFinding {
 
 // Law G7: a change gets the same verdict by every way in.
 var _ = Describe("The gate", func() {
-	for _, e := range gateEdits() {
-		It("gives "+e.name+" the same verdict by every way in", func(ctx context.Context) {
+	for n, e := range gateEdits() {
+		It("gives "+e.name+" the same verdict by every way in", spec.SlowUnless(n%4 == 0), func(ctx context.Context) {
 			got := map[string]string{byBase: e.verdictOf(e.underBase(ctx, "")), byUpgradePlan: e.verdictOf(e.inUpgradePlan(ctx))}
 
 			i := e.runs(ctx, false)

@@ -136,7 +136,7 @@ var _ = Describe("A hop that has not begun", func() {
 		Expect(i.told(v2alpha1.EventPreflightIncomplete)).To(HaveLen(1))
 	})
 
-	It("waits for its window and its backup, and the next hop for the next window", func(ctx context.Context) {
+	It("waits for its window and its backup, and the next hop for the next window", Label("slow"), func(ctx context.Context) {
 		i := prepared(ctx)
 		opens := i.now.UTC().Add(48 * time.Hour).Truncate(time.Hour)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) {
@@ -193,7 +193,7 @@ var _ = Describe("A hop that has not begun", func() {
 		Expect(i.allJobs(ctx)).To(HaveEach(HaveField("Status.Conditions", Not(BeEmpty()))), "the migrations do not run again")
 	})
 
-	It("leaves a Helm release alone until its preflight has passed", func(ctx context.Context) {
+	It("leaves a Helm release alone until its preflight has passed", Label("slow"), func(ctx context.Context) {
 		i := prepared(ctx)
 		i.restore(ctx, world.AsHelm)
 		i.ended(ctx, nil)

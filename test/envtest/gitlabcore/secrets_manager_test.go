@@ -135,7 +135,7 @@ func withoutHook(namespace string) *v2alpha1.GitLabCore {
 }
 
 var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func() {
-	It("is woken by its readiness, there and back, and not by the next poll", func(ctx context.Context) {
+	It("is woken by its readiness, there and back, and not by the next poll", Label("slow"), func(ctx context.Context) {
 		i := create(ctx, withSecrets)
 		i.managed(ctx, false)
 		i.becomes(ctx, time.Minute, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)
@@ -161,7 +161,7 @@ var _ = Describe("A running manager whose GitLabCore has a GitLabSecrets", func(
 		Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseRunning))
 	})
 
-	It("makes every Secret before the first workload, reports a lost one, makes fresh ones on request, and leaves them all behind", func(ctx context.Context) {
+	It("makes every Secret before the first workload, reports a lost one, makes fresh ones on request, and leaves them all behind", Label("slow"), func(ctx context.Context) {
 		i := create(ctx, withoutHook)
 		i.managed(ctx, true)
 		i.becomes(ctx, madeWithin, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)

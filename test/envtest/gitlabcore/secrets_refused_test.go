@@ -21,9 +21,9 @@ import (
 )
 
 var _ = Describe("A GitLabCore whose GitLabSecrets the API server refuses", func() {
-	for name, refused := range map[string]struct{ values, says string }{
-		"an ed25519 certificate":           {`"selfsign":{"keyAlgorithm":"ed25519"}`, `spec.certificates[0].authority.algorithm: Unsupported value`},
-		"a certificate key of an odd size": {`"selfsign":{"keySize":4097}`, "spec.certificates[0].authority.keySize: Invalid value: must be an even number"},
+	for name, refused := range map[string]struct{ values, field, rule string }{
+		"an ed25519 certificate":           {`"selfsign":{"keyAlgorithm":"ed25519"}`, "spec.certificates[0].authority.algorithm", "Unsupported value"},
+		"a certificate key of an odd size": {`"selfsign":{"keySize":4097}`, "spec.certificates[0].authority.keySize", "must be an even number"},
 	} {
 		It("fails before anything else for "+name+", with the words of the API server, and recovers", func(ctx context.Context) {
 			i := create(ctx, func(namespace string) *v2alpha1.GitLabCore {
@@ -36,7 +36,7 @@ var _ = Describe("A GitLabCore whose GitLabSecrets the API server refuses", func
 				Expect(apierrors.IsInvalid(err)).To(BeTrue(), "the answer of the API server is in the chain of causes: %v", err)
 				core := i.read(ctx)
 				message := says(core, v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
-				Expect(message).To(And(ContainSubstring("GitLabSecrets"), ContainSubstring(refused.says)))
+				Expect(message).To(And(ContainSubstring("GitLabSecrets"), ContainSubstring(refused.field+": "), ContainSubstring(refused.rule)))
 				Expect(core.Status.Phase).To(Equal(v2alpha1.PhaseFailed))
 				Expect(core).To(expect.ObeyStatusLaws())
 				Expect(inventory(ctx, i.namespace, core.Status.RenderedKinds)).To(BeEmpty())

@@ -117,7 +117,7 @@ var _ = Describe("A GitLabCore whose chart renders a GitLabSecrets", func() {
 		Expect(w.Renders.Load()).To(Equal(renders))
 	})
 
-	It("waits before a version is gone to, and runs none of its hooks", func(ctx context.Context) {
+	It("waits before a version is gone to, and runs none of its hooks", Label("slow"), func(ctx context.Context) {
 		i := running(ctx)
 		i.serverSecrets(ctx)
 		core := i.read(ctx)

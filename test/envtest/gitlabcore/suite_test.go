@@ -19,6 +19,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabcore"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -28,7 +29,7 @@ func TestGitLabCore(t *testing.T) {
 	w = start(t)
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)
-	RunSpecs(t, "GitLabCore against a real API server")
+	spec.Run(t, "GitLabCore against a real API server")
 }
 
 // instance is one resource under test, with the reconciler that looks after it.

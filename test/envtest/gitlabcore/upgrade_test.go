@@ -161,7 +161,7 @@ var _ = Describe("The upgrade of a GitLabCore", func() {
 		Expect(i.pass(ctx).Status.Upgrade.Step).To(Equal(v2alpha1.UpgradeRollout))
 	})
 
-	It("goes on where another process left it, whichever call that one died at", func(ctx context.Context) {
+	It("goes on where another process left it, whichever call that one died at", Label("slow"), func(ctx context.Context) {
 		i := old(ctx)
 		i.edit(ctx, func(core *v2alpha1.GitLabCore) { core.Spec.Version.Version = "10.4.1" })
 		jobs, whole, step := map[types.UID]string{}, i.client, ""

@@ -35,7 +35,7 @@ func (i *instance) statuses(ctx context.Context) map[string]v2alpha1.GitLabCoreS
 }
 
 var _ = Describe("A running manager with GitLabCores that refer to other objects", func() {
-	It("looks at once at each that names a ConfigMap or a Secret that changes, and at no other", func(ctx context.Context) {
+	It("looks at once at each that names a ConfigMap or a Secret that changes, and at no other", Label("slow"), func(ctx context.Context) {
 		i := create(ctx, referring)
 		i.serverSecrets(ctx)
 		meta := func(name string) metav1.ObjectMeta {

@@ -11,7 +11,7 @@ import (
 	. "github.com/onsi/gomega"
 )
 
-var _ = Describe("On any Harbor", func() {
+var _ = Describe("On any Harbor", Label("slow"), func() {
 	seeds, err := strconv.Atoi(os.Getenv("HARBOR_SEEDS"))
 	if err != nil {
 		seeds = 2

@@ -19,6 +19,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/harbor/v1alpha1"
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
 // interleaving is one seeded run. Every object of the stranger has the text "theirs", or is a public project.
@@ -38,7 +39,7 @@ var _ = Describe("On any Harbor", func() {
 		seeds = 6
 	}
 	for seed := range uint64(seeds) {
-		It(fmt.Sprintf("interleaved failures change nothing foreign and duplicate nothing, seed %d", seed), func(ctx context.Context) {
+		It(fmt.Sprintf("interleaved failures change nothing foreign and duplicate nothing, seed %d", seed), spec.SlowUnless(seed < 2), func(ctx context.Context) {
 			run := newInterleaving(ctx, seed)
 			for range 60 {
 				run.disturb(ctx, &run.ours[run.random.IntN(len(run.ours))])

@@ -64,7 +64,7 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		Expect(s.tokenWorks(ctx)).NotTo(Equal(token))
 	})
 
-	It("keeps its token through a rename, wherever the operator is killed", func(ctx context.Context) {
+	It("keeps its token through a rename, wherever the operator is killed", Label("slow"), func(ctx context.Context) {
 		s, o, token := established(ctx, `"pullSecret":"pull"`)
 		s.readsOnly(func() {
 			for call := range int64(14) {

@@ -156,7 +156,7 @@ var _ = Describe("The token of a Robot", func() {
 		Expect(writes(s.harbor.Requests())).To(BeEmpty())
 	})
 
-	It("is good wherever the operator was killed", func(ctx context.Context) {
+	It("is good wherever the operator was killed", Label("slow"), func(ctx context.Context) {
 		s, _ := begin(ctx, "Robot")
 		for call := range int64(28) {
 			o := s.robot(fmt.Sprint("puller", call))

@@ -49,7 +49,7 @@ func TestHarbor(t *testing.T) {
 	operator = restricted(t)
 	outside = fakeharbor.Outside(t)
 	RegisterFailHandler(Fail)
-	suite, reporter := GinkgoConfiguration()
+	suite, reporter := spec.Configuration()
 	if os.Getenv("HARBOR_URL") != "" {
 		t.Setenv("ALL_TRIALS", "1") // A real Harbor is tried too seldom for samples to add up.
 		if len(suite.FocusStrings) == 0 {

@@ -1,8 +1,5 @@
 //go:build bridge
 
-// This file runs the manager with a chart repository. It is a program of its own, since a process has room for
-// the controllers of one manager.
-
 package manager_test
 
 import (

@@ -16,6 +16,9 @@ import (
 )
 
 func TestAnotherModuleUsesTheWebhooks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds another module (bash scripts/test.sh slow)")
+	}
 	t.Parallel()
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS is not set: this suite needs a real API server (task test:envtest)")

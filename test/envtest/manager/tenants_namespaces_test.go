@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
@@ -63,7 +64,7 @@ var _ = Describe("A release that names another namespace", func() {
 
 	It("is refused by the reconciler when its values arrive later, and repaired without the objects when it runs", func(ctx context.Context) {
 		t := newTenant(ctx, "gitlabcores")
-		core := t.instance("gitlab", `{}`)
+		core := t.instance("gitlab", build.MinimalValues)
 		core.Spec.Chart.ValuesFrom = []v2alpha1.ValuesReference{{Kind: v2alpha1.ValuesReferenceConfigMap, Name: "more"}}
 		values := &corev1.ConfigMap{ObjectMeta: t.meta("more"), Data: map[string]string{"values.yaml": backdoor}}
 		values.Labels = map[string]string{object.LabelConfigSource: "true"}
@@ -92,10 +93,10 @@ var _ = Describe("An object that was there before a release", func() {
 		t := newTenant(ctx, "gitlabcores")
 		policy := &corev1.ConfigMap{ObjectMeta: t.meta("gitlab-hosts"), Data: map[string]string{"of": "the administrator"}}
 		Expect(w.Live.Create(ctx, policy)).To(Succeed())
-		Expect(t.create(ctx, t.instance("gitlab", `{}`))).To(Succeed())
+		Expect(t.create(ctx, t.instance("gitlab", build.MinimalValues))).To(Succeed())
 		message := t.becomes(ctx, "gitlab", v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
 		Expect(message).To(And(ContainSubstring("ConfigMap "+t.namespace+"/gitlab-hosts belongs to no release"), ContainSubstring("not to GitLabCore "+t.namespace+"/gitlab")))
-		Expect(t.Delete(ctx, t.instance("gitlab", `{}`))).To(Succeed())
+		Expect(t.Delete(ctx, t.instance("gitlab", build.MinimalValues))).To(Succeed())
 		Eventually(func() bool {
 			return apierrors.IsNotFound(t.Get(ctx, client.ObjectKey{Namespace: t.namespace, Name: "gitlab"}, &v2alpha1.GitLabCore{}))
 		}, patience, poll).Should(BeTrue())
@@ -123,7 +124,7 @@ var _ = Describe("A GatewayClass of somebody else", func() {
 		core := t.instance("gitlab", `{"gatewayApiResources":{"class":{"name":"shared-by-all"}}}`)
 		core.Spec.Networking = &v2alpha1.Networking{EnvoyGatewayController: &v2alpha1.EnvoyGatewayController{ControllerName: "gateway.example.com/mine"}}
 		Expect(t.create(ctx, core)).To(MatchError(ContainSubstring("spec.chart.values.gatewayApiResources.class.name")))
-		core.Spec.Chart = nil
+		core.Spec.Chart = &v2alpha1.Chart{Values: build.Values(build.MinimalValues)}
 		Expect(t.create(ctx, core)).To(Succeed())
 		message := t.becomes(ctx, "gitlab", v2alpha1.ConditionAvailable, metav1.ConditionFalse, v2alpha1.ReasonApplyFailed)
 		Expect(message).To(ContainSubstring("GatewayClass " + own.GetName() + " belongs to"))

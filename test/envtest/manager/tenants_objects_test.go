@@ -44,7 +44,7 @@ func (t tenant) applied(ctx context.Context) int {
 	return len(there.Items)
 }
 
-var _ = Describe("Releases of thousands of objects in one namespace", func() {
+var _ = Describe("Releases of thousands of objects in one namespace", Label("slow"), func() {
 	It("do not hold up the reconcile of another one", func(ctx SpecContext) {
 		const releases, objects = 4, 2000
 		hostile, neighbour := newTenant(ctx, "gitlabcores"), newTenant(ctx, "gitlabcores")

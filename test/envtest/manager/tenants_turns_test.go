@@ -128,7 +128,7 @@ func (t tenant) judged(ctx context.Context) int {
 	return count
 }
 
-var _ = Describe("Slow work of one namespace", func() {
+var _ = Describe("Slow work of one namespace", Label("slow"), func() {
 	It("does not hold up the reconcile of another one", func(ctx SpecContext) {
 		const count = 12
 		hostile, neighbour := newTenant(ctx, "gitlabcores"), newTenant(ctx, "gitlabcores")

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +13,9 @@ import (
 
 // ownProcessVariable names the test that a process was started for.
 const ownProcessVariable = "ENVTEST_OWN_PROCESS"
+
+// skippedTest matches the line with which a verbose test program reports a skip.
+var skippedTest = regexp.MustCompile(`(?m)^ *--- SKIP: (\S+)`)
 
 // InOwnProcess reports whether the calling test has a process to itself. If not, it runs the test in a new process of the test
 // program, beside other parallel tests, and takes over its result. The caller must then return.
@@ -34,6 +38,9 @@ func InOwnProcess(t *testing.T) bool {
 	t.Logf("%s", bytes.ReplaceAll(append([]byte("\n"), output...), []byte("\n"), []byte("\n| ")))
 	if err != nil {
 		t.Fatalf("the test failed in its own process: %v", err)
+	}
+	for _, skipped := range skippedTest.FindAllSubmatch(output, -1) {
+		t.Run(string(skipped[1]), func(t *testing.T) { t.Skip("it skipped in its own process; go test -v shows why") })
 	}
 	dependOnInputs(t, inputs)
 	return false
