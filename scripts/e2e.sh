@@ -36,7 +36,7 @@ prepare() {
 prepare_install() {
   prepare
   # What a person deploys is read by a real API server, which keeps none of it.
-  kubectl create namespace portcullis-system --dry-run=client -o yaml | kubectl apply -f - >/dev/null
+  kubectl get namespace portcullis-system >/dev/null 2>&1 || kubectl create namespace portcullis-system >/dev/null
   for config in default separate-webhooks; do
     CONFIG=$config IMG=registry.example.com:5000/portcullis-gitlab:1.0 bash scripts/deploy.sh --dry-run=server -o name >/dev/null
   done

@@ -17,11 +17,11 @@ usage() {
   cat >&2 <<'TEXT'
 usage: bash scripts/test.sh [ARGUMENT]
 
-  (none)               unit and short
+  (none)               unit, and envtest without its slow specs
   quick [PACKAGE ...]  the unit tests that your change can break, or those of the named packages
   unit                 the tests that need no server
   envtest              the suites against a real API server
-  short, slow          those suites without their slow specs, and only these specs
+  slow                 only their slow specs
   core                 install, upgrade, a killed manager and the demo, on one cluster with simulated nodes
   flux                 the end-to-end specs with real Flux
   e2e                  every end-to-end spec, with those of Flux
@@ -119,9 +119,27 @@ envtest() {
   with_api_server envtest "${suites[@]}" ./test/envtest/...
 }
 
-short() {
-  echo "== suites against a real API server, without their slow specs"
-  with_api_server short -short "${suites[@]}" ./test/envtest/...
+gitlabcore() {
+  echo "== GitLabCore against a real API server, beside the other stages"
+  with_api_server gitlabcore -short ./test/envtest/gitlabcore
+}
+
+other_suites() {
+  echo "== the other suites against a real API server"
+  # shellcheck disable=SC2046 # a list of packages
+  with_api_server suites -short $(go list -tags bridge ./test/envtest/{manager,harbor,controllers,...} | grep -v /gitlabcore)
+}
+
+# default_run has two lanes. The specs of GitLabCore take longest and use only one core, so they start first. The suites with
+# webhooks follow the unit tests, because beside those a webhook could miss the API server's deadline.
+default_run() {
+  (
+    run gitlabcore
+    ((${#failed[@]} == 0))
+  ) &
+  local lane=$!
+  run unit other_suites
+  wait "$lane" || failed+=(gitlabcore)
 }
 
 slow() {
@@ -150,11 +168,11 @@ race() {
   [[ -z ${ALL_TRIALS:-} ]] || with_race test -timeout 60m ./internal/lint/... ./test/changes
 }
 
-# recorded STAGE ... runs stages on newly built programs, and then names the tests that were skipped or failed.
+# recorded COMMAND ... runs stages on newly built programs, and then names the tests that were skipped or failed.
 recorded() {
   rm -rf "$results" && mkdir -p "$results"
   programs
-  run "$@"
+  "$@"
   echo "== tests that were skipped or failed, and why"
   bash "$record" summary || true
 }
@@ -182,7 +200,7 @@ trap 'exit 130' INT
 (($# <= 1)) || [[ $1 == quick ]] || usage
 case ${1:-} in
 "")
-  recorded unit short
+  recorded default_run
   echo "== left out"
   left_to_longer_runs
   left_to_you
@@ -190,12 +208,12 @@ case ${1:-} in
 all)
   unset KUBEBUILDER_ASSETS
   export TEST_CLUSTER_PINNED=1
-  recorded unit envtest untagged e2e demo race
+  recorded run unit envtest untagged e2e demo race
   echo "== left out"
   ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
   left_to_you
   ;;
-unit | envtest | short | slow) recorded "$1" ;;
+unit | envtest | slow) recorded run "$1" ;;
 core | flux | e2e | demo | race | untagged) run "$1" ;;
 quick)
   quick "${@:2}"
