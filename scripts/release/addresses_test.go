@@ -111,14 +111,14 @@ func TestTheWorkflowPublishesUnderTheOwnerOfTheRepository(t *testing.T) {
 	if strings.Contains(text, defaultOwner) {
 		t.Errorf("the workflow names %s", defaultOwner)
 	}
-	var script string
+	var script strings.Builder
 	for _, step := range workflow.Jobs["release"].Steps {
 		if strings.Contains(step.Run, "GITHUB_ENV") {
-			script += step.Run
+			script.WriteString(step.Run)
 		}
 	}
 	variables := filepath.Join(t.TempDir(), "variables")
-	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script)
+	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script.String())
 	cmd.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "GITHUB_ENV=" + variables, "GITHUB_REF_NAME=v0.1.0-rc.1",
 		"GITHUB_SERVER_URL=https://github.com", "GITHUB_REPOSITORY=Acme/Gate", "GITHUB_REPOSITORY_OWNER=Acme",

@@ -38,10 +38,10 @@ func hasFlux(_ context.Context, opts options, out, progress io.Writer) error {
 		return err
 	}
 	if !build.Has(cache, targets) {
-		fmt.Fprintln(out, "Flux is not built yet.")
+		_, _ = fmt.Fprintln(out, "Flux is not built yet.")
 		return errReported
 	}
-	fmt.Fprintln(out, "Flux is built.")
+	_, _ = fmt.Fprintln(out, "Flux is built.")
 	return nil
 }
 

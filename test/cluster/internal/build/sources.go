@@ -60,7 +60,7 @@ func (c Choices) fetch(ctx context.Context, out io.Writer) Set {
 	if c.Conda != nil && c.Conda.fetchFrom(ctx, out, "conda-forge", installFromConda) {
 		return *c.Conda
 	}
-	fmt.Fprintf(out, "Kubernetes %s is built from its Go modules, which takes about ten minutes on two cores\n", c.Pinned.Versions.Kubernetes)
+	_, _ = fmt.Fprintf(out, "Kubernetes %s is built from its Go modules, which takes about ten minutes on two cores\n", c.Pinned.Versions.Kubernetes)
 	return c.Pinned
 }
 
@@ -69,7 +69,7 @@ type source func(context.Context, folders.Cache, []Target) error
 
 // fetchFrom reports whether the source gave the programs of Kubernetes. A failure is only printed, because another source follows.
 func (s Set) fetchFrom(ctx context.Context, out io.Writer, name string, get source) bool {
-	fmt.Fprintf(out, "getting Kubernetes %s from %s, which usually takes under a minute ...\n", s.Versions.Kubernetes, name)
+	_, _ = fmt.Fprintf(out, "getting Kubernetes %s from %s, which usually takes under a minute ...\n", s.Versions.Kubernetes, name)
 	start := time.Now()
 	lock, err := lockCache(ctx, out, s.Cache)
 	if err == nil {
@@ -80,9 +80,9 @@ func (s Set) fetchFrom(ctx context.Context, out io.Writer, name string, get sour
 		}
 	}
 	if err != nil {
-		fmt.Fprintf(out, "  not available: %v\n", err)
+		_, _ = fmt.Fprintf(out, "  not available: %v\n", err)
 		return false
 	}
-	fmt.Fprintf(out, "  done in %s\n", time.Since(start).Round(time.Second))
+	_, _ = fmt.Fprintf(out, "  done in %s\n", time.Since(start).Round(time.Second))
 	return true
 }
