@@ -58,6 +58,7 @@ func TestTheNetworkPolicyOpensThePortsThatPodsNeed(t *testing.T) {
 
 // TestTheArgumentsOfThePodsAreAccepted starts nothing: it reads the settings as the pods would.
 func TestTheArgumentsOfThePodsAreAccepted(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // The default cache of charts may belong to another user of this machine.
 	charts := t.TempDir()
 	for _, file := range []string{"manager/manager.yaml", "manager/webhooks.yaml"} {
 		var deployment appsv1.Deployment
