@@ -29,6 +29,7 @@ func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 			t.Parallel()
 			command := exec.CommandContext(t.Context(), "bash", script)
 			command.Stdin = strings.NewReader(file + "\n")
+			command.Stderr = t.Output()
 			output, err := command.Output()
 			if err != nil {
 				t.Fatal(err)
