@@ -10,7 +10,9 @@ GOFLAGS="$(go env GOFLAGS) -vet=off -buildvcs=false"
 # The compiler and the API servers spend much of their time collecting garbage at the default.
 export GOFLAGS GOGC=400
 
-results=$PWD/.cache/test-results
+# Each kind of run has its own folder, because CI runs several side by side.
+results=$PWD/.cache/test-results/${1:-default}
+export TEST_RESULTS=$results
 record=$PWD/scripts/record.sh
 
 usage() {
