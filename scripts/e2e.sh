@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Brings up a cluster of its own, runs the parts that the arguments name on it, and removes the cluster:
 #   core      the specs for install, upgrade and a killed manager
-#   operator  all specs that need neither Flux nor Argo CD
+#   operator  all specs that need neither Flux nor Argo CD, on the newest Kubernetes
 #   flux      the specs with real Flux
 #   demo      the demo and the operator's tutorials, which must come last because they stop the cluster
 # Without arguments it runs operator and flux. Runs with different arguments can go side by side.
@@ -13,6 +13,8 @@ for part in "$@"; do
     exit 2
   fi
 done
+# Some of those specs use APIs that conda-forge's Kubernetes does not have.
+[[ " $* " != *" operator "* ]] || export TEST_CLUSTER_PINNED=1
 cluster_name=$(IFS=- && echo "e2e-$*")
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 source "$(dirname "$0")/lib.sh"

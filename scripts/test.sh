@@ -26,7 +26,7 @@ usage: bash scripts/test.sh [ARGUMENT]
   slow                 only their slow specs
   core                 install, upgrade, a killed manager and the demo, on one cluster with simulated nodes
   flux                 the end-to-end specs with real Flux
-  e2e                  every end-to-end spec, with those of Flux
+  e2e                  every end-to-end spec, with those of Flux, on the newest Kubernetes
   demo                 the demo and the operator's tutorials
   race                 the race detector, which needs a C compiler
   untagged             the programs built without the GitLab kinds
