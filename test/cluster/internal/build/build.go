@@ -45,7 +45,7 @@ func names(targets []Target) string {
 	return strings.Join(list, ", ")
 }
 
-// Ensure builds the targets that the cache lacks and returns when all of them are there. Progress
+// Ensure builds the targets that are missing from the cache and returns when all of them are there. Progress
 // goes to out. Two builds at once wait for each other.
 func Ensure(ctx context.Context, out io.Writer, cache folders.Cache, targets []Target) error {
 	if Has(cache, targets) {

@@ -31,7 +31,7 @@ type Choices struct {
 	Conda *Set
 }
 
-// Cached returns the first set whose Kubernetes is in the cache. If there is none, it returns the pinned set and false.
+// Cached returns the first set whose Kubernetes is in the cache. Otherwise it returns the pinned set and false.
 func (c Choices) Cached() (Set, bool) {
 	if Has(c.Pinned.Cache, c.Pinned.kubernetes()) {
 		return c.Pinned, true
