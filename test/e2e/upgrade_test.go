@@ -191,9 +191,11 @@ var _ = Describe("Migrations that fail", Label("core"), func() {
 		Expect(cluster.List(ctx, &retried, client.InNamespace(ns), client.MatchingLabels{upgrade.LabelStep: string(v2alpha1.UpgradePreMigrations)})).To(Succeed())
 		Expect(retried.Items).To(HaveLen(1))
 		Expect(cluster.Patch(ctx, &retried.Items[0], client.RawPatch(types.MergePatchType, []byte(`{"spec":{"backoffLimit":0}}`)))).To(Succeed())
-		// The operator may see the last pod fail before Kubernetes has given the Job a reason, so the message need not have one.
-		Expect(progressing(ctx, ns, v2alpha1.ReasonMigrationsFailed)).To(And(ContainSubstring("kubectl delete job"),
-			ContainSubstring("exit code 1"), ContainSubstring("kubectl logs")))
+		// The operator may see the last pod fail before Kubernetes has given the Job a reason. A later message has that reason.
+		Eventually(func() string { return progressing(ctx, ns, v2alpha1.ReasonMigrationsFailed) }).
+			WithContext(ctx).WithTimeout(4 * time.Minute).WithPolling(200 * time.Millisecond).Should(And(
+			ContainSubstring("BackoffLimitExceeded"), ContainSubstring("kubectl delete job"), ContainSubstring("exit code 1"), ContainSubstring("kubectl logs"),
+		))
 		var pods corev1.PodList
 		Expect(cluster.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{"app": "migrations"})).To(Succeed())
 		Expect(pods.Items).To(ContainElement(HaveField("Status.Phase", corev1.PodFailed)), "its log can be read")
