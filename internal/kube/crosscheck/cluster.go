@@ -36,6 +36,8 @@ type Input struct {
 	// Index has what the Objects provide, and may have more. It is made of them if it is nil.
 	Index *references.Index
 	Gaps  references.Gaps
+	// Before is the same API server in the base of a change, or nil.
+	Before *Cluster
 	// Hidden, unless it is nil, is called with each problem that a gap may resolve. Calls may be concurrent.
 	Hidden func(Problem)
 	// MadeElsewhere, unless it is nil, reports whether another tool makes an object of a kind and name, for this cluster or another.
@@ -213,3 +215,29 @@ func (c *Cluster) Replacing(problems []Problem, old, with []*unstructured.Unstru
 
 // Has reports whether something provides an object, or may do so.
 func (c *Cluster) Has(id object.ID) bool { return c.index.Has(id) }
+
+// Provider returns the object that certainly provides another one, or nil.
+func (c *Cluster) Provider(id object.ID) *unstructured.Unstructured {
+	for _, p := range c.index.Find(id) {
+		if p.By != nil && !p.Pattern() {
+			return p.By
+		}
+	}
+	return nil
+}
+
+// Generates reports whether Kustomize generates an object, and adds a hash to its name.
+func (c *Cluster) Generates(id object.ID) bool {
+	_, found := c.index.Meant(id, func(m references.Match) bool { return m.Evidence == references.Hash })
+	return found
+}
+
+// ReliesOnOutside reports whether the objects need an object of a kind that nothing in the files provides.
+func (c *Cluster) ReliesOnOutside(kind schema.GroupKind) bool {
+	for id, required := range c.needed {
+		if required && id.GroupKind == kind && !unknown(id.Name+id.Namespace) && !c.index.Has(id) {
+			return true
+		}
+	}
+	return false
+}

@@ -77,7 +77,26 @@ func (a absence) unexplained() bool {
 
 // mayExist reports whether something other than a gap may provide the object after all.
 func (a absence) mayExist() bool {
-	return !a.input.Complete || a.index.Has(a.need.ID) || a.mayBeMade() || a.namedAfterOperated()
+	if !a.input.Complete || a.index.Has(a.need.ID) {
+		return true
+	}
+	return (a.mayBeMade() || a.namedAfterOperated()) && !a.wasOnlyUsed()
+}
+
+// wasOnlyUsed reports whether the base of a change had the object beside the Job or operator that seems to make it. One without data
+// may have been there to be filled.
+func (a absence) wasOnlyUsed() bool {
+	if a.input.Before == nil {
+		return false
+	}
+	old := absence{a.input.Before, a.from, a.need}
+	if !old.mayBeMade() && !old.namedAfterOperated() {
+		return false
+	}
+	return old.Generates(a.need.ID) || slices.ContainsFunc(old.index.Find(a.need.ID), func(p references.Provided) bool {
+		empty := p.Itself && references.IsData(p.Kind) && p.Keys == nil
+		return !empty && !p.Pattern()
+	})
 }
 
 // mayBeBeside reports whether an object of that name exists, and its namespace or the needed one is only assumed.

@@ -2,6 +2,8 @@ package references
 
 import (
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -74,6 +76,18 @@ func (g *Gap) MayProvide(id object.ID) bool {
 			return mayShipDefinition(name, wanted)
 		}
 		return HasPlaceholder(text) || name.Resembles(wanted)
+	})
+}
+
+// NamedFor reports whether some words, which describe manifests that are not known, hint at the name, namespace or kind of an object.
+func NamedFor(description string, id object.ID) bool {
+	const shortestKind = 4
+	wanted := slices.Concat(NewName(id.Name).Words, NewName(id.Namespace).Words)
+	words := strings.FieldsFunc(strings.ToLower(description), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return slices.ContainsFunc(words, func(word string) bool {
+		singular := strings.TrimSuffix(word, "s")
+		namesKind := len(singular) >= shortestKind && strings.Contains(strings.ToLower(id.Kind), singular)
+		return namesKind || slices.Contains(wanted, word)
 	})
 }
 

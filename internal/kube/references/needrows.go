@@ -92,3 +92,35 @@ func needRows() []needRow {
 		{from: "ScheduledBackup.postgresql.cnpg.io Pooler.postgresql.cnpg.io Database.postgresql.cnpg.io", at: "spec.cluster", to: postgres, effect: NoEffect},
 	}
 }
+
+// weakRows name objects that often come from outside the files, so that only a change which removes one shows a mistake.
+func weakRows() []needRow {
+	const (
+		appliers = "Kustomization.kustomize.toolkit.fluxcd.io HelmRelease.helm.toolkit.fluxcd.io"
+		git      = "GitRepository.source.toolkit.fluxcd.io"
+		images   = "ImageRepository.image.toolkit.fluxcd.io"
+		notifier = "Provider.notification.toolkit.fluxcd.io"
+		clients  = git + " OCIRepository.source.toolkit.fluxcd.io HelmRepository.source.toolkit.fluxcd.io Bucket.source.toolkit.fluxcd.io " +
+			images + " " + notifier + " Receiver.notification.toolkit.fluxcd.io"
+		updaters = "ImageUpdateAutomation.image.toolkit.fluxcd.io"
+	)
+	return []needRow{
+		{from: "StatefulSet.apps", at: "spec", to: service, name: "serviceName", effect: NoTraffic},
+		{
+			from: "ValidatingAdmissionPolicyBinding.admissionregistration.k8s.io", at: "spec", name: "policyName",
+			to: "ValidatingAdmissionPolicy.admissionregistration.k8s.io", effect: NoEffect,
+		},
+		{from: ingress + " " + gateway, at: "metadata.annotations", to: "Issuer.cert-manager.io", name: "[cert-manager.io/issuer]", effect: NoCertificate},
+		{from: ingress + " " + gateway, at: "metadata.annotations", to: "ClusterIssuer.cert-manager.io", name: "[cert-manager.io/cluster-issuer]", effect: NoCertificate},
+		{from: "IngressRoute.traefik.io", at: "spec.routes[].middlewares[]", to: "Middleware.traefik.io", namespace: "namespace", effect: NotServed},
+		{from: "Issuer.cert-manager.io", at: "spec.ca", to: secret, name: "secretName", effect: NotReady},
+
+		{from: clients, at: "spec.secretRef", to: secret, effect: NotReady},
+		{from: clients, at: "spec.certSecretRef", to: secret, effect: NotReady},
+		{from: appliers, at: "spec", to: account, name: "serviceAccountName", effect: NotReady},
+		{from: appliers, at: "spec.decryption.secretRef", to: secret, effect: NotReady},
+		{from: "HelmChart.source.toolkit.fluxcd.io " + updaters, at: "spec.sourceRef", to: git, namespace: "namespace", typed: true, effect: NotReady},
+		{from: "ImagePolicy.image.toolkit.fluxcd.io", at: "spec.imageRepositoryRef", to: images, namespace: "namespace", effect: NotReady},
+		{from: "Alert.notification.toolkit.fluxcd.io", at: "spec.providerRef", to: notifier, effect: NoEffect},
+	}
+}

@@ -56,19 +56,26 @@ type needRow struct {
 func (t *Table) Needs(u *unstructured.Unstructured, namespace string) []Need {
 	namespace = cmp.Or(u.GetNamespace(), namespace, "default")
 	var out []Need
-	read := func(root any, at values.Path, rows []needRow) {
-		for _, row := range rows {
-			each(root, at, row.at, func(path values.Path, reference any) {
-				if need, found := row.read(reference, path, namespace); found {
-					out = append(out, need)
-				}
-			})
-		}
-	}
 	if pod, found := PodOf(u); found {
-		read(pod.Spec, pod.At(), t.podNeeds)
+		out = readRows(t.podNeeds, pod.Spec, pod.At(), namespace)
 	}
-	read(u.Object, nil, t.needs[u.GroupVersionKind().GroupKind()])
+	return append(out, readRows(t.needs[u.GroupVersionKind().GroupKind()], u.Object, nil, namespace)...)
+}
+
+// WeakNeeds returns further references, to objects that often come from outside the files. Only a change can show that one is missing.
+func (t *Table) WeakNeeds(u *unstructured.Unstructured, namespace string) []Need {
+	return readRows(t.weakNeeds[u.GroupVersionKind().GroupKind()], u.Object, nil, cmp.Or(u.GetNamespace(), namespace, "default"))
+}
+
+func readRows(rows []needRow, root any, at values.Path, namespace string) []Need {
+	var out []Need
+	for _, row := range rows {
+		each(root, at, row.at, func(path values.Path, reference any) {
+			if need, found := row.read(reference, path, namespace); found {
+				out = append(out, need)
+			}
+		})
+	}
 	return out
 }
 

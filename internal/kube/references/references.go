@@ -18,6 +18,7 @@ import (
 // Table holds the rows by kind. Make one for many objects; it is safe for concurrent use.
 type Table struct {
 	needs     map[schema.GroupKind][]needRow
+	weakNeeds map[schema.GroupKind][]needRow
 	podNeeds  []needRow
 	providers map[schema.GroupKind][]Provider
 	// always are the providers that depend on no object.
@@ -26,13 +27,7 @@ type Table struct {
 
 // NewTable returns the built-in rows with further providers.
 func NewTable(declared ...Provider) *Table {
-	t := &Table{needs: map[schema.GroupKind][]needRow{}, podNeeds: podRows(), providers: map[schema.GroupKind][]Provider{}}
-	for _, row := range needRows() {
-		for from := range strings.FieldsSeq(row.from) {
-			kind := schema.ParseGroupKind(from)
-			t.needs[kind] = append(t.needs[kind], row)
-		}
-	}
+	t := &Table{needs: byKind(needRows()), weakNeeds: byKind(weakRows()), podNeeds: podRows(), providers: map[schema.GroupKind][]Provider{}}
 	for _, p := range slices.Concat(providerRows(), declared) {
 		if p.From == "" {
 			t.always = append(t.always, p)
@@ -43,6 +38,17 @@ func NewTable(declared ...Provider) *Table {
 		}
 	}
 	return t
+}
+
+func byKind(rows []needRow) map[schema.GroupKind][]needRow {
+	out := map[schema.GroupKind][]needRow{}
+	for _, row := range rows {
+		for from := range strings.FieldsSeq(row.from) {
+			kind := schema.ParseGroupKind(from)
+			out[kind] = append(out[kind], row)
+		}
+	}
+	return out
 }
 
 // IDOf returns the identity of an object. Namespace is where its applier puts an object that names none.
@@ -60,7 +66,8 @@ func newID(kind schema.GroupKind, namespace, name string) object.ID {
 // clusterScoped is exact for the kinds that a row names.
 func clusterScoped(kind schema.GroupKind) bool {
 	switch kind.Kind {
-	case "Namespace", "PersistentVolume", "CustomResourceDefinition", "APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration":
+	case "Namespace", "PersistentVolume", "CustomResourceDefinition", "APIService", "MutatingWebhookConfiguration", "ValidatingWebhookConfiguration",
+		"ValidatingAdmissionPolicy":
 		return true
 	}
 	return (strings.HasSuffix(kind.Kind, "Class") && kind.Kind != "SecretProviderClass") || (strings.HasPrefix(kind.Kind, "Cluster") && kind.Kind != "Cluster")

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -30,10 +31,15 @@ func IsBinding(u *unstructured.Unstructured) bool {
 }
 
 // Check is a lint.Check. It takes each object for a new one.
-func (k *Checker) Check(ctx context.Context, c *lint.Cluster) error { return k.CheckOver(ctx, c, nil) }
+func (k *Checker) Check(ctx context.Context, c *lint.Cluster) error {
+	_, err := k.CheckOver(ctx, c, nil)
+	return err
+}
 
 // CheckOver checks a cluster that runs the objects of an earlier revision, so that those are updated. That may be nil.
-func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) error {
+// It returns the parameters that the bindings have lost since then.
+func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) ([]LostParameter, error) {
+	var lost []LostParameter
 	for _, name := range slices.Sorted(maps.Keys(c.APIServers)) {
 		at := c.APIServers[name]
 		if !slices.ContainsFunc(at.Objects, func(o lint.Object) bool { return IsBinding(o.Unstructured) }) {
@@ -41,18 +47,25 @@ func (k *Checker) CheckOver(ctx context.Context, c, earlier *lint.Cluster) error
 		}
 		s, running := k.newServer(c, at), map[identity]*unstructured.Unstructured{}
 		if earlier != nil && earlier.APIServers[name] != nil {
+			s.earlier = sync.OnceValue(func() *server { return k.newServer(earlier, earlier.APIServers[name]) })
 			for _, a := range earlier.AppliedAt(earlier.APIServers[name]) {
 				running[identityOf(a)] = a.Sent
 			}
 		}
 		if err := s.check(ctx, running); err != nil {
-			return err
+			return nil, err
 		}
+		for _, b := range s.bindings { // A binding may cover only requests that the files do not make.
+			if len(s.params(b, "")) == 0 {
+				s.noteLostParameter(b, "", "")
+			}
+		}
+		lost = append(lost, s.losses.sorted()...)
 		s.noteLimitedReach()
 		notes := s.gaps.notes()
 		c.Notes, c.AdmissionNotes = append(c.Notes, notes...), append(c.AdmissionNotes, notes...)
 	}
-	return nil
+	return lost, nil
 }
 
 // identity names an object in any API version. Files outside a cluster may have it once in each scope.

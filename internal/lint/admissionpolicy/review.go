@@ -85,7 +85,8 @@ func (r review) ask(ctx context.Context, b binding, q question, verb string) []o
 	}
 	params := r.params(b, written.Object.GetNamespace())
 	if len(params) == 0 {
-		return r.withoutParams(b, match)
+		r.withoutParams(b, match, written.Object.GetNamespace())
+		return nil
 	}
 	var out []objectcheck.Problem
 	for _, param := range params {
@@ -126,15 +127,6 @@ func problemsOf(b binding, denials []denial, verb, doubt string) []objectcheck.P
 	return out
 }
 
-func (r review) withoutParams(b binding, match validating.Match) []objectcheck.Problem {
-	reason := "its parameter " + strings.TrimSpace(b.Policy.ParamKind().Kind+" "+b.ParamRef.Name) + " is not among the objects of the cluster"
-	if b.DeniesWithoutParams() && match >= validating.Probably {
-		reason += ", and binding " + b.written.Sent.GetName() + " denies every request without it"
-	}
-	r.gap(b, reason)
-	return nil
-}
-
 // doubt says why a denial may not happen, and is empty if it is certain.
 func (r review) doubt(b binding, request validating.Request, match validating.Match, defaulted bool) string {
 	mutated := slices.ContainsFunc(r.mutators, func(m admissionregistrationv1.MatchResources) bool { return request.Match(&m) != validating.Never })
@@ -163,10 +155,16 @@ func (r review) confidential() bool {
 }
 
 func (r review) gap(b binding, reason string) {
-	if u := r.applied.Sent; reason != "" && !r.trial {
-		name := lint.Resource{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
-		r.gaps.add(b.PolicyName, reason, r.applied.Source.Entry.Secrets().Clean(name.String()))
+	if reason != "" && !r.trial {
+		r.gaps.add(b.PolicyName, reason, r.name())
 	}
+}
+
+// name returns the kind, namespace and name of the object.
+func (r review) name() string {
+	u := r.applied.Sent
+	name := lint.Resource{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
+	return r.applied.Source.Entry.Secrets().Clean(name.String())
 }
 
 // podOf returns a pod as the controller of a workload creates it, with the path of its template. It is nil for other objects.

@@ -35,6 +35,9 @@ type server struct {
 	// mutators say what mutating webhooks and policies may change.
 	mutators []admissionregistrationv1.MatchResources
 	gaps     gaps
+	// earlier returns the same API server in the earlier revision. It is nil without one.
+	earlier func() *server
+	losses  losses
 	// shown has what policies see of each Namespace.
 	shown memo.Map[string, namespace]
 }
@@ -50,6 +53,7 @@ type namespace struct {
 type parameter struct {
 	object *unstructured.Unstructured
 	digest memo.Digest
+	source lint.Object
 }
 
 // binding is one that denies or warns.
@@ -245,6 +249,7 @@ func (s *server) findParams(b binding, namespace string) []parameter {
 	out := make([]parameter, len(found))
 	for i, a := range found {
 		out[i].object, _ = s.withDefaults(a.Sent)
+		out[i].source = a.Source
 		out[i].digest = memo.Sum(out[i].object.Object)
 	}
 	return out

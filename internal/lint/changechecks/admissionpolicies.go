@@ -1,19 +1,24 @@
 package changechecks
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // reviewAsUpdates evaluates admission policies again, with the objects of the base as the old ones. The check of a single revision
 // takes every object for a new one. This repeats that check for both revisions, before their findings are compared.
-func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
+// It returns the parameters that the change takes from the bindings.
+func reviewAsUpdates(ctx context.Context, c *compare.Comparison) (lost []admissionpolicy.LostParameter) {
 	bound := map[string]bool{}
 	for _, n := range c.Head.Nodes {
 		if admissionpolicy.IsBinding(n.Unstructured) {
@@ -27,13 +32,15 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
 			continue
 		}
 		dropDenials(head)
-		if checker.CheckOver(ctx, head, base) != nil {
-			return // Run reports the interruption.
+		found, err := checker.CheckOver(ctx, head, base)
+		if err != nil {
+			return nil // Run reports the interruption.
 		}
+		lost = append(lost, found...)
 		// The findings of the base are never printed. They only tell which of the new revision are old.
 		if hadDenials := dropDenials(base); hadDenials || slices.ContainsFunc(head.Entries, hasDenial) {
-			if checker.CheckOver(ctx, base, base) != nil {
-				return
+			if _, err := checker.CheckOver(ctx, base, base); err != nil {
+				return nil
 			}
 		}
 		for _, note := range head.AdmissionNotes {
@@ -42,6 +49,54 @@ func reviewAsUpdates(ctx context.Context, c *compare.Comparison) {
 			}
 		}
 	}
+	return lost
+}
+
+// lostParameters reports each parameter at the edit that removes it, or that points its binding elsewhere.
+func lostParameters(ctx context.Context, c *compare.Comparison, all []admissionpolicy.LostParameter) []Finding {
+	var out []Finding
+	for _, lost := range all {
+		binding, parameter := nodeOf(c.Head, lost.Binding), nodeOf(c.Base, lost.Parameter)
+		if binding == nil || parameter == nil || !parameter.Known() {
+			continue
+		}
+		b := breakage{user: binding, cause: &compare.Change{Before: parameter}, blocks: lost.Denies && lost.Covered != ""}
+		if parameter.Counterpart != nil {
+			b.cause = compare.ChangeOf(parameter.Counterpart)
+		}
+		if binding.Counterpart != nil && !reflect.DeepEqual(binding.Value("spec", "paramRef"), binding.Counterpart.Value("spec", "paramRef")) {
+			b.cause = compare.ChangeOf(binding)
+		}
+		if b.cause.After != nil && len(b.cause.Fields) == 0 { // The policy asks for another kind.
+			continue
+		}
+		effect := "the policy checks nothing"
+		if lost.Denies {
+			effect = "the API server denies every request that the binding covers"
+		}
+		if b.blocks {
+			effect += ", such as those for " + lost.Covered
+		}
+		b.Problem = crosscheck.Problem{
+			Code: finding.ReferenceMissing, Path: values.Path{"spec", "paramRef"}, Subject: parameter.String() + " " + binding.ID.Name,
+			Rule: "then finds no " + parameter.ID.Kind + ", so " + effect, Remedy: "keep the parameter, or also change or remove the binding",
+		}
+		if !b.keptOnPurpose() {
+			out = append(out, breakages(ctx, c, []breakage{b}))
+		}
+	}
+	return out
+}
+
+// nodeOf returns the node of a written or rendered object, or nil.
+func nodeOf(s *compare.Side, o lint.Object) *compare.Node {
+	for _, n := range s.Nodes {
+		sameName := n.ID.Name == o.GetName() && n.ID.Kind == o.GetKind()
+		if n.Entry == o.Entry && sameName && cmp.Or(o.GetNamespace(), n.ID.Namespace) == cmp.Or(n.ID.Namespace, o.GetNamespace()) {
+			return n
+		}
+	}
+	return nil
 }
 
 func isDenial(f lint.Finding) bool { return f.Code == finding.AdmissionDenied }

@@ -97,7 +97,8 @@ func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare
 		}
 	}
 	for at, p := range places {
-		p.nodes, p.before, p.after = next[at], p.cluster(old[at], nil), p.cluster(next[at], unrendered[at])
+		p.nodes, p.before = next[at], p.cluster(old[at], nil)
+		p.after = p.cluster(next[at], unrendered[at])
 	}
 }
 
@@ -136,7 +137,7 @@ func nodesAt(s *compare.Side, places map[compare.APIServer]*placeChange) map[com
 }
 
 func (p *placeChange) cluster(nodes []*compare.Node, gaps references.Gaps) *crosscheck.Cluster {
-	input := crosscheck.Input{Table: p.table, Complete: true, Gaps: gaps, Objects: make([]crosscheck.Object, len(nodes))}
+	input := crosscheck.Input{Table: p.table, Complete: true, Gaps: gaps, Before: p.before, Objects: make([]crosscheck.Object, len(nodes))}
 	for i, n := range nodes {
 		input.Objects[i] = crosscheck.Object{Unstructured: n.Unstructured, Namespace: lint.NamespaceOf(n.Unstructured, "")}
 	}

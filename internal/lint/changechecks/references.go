@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/crosscheck"
@@ -20,7 +18,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
-	"github.com/portcullis-operator/portcullis/internal/lint/fluxchecks"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -31,6 +28,8 @@ type breakage struct {
 	cause *compare.Change
 	// blocks says that the user is certain to fail once the other object is deleted.
 	blocks bool
+	// renamed says that the reference gets another name with the change, so that it does not help if the old object stays.
+	renamed bool
 }
 
 // brokenReferences moves what the change breaks in other objects to the changed line, with one finding for all who need a thing.
@@ -44,7 +43,7 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	found := map[topic][]breakage{}
 	for _, p := range changedPlaces(ctx, c) {
-		out = slices.Concat(out, p.similarNames(ctx, c), p.retargetedPorts(ctx, c), p.blockedRollouts(ctx, c))
+		out = slices.Concat(out, p.writtenReferences(ctx, c), p.retargetedInputs(ctx, c), p.retargetedPorts(ctx, c), p.blockedRollouts(ctx, c))
 		for _, n := range p.nodes {
 			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostPods(n)) {
 				key := topic{b.cause, b.Code, b.Subject}
@@ -72,10 +71,10 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 func (p *placeChange) newProblems(n *compare.Node) []breakage {
 	var out []breakage
 	for _, problem := range p.after.Check(n.Unstructured) {
-		cause := p.changes[problem.Other]
+		cause, renamed := p.changes[problem.Other], false
 		switch {
 		case problem.Missing.Name != "":
-			cause = p.loser(problem.Missing)
+			cause, renamed = p.loserOf(n, p.needs, problem.Missing)
 		case cause == nil || n.Counterpart == nil || !reflect.DeepEqual(n.Value(problem.Path...), n.Counterpart.Value(problem.Path...)):
 			continue
 		case slices.ContainsFunc(p.before.Check(n.Counterpart.Unstructured), func(old crosscheck.Problem) bool {
@@ -87,37 +86,8 @@ func (p *placeChange) newProblems(n *compare.Node) []breakage {
 			continue
 		}
 		if cause != nil && cause.After != n {
-			out = append(out, breakage{Problem: problem, user: n, cause: cause})
+			out = append(out, breakage{Problem: problem, user: n, cause: cause, renamed: renamed})
 		}
-	}
-	return out
-}
-
-// lostInputs returns the dependencies, sources, values and checked objects of a Flux resource that the change removes.
-func (p *placeChange) lostInputs(n *compare.Node) []breakage {
-	if n.Kind != flux.KindKustomization && n.Kind != flux.KindHelmRelease {
-		return nil
-	}
-	owner := &lint.Owner{Object: lint.Object{Unstructured: n.Unstructured}, Kind: n.Kind, Namespace: n.ID.Namespace, Name: n.ID.Name}
-	var out []breakage
-	add := func(code finding.Code, need references.Need, blocks bool) {
-		if cause := p.loser(need.ID); cause != nil {
-			rule := fmt.Sprintf("names %s, so it never becomes ready", need.ID)
-			problem := crosscheck.Problem{Code: code, Path: need.Path, Rule: rule, Subject: need.String(), Missing: need.ID}
-			out = append(out, breakage{Problem: problem, user: n, cause: cause, blocks: blocks})
-		}
-	}
-	for _, need := range fluxchecks.Inputs(owner) {
-		// A Secret or a source that leaves the repository is often made elsewhere from then on.
-		add(finding.ReferenceMissing, need, need.Kind == "ConfigMap" && !n.Enabled("spec", "suspend"))
-	}
-	for _, need := range fluxchecks.HealthChecks(owner) {
-		add(finding.DependencyMissing, need, false)
-	}
-	for i, ref := range values.MapsAt(n.Object, "spec", "dependsOn") {
-		id := references.IDOf(n.Unstructured, "")
-		id.Namespace, id.Name = cmp.Or(values.StringAt(ref, "namespace"), id.Namespace), values.StringAt(ref, "name")
-		add(finding.DependencyMissing, references.Need{ID: id, Path: values.Path{"spec", "dependsOn", strconv.Itoa(i), "name"}}, !n.Enabled("spec", "suspend"))
 	}
 	return out
 }
@@ -149,7 +119,7 @@ func (p *placeChange) lostPods(n *compare.Node) []breakage {
 // keptOnPurpose reports whether a removed object is marked to stay in the cluster, as one is that is managed elsewhere from now on.
 func (b breakage) keptOnPurpose() bool {
 	n := b.cause.Before
-	if b.cause.After != nil || n.Deletion() != nil {
+	if b.cause.After != nil || b.renamed || n.Deletion() != nil {
 		return false
 	}
 	markedForAnyTool := !tools.Of(nil).Delete(n.Deployed(), deploy.OwnerState{}).Prunes
@@ -173,6 +143,8 @@ func breakages(ctx context.Context, c *compare.Comparison, all []breakage) Findi
 	switch d := n.Deletion(); {
 	case b.cause.After != nil:
 		at, lead = c.Causes(ctx, b.cause, b.difference())[0], "this change of "+n.String()
+	case d == nil && b.renamed:
+		at, lead = c.Causes(ctx, b.cause, nil)[0], "the removal of "+n.String()
 	case d == nil:
 		at, lead = c.Causes(ctx, b.cause, nil)[0], "on a new cluster, the removal of "+n.String()
 	default:

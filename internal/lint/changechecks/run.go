@@ -32,8 +32,8 @@ func runWithPending(ctx context.Context, c *compare.Comparison) {
 
 func runAll(ctx context.Context, c *compare.Comparison) {
 	guard := func(work func()) { lint.Guard(c.Result.Entries, work) }
-	guard(func() { reviewAsUpdates(ctx, c) })
 	var found []Finding
+	guard(func() { found = lostParameters(ctx, c, reviewAsUpdates(ctx, c)) })
 	for _, check := range all() {
 		guard(func() { found = append(found, check(ctx, c)...) })
 	}

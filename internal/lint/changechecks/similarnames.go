@@ -12,7 +12,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -39,20 +38,28 @@ func newNeeds(table *references.Table, ch *compare.Change) []object.ID {
 	return out
 }
 
-// similarNames reports the references that the change writes to a missing object, beside an unused one with a similar name. For an
-// old reference that says nothing: the cluster has been running with it.
-func (p *placeChange) similarNames(ctx context.Context, c *compare.Comparison) []Finding {
+// writtenReferences reports the references that the change writes to a missing object: in place of one that resolved, or beside an
+// unused object with a similar name. For an old reference such a name says nothing: the cluster has been running with it.
+func (p *placeChange) writtenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, written := range p.written {
 		n := written.After
 		for _, problem := range p.after.Check(n.Unstructured) {
-			similar := problem.Unproven && problem.Other != nil
-			if !similar || !slices.Contains(written.needs, problem.Missing) || p.loser(problem.Missing) != nil || p.mayBeInGap(c, n, problem.Missing) {
+			id := problem.Missing
+			if !problem.Unproven || !slices.Contains(written.needs, id) {
 				continue
 			}
-			if !p.releaseNeeded(n.Release, problem.Missing) && !isPrepared(n.Release, problem.Missing) {
-				out = append(out, writtenProblem(ctx, c, written.Change, problem, problem.Missing.Name))
+			former, retargeted := p.retargeted(n, p.needs, id)
+			if cause, _ := p.loserOf(n, p.needs, id); cause != nil || !retargeted && problem.Other == nil {
+				continue
 			}
+			if p.releaseNeeded(n.Release, id) || isPrepared(n.Release, id) {
+				continue
+			}
+			if problem.Remedy == "" {
+				problem.Remedy = retargetRemedy(former)
+			}
+			out = append(out, p.unlessInGap(ctx, c, written.Change, problem)...)
 		}
 	}
 	return out
@@ -128,10 +135,4 @@ func editOf(ctx context.Context, c *compare.Comparison, ch *compare.Change, edit
 		edit = ch.Fields[i]
 	}
 	return c.Causes(ctx, ch, &edit)[0]
-}
-
-// mayBeInGap reports whether a part of an object's cluster that is not known, and that the change leaves alone, could provide another.
-func (p *placeChange) mayBeInGap(c *compare.Comparison, n *compare.Node, id object.ID) bool {
-	unbuilt := slices.ContainsFunc(c.Head.Snapshot.Gaps(), func(g build.Gap) bool { return g.Cluster == n.Entry.Cluster })
-	return unbuilt || p.unchangedGaps.Hiding(id, references.Similar) != nil
 }
