@@ -22,6 +22,8 @@ const (
 	ChartNotDeployed Code = "ChartNotDeployed"
 	// SpecNotApplied is a change to a resource that applies itself, and whose old spec cannot build the commit.
 	SpecNotApplied Code = "SpecNotApplied"
+	// SourceLeavesBranch is a change that points the source of a cluster at a branch which changes are not merged into.
+	SourceLeavesBranch Code = "SourceLeavesBranch"
 	// NotCompared is a changed release whose objects are unknown in one of the two revisions.
 	NotCompared Code = "NotCompared"
 )

@@ -33,6 +33,7 @@ func all() []check {
 		resourceChanges,
 		selfUpdates,
 		lostSources,
+		leftBranches,
 		stepRefusals,
 		narrowedSelectors,
 		droppedPermissions,

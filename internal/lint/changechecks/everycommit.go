@@ -8,12 +8,14 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
 
-// commitsInVersions finds the releases whose chart version includes the commit, and reaches a name or an immutable field.
-// Any commit upgrades them, also one that does not touch them. A cluster without a change may not be rendered, and is left out.
+// commitsInVersions finds the releases whose chart version includes the commit, and reaches a name or an immutable field, or
+// whose upgrade fails. Any commit upgrades them, also one that does not touch them.
+// A cluster without a change may not be rendered, and is left out.
 func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	changed := map[string]bool{}
@@ -25,6 +27,7 @@ func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 		if !upgraded || !changed[r.Resource.Cluster()] {
 			continue
 		}
+		out = append(out, failedByCommit(ctx, r)...)
 		next := r.WithCommitInVersion(ctx)
 		for _, n := range r.Objects {
 			if next != nil && n.Role == deploy.Regular && n.Again == nil {
@@ -35,9 +38,42 @@ func commitsInVersions(ctx context.Context, c *compare.Comparison) []Finding {
 	return out
 }
 
+// failedByCommit returns why the upgrade that a commit starts does not render. Only the change that sets the strategy is to blame for it.
+func failedByCommit(ctx context.Context, r *compare.ReleaseNode) []Finding {
+	if r.Upgrade != nil { // The change starts an upgrade anyway, which upgradeFaults reports.
+		return nil
+	}
+	err := r.TryUpgrade(ctx)
+	if err == nil || needsLookup(err) || ctx.Err() != nil {
+		return nil
+	}
+	old := cmp.Or(r.Counterpart, r)
+	faults := upgradeFailures(r, r.Check.Failure(r.Tools, err), unansweredLookup(r, old))
+	out := make([]Finding, len(faults))
+	for i, f := range faults {
+		f.Message += "; with reconcileStrategy Revision every commit starts an upgrade"
+		switch {
+		case r.Counterpart == nil || old.ReinstalledFor() != "":
+			f = f.Lower(finding.Because("this change installs the release, and the next commit fails"))
+		case upgradedByEveryCommit(old):
+			f = f.Lower(finding.Because("any other commit fails in the same way"))
+		}
+		out[i] = atEdit(r.Entry, strategyEdit(r), f)
+	}
+	return out
+}
+
+// strategyEdit returns the field of a HelmRelease that leads to its reconcileStrategy.
+func strategyEdit(r *compare.ReleaseNode) compare.Edit {
+	if r.Resource.Value("spec", "chartRef") != nil {
+		return r.FieldEdit("spec.chartRef")
+	}
+	return r.FieldEdit("spec.chart.spec.reconcileStrategy")
+}
+
 func changedByCommit(ctx context.Context, c *compare.Comparison, n *compare.Node, next []*compare.Node) []Finding {
 	const why = "with reconcileStrategy Revision every commit changes .Chart.Version"
-	at, unless := n.Release.FieldEdit("spec.chart.spec.reconcileStrategy"), doubt(c, n, nil)
+	at, unless := strategyEdit(n.Release), doubt(c, n, nil)
 	if n.Counterpart == nil {
 		unless = "no commit follows this one"
 	}

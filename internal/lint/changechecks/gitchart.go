@@ -56,3 +56,33 @@ func sameWithEitherChart(a, b lint.Finding) bool {
 	sameHarm := a.Code == b.Code && a.Object == b.Object && b.Object.Name != ""
 	return sameHarm || a.Fingerprint == b.Fingerprint
 }
+
+// addPackagedLosses reports the data that only the chart in the base keeps, if Flux still runs an earlier package of that chart.
+// Other findings are not taken from that package: Flux packages the chart again whenever it loses its artifacts.
+func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compare.ChartHistory) error {
+	packaged, err := c.WithPackagedCharts(ctx, history)
+	if err != nil || packaged.Comparison == nil {
+		return err
+	}
+	for _, f := range deletions(ctx, packaged.Comparison) {
+		if f.Code != finding.DataLoss || f.Subject == nil || f.Subject.Deletion() == nil {
+			continue
+		}
+		r, commit := packaged.CommitOf(f.Subject.Deletion().Trigger)
+		if r == nil {
+			r, commit = packaged.CommitOf(f.Subject)
+		}
+		written := c.Base.Named[f.Subject.ID]
+		i := slices.IndexFunc(written, f.Subject.Beside)
+		if r == nil || i < 0 || written[i].Deletion() != nil {
+			continue
+		}
+		folder, _ := r.Folder()
+		f.Subject, f.Entry = written[i], entryFor(written[i])
+		f.Message += fmt.Sprintf("; the cluster has chart %s as of commit %s, because the later edits kept its version", folder, commit)
+		f.Remedy = "to keep it, first raise the version in Chart.yaml in a commit of its own; to accept the loss, " + acceptance(f.Subject, *f.At)
+		removeReplaced(f.covering(f.Subject))
+		add(c, f)
+	}
+	return nil
+}

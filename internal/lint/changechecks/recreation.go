@@ -58,7 +58,7 @@ func recreatedByInstall(_, n *compare.Node) (recreation, bool) {
 // upgradedByEveryCommit reports whether the version of a chart in this repository includes the commit.
 func upgradedByEveryCommit(r *compare.ReleaseNode) bool {
 	_, local := r.Folder()
-	return local && r.Resource.Text("spec", "chart", "spec", "reconcileStrategy") == "Revision"
+	return local && r.Entry.VersionHasRevision()
 }
 
 func recreatedByUpgrade(old, n *compare.Node) (recreation, bool) {

@@ -9,13 +9,17 @@ import (
 )
 
 // Run compares two revisions. The result of the comparison has only what the change introduces.
-func Run(ctx context.Context, base, head compare.Revision, history History) (*compare.Comparison, error) {
+func Run(ctx context.Context, base, head compare.Revision, history History, charts compare.ChartHistory) (*compare.Comparison, error) {
 	c, err := compare.Run(ctx, base, head)
 	if err != nil {
 		return nil, err
 	}
 	repaired := slices.DeleteFunc(c.Gaps(), func(g compare.Gap) bool { return !g.Repaired() })
 	runWithPending(ctx, c)
+	lint.Guard(c.Result.Entries, func() { err = addPackagedLosses(ctx, c, charts) })
+	if err != nil {
+		return nil, err
+	}
 	if err := compareWithHistory(ctx, c, head, repaired, history); err != nil {
 		return nil, err
 	}

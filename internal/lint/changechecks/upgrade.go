@@ -30,15 +30,15 @@ func upgradeFaults(ctx context.Context, c *compare.Comparison) []Finding {
 		case r.Upgrade == nil || r.Counterpart == nil:
 		case r.Upgrade.Err == nil:
 			out = append(out, atUpgrade(r, refusedOnUpgrade(ctx, r), "")...)
-		case r.Upgrade.Installed != nil && !needsLookup(r): // Otherwise the failure of the install is reported.
-			out = append(out, atUpgrade(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookup(r))...)
+		case r.Upgrade.Installed != nil && !needsLookup(r.Upgrade.Err): // Otherwise the failure of the install is reported.
+			out = append(out, atUpgrade(r, r.Check.Failure(r.Tools, r.Upgrade.Err), unansweredLookup(r, r.Counterpart))...)
 		}
 	}
 	return append(out, installOnlyObjects(c)...)
 }
 
-func needsLookup(r *compare.ReleaseNode) bool {
-	failure, failed := errors.AsType[*render.Error](r.Upgrade.Err)
+func needsLookup(err error) bool {
+	failure, failed := errors.AsType[*render.Error](err)
 	return failed && failure.AfterLookup
 }
 
@@ -46,7 +46,7 @@ func needsLookup(r *compare.ReleaseNode) bool {
 func comparedAsInstalls(c *compare.Comparison) []string {
 	var names []string
 	for _, r := range c.Head.Releases {
-		if r.Upgrade != nil && r.Upgrade.Installed != nil && needsLookup(r) {
+		if r.Upgrade != nil && r.Upgrade.Installed != nil && needsLookup(r.Upgrade.Err) {
 			names = append(names, r.Resource.String())
 		}
 	}
@@ -148,8 +148,8 @@ func refusedOnUpgrade(ctx context.Context, r *compare.ReleaseNode) []finding.Fau
 }
 
 // unansweredLookup returns a condition if the templates ask for an object that only the cluster knows.
-func unansweredLookup(r *compare.ReleaseNode) string {
-	live := r.Counterpart.LiveObjects()
+func unansweredLookup(r, running *compare.ReleaseNode) string {
+	live := running.LiveObjects()
 	if slices.ContainsFunc(r.Rendered.Lookups, func(key render.LookupKey) bool { return live[key] == nil }) {
 		return "what the chart looks up in the cluster prevents it"
 	}
@@ -157,16 +157,26 @@ func unansweredLookup(r *compare.ReleaseNode) string {
 }
 
 // atUpgrade returns what only an upgrade shows, at the edit that starts the upgrade.
-func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) (out []Finding) {
+func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) []Finding {
 	if len(faults) == 0 {
 		return nil
 	}
+	at := (&compare.Upgrade{Before: r.Counterpart, After: r}).Trigger()
+	faults = upgradeFailures(r, faults, unless)
+	out := make([]Finding, len(faults))
+	for i, f := range faults {
+		out[i] = atEdit(r.Entry, at, f)
+	}
+	return out
+}
+
+// upgradeFailures words the faults that only an upgrade has, and lowers them if something unknown may prevent them.
+func upgradeFailures(r *compare.ReleaseNode, faults []finding.Fault, unless string) (out []finding.Fault) {
 	if len(r.Missing) > 0 {
 		unless = "the values of " + r.Missing[0] + " prevent it"
 	} else if slices.ContainsFunc(r.Effective.Leaves(), func(leaf values.Leaf) bool { return r.Resource.Placeholder(leaf.Value) }) {
 		unless = "a value that only the cluster knows prevents it"
 	}
-	at := (&compare.Upgrade{Before: r.Counterpart, After: r}).Trigger()
 	for _, f := range chartcheck.Masked(faults, r.Effective, r.Key.Name, r.Key.Namespace, r.Chart.Ref.Name) {
 		if f.Severity == finding.Error {
 			f.Message = "the upgrade fails, although an install would not: " + f.Message
@@ -174,7 +184,7 @@ func atUpgrade(r *compare.ReleaseNode, faults []finding.Fault, unless string) (o
 				f = f.Lower(finding.Unless(unless))
 			}
 		}
-		out = append(out, atEdit(r.Entry, at, f))
+		out = append(out, f)
 	}
 	return out
 }

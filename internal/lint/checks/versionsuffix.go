@@ -9,20 +9,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// revisionSuffix stands for what Flux appends to a chart's version.
-const revisionSuffix = "+0123456789ab"
-
 // versionSuffix reports what breaks once Flux appends the digest or the commit to the version of the chart.
 func versionSuffix(ctx context.Context, c *lint.Cluster) error {
 	return c.EachRendered(ctx, func(e *lint.Entry) {
 		spec := e.Installer().Object["spec"]
-		byCommit := values.StringAt(spec, "chart", "spec", "reconcileStrategy") == "Revision" && values.StringAt(spec, "chart", "spec", "sourceRef", "kind") != "HelmRepository"
+		byCommit := e.VersionHasRevision()
 		byDigest := values.StringAt(spec, "chartRef", "kind") == "OCIRepository" || values.StringAt(spec, "chart", "kind") == "OCIRepository"
 		// With valuesFiles the chart has a suffix already.
 		if e.Release.Applier == chartcheck.Flux && (byCommit || byDigest) && len(e.Release.GitOps.Chart.ValuesFiles) == 0 {
@@ -43,8 +39,9 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 		return nil, err
 	}
 	for _, u := range r.Check.Applied(*rendered) {
-		for _, p := range objectcheck.Check(ctx, u, r.Check.ObjectTarget()) {
-			if !strings.Contains(values.StringAt(u.Object, p.Path...), revisionSuffix[:2]) {
+		target := r.Check.ObjectTarget()
+		for _, p := range slices.Concat(objectcheck.Check(ctx, u, target), objectcheck.Kubelet(u, target)) {
+			if !strings.Contains(values.StringAt(u.Object, p.Path...), lint.VersionSuffix[:2]) {
 				continue
 			}
 			p.Note = "with reconcileStrategy Revision, Flux appends +commit to the chart version"
@@ -52,7 +49,7 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 				p = p.Warn("Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on")
 			}
 			f := r.Check.FaultOf(u, p, *rendered)
-			f.Field, f.Remedy = r.Check.Fields.Chart, `the template needs | replace "+" "_"`
+			f.Field, f.Remedy = r.Check.Fields.Chart, suffixRemedy(p.Path)
 			return []finding.Fault{f}, nil
 		}
 	}
@@ -61,22 +58,20 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 
 // withSuffix returns the chart with Flux's version, or nil if every use of the version replaces the plus sign.
 func withSuffix(c *chart.Chart) *chart.Chart {
-	files := c.Files()
-	if !slices.ContainsFunc(files, func(f chart.File) bool {
+	if !slices.ContainsFunc(c.Files(), func(f chart.File) bool {
 		return !strings.HasSuffix(f.Name, "NOTES.txt") && slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
 			return bytes.Contains(line, []byte(".Chart.Version")) && !bytes.Contains(line, []byte(`replace "+"`))
 		})
 	}) {
 		return nil
 	}
-	for i, f := range files {
-		if f.Name == "Chart.yaml" {
-			files[i].Data = gitops.WithBuildMetadata(f.Data, c.Ref.Version, revisionSuffix)
-		}
+	return lint.WithVersionSuffix(c)
+}
+
+// suffixRemedy keeps the suffix only in labels and annotations. An image with it does not exist, and a name may have no "_".
+func suffixRemedy(at values.Path) string {
+	if slices.Contains(at, "labels") || slices.Contains(at, "matchLabels") || slices.Contains(at, "annotations") {
+		return `the template needs | replace "+" "_"`
 	}
-	suffixed, err := chart.FromFiles(files, chart.DefaultLimits())
-	if err != nil {
-		return nil
-	}
-	return suffixed
+	return `the template needs the version without it: {{ splitList "+" .Chart.Version | first }}`
 }

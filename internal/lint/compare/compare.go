@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/parallel"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
 // Revision is one state of a repository, with the options to check it.
@@ -23,6 +24,8 @@ type Revision struct {
 	Assembler Assembler
 	// CRDs are known to every cluster, in addition to those that it applies.
 	CRDs []*unstructured.Unstructured
+	// Checkout returns what Git and the pipeline say about the branches. It is set for the new revision of a change.
+	Checkout func() remote.Checkout
 
 	fleet      Fleet
 	signatures *memo.Map[*lint.Entry, signature]
@@ -74,8 +77,18 @@ type Change struct {
 
 // Run checks what differs between two revisions. A cluster that a changed input reaches is checked whole on both sides.
 func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
+	c, err := runDeployed(ctx, base, head)
+	if err != nil || len(c.unbumped) == 0 {
+		return c, err
+	}
+	c.Pending, err = checkWithSteps(ctx, base.opened(), head.opened(), c.unbumped.clusters())
+	return c, err
+}
+
+// runDeployed is Run without the Pending comparison.
+func runDeployed(ctx context.Context, base, head Revision) (*Comparison, error) {
 	stale, deployed := unbumped{}, head
-	deployed.Options.ChartFiles = stale.chartFiles(base.Snapshot.Files)
+	deployed.Options.ChartFiles = stale.chartFiles(base)
 	before, after := base.opened(), deployed.opened()
 	reached, err := reachedClusters(ctx, before, after)
 	if err != nil {
@@ -83,12 +96,11 @@ func Run(ctx context.Context, base, head Revision) (*Comparison, error) {
 	}
 	stale.add(before, after)
 	c, err := checkWithSteps(ctx, before, after, reached)
-	if err != nil || len(stale) == 0 {
-		return c, err
+	if err != nil {
+		return nil, err
 	}
 	c.unbumped = stale
-	c.Pending, err = checkWithSteps(ctx, base.opened(), head.opened(), stale.clusters())
-	return c, err
+	return c, nil
 }
 
 func checkWithSteps(ctx context.Context, base, head Revision, reached map[string]bool) (*Comparison, error) {

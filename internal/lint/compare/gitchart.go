@@ -1,15 +1,12 @@
 package compare
 
 import (
-	"cmp"
 	"context"
 	"io/fs"
 	"reflect"
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -29,34 +26,30 @@ type unbumped map[releaseName]bool
 func (u unbumped) add(base, head Revision) {
 	before := map[releaseName]*lint.Entry{}
 	for _, e := range base.fleet.Result().Entries {
-		if packagedByVersion(base.Snapshot, e) != nil {
+		if packagedByVersion(e) != nil {
 			before[releaseNameOf(e)] = e
 		}
 	}
 	for _, e := range head.fleet.Result().Entries {
-		template := packagedByVersion(head.Snapshot, e)
+		template := packagedByVersion(e)
 		if template == nil || before[releaseNameOf(e)] == nil {
 			continue
 		}
 		old := before[releaseNameOf(e)]
 		from, to := old.Release.Chart, e.Release.Chart
-		if from.Digest != to.Digest && from.Ref == to.Ref && reflect.DeepEqual(template, packagedByVersion(base.Snapshot, old)) {
+		if from.Digest != to.Digest && from.Ref == to.Ref && reflect.DeepEqual(template, packagedByVersion(old)) {
 			u[releaseNameOf(e)] = true
 		}
 	}
 }
 
 // packagedByVersion returns the spec of a release's HelmChart if that packages a chart of this repository only for a new version.
-func packagedByVersion(snapshot *repo.Snapshot, e *lint.Entry) any {
+func packagedByVersion(e *lint.Entry) any {
 	r := e.Release
 	if r == nil || r.Applier != chartcheck.Flux || r.Chart == nil || r.GitOps.Chart.Files == nil || r.GitOps.Chart.Label != nil {
 		return nil
 	}
-	template := values.At(e.Object.Object, "spec", "chart", "spec")
-	if ref := values.At(e.Object.Object, "spec", "chartRef"); values.StringAt(ref, "kind") == "HelmChart" {
-		namespace := cmp.Or(values.StringAt(ref, "namespace"), e.Object.GetNamespace())
-		template = snapshot.Cluster(e.Cluster).Resource(flux.GroupSource, "HelmChart", namespace, values.StringAt(ref, "name"))["spec"]
-	}
+	template := e.HelmChartSpec()
 	if strategy := values.StringAt(template, "reconcileStrategy"); strategy != "" && strategy != "ChartVersion" {
 		return nil
 	}
@@ -72,12 +65,15 @@ func (u unbumped) clusters() map[string]bool {
 }
 
 // chartFiles returns a function for lint.Options.ChartFiles.
-func (u unbumped) chartFiles(old fs.FS) func(*lint.Entry) fs.FS {
+func (u unbumped) chartFiles(base Revision) func(*lint.Entry) fs.FS {
 	return func(e *lint.Entry) fs.FS {
-		if u[releaseNameOf(e)] {
-			return old
+		if !u[releaseNameOf(e)] {
+			return nil
 		}
-		return nil
+		if base.Options.ChartFiles != nil && base.Options.ChartFiles(e) != nil {
+			return base.Options.ChartFiles(e)
+		}
+		return base.Snapshot.Files
 	}
 }
 

@@ -3,26 +3,22 @@ package compare
 import (
 	"bytes"
 	"context"
+	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // WithCommitInVersion returns the objects of a release once Flux has appended a commit to the version of its chart. It is nil if no
 // template reads the version, or if that render fails.
 func (r *ReleaseNode) WithCommitInVersion(ctx context.Context) []*Node {
-	files := slices.Clone(r.Chart.Files())
-	if !slices.ContainsFunc(files, func(f chart.File) bool { return bytes.Contains(f.Data, []byte("Chart.Version")) }) {
+	if !r.chartMentions("Chart.Version") {
 		return nil
 	}
-	for i, f := range files {
-		if f.Name == "Chart.yaml" {
-			files[i].Data = gitops.WithBuildMetadata(f.Data, r.Chart.Ref.Version, "+0123456789ab")
-		}
-	}
-	suffixed, err := chart.FromFiles(files, chart.DefaultLimits())
-	if err != nil {
+	suffixed := lint.WithVersionSuffix(r.Chart)
+	if suffixed == nil {
 		return nil
 	}
 	rendered, err := r.Rerender(ctx, suffixed, r.Effective)
@@ -30,4 +26,23 @@ func (r *ReleaseNode) WithCommitInVersion(ctx context.Context) []*Node {
 		return nil
 	}
 	return r.nodesOf(rendered)
+}
+
+// TryUpgrade returns why a release that renders as an install does not render as an upgrade with the same inputs, or nil.
+func (r *ReleaseNode) TryUpgrade(ctx context.Context) error {
+	packsSubchart := slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool { return path.Ext(f.Name) == ".tgz" })
+	if !packsSubchart && !r.chartMentions("IsUpgrade", "IsInstall", "Release.Revision") {
+		return nil
+	}
+	next := *r.Release // The entry keeps its own.
+	next.Check.Moment = chartcheck.Moment{Revision: 2, Live: r.LiveObjects()}
+	_, err := next.Rerender(ctx, r.Chart, r.Effective)
+	return err
+}
+
+// chartMentions reports whether a file of the chart has one of some texts.
+func (r *ReleaseNode) chartMentions(texts ...string) bool {
+	return slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool {
+		return slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(f.Data, []byte(text)) })
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
 
@@ -30,6 +32,8 @@ type Revision interface {
 	Branch() string
 	// Gaps returns what cannot be compared with the work tree, as far as it was read.
 	Gaps() []uncloned.Gap
+	// BeforeEdits yields the commit before each edit of a folder, the newest first, with its text of a file in that folder.
+	BeforeEdits(ctx context.Context, folder, file string) iter.Seq2[string, []byte]
 }
 
 // assembler gives a comparison the functions of package fleet.
@@ -106,7 +110,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	base.Snapshot.ShareSecrets(head.Snapshot)
 	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
 	defer func() { err = errors.Join(err, earlier.close()) }()
-	comparison, err := changechecks.Run(ctx, base, head, earlier.revisions(ctx))
+	comparison, err := changechecks.Run(ctx, base, head, earlier.revisions(ctx), earlier.charts(ctx))
 	if err != nil {
 		return err
 	}
@@ -125,6 +129,8 @@ func (w *Workspace) loadRevisions(ctx context.Context, files fs.FS, paths []stri
 		return base, head, err
 	}
 	head.CRDs, head.Assembler = w.crds, assembler{}
+	location := head.Snapshot.Location
+	head.Checkout = sync.OnceValue(func() remote.Checkout { return w.repositories(location).Own })
 	if base, err = w.loadBase(ctx, files, head.Snapshot.Location, paths); err != nil {
 		return base, head, fmt.Errorf("--base: %w", err)
 	}

@@ -9,13 +9,20 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"sync"
+
+	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // maxHistory is how many commits before the base are tried.
 const maxHistory = 20
+
+// shortCommit is how many digits of a commit a message shows.
+const shortCommit = 8
 
 // history reads the first parents of the base.
 type history struct {
@@ -34,17 +41,59 @@ func (h *history) revisions(ctx context.Context) iter.Seq2[string, compare.Revis
 			return
 		}
 		for back := 1; back <= maxHistory; back++ {
-			files, err := h.w.MergeBase(ctx, h.location.Root, fmt.Sprintf("%s~%d", h.base.ID(), back), h.w.openRoot(h.location.Root))
-			if err != nil {
-				return
-			}
-			h.opened = append(h.opened, files)
-			revision, err := h.w.loadBase(ctx, files, h.location, h.paths)
-			if err != nil || len(files.Gaps()) > 0 || !yield(files.ID()[:8], revision) {
+			name, revision, ok := h.load(ctx, fmt.Sprintf("%s~%d", h.base.ID(), back))
+			if !ok || !yield(name, revision) {
 				return
 			}
 		}
 	}
+}
+
+// load returns a commit with its short name, or false if it cannot be read whole.
+func (h *history) load(ctx context.Context, commit string) (string, compare.Revision, bool) {
+	files, err := h.w.MergeBase(ctx, h.location.Root, commit, h.w.openRoot(h.location.Root))
+	if err != nil {
+		return "", compare.Revision{}, false
+	}
+	h.opened = append(h.opened, files)
+	revision, err := h.w.loadBase(ctx, files, h.location, h.paths)
+	return files.ID()[:shortCommit], revision, err == nil && len(files.Gaps()) == 0
+}
+
+// charts asks Git only about the folders that it is called with, and loads a commit only on request.
+func (h *history) charts(ctx context.Context) compare.ChartHistory {
+	var found memo.Map[string, []compare.Commit]
+	return func(folder string) []compare.Commit {
+		return found.Get(folder, func() []compare.Commit { return h.unbumpedEdits(ctx, folder) })
+	}
+}
+
+func (h *history) unbumpedEdits(ctx context.Context, folder string) []compare.Commit {
+	if h.base == nil {
+		return nil
+	}
+	const chartFile = "Chart.yaml"
+	current, _ := fs.ReadFile(h.base, path.Join(folder, chartFile)) // The base has loaded the chart.
+	var out []compare.Commit
+	for commit, text := range h.base.BeforeEdits(ctx, folder, chartFile) {
+		if len(out) == maxHistory || chartVersion(text) != chartVersion(current) {
+			break
+		}
+		out = append(out, compare.Commit{Name: commit[:shortCommit], Load: sync.OnceValues(func() (compare.Revision, bool) {
+			_, revision, ok := h.load(ctx, commit)
+			return revision, ok
+		})})
+	}
+	return out
+}
+
+// chartVersion is empty for a Chart.yaml that cannot be read.
+func chartVersion(text []byte) string {
+	var metadata struct {
+		Version string `json:"version"`
+	}
+	_ = yaml.Unmarshal(text, &metadata)
+	return metadata.Version
 }
 
 func (h *history) close() (err error) {

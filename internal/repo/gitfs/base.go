@@ -26,6 +26,7 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
+	f.dir = dir
 	f.branch = branchOf(ctx, dir, revision)
 	f.omit(staged.omitted)
 	f.findSubmoduleGaps(ctx, dir, staged.submodules)

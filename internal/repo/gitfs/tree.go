@@ -26,6 +26,7 @@ type FS struct {
 	submodules map[string]string
 
 	// The others are set by OpenBase. Pointers has the names of the files in Git LFS that were read and are not available.
+	dir      string
 	branch   string
 	gaps     []uncloned.Gap
 	pointers sync.Map

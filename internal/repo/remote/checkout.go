@@ -19,10 +19,15 @@ type Checkout struct {
 	URLs []string
 	// Branches are those that its files stand for, besides main and master.
 	Branches []string
+	// Targets are those of the Branches that changes are merged into, as far as they are known.
+	Targets []string
 	// Sparse says that Git leaves some files out.
 	Sparse bool
 	// Reftable says that Git keeps the refs in a binary format, so that Describe found no Branches.
 	Reftable bool
+
+	// refs is the directory of Git that has the tags. It may be nil.
+	refs fs.FS
 }
 
 // Describe reads the remotes and branches of the checkout at dir, which may be a linked work tree or a submodule.
@@ -36,6 +41,7 @@ func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
 	config := readText(common, "config") + "\n" + readText(own, "config.worktree")
 	out := Checkout{
 		Files: files, URLs: settings(config, "remote", "url"), Sparse: slices.Contains(settings(config, "core", "sparseCheckout"), "true"),
+		refs: common,
 	}
 	head := readText(own, "HEAD")
 	if head != "" {
@@ -51,6 +57,7 @@ func Describe(dir string, files fs.FS, open func(dir string) fs.FS) Checkout {
 	}
 	if branch, found := strings.CutPrefix(readText(common, "refs/remotes/origin/HEAD"), "ref: refs/remotes/origin/"); found {
 		out.Branches = append(out.Branches, branch)
+		out.Targets = append(out.Targets, branch)
 	}
 	return out
 }
@@ -63,11 +70,42 @@ func (c *Checkout) isOf(url string) bool {
 // follows reports whether the work tree stands for a ref. Without a history it stands for whatever may be a branch.
 func (c *Checkout) follows(ref string) bool {
 	branch := strings.TrimPrefix(ref, BranchPrefix)
-	if slices.Contains([]string{"", "HEAD", "main", "master"}, branch) || slices.Contains(c.Branches, branch) {
+	if isUsualDefault(branch) || slices.Contains(c.Branches, branch) {
 		return true
 	}
 	_, notVersion := semver.NewConstraint(ref)
 	return c.Dir == "" && notVersion != nil && !IsCommit(ref) && !strings.HasPrefix(branch, "refs/")
+}
+
+func isUsualDefault(branch string) bool {
+	return slices.Contains([]string{"", "HEAD", "main", "master"}, branch)
+}
+
+// LeavesFor returns the branch that a source follows after a change of its ref, if that is a branch which changes are not merged into.
+// It is empty for a tag, a commit and a version range, and for what may be a return to a default branch that is not known.
+func (c *Checkout) LeavesFor(before, after string) string {
+	isTarget := func(branch string) bool { return isUsualDefault(branch) || slices.Contains(c.Targets, branch) }
+	old := strings.TrimPrefix(before, BranchPrefix)
+	branch, certain := strings.CutPrefix(after, BranchPrefix)
+	if branch == old || isTarget(branch) || (!certain && c.mayBeTag(after)) {
+		return ""
+	}
+	if isTarget(old) || len(c.Targets) > 0 || strings.Contains(branch, "/") {
+		return branch
+	}
+	return ""
+}
+
+var versionInName = regexp.MustCompile(`\d\.\d`)
+
+// mayBeTag reports whether a name may stand for something else than a branch. Pipelines often fetch no tags, so the form counts too.
+func (c *Checkout) mayBeTag(ref string) bool {
+	_, notVersion := semver.NewConstraint(ref)
+	if notVersion == nil || IsCommit(ref) || versionInName.MatchString(ref) || strings.HasPrefix(ref, "refs/tags/") {
+		return true
+	}
+	tag := "refs/tags/" + ref
+	return c.refs != nil && (readText(c.refs, tag) != "" || slices.Contains(strings.Fields(readText(c.refs, "packed-refs")), tag))
 }
 
 // IsCommit reports whether a ref looks like a commit hash, whole or abbreviated.
