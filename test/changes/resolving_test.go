@@ -69,8 +69,11 @@ func (s resolvingScene) files(provided, needed string) Files {
 	return Manifests(files)
 }
 
-// unresolved matches the findings that say that a reference does not resolve, or that its user is deleted with its provider.
-var unresolved = regexp.MustCompile(`(?m): (error|warning): .*\[(ReferenceMissing|DependencyMissing|NamespaceMissing|ProjectViolated|CRDMissing)\]$`)
+// unresolved matches the findings that say that a reference does not resolve.
+var unresolved = regexp.MustCompile(`(?m): (error|warning): .*\[(ReferenceMissing|DependencyMissing|NamespaceMissing)\]$`)
+
+// takesAlong matches the deletion of a Namespace or a CRD, which deletes the user too.
+var takesAlong = regexp.MustCompile(`(?m): error: .* is deleted with every.*$`)
 
 // A reference that resolved in the base, and no longer does, is reported. One that follows its provider is not.
 func TestWhatStopsResolvingIsReported(t *testing.T) {
@@ -97,7 +100,12 @@ func TestWhatStopsResolvingIsReported(t *testing.T) {
 					}
 					out, _ := Run(t, s.files(provided, needed).Write(t), "validate")
 					found := strings.Join(unresolved.FindAllString(out, -1), "\n")
-					if s.provision = (provision{}); needed == provided && found != "" || needed != provided && !strings.Contains(found, s.name) {
+					right := found == ""
+					if needed != provided {
+						right = strings.Contains(found+takesAlong.FindString(out), s.name)
+					}
+					if !right {
+						s.provision = provision{} // The name of the test tells it.
 						t.Errorf("seed %d, %s, %+v:\n%s", seed, edit, s, out)
 					}
 				}

@@ -93,9 +93,10 @@ func (a absence) wasOnlyUsed() bool {
 	if !old.mayBeMade() && !old.namedAfterOperated() {
 		return false
 	}
-	return old.Generates(a.need.ID) || slices.ContainsFunc(old.index.Find(a.need.ID), func(p references.Provided) bool {
+	return slices.ContainsFunc(old.index.In(a.need.GroupKind, a.need.Namespace), func(p references.Provided) bool {
 		empty := p.Itself && references.IsData(p.Kind) && p.Keys == nil
-		return !empty && !p.Pattern()
+		// Kustomize may have given it a prefix, a suffix or a hash.
+		return !empty && strings.Contains(p.Name, a.need.Name) && !a.index.Has(p.ID)
 	})
 }
 

@@ -82,11 +82,12 @@ func (g *Gap) MayProvide(id object.ID) bool {
 // NamedFor reports whether some words, which describe manifests that are not known, hint at the name, namespace or kind of an object.
 func NamedFor(description string, id object.ID) bool {
 	const shortestKind = 4
+	kind := strings.ToLower(strings.TrimSuffix(id.Kind, "Map"))
 	wanted := slices.Concat(NewName(id.Name).Words, NewName(id.Namespace).Words)
 	words := strings.FieldsFunc(strings.ToLower(description), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	return slices.ContainsFunc(words, func(word string) bool {
 		singular := strings.TrimSuffix(word, "s")
-		namesKind := len(singular) >= shortestKind && strings.Contains(strings.ToLower(id.Kind), singular)
+		namesKind := len(singular) >= shortestKind && strings.HasSuffix(kind, singular)
 		return namesKind || slices.Contains(wanted, word)
 	})
 }

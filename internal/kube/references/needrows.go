@@ -25,6 +25,7 @@ const (
 
 	certificate    = "Certificate.cert-manager.io"
 	externalSecret = "ExternalSecret.external-secrets.io"
+	appProject     = "AppProject.argoproj.io"
 	postgres       = "Cluster.postgresql.cnpg.io"
 )
 
@@ -114,6 +115,9 @@ func weakRows() []needRow {
 		{from: ingress + " " + gateway, at: "metadata.annotations", to: "ClusterIssuer.cert-manager.io", name: "[cert-manager.io/cluster-issuer]", effect: NoCertificate},
 		{from: "IngressRoute.traefik.io", at: "spec.routes[].middlewares[]", to: "Middleware.traefik.io", namespace: "namespace", effect: NotServed},
 		{from: "Issuer.cert-manager.io", at: "spec.ca", to: secret, name: "secretName", effect: NotReady},
+
+		{from: "Application.argoproj.io", at: "spec", to: appProject, name: "project", effect: NotReady},
+		{from: "ApplicationSet.argoproj.io", at: "spec.template.spec", to: appProject, name: "project", effect: NotReady},
 
 		{from: clients, at: "spec.secretRef", to: secret, effect: NotReady},
 		{from: clients, at: "spec.certSecretRef", to: secret, effect: NotReady},

@@ -18,6 +18,7 @@ func kubernetesRows() []Provider {
 	return []Provider{
 		{Kind: "Namespace", Name: "default kube-system kube-public kube-node-lease flux-system argocd openshift openshift-*"},
 		{Kind: account, Name: "default"},
+		{Kind: appProject, Name: "default"},
 		{Kind: configMap, Name: "kube-root-ca.crt", Keys: []string{"ca.crt"}},
 		{Kind: configMap, Name: "openshift-service-ca.crt istio-ca-root-cert"},
 		{Kind: configMap, Name: "coredns kube-proxy kubeadm-config extension-apiserver-authentication", Namespace: "kube-system"},

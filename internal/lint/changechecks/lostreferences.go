@@ -85,6 +85,26 @@ func (p *placeChange) lostInputs(n *compare.Node) []breakage {
 	return out
 }
 
+// lostDefinition returns the problem of a custom resource whose CRD leaves the files and stays in the cluster. A CRD that is deleted is
+// reported as a loss of data.
+func (p *placeChange) lostDefinition(c *compare.Comparison, n *compare.Node) []breakage {
+	if !references.IsCustom(n.ID.GroupKind) {
+		return nil
+	}
+	id := references.Definition(n.ID.GroupKind)
+	cause := p.loser(id)
+	if cause == nil || cause.After != nil || cause.Before.Deletion() != nil || !cause.Before.Known() {
+		return nil
+	}
+	if unknownAddition(c, n) != "" || p.unchangedGaps.Hiding(id, 0) != nil || hasChangedGap(c) {
+		return nil
+	}
+	return []breakage{{user: n, cause: cause, Problem: crosscheck.Problem{
+		Code: finding.ReferenceMissing, Path: values.Path{"kind"}, Subject: id.String(), Rule: "then has no CRD, so it cannot be applied",
+		Remedy: "keep the CRD, or also remove its resources",
+	}}}
+}
+
 // retargetedInputs reports the inputs that resolved, and that the change points at a missing object.
 func (p *placeChange) retargetedInputs(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding

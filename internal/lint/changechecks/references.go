@@ -45,7 +45,7 @@ func brokenReferences(ctx context.Context, c *compare.Comparison) []Finding {
 	for _, p := range changedPlaces(ctx, c) {
 		out = slices.Concat(out, p.writtenReferences(ctx, c), p.retargetedInputs(ctx, c), p.retargetedPorts(ctx, c), p.blockedRollouts(ctx, c))
 		for _, n := range p.nodes {
-			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostPods(n)) {
+			for _, b := range slices.Concat(p.newProblems(n), p.lostInputs(n), p.lostDefinition(c, n), p.lostPods(n)) {
 				key := topic{b.cause, b.Code, b.Subject}
 				if b.reportedAtItsValue(c) {
 					continue

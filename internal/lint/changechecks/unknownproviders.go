@@ -41,6 +41,10 @@ func reaches(g build.Gap, namespace string) bool {
 	return g.Owner == nil || (&references.Gap{Namespace: flux.TargetNamespace(g.Owner.Unstructured())}).Reaches(namespace)
 }
 
+func hasChangedGap(c *compare.Comparison) bool {
+	return slices.ContainsFunc(c.Head.Snapshot.Gaps(), func(g build.Gap) bool { return isChangedGap(c, g) })
+}
+
 // isChangedGap reports whether the change adds or edits what was not built, or breaks its build.
 func isChangedGap(c *compare.Comparison, g build.Gap) bool {
 	return !slices.ContainsFunc(c.Base.Snapshot.Gaps(), func(old build.Gap) bool {

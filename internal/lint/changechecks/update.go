@@ -113,7 +113,7 @@ func refusalsOf(ctx context.Context, n *compare.Node, catalog *definition.Catalo
 	}
 	out := between(asInstalled(n.Counterpart), nextRender(n))
 	for i := range out {
-		out[i].Unless = cmp.Or(out[i].Unless, unansweredLookup(n.Release))
+		out[i].Unless = cmp.Or(out[i].Unless, unansweredLookup(n.Release, n.Release.Counterpart))
 	}
 	for _, r := range between(n.Counterpart.Unstructured, nextRender(n)) {
 		if !slices.ContainsFunc(out, func(known hazard.Refusal) bool { return known.Field == r.Field }) {
