@@ -71,7 +71,7 @@ kubectl -n gitlab get gitlabcore older -o yaml >"$state/older.yaml"
 show portcullis upgrade plan -f "$state/older.yaml" --to 10.5.0
 show kubectl -n gitlab patch gitlabcore older --type merge -p '{"spec":{"version":{"version":"10.5.0"}}}'
 past_first_hop() { [[ $(kubectl -n gitlab get gitlabcore older -o 'jsonpath={.status.upgrade.hop} {.status.version}') =~ ^2|10\.5\.0$ ]]; }
-wait_until 240 "the second hop" past_first_hop
+wait_until 240 "the second upgrade step" past_first_hop
 show portcullis status older -n gitlab
 watch_upgrade older 10.5.0 || fail "the upgrade did not reach chart 10.5.0"
 show kubectl -n gitlab delete gitlabcore older --timeout=90s

@@ -223,17 +223,17 @@ type Upgrade struct {
 	// version before. GitLab requires them complete, so leave it off except on development or test instances.
 	// +optional
 	SkipBatchedMigrationCheck bool `json:"skipBatchedMigrationCheck,omitempty"`
-	// SkipPreflight begins each hop without the read-only Job that checks the new image, PostgreSQL and Redis.
+	// SkipPreflight begins each upgrade step without the read-only Job that checks the new image, PostgreSQL and Redis.
 	// +optional
 	SkipPreflight bool `json:"skipPreflight,omitempty"`
-	// RequireApproval makes each hop wait until the annotation operator.gitlab.com/approve-upgrade names its chart version.
+	// RequireApproval makes each upgrade step wait until the annotation operator.gitlab.com/approve-upgrade names its chart version.
 	// +optional
 	RequireApproval bool `json:"requireApproval,omitempty"`
 	// ExternalGitalyKeptAhead declares that each Gitaly and Praefect outside the release is upgraded before this instance gets to
-	// a new minor. Without it, such a hop waits until the annotation operator.gitlab.com/approve-upgrade names its chart version.
+	// a new minor. Without it, such an upgrade waits until the annotation operator.gitlab.com/approve-upgrade names its chart version.
 	// +optional
 	ExternalGitalyKeptAhead bool `json:"externalGitalyKeptAhead,omitempty"`
-	// Window limits when a hop may begin. Absent means at any time.
+	// Window limits when an upgrade step may begin. Absent means at any time.
 	// +optional
 	Window *MaintenanceWindow `json:"window,omitempty"`
 	// Backup backs GitLab up before the upgrade.
@@ -263,7 +263,7 @@ type GitLabCoreStatus struct {
 	// Upgrade is the upgrade that is under way or waits to begin, absent at other times. The reconciler reads it back.
 	// +optional
 	Upgrade *UpgradeStatus `json:"upgrade,omitempty"`
-	// UpgradeHops are the hops of that upgrade, or of the last one, with the times of their steps.
+	// UpgradeHops lists the chart versions of the current or last upgrade, with the start and end of each phase.
 	// +listType=atomic
 	// +optional
 	UpgradeHops []UpgradeHop `json:"upgradeHops,omitempty"`

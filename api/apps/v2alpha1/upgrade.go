@@ -33,35 +33,35 @@ func (s UpgradeStep) Prepares() bool {
 
 // UpgradeStatus is how far an upgrade is. It goes through one chart version after the other.
 type UpgradeStatus struct {
-	// Version is the chart version that is being applied, or that waits in the steps Window, Preflight and Backup.
+	// Version is the chart version that is being applied, or that waits in the phases Window, Preflight and Backup.
 	Version string `json:"version"`
 	// GitLabVersion is the version of GitLab it deploys.
 	// +optional
 	GitLabVersion string `json:"gitlabVersion,omitempty"`
-	// Hop counts the chart versions of this upgrade, from 1.
+	// Hop is the number of the current upgrade step, from 1. Each chart version on the way to the target is one upgrade step.
 	Hop int32 `json:"hop"`
-	// Hops is how many there are.
+	// Hops is the number of upgrade steps.
 	Hops int32 `json:"hops"`
-	// Step is the one under way.
+	// Step is the current phase of the upgrade step.
 	Step UpgradeStep `json:"step"`
-	// StepStartedAt is when it began.
+	// StepStartedAt is when the phase began.
 	StepStartedAt metav1.Time `json:"stepStartedAt"`
-	// NextWindow is when the maintenance window opens next. It is absent while the window is open, and once the hop has begun.
+	// NextWindow is when the maintenance window opens next. It is absent while the window is open, and once the upgrade step has begun.
 	// +optional
 	NextWindow *metav1.Time `json:"nextWindow,omitempty"`
-	// ValuesHeld says that the values changed together with the version, so that they wait with it.
+	// ValuesHeld says that the values changed together with the version, so they are postponed until the upgrade begins.
 	// +optional
 	ValuesHeld bool `json:"valuesHeld,omitempty"`
 }
 
 // UpgradeHop is one chart version of an upgrade.
 type UpgradeHop struct {
-	// From is the chart version that the hop starts from.
+	// From is the chart version that the upgrade step starts from.
 	// +optional
 	From string `json:"from,omitempty"`
 	// Version is the chart version that it applies.
 	Version string `json:"version"`
-	// Steps are those that were started, in their order. A hop that is still to come has none.
+	// Steps lists the phases that were started, in order. It is empty until the upgrade step starts.
 	// +listType=atomic
 	// +optional
 	Steps []UpgradeStepRecord `json:"steps,omitempty"`
@@ -69,7 +69,7 @@ type UpgradeHop struct {
 
 // UpgradeStepRecord says when a step ran.
 type UpgradeStepRecord struct {
-	// Step is its name.
+	// Step is the name of the phase.
 	Step UpgradeStep `json:"step"`
 	// StartedAt is when it began.
 	StartedAt metav1.Time `json:"startedAt"`
@@ -81,7 +81,7 @@ type UpgradeStepRecord struct {
 	Warning string `json:"warning,omitempty"`
 }
 
-// MaintenanceWindow is a recurring period in which a hop of an upgrade may begin. A hop that has begun runs to its end.
+// MaintenanceWindow is a recurring period in which an upgrade step may begin. An upgrade step that has begun runs to its end.
 type MaintenanceWindow struct {
 	// Schedule says when the window opens, as a cron expression of five fields: "0 2 * * SAT". The weekday SAT#1 is the
 	// first Saturday of the month, and SAT#L the last.

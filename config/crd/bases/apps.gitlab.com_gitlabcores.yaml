@@ -661,11 +661,12 @@ spec:
                   externalGitalyKeptAhead:
                     description: |-
                       ExternalGitalyKeptAhead declares that each Gitaly and Praefect outside the release is upgraded before this instance gets to
-                      a new minor. Without it, such a hop waits until the annotation operator.gitlab.com/approve-upgrade names its chart version.
+                      a new minor. Without it, such an upgrade waits until the annotation operator.gitlab.com/approve-upgrade names its chart version.
                     type: boolean
                   requireApproval:
-                    description: RequireApproval makes each hop wait until the annotation
-                      operator.gitlab.com/approve-upgrade names its chart version.
+                    description: RequireApproval makes each upgrade step wait until
+                      the annotation operator.gitlab.com/approve-upgrade names its
+                      chart version.
                     type: boolean
                   skipBatchedMigrationCheck:
                     description: |-
@@ -673,12 +674,12 @@ spec:
                       version before. GitLab requires them complete, so leave it off except on development or test instances.
                     type: boolean
                   skipPreflight:
-                    description: SkipPreflight begins each hop without the read-only
-                      Job that checks the new image, PostgreSQL and Redis.
+                    description: SkipPreflight begins each upgrade step without the
+                      read-only Job that checks the new image, PostgreSQL and Redis.
                     type: boolean
                   window:
-                    description: Window limits when a hop may begin. Absent means
-                      at any time.
+                    description: Window limits when an upgrade step may begin. Absent
+                      means at any time.
                     properties:
                       duration:
                         description: 'Duration is how long it stays open, such as
@@ -1043,22 +1044,23 @@ spec:
                     description: GitLabVersion is the version of GitLab it deploys.
                     type: string
                   hop:
-                    description: Hop counts the chart versions of this upgrade, from
-                      1.
+                    description: Hop is the number of the current upgrade step, from
+                      1. Each chart version on the way to the target is one upgrade
+                      step.
                     format: int32
                     type: integer
                   hops:
-                    description: Hops is how many there are.
+                    description: Hops is the number of upgrade steps.
                     format: int32
                     type: integer
                   nextWindow:
                     description: NextWindow is when the maintenance window opens next.
-                      It is absent while the window is open, and once the hop has
-                      begun.
+                      It is absent while the window is open, and once the upgrade
+                      step has begun.
                     format: date-time
                     type: string
                   step:
-                    description: Step is the one under way.
+                    description: Step is the current phase of the upgrade step.
                     enum:
                     - PreMigrations
                     - Rollout
@@ -1070,16 +1072,16 @@ spec:
                     - Backup
                     type: string
                   stepStartedAt:
-                    description: StepStartedAt is when it began.
+                    description: StepStartedAt is when the phase began.
                     format: date-time
                     type: string
                   valuesHeld:
                     description: ValuesHeld says that the values changed together
-                      with the version, so that they wait with it.
+                      with the version, so they are postponed until the upgrade begins.
                     type: boolean
                   version:
                     description: Version is the chart version that is being applied,
-                      or that waits in the steps Window, Preflight and Backup.
+                      or that waits in the phases Window, Preflight and Backup.
                     type: string
                 required:
                 - hop
@@ -1089,17 +1091,18 @@ spec:
                 - version
                 type: object
               upgradeHops:
-                description: UpgradeHops are the hops of that upgrade, or of the last
-                  one, with the times of their steps.
+                description: UpgradeHops lists the chart versions of the current or
+                  last upgrade, with the start and end of each phase.
                 items:
                   description: UpgradeHop is one chart version of an upgrade.
                   properties:
                     from:
-                      description: From is the chart version that the hop starts from.
+                      description: From is the chart version that the upgrade step
+                        starts from.
                       type: string
                     steps:
-                      description: Steps are those that were started, in their order.
-                        A hop that is still to come has none.
+                      description: Steps lists the phases that were started, in order.
+                        It is empty until the upgrade step starts.
                       items:
                         description: UpgradeStepRecord says when a step ran.
                         properties:
@@ -1112,7 +1115,7 @@ spec:
                             format: date-time
                             type: string
                           step:
-                            description: Step is its name.
+                            description: Step is the name of the phase.
                             enum:
                             - PreMigrations
                             - Rollout

@@ -161,7 +161,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		Expect(a.warnings).To(ContainElement(And(
 			ContainSubstring(a.core(ctx).Status.Upgrade.NextWindow.UTC().Format(time.RFC3339)), ContainSubstring("set spec.version to 10.2.1"))))
 		Expect(a.status(ctx).Text(time.Now())).To(ContainSubstring("ValuesHeld\n  Cause:"))
-		a.follow(ctx, "upgrade.md", "While a hop waits")
+		a.follow(ctx, "upgrade.md", "While an upgrade waits")
 		a.isReady(ctx)
 		Expect(a.warnings).NotTo(ContainElement(HavePrefix("ChangePostponed")))
 		Expect(a.run(ctx, "kubectl -n gitlab get configmap gitlab-webservice -o yaml")).To(ContainSubstring("standby.example.com"))
@@ -219,12 +219,12 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		a.down = "-webservice"
 		a.patch(ctx, "spec: {chart: {values: {global: {extraEnv: {NEW: x}}}}}")
 		a.patch(ctx, "spec: {version: {version: 10.2.1}}")
-		a.follow(ctx, "upgrade.md", "Approve a hop, or upgrade now", "10.4.1", "10.2.1")
+		a.follow(ctx, "upgrade.md", "Approve an upgrade, or upgrade now", "10.4.1", "10.2.1")
 		a.says(ctx, v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonInstanceUnhealthy)
 		a.follow(ctx, "upgrade.md", "Health gates", "10.4.1", "10.2.1")
 		a.patch(ctx, "spec: {version: {version: 10.2.4}}")
 		Expect(a.core(ctx).Status.RanVersion()).To(Equal("10.2.1"))
-		a.follow(ctx, "upgrade.md", "A patch during a hop", "10.4.2", "10.2.4")
+		a.follow(ctx, "upgrade.md", "A patch during an upgrade", "10.4.2", "10.2.4")
 		a.down = ""
 		a.settle(ctx)
 		Expect(a.core(ctx).Status.Version).To(Equal("10.2.4"))
