@@ -67,7 +67,7 @@ func checkGateway(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	}
 	applied, err := s.applied(ctx)
 	if err != nil {
-		return s.notRead(err, "the live objects could not be read, so a deleted Gateway is not looked for"), nil
+		return s.notRead(err, "the live objects could not be read, so the deletion of a Gateway is not checked"), nil
 	}
 	found := s.plan.PrunedGatewayFaults(ctx, s.Facts, named, applied)
 	if len(found) > 0 && s.request.Baseline == nil {

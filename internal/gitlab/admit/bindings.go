@@ -18,7 +18,7 @@ func checkBindings(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	history, _ := s.record(ctx) // checkDatabase reports a record that cannot be read.
 	recorded, err := s.baseline.Bindings(ctx, &s.plan, history)
 	if err != nil {
-		return s.notRead(err, "the live objects could not be read, so the places of the data are not compared"), nil
+		return s.notRead(err, "the live objects could not be read, so changes to databases, stores and keys are not checked"), nil
 	}
 	next, known := s.plan.Bindings(), len(recorded.Places) > 0
 	changes := binding.Compare(recorded, next)

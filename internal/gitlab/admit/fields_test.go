@@ -88,7 +88,7 @@ func TestAnObjectThatIsTooLarge(t *testing.T) {
 	sized := func(bytes int) *unstructured.Unstructured {
 		return object(t, good+"  chart: {values: {gitlab: {webservice: {annotations: {a: "+strings.Repeat("x", bytes)+"}}}}}\n", "status: {version: 10.4.1, conditions: []}\n")
 	}
-	const large = ": has 1.3 MiB, and at most 1 MiB is accepted: move values into ConfigMaps named in spec.chart.valuesFrom"
+	const large = ": is too large (1.3 MiB; the limit is 1 MiB): move values into ConfigMaps named in spec.chart.valuesFrom"
 	cases := map[string]struct {
 		next, stored *unstructured.Unstructured
 		want         []string

@@ -39,7 +39,7 @@ func checkHandOver(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if errors.Is(err, fs.ErrPermission) {
 		return []finding.Fault{{
 			Severity: finding.Warning, Code: finding.NotCompared, Field: field,
-			Message: "the operator may not list HelmReleases, so it is not known whether Flux still manages the release",
+			Message: "the operator is not allowed to list HelmReleases, so it cannot tell whether Flux still manages the release",
 		}}, nil
 	}
 	if err != nil {

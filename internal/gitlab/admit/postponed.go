@@ -36,7 +36,7 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 func postponement(stored, next *v2alpha1.GitLabCore, target string) (until, remedy string) {
 	status := &stored.Status
 	if keys := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent); keys != nil && keys.Reason == v2alpha1.ReasonSecretLost {
-		return "the lost keys are back", "see the condition KeysPresent"
+		return "the lost keys are restored", "see the condition KeysPresent"
 	}
 	if !decision.Cancelable(status) || target == status.Version {
 		return "", ""
@@ -52,7 +52,7 @@ func postponement(stored, next *v2alpha1.GitLabCore, target string) (until, reme
 	case !newVersion && !decision.ValuesPostponed(status):
 		return "", ""
 	case !newVersion && decision.HeldValues(status) != nil:
-		return "the requested version can be deployed, which the condition Upgradeable reports", remedy
+		return "the requested version can be deployed (see the condition Upgradeable)", remedy
 	case upgrade.Window != nil && hop != nil && hop.NextWindow != nil && apiequality.Semantic.DeepEqual(stored.Spec.Upgrade, next.Spec.Upgrade):
 		begins += ", in the maintenance window at " + hop.NextWindow.UTC().Format(time.RFC3339)
 	case upgrade.Window != nil:

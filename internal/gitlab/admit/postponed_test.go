@@ -42,11 +42,11 @@ func TestWhatAnEditWaitsFor(t *testing.T) {
 		},
 		"the version is rejected": {
 			before: "10.4.0", after: "10.4.0", condition: progress(v2alpha1.ReasonValuesHeld),
-			want: "the requested version can be deployed, which the condition Upgradeable reports",
+			want: "the requested version can be deployed (see the condition Upgradeable)",
 		},
 		"keys are lost": {
 			before: "10.3.0", after: "10.3.0", condition: metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Reason: v2alpha1.ReasonSecretLost},
-			want: "the lost keys are back",
+			want: "the lost keys are restored",
 		},
 	} {
 		stored := &v2alpha1.GitLabCore{}

@@ -25,7 +25,7 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 	}
 	notice := finding.Fault{
 		Severity: finding.Warning, Code: finding.ChartPending, Field: "spec.version",
-		Message: "not checked without the chart of this version: its schema, its render, the rendered objects, and what they change in a running instance",
+		Message: "the chart of this version is not available yet, so its schema, the rendered objects and their effect on the running instance are not checked",
 		Remedy:  "the operator checks these before it applies the version; to see the result first, repeat the dry run",
 	}
 	running := s.core().Status.RanVersion()
@@ -39,7 +39,7 @@ func (s *subject) checkWithoutChart(ctx context.Context, known finding.Verdict) 
 	}
 	switch {
 	case second.Plan.Rendered == nil:
-		notice.Message += fmt.Sprintf("; the running chart %s gave no render of the values either", running)
+		notice.Message += fmt.Sprintf("; the running chart %s did not render the values either", running)
 	case second.unread != nil || ctx.Err() != nil:
 		notice.Message += fmt.Sprintf("; the check against the running chart %s did not finish either", running)
 	default:

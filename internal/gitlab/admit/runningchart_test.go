@@ -48,8 +48,8 @@ func TestWhileAChartIsMissingTheRunningOneChecksTheValues(t *testing.T) {
 		// want are the findings beside those of the missing chart, and says is a part of the last of those.
 		want, says string
 	}{
-		"only the version changes": {old: spec("10.4.1", "{}"), status: ran, values: "{}", says: "in a running instance; the operator"},
-		"nothing runs":             {values: noVolume, says: "in a running instance; the operator"},
+		"only the version changes": {old: spec("10.4.1", "{}"), status: ran, values: "{}", says: "running instance are not checked; the operator"},
+		"nothing runs":             {values: noVolume, says: "running instance are not checked; the operator"},
 		"a harmless value":         {old: spec("10.4.1", "{}"), status: ran, values: "{global: {time_zone: UTC}}", says: instead},
 		"Gitaly loses its volume": {
 			old: spec("10.4.1", "{}"), status: ran, values: noVolume, says: instead,
@@ -64,7 +64,7 @@ func TestWhileAChartIsMissingTheRunningOneChecksTheValues(t *testing.T) {
 			want: "error spec.chart.values.global.ingress.class ObjectInvalid",
 		},
 		"a value that the newer chart may accept": {
-			old: spec("10.4.1", "{}"), status: ran, values: "{global: {hosts: {https: 'yes'}}}", says: "gave no render of the values either",
+			old: spec("10.4.1", "{}"), status: ran, values: "{global: {hosts: {https: 'yes'}}}", says: "did not render the values either",
 			want: "warning spec.chart.values.global.hosts.https SchemaViolation",
 		},
 		"the running chart is missing too": {
@@ -94,7 +94,7 @@ func TestWhileAChartIsMissingTheRunningOneChecksTheValues(t *testing.T) {
 			for _, f := range review.Verdict.Warnings() {
 				said.WriteString(f.Text() + "\n")
 			}
-			if !strings.Contains(said.String(), "not checked without the chart") || !strings.Contains(said.String(), c.says) {
+			if !strings.Contains(said.String(), "the chart of this version is not available yet") || !strings.Contains(said.String(), c.says) {
 				t.Errorf("the warnings do not say %q:\n%s", c.says, &said)
 			}
 		})

@@ -18,7 +18,7 @@ func checkServers(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	}
 	applied, err := s.applied(ctx)
 	if err != nil {
-		return s.notRead(err, "the live objects could not be read, so removed servers are not looked for"), nil
+		return s.notRead(err, "the live objects could not be read, so the removal of bundled servers is not checked"), nil
 	}
 	servers := s.plan.RemovedServers(applied.Objects)
 	if len(servers) == 0 {
@@ -28,7 +28,7 @@ func checkServers(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	if s.plan.ChangesMajor() {
 		before, err := s.placesBefore(ctx)
 		if err != nil {
-			return s.notRead(err, "the places of the data could not be read, so removed servers are not looked for"), nil
+			return s.notRead(err, "the record of GitLab's databases and stores could not be read, so the removal of bundled servers is not checked"), nil
 		}
 		removals = append(removals, binding.LeftTooLate(servers, binding.Compare(before, s.plan.Bindings()))...)
 	}

@@ -33,7 +33,7 @@ func (r *Reviewer) StagedVerdict(ctx context.Context, next, stored *unstructured
 		return verdict, err
 	}
 	faults := finding.Soften(slices.Clone(verdict.Faults),
-		finding.Because("the same commit may change what this depends on, so it is checked again when it is applied"),
+		finding.Because("the same commit may change a dependency, so this is checked again when it is applied"),
 		func(finding.Fault) bool { return true })
 	return finding.Verdict{Faults: faults}, nil
 }

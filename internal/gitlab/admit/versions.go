@@ -53,7 +53,7 @@ func readsVersion(core *v2alpha1.GitLabCore, name string) bool {
 // referencedVersion checks what a ConfigMap says to one GitLabCore. The values are left out: what is wrong with them is not for who
 // writes the ConfigMap to know.
 func (r *Reviewer) referencedVersion(core *v2alpha1.GitLabCore, data map[string]string) ([]finding.Fault, error) {
-	stays := finding.Because("the instance stays at its version meanwhile")
+	stays := finding.Because("the instance keeps its running version until this is fixed")
 	target, err := version.Resolve(core.Spec.Version, version.Referenced{Found: true, Data: data})
 	if unresolved, ok := errors.AsType[*version.ReferenceError](err); ok {
 		f := finding.Fault{Code: finding.VersionUnresolved, Message: unresolved.Text}

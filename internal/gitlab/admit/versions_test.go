@@ -34,16 +34,16 @@ func TestWhatAVersionInAConfigMapDoesToItsReaders(t *testing.T) {
 		"a downgrade":     {readers: []plan.Object{reader("gitlab", "gitlab")}, next: map[string]string{"gitlab": "10.3.0"}, want: []string{downgrade}},
 		"a downgrade to a version without a chart": {readers: []plan.Object{reader("gitlab", "gitlab")}, next: map[string]string{"gitlab": "10.1.0"}, want: []string{
 			"error data.gitlab: GitLabCore gitlab: cannot downgrade GitLab from chart 10.4.1 to 10.1.0; use 10.4.1 or later" + reset,
-			"warning data.gitlab: GitLabCore gitlab: chart gitlab 10.1.0 not found; available: 10.3.0, 10.4.1, 10.5.0; the instance stays at its version meanwhile"}},
+			"warning data.gitlab: GitLabCore gitlab: chart gitlab 10.1.0 not found; available: 10.3.0, 10.4.1, 10.5.0; the instance keeps its running version until this is fixed"}},
 		"a downgrade of another key, which was there before": {readers: []plan.Object{reader("gitlab", "gitlab")},
 			next: map[string]string{"gitlab": "10.3.0", "other": "1"}, stored: map[string]string{"gitlab": "10.3.0"}},
 		"a text that is no version": {readers: []plan.Object{reader("gitlab", "gitlab")}, next: map[string]string{"gitlab": "latest"}, want: []string{
 			"error data.gitlab: GitLabCore gitlab: key gitlab of ConfigMap versions must hold a semantic version such as 10.4.1"}},
 		"a key that goes": {readers: []plan.Object{reader("gitlab", "gitlab")}, stored: map[string]string{"gitlab": "10.4.1"}, want: []string{
-			"warning data.gitlab: GitLabCore gitlab: ConfigMap versions has no key gitlab to read the version from; the instance stays at its version meanwhile"}},
+			"warning data.gitlab: GitLabCore gitlab: ConfigMap versions has no key gitlab to read the version from; the instance keeps its running version until this is fixed"}},
 		"a minor in between without a chart": {
 			readers: []plan.Object{reader("gitlab", "gitlab", func(c *v2alpha1.GitLabCore) { c.Status.Version = "10.1.0" })}, next: map[string]string{"gitlab": "10.4.1"},
-			want: []string{"warning data.gitlab: GitLabCore gitlab: the upgrade from chart 10.1.0 to 10.4.1 goes through each minor, and there is no chart of 10.2; the instance stays at its version meanwhile"}},
+			want: []string{"warning data.gitlab: GitLabCore gitlab: the upgrade from chart 10.1.0 to 10.4.1 goes through each minor, and there is no chart of 10.2; the instance keeps its running version until this is fixed"}},
 		"a downgrade for one of two readers": {readers: []plan.Object{
 			reader("gitlab", "gitlab"), reader("second", "gitlab", func(c *v2alpha1.GitLabCore) { c.Status.Version = "10.3.0" }),
 		}, next: map[string]string{"gitlab": "10.3.0"}, want: []string{downgrade}},

@@ -31,7 +31,7 @@ func CopyNotApplied(k *Keys, e Ending) *metav1.Condition {
 	for _, s := range k.Secrets {
 		if s.Copied {
 			causes = append(causes, fmt.Sprintf("Secret %s is missing or has no keys, and the change to Secret %s is not applied yet. "+
-				"Restart no pod, and copy Secret %[2]s to the name %[1]s", s.Name, s.Copy))
+				"Do not restart any pod. Copy Secret %[2]s to the name %[1]s", s.Name, s.Copy))
 		}
 	}
 	return &metav1.Condition{

@@ -95,7 +95,7 @@ func (p preparation) unhealthy() string {
 		means = "a later patch" // Further changes of the values would wait too.
 	}
 	if !p.WorkloadsMissing {
-		message += fmt.Sprintf(". Repair it, for example with %s of chart %s", means, p.Core.Status.Version)
+		message += fmt.Sprintf(". Fix that first, for example with %s of chart %s", means, p.Core.Status.Version)
 	}
 	return message + ". To begin anyway: " + p.ignoreCommand(v2alpha1.UpgradePreflight)
 }
@@ -125,7 +125,7 @@ func (p preparation) holdAtGate() Action {
 	}
 	message := "it waits for the maintenance window at " + p.nextWindow.Format(time.RFC3339)
 	if backup, exists := p.jobOf(v2alpha1.UpgradeBackup); exists && backup.State == readiness.Complete {
-		message += "; the last window closed before the backup ended, so consider a longer one"
+		message += "; the last window closed before the backup ended, so consider a longer window"
 	}
 	if !p.healthy() {
 		message += "; it will not begin while " + p.describe(p.Unhealthy)
@@ -152,7 +152,7 @@ func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action
 	}
 	intro := fmt.Sprintf("the upgrade %s has changed nothing yet", FromTo(status.Version, p.hop.Version))
 	if action.Upgrade.ValuesHeld {
-		intro += ", and the changed values wait with it (" + applyFirst(p.Core) + ")"
+		intro += ", and the changed values are postponed until it begins (" + applyFirst(p.Core) + ")"
 	}
 	if p.starts() {
 		intro += fmt.Sprintf(" (chart %s starts first; if it does not start, set spec.version to it, with values that suit it)", status.Version)

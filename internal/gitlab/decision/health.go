@@ -75,5 +75,5 @@ func (d decider) blame(wayOn string) string {
 	if len(names) > maxBlamed {
 		names = append(names[:maxBlamed], "more")
 	}
-	return ". The cause may be what is not healthy: " + strings.Join(names, ", ") + ". Repair that, or " + wayOn
+	return ". Unhealthy workloads may be the cause: " + strings.Join(names, ", ") + ". Fix them, or " + wayOn
 }

@@ -42,7 +42,7 @@ func CheckMoves(core *v2alpha1.GitLabCore, moves []KeyMove) outcome.Outcome {
 		switch {
 		case !m.To.lost() || m.Accepted(core):
 		case m.To.Present:
-			causes = append(causes, fmt.Sprintf("Secret %s has other keys than Secret %s. Save %[1]s first, in case data needs its keys. "+
+			causes = append(causes, fmt.Sprintf("Secret %s has different keys from Secret %s. Save %[1]s first, in case data needs its keys. "+
 				"Then copy the keys of %[2]s into it", m.To.Name, m.From))
 		default:
 			causes = append(causes, fmt.Sprintf("Secret %s is missing or has no keys. Copy Secret %s to that name", m.To.Name, m.From))
@@ -52,5 +52,5 @@ func CheckMoves(core *v2alpha1.GitLabCore, moves []KeyMove) outcome.Outcome {
 		return outcome.Continue{}
 	}
 	return wait(v2alpha1.ReasonWaitingForSecrets, strings.Join(causes, ". ")+"; until then the change is not applied, and GitLab runs as before. "+
-		"To give up the stored data that depends on those keys, run: "+annotate(core, v2alpha1.AnnotationAcceptLostSecrets, strings.Join(entries, ",")))
+		"To discard the stored data that depends on those keys, run: "+annotate(core, v2alpha1.AnnotationAcceptLostSecrets, strings.Join(entries, ",")))
 }

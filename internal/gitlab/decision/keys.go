@@ -160,7 +160,7 @@ func (k Keys) describeLoss(since time.Time, missing []string, replaced []KeySecr
 		causes = append(causes, "Secret "+strings.Join(missing, ", ")+" is missing or has no keys")
 	}
 	for _, secret := range replaced {
-		cause := "Secret " + secret.Name + " has other keys than before"
+		cause := "Secret " + secret.Name + " has different keys than before"
 		if len(secret.LostFields) > 0 {
 			cause += " in " + finding.List(secret.LostFields, 3)
 		}
@@ -170,9 +170,9 @@ func (k Keys) describeLoss(since time.Time, missing []string, replaced []KeySecr
 	if k.Generator != "" {
 		accept = fmt.Sprintf("kubectl delete gitlabsecrets -n %s %s", k.Core.Namespace, k.Generator)
 	}
-	return strings.Join(causes, ". ") + ". Restart no pod, and restore the keys from a backup or a running pod; " +
-		"stored data depends on them, so no hook runs and no pod is replaced until they are back. " +
-		"If no data needs the earlier keys, or you give that data up, run: " + accept
+	return strings.Join(causes, ". ") + ". Do not restart any pod. Restore the keys from a backup or a running pod; " +
+		"stored data depends on them, so the operator runs no hook and replaces no pod until they are restored. " +
+		"If no data needs the earlier keys, or to discard that data, run: " + accept
 }
 
 // describeAcceptance advises deleting only a Secret without any value, which the chart's hook would leave empty.

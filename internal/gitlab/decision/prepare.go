@@ -84,7 +84,7 @@ func obstacleRemedy(job Job) string {
 	case job.ContainerStuck:
 		return "; check the image, its pull secrets and the pod's other settings"
 	}
-	return "; it goes on by itself once that cause is removed"
+	return "; the upgrade continues once you remove that cause"
 }
 
 // cannotStart is the failure of a Job with an obstacle. The state of a container changes with each of the kubelet's tries.
@@ -142,7 +142,7 @@ func (p preparation) decideBackup() Action {
 	if job.State == readiness.Failed && job.Evicted || retry && p.clear {
 		return p.deleteJob(job)
 	}
-	wayOn := "set spec.upgrade.backup.enabled to false to go on without a backup"
+	wayOn := "set spec.upgrade.backup.enabled to false to continue without a backup"
 	if len(p.unhealthyOf(repositories()...)) > 0 {
 		wayOn = "leave out the repositories with [--skip, repositories] in spec.upgrade.backup.extraArgs, or " + wayOn
 	}

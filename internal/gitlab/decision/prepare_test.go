@@ -40,13 +40,13 @@ func TestAHeldHopNamesAWayOnThatWorks(t *testing.T) {
 		observed      decision.Observation
 		says, without string
 	}{
-		"a backup without Gitaly":      {beforePatch(backup, "gitaly"), "Deployment gitaly. Repair that, or leave out the repositories", "LimitRange"},
-		"a backup without the toolbox": {beforePatch(backup, "toolbox"), "Deployment toolbox. Repair that, or set spec.upgrade.backup.enabled", "--skip"},
+		"a backup without Gitaly":      {beforePatch(backup, "gitaly"), "Deployment gitaly. Fix them, or leave out the repositories", "LimitRange"},
+		"a backup without the toolbox": {beforePatch(backup, "toolbox"), "Deployment toolbox. Fix them, or set spec.upgrade.backup.enabled", "--skip"},
 		"a backup of a sound instance": {beforePatch(backup), "kubectl delete job", "backup.enabled"},
-		"migrations without Sidekiq":   {beforePatch(pending, "sidekiq"), "Deployment sidekiq. Repair that, or set spec.upgrade.skipBatched", "backup"},
+		"migrations without Sidekiq":   {beforePatch(pending, "sidekiq"), "Deployment sidekiq. Fix them, or set spec.upgrade.skipBatched", "backup"},
 		"migrations that are at work":  {beforePatch(pending), "wait for them", "skipBatched"},
 		"a LimitRange":                 {limited, "LimitRange, or set spec.upgrade.skipPreflight", "pull secrets"},
-		"values that are applied":      {minor, "other values", "values wait"},
+		"values that are applied":      {minor, "other values", "values are postponed"},
 		"values that are held":         {held, "set spec.version to 10.4.0", "other values"},
 	} {
 		var message string

@@ -81,7 +81,7 @@ func (d decider) decideJob() Action {
 		}
 		action := d.action(Await)
 		action.Outcome = outcome.Refuse{
-			Reason: reason, Message: readiness.WithRerun(job.Message, d.Core.Namespace, job.Name) + "; a change of the spec tries again as well",
+			Reason: reason, Message: readiness.WithRerun(job.Message, d.Core.Namespace, job.Name) + "; changing the spec also runs it again",
 		}
 		return action
 	}

@@ -41,7 +41,7 @@ func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
 	}
 	if !setup.MayDumpDirectly && p.usesPooler() {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.BackupThroughPooler, fieldBackup,
-			"the database seems to be behind PgBouncer, through which the backup breaks the queries of other clients").Advise(upgrade.PoolerRemedy))
+			"the database seems to be behind PgBouncer, and a backup through PgBouncer breaks the queries of other clients").Advise(upgrade.PoolerRemedy))
 	}
 	return out
 }
@@ -59,7 +59,7 @@ func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.
 		case before.Bundled && !target.HasMinIO:
 			return refuse("the backup before this upgrade goes to the bundled MinIO, which the upgrade removes", upgrade.StorageFirstRemedy)
 		case before.NoStorage:
-			return refuse("the running release makes the backup before this upgrade, and has no storage for it", upgrade.StorageFirstRemedy)
+			return refuse("the backup before this upgrade uses the running values, which name no backup storage", upgrade.StorageFirstRemedy)
 		}
 	}
 	if target.NoStorage {

@@ -39,7 +39,7 @@ func (p *Plan) BindingFaults(changes []binding.Change, before *Plan) []finding.F
 
 // WithoutCertainty turns errors about a change from this plan into warnings, if values that were not read may have put its data elsewhere.
 func (p *Plan) WithoutCertainty(faults []finding.Fault) []finding.Fault {
-	return finding.Soften(faults, finding.Because("values that were not read may have named this place already"), func(finding.Fault) bool { return p.Incomplete() })
+	return finding.Soften(faults, finding.Because("values that were not read may already have this setting"), func(finding.Fault) bool { return p.Incomplete() })
 }
 
 // hidesValues reports whether the audience may be unable to read some of the values, or some come from a Secret.

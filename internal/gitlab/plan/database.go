@@ -100,10 +100,10 @@ func (p *Plan) DatabaseFaults(ctx context.Context, facts Facts, h History) ([]fi
 	}
 	who := "GitLabCore " + other
 	if p.Audience == AnyCaller {
-		who, other = "another GitLabCore of this namespace, NAME in kubectl get configmap -L operator.gitlab.com/record-of,", "NAME"
+		who, other = "another GitLabCore of this namespace (find its NAME with kubectl get configmap -L operator.gitlab.com/record-of)", "NAME"
 	}
-	f := finding.Fault{Code: finding.InstanceConflict, Value: finding.Digest(id), Message: who + " has this database on record, and other Rails keys cannot decrypt it"}.
-		Advise(fmt.Sprintf("use another database; to use this one, as after a rename, add the annotation %s: %s; if it was emptied, delete ConfigMap %s",
+	f := finding.Fault{Code: finding.InstanceConflict, Value: finding.Digest(id), Message: who + " has used this database, and different Rails keys cannot decrypt its data"}.
+		Advise(fmt.Sprintf("use another database; to take this database over, as after a rename, add the annotation %s: %s; if you emptied it, delete ConfigMap %s",
 			version.AnnotationUseDatabaseOf, other, version.RecordName(other))).
 		At(p.Effective.Origin(values.Path{"global", "psql", "host"}))
 	if p.Incomplete() {

@@ -72,7 +72,7 @@ func (p *Plan) listenerFaults(ctx context.Context, facts Objects, chosen setting
 			if route.GetKind() == "TCPRoute" {
 				protocol = "ssh"
 			}
-			message := "the Gateway accepts no " + route.GetKind() + " of the release, or not every one"
+			message := "the Gateway rejects at least one " + route.GetKind() + " of the release"
 			if p.showsNames() {
 				message = fmt.Sprintf("%s %s: %s %s", route.GetKind(), route.GetName(), problem.Path, problem.Rule)
 			}

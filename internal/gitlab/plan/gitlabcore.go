@@ -84,7 +84,7 @@ func (r gitlabCore) dependencyWarnings(in Inputs) []finding.Fault {
 	case r.Spec.OrbitRef == nil:
 	case orbit.Presence == Missing:
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, fmt.Sprintf(
-			"Orbit %s does not exist in this namespace; GitLab runs without one until it reports its endpoint", r.Spec.OrbitRef.Name)))
+			"Orbit %s does not exist in this namespace; GitLab runs without Orbit until that Orbit reports its endpoint", r.Spec.OrbitRef.Name)))
 	case orbit.Object != nil && in.Dependencies.orbitSecretMissing():
 		key := orbit.Object.Spec.JWTSecretRef
 		out = append(out, chartcheck.Fault(finding.Warning, finding.ReferenceMissing, field, fmt.Sprintf(

@@ -124,7 +124,7 @@ func (in Inputs) stepFaults(from *semver.Version, to image, hop Hop, resumes boo
 		return []finding.Fault{to.fault(severity, code, hop, message, remedy)}
 	}
 	if to.version == nil && to.pinned {
-		return one(finding.Warning, finding.VersionUnresolved, "this tag is no GitLab version, so downgrades and skipped minors are not detected",
+		return one(finding.Warning, finding.VersionUnresolved, "this tag is not a GitLab version, so downgrades and skipped minors are not detected",
 			"use a tag that begins with the version, such as v19.3.0-custom")
 	}
 	if from == nil || to.version == nil {
@@ -136,7 +136,7 @@ func (in Inputs) stepFaults(from *semver.Version, to image, hop Hop, resumes boo
 			fmt.Sprintf("use %s or later", from))
 	case to.version.LessThan(from):
 		return one(finding.Error, finding.VersionDowngrade, fmt.Sprintf("cannot downgrade GitLab from %s to %s, which chart %s deploys", from, to, hop.Version),
-			fmt.Sprintf("keep global.gitlabVersion at %s until the chart has caught up", from))
+			fmt.Sprintf("keep global.gitlabVersion at %s until the chart deploys that version", from))
 	case skipped != nil:
 		remedy := fmt.Sprintf("set global.gitlabVersion to the latest %s.x first", minor(skipped))
 		if to.pinned {
@@ -146,15 +146,15 @@ func (in Inputs) stepFaults(from *semver.Version, to image, hop Hop, resumes boo
 			remedy = "remove this value, so that each chart on the way runs its own version, or " + remedy
 		}
 		return one(finding.Error, finding.UpgradePathBroken, fmt.Sprintf(
-			"GitLab is upgraded minor by minor, and with chart %s it would go from %s to %s", hop.Version, from, to), remedy)
+			"GitLab must be upgraded one minor at a time, but with chart %s it would go from %s to %s", hop.Version, from, to), remedy)
 	case version.SameMinor(from, to.version):
 	case resumes:
 		return one(finding.Error, finding.UpgradePathBroken, fmt.Sprintf("the upgrade to GitLab %s has not finished, so %s cannot follow yet", from, to),
 			"wait until status.version is "+hop.Version)
 	case len(in.Path) == 0:
 		found := one(finding.Warning, finding.UpgradePathBroken, fmt.Sprintf(
-			"GitLab goes from %s to %s with the same chart, so it is applied at once, without the steps of an upgrade", from, to),
-			"raise the chart version with it")
+			"GitLab goes from %s to %s with the same chart, so the operator applies it at once, without window, preflight or backup", from, to),
+			"raise spec.version in the same change")
 		found[0].Transition = true
 		return found
 	}
@@ -179,8 +179,8 @@ func (in Inputs) mixedFaults(e values.Effective, migrations image, hop Hop) []fi
 		if tag, found := e.Lookup(values.Path{"gitlab", component, "image", "tag"}); !found || tag == nil || tag == "" {
 			at = migrations
 		}
-		f := at.fault(severity, code, hop, fmt.Sprintf("with chart %s, %s would run GitLab %s and the migrations %s", hop.Version, component, own, migrations),
-			"give all components one version, with global.gitlabVersion or with neither that nor image tags")
+		f := at.fault(severity, code, hop, fmt.Sprintf("with chart %s, %s would run GitLab %s, but the migrations would run %s", hop.Version, component, own, migrations),
+			"give all components the same version: remove their image tags, and set global.gitlabVersion if you need to pin it")
 		if len(out) == 0 || out[len(out)-1].Field != f.Field {
 			out = append(out, f)
 		}

@@ -151,7 +151,7 @@ func (p *Plan) emptyVolumes(old *unstructured.Unstructured, applied Applied) []s
 		// The new name is left out: a chart can make it of referenced values.
 		f := finding.Fault{
 			Code:    finding.DataLoss,
-			Message: "StatefulSet " + old.GetName() + " is replaced by one with another name, which starts on empty volumes",
+			Message: "StatefulSet " + old.GetName() + " gets a new name, so it starts on empty volumes",
 			Remedy:  "keep the name, or first create the new claims with the data; to accept the loss, add the annotation " + binding.AnnotationAccept + ": " + entry,
 		}
 		if applied.stored(next) != nil {

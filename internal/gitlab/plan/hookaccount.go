@@ -39,9 +39,9 @@ func (p *Plan) hookAccountFaults(chosen settings.Choices) []finding.Fault {
 		}
 		return []finding.Fault{finding.Fault{
 			Severity: finding.Warning, Code: finding.NotProvided, Value: finding.Digest("Role of the Secrets Job"),
-			Message: "the shared-secrets Job runs as ServiceAccount " + account + ", whose Role the operator does not create, so it cannot create GitLab's Secrets",
+			Message: "the shared-secrets Job runs as ServiceAccount " + account + ", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
 		}.Advise("remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " + p.Settings.ManagerServiceAccount +
-			" with its Role; for an account that has those rights, name it and set shared-secrets.rbac.create: false").At(origin)}
+			" with its Role; or name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false").At(origin)}
 	}
 	return nil
 }

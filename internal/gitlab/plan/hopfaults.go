@@ -65,5 +65,5 @@ func (p *Plan) passing(f finding.Fault) string {
 	if f.Code == finding.ChartFault || f.Value == finding.Absent {
 		return text
 	}
-	return text + fmt.Sprintf(", so remove or change this until %s runs", p.Target)
+	return text + fmt.Sprintf(", so remove or change this value until %s runs", p.Target)
 }

@@ -94,7 +94,7 @@ type sharedService struct {
 func sharedServices() []sharedService {
 	return []sharedService{
 		{
-			at: values.Path{"global", "hosts"}, problem: "has the same hostname", remedy: "give each instance its own",
+			at: values.Path{"global", "hosts"}, problem: "has the same hostname", remedy: "give each instance its own hostname",
 			address: func(e values.Effective) string {
 				if !e.SetAnywhere(values.Path{"global", "hosts"}) {
 					return ""
@@ -104,12 +104,12 @@ func sharedServices() []sharedService {
 		},
 		{
 			at: values.Path{"global", "psql", "host"}, mayDiffer: true, problem: "uses the same database",
-			remedy:  "give each instance its own, with spec.chart.values.global.psql.database",
+			remedy:  "give each instance its own database in spec.chart.values.global.psql.database",
 			address: serverAddress("psql", "5432", "gitlabhq_production"),
 		},
 		{
 			at: values.Path{"global", "redis", "host"}, mayDiffer: true, problem: "uses the same Redis database",
-			remedy:  "give each instance its own, with spec.chart.values.global.redis.database",
+			remedy:  "give each instance its own database number in spec.chart.values.global.redis.database",
 			address: serverAddress("redis", "6379", "0"),
 		},
 	}

@@ -26,8 +26,8 @@ func separate(name string, change func(*v2alpha1.GitLabCore)) *v2alpha1.GitLabCo
 
 func TestTwoInstancesShareNothing(t *testing.T) {
 	const hostname, database, redis = "has the same hostname; give each instance its own",
-		"uses the same database; give each instance its own, with spec.chart.values.global.psql.database",
-		"uses the same Redis database; give each instance its own, with spec.chart.values.global.redis.database"
+		"uses the same database; give each instance its own database in spec.chart.values.global.psql.database",
+		"uses the same Redis database; give each instance its own database number in spec.chart.values.global.redis.database"
 	free := func(text string) func(*v2alpha1.GitLabCore) {
 		return func(c *v2alpha1.GitLabCore) { c.Spec.Chart = &v2alpha1.Chart{Values: build.Values(text)} }
 	}

@@ -46,7 +46,7 @@ func (p *Plan) issuerFaults(chosen settings.Choices) []finding.Fault {
 	for _, o := range p.Rendered.Objects {
 		if values.StringAt(o.Object, "metadata", "annotations", "cert-manager.io/issuer") != "" {
 			return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NotProvided, "",
-				"the certificates need cert-manager, which the cluster does not serve and the operator does not install").Advise("install cert-manager").At(origin)}
+				"the certificates need cert-manager, but the cluster does not have it and the operator does not install it").Advise("install cert-manager").At(origin)}
 		}
 	}
 	return nil
@@ -182,5 +182,5 @@ func secretAdvice(m binding.Mount, chosen settings.Choices) (values.Origin, stri
 			return origin, row.remedy
 		}
 	}
-	return values.Origin{}, "create it and write its name in the chart values, or turn off what needs it"
+	return values.Origin{}, "create it and write its name in the chart values, or turn off the feature that needs it"
 }

@@ -118,7 +118,7 @@ func (r orbitResource) dependencyWarnings(in Inputs) []finding.Fault {
 	)
 }
 
-func (orbitResource) missing() string                 { return "the facts of spec.gitlabRef and spec.siphonRef" }
+func (orbitResource) missing() string                 { return "the resources in spec.gitlabRef and spec.siphonRef" }
 func (orbitResource) chart() string                   { return "orbit" }
 func (r orbitResource) version() v2alpha1.VersionSpec { return r.Spec.Version.Spec() }
 func (r orbitResource) running() version.Running {

@@ -50,7 +50,7 @@ func (p *Plan) ExternalGitalyFaults() []finding.Fault {
 		fault.Remedy = "upgrade it and approve the upgrade, one minor at a time; if you always upgrade it in time, set spec.upgrade.externalGitalyKeptAhead"
 	case followsMinors && !spec.RequireApproval:
 		fault.Field = "spec.version.type"
-		fault.Message = "a Gitaly outside the release must be upgraded before GitLab, so no new minor begins unattended"
+		fault.Message = "a Gitaly outside the release must be upgraded before GitLab, so an upgrade to a new minor does not begin automatically"
 		fault.Remedy = "set spec.upgrade.requireApproval or use type Patch; if you always upgrade it in time, set spec.upgrade.externalGitalyKeptAhead"
 	default:
 		return nil

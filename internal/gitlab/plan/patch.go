@@ -52,7 +52,7 @@ func (in Inputs) PatchFaults(facts Objects) []finding.Fault {
 	}
 	if in.Audience == AnyCaller && in.versionReferenced() { // The caller may be unable to read the ConfigMap.
 		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NewerPatch, in.versionField(),
-			"the version in the ConfigMap has a newer patch, and patches often close security holes").Advise("use the newest patch, or type: Patch")}
+			"the version in the ConfigMap has a newer patch, which may contain security fixes").Advise("use the newest patch, or type: Patch")}
 	}
 	newer := found.Version
 	if found.AppVersion != "" {
@@ -60,6 +60,6 @@ func (in Inputs) PatchFaults(facts Objects) []finding.Fault {
 	}
 	minor := found.Version[:strings.LastIndex(found.Version, ".")]
 	return []finding.Fault{chartcheck.Fault(finding.Warning, finding.NewerPatch, in.versionField(),
-		fmt.Sprintf("chart %s has the newer patch %s, and patches often close security holes", in.Target, newer)).
+		fmt.Sprintf("chart %s has the newer patch %s, which may contain security fixes", in.Target, newer)).
 		Advise(fmt.Sprintf("use %s, or follow patches with spec.version: {type: Patch, minor: %q}", found.Version, minor))}
 }

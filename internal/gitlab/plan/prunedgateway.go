@@ -51,7 +51,7 @@ func (p *Plan) PrunedGatewayFaults(ctx context.Context, facts Objects, named []U
 		f := finding.Fault{
 			Code: finding.RouteRemoved, Value: finding.Digest(u.kind + "/" + u.name),
 			Message: "this change deletes the release's own " + p.called(u.kind, u.name) + " with its address, while the routes still name it",
-			Remedy: "name a Gateway that you created, or undo the change; to take this one over, first apply " +
+			Remedy: "name a Gateway that you created, or undo the change; to keep this Gateway and manage it yourself, first apply " +
 				"gatewayApiResources.gateway.annotations: {" + object.AnnotationResourcePolicy + ": keep} in a change of its own",
 		}
 		cause := values.Path{"global", "gatewayApi", "gatewayRef", "name"}

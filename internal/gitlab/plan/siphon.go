@@ -54,7 +54,7 @@ func (r siphonResource) CheckDependencies(in Inputs) DependencyCheck {
 	return satisfied()
 }
 
-func (siphonResource) missing() string                 { return "the facts of spec.gitlabRef" }
+func (siphonResource) missing() string                 { return "the settings of the GitLabCore in spec.gitlabRef" }
 func (siphonResource) chart() string                   { return "siphon" }
 func (r siphonResource) version() v2alpha1.VersionSpec { return r.Spec.Version.Spec() }
 func (r siphonResource) running() version.Running {

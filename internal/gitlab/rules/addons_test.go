@@ -83,8 +83,8 @@ func TestRefusedOptionsOfAnOrbit(t *testing.T) {
 
 func TestARefusalSaysWhyAndWhatToDo(t *testing.T) {
 	got := rules.OrbitValues(orbitValues(t, `indexer: {pools: {code: {keda: {enabled: "no"}}}}`))
-	want := "indexer.pools.code.keda.enabled cannot be turned on: it scales by numbers that healthCheck serves, which is refused as well; " +
-		"remove it or set it to false, without quotes, since the chart takes every text as true, and set a number of replicas instead"
+	want := "indexer.pools.code.keda.enabled cannot be turned on: it needs the metrics of healthCheck, which cannot be turned on either; " +
+		"remove it or set it to false, without quotes, because the chart treats any string as true, and set a number of replicas instead"
 	if len(got) != 1 || got[0].Message != want {
 		t.Errorf("got %+v", got)
 	}

@@ -27,7 +27,7 @@ func NetworkingNeedsNewerChart(n *v2alpha1.Networking, target *semver.Version) [
 			faults = append(faults, finding.Fault{
 				Code: finding.FeatureNeedsVersion, Field: "spec.networking." + mode.name, Value: finding.Digest(target.Original()),
 				Message: fmt.Sprintf("needs chart %s or later, and the version is %s:", gatewayChart, target.Original()),
-			}.Advise("choose a later version, or the mode gateway"))
+			}.Advise("choose a later version, or use spec.networking.gateway"))
 		}
 	}
 	if n.Gateway != nil && n.Gateway.ConfigureEnvoy {

@@ -37,7 +37,7 @@ func hostFault(at values.Path, text string) string {
 	switch {
 	case strings.Contains(text, "{{"):
 	case isServerHost(at) && !isHost(text):
-		return "must be a host name or an IP address, without scheme, port or path: the port has a key of its own"
+		return "must be a host name or an IP address, without scheme, port or path; set the port in its own key"
 	case isSiteHost(at) && strings.Contains(text, "/"):
 		return "must be a DNS name, without scheme or path"
 	}

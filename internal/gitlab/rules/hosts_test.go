@@ -12,7 +12,7 @@ import (
 
 func TestAHostInTheValuesIsAHostAlone(t *testing.T) {
 	const (
-		server = "must be a host name or an IP address, without scheme, port or path: the port has a key of its own"
+		server = "must be a host name or an IP address, without scheme, port or path; set the port in its own key"
 		site   = "must be a DNS name, without scheme or path"
 	)
 	cases := map[string]struct {

@@ -60,11 +60,11 @@ type option struct {
 func refusedOptions(e values.Effective) []option {
 	return append(kedaOptions(e), []option{
 		{
-			values.Path{"clickhouseSetup"}, "it creates users in ClickHouse with the administrator's password, and an Orbit makes none of what it builds on",
+			values.Path{"clickhouseSetup"}, "it creates users in ClickHouse with the administrator's password, and the operator does not manage ClickHouse",
 			"create the users yourself and name their passwords in spec.datalake and spec.graph",
 		},
-		{values.Path{"dashboards"}, "it runs a hook that creates ConfigMaps no release tracks, with RBAC of its own", "import the dashboards into Grafana yourself"},
-		{values.Path{"healthCheck"}, "it needs a Role in every namespace it looks at, and the Operator applies no RBAC", "read the conditions of this Orbit instead"},
+		{values.Path{"dashboards"}, "its hook needs its own RBAC, and creates ConfigMaps that no release tracks", "import the dashboards into Grafana yourself"},
+		{values.Path{"healthCheck"}, "it needs a Role in every namespace that it checks, and the operator applies no RBAC", "read the conditions of this Orbit instead"},
 	}...)
 }
 
@@ -79,7 +79,7 @@ func kedaOptions(e values.Effective) []option {
 	}
 	out := make([]option, len(paths))
 	for i, path := range paths {
-		out[i] = option{path, "it scales by numbers that healthCheck serves, which is refused as well", "set a number of replicas instead"}
+		out[i] = option{path, "it needs the metrics of healthCheck, which cannot be turned on either", "set a number of replicas instead"}
 	}
 	return out
 }
@@ -99,7 +99,7 @@ func (o option) fault(e values.Effective) []finding.Fault {
 	}
 	hint := ""
 	if _, text := value.(string); text {
-		hint = ", without quotes, since the chart takes every text as true"
+		hint = ", without quotes, because the chart treats any string as true"
 	}
 	return []finding.Fault{finding.Fault{
 		Code: finding.OptionRefused, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
@@ -117,7 +117,7 @@ func noIndexerPool(e values.Effective, pools []string) []finding.Fault {
 		}
 		return []finding.Fault{finding.Fault{
 			Code: finding.NoIndexerPool, Field: fieldOf(e, at), Source: e.Origin(at).In, Value: finding.Digest(fmt.Sprint(value)),
-			Message: "leaves no indexer pool, so that nothing would ever be indexed:",
+			Message: "leaves no indexer pool, so nothing would be indexed:",
 		}.Advise("keep one of the chart's pools, " + strings.Join(pools, " and ") + ", or add one of your own")}
 	}
 	return nil

@@ -39,7 +39,7 @@ func WindowOpensOnDayOrWeekday(spec *v2alpha1.Upgrade) []finding.Fault {
 	}
 	return []finding.Fault{finding.Fault{
 		Severity: finding.Warning, Code: finding.WindowDayOrWeekday, Field: "spec.upgrade.window.schedule", Value: finding.Digest(spec.Window.Schedule),
-		Message: "the window opens on each of these days and also on each of these weekdays",
+		Message: "sets both a day of the month and a weekday, so the window opens when either matches",
 	}.Advise(advice)}
 }
 
@@ -50,6 +50,6 @@ func BackupNeedsToolbox(spec *v2alpha1.Upgrade, e values.Effective) []finding.Fa
 		return nil
 	}
 	return []finding.Fault{finding.Fault{
-		Severity: finding.Error, Code: finding.FieldInvalid, Message: "the toolbox is switched off, and spec.upgrade.backup needs it",
+		Severity: finding.Error, Code: finding.FieldInvalid, Message: "the toolbox is turned off, but spec.upgrade.backup needs it",
 	}.Advise("enable the toolbox, or set spec.upgrade.backup.enabled to false").At(e.Origin(at))}
 }

@@ -76,7 +76,7 @@ func TestWhatAChangeOfTheConfigurationIsTold(t *testing.T) {
 		"another name to resolve":    {storageAt("dns://10.0.0.1:53/a.example:2305"), storageAt("dns://10.0.0.1:53/b.example:2305"), "error: Gitaly storage"},
 
 		"PgBouncer is added": {files{"database": mainDB}, files{"database": pooledDB},
-			"warning: the database changes from pg:5432/gitlab to pgbouncer:6432/gitlab: that is harmless for a pooler"},
+			"warning: the database changes from pg:5432/gitlab to pgbouncer:6432/gitlab: unless this is a pooler"},
 		"sec gets a database": {files{"database": mainDB}, files{"database": mainDB + ", sec: {host: pg, database: sec}"},
 			"warning: the sec database changes from pg:5432/gitlab to pg:5432/sec: its tables stay"},
 		"sec loses it":            {files{"database": mainDB + ", sec: {host: pg, database: sec}"}, files{"database": mainDB}, "warning: the sec database"},

@@ -151,7 +151,7 @@ func databaseEffect(changes []Change) string {
 		effect = "its tables stay in the old database"
 	}
 	if sameDatabaseName(changes[0]) {
-		return "that is harmless for a pooler or another address of the same server; otherwise " + effect
+		return "unless this is a pooler or another address of the same server, " + effect
 	}
 	return effect
 }

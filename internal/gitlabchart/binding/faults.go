@@ -99,7 +99,7 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 		effect = rule.explain(alike)
 	}
 	if first.To.Type == typePodDisk {
-		effect += ", and what it writes is lost with the pod"
+		effect += ", and new data is lost when the pod is replaced"
 	}
 	what := fmt.Sprintf("changes from %s to %s", first.From, first.To)
 	switch {
@@ -122,7 +122,7 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 	}
 	switch {
 	case first.Refused && c.NoDigest:
-		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s; the status then tells the value that accepts it", AnnotationAccept, first.Kind)
+		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s; the status then shows the full value to use", AnnotationAccept, first.Kind)
 	case first.Refused:
 		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s", AnnotationAccept, acceptance)
 	}

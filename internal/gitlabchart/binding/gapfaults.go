@@ -85,7 +85,7 @@ func serviceAdvice() map[string]advice {
 		"redis-master":       {"", "name your server in global.redis.host", "redis.install"},
 		"minio-svc":          {"", "name your object storage in global.appConfig.object_store.connection", "global.minio.enabled"},
 		"gitaly":             {"", "turn Gitaly on, or name your servers in global.gitaly.external", "global.gitaly.enabled gitlab.gitaly.enabled"},
-		"kas":                {"", "turn KAS on or off with global.kas.enabled alone", "global.appConfig.gitlab_kas.enabled gitlab.kas.enabled global.kas.enabled"},
+		"kas":                {"", "use only global.kas.enabled to turn KAS on or off", "global.appConfig.gitlab_kas.enabled gitlab.kas.enabled global.kas.enabled"},
 		"webservice-default": {"", "turn webservice on, or name another one in global.workhorse.host", "gitlab.webservice.enabled gitlab.webservice.deployments"},
 	}
 }
@@ -95,7 +95,7 @@ func (g gap) advice(release string, chosen Choices) advice {
 	case gapService:
 		a, known := serviceAdvice()[strings.TrimPrefix(g.name, release+"-")]
 		if !known {
-			a.remedy = "turn that component on, or name the host of your own"
+			a.remedy = "turn that component on, or name your own server"
 		}
 		// Each component of Rails has a switch of its own too, which can only turn the registry on.
 		if _, global := chosen.At(strings.Fields(a.at)...); !global && g.name == release+"-registry" {
@@ -105,7 +105,7 @@ func (g gap) advice(release string, chosen Choices) advice {
 		a.problem = fmt.Sprintf("%s connects to Service %q, which the release does not have%s", g.client, g.name, a.problem)
 		return a
 	case gapFile:
-		a := advice{problem: fmt.Sprintf("%s reads %s, which nothing mounts", g.client, g.name), remedy: "name the Secret with that file, or turn off what reads it"}
+		a := advice{problem: fmt.Sprintf("%s reads %s, which nothing mounts", g.client, g.name), remedy: "name the Secret with that file, or turn off the feature that reads it"}
 		if strings.HasSuffix(g.name, "/.s3cfg") {
 			a.problem += ", so it exits at start"
 			a.remedy = "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config, or set gitlab.toolbox.enabled: false"
@@ -130,11 +130,11 @@ func (g gap) advice(release string, chosen Choices) advice {
 			"gitlab.gitaly.persistence.enabled global.praefect.virtualStorages",
 		},
 		gitalyPod: {
-			"Rails calls Gitaly by the name of a pod that the renamed StatefulSet does not have, so no repository can be reached", "remove this value",
+			"this renames Gitaly's StatefulSet, but GitLab still connects to the default pod name, so no repository can be reached", "remove this value",
 			"gitlab.gitaly.fullnameOverride gitlab.gitaly.nameOverride",
 		},
 		registryTokens: {
-			"the registry runs and is off for Rails, which then issues no tokens for it, so every push and pull fails",
+			"the registry runs but is turned off in GitLab, so GitLab issues no tokens and every push and pull fails",
 			"set registry.enabled and global.registry.enabled to the same value", "global.registry.enabled",
 		},
 		pagesOnDisk: {
@@ -142,7 +142,7 @@ func (g gap) advice(release string, chosen Choices) advice {
 			"global.pages.localStore.enabled",
 		},
 		pagesWithoutAny: {
-			"Pages has neither an object store nor a local one, so Rails exits at start", pagesRemedy, "global.pages.objectStore.enabled global.pages.enabled",
+			"Pages has neither an object store nor a local store, so Rails exits at start", pagesRemedy, "global.pages.objectStore.enabled global.pages.enabled",
 		},
 		backupsToMinIO: {
 			"the scheduled backup goes to the bundled MinIO, which is off", "name a Secret with the configuration of s3cmd in gitlab.toolbox.backups.objectStorage.config",

@@ -104,7 +104,7 @@ func redisEffect(changes []Change) string {
 	if holdsJobs(changes) {
 		return rules()[Redis].effect
 	}
-	return "what GitLab keeps there stays in the old one"
+	return "its data stays in the old Redis"
 }
 
 func redisPreparation(changes []Change) string {

@@ -93,7 +93,7 @@ func (r Removal) Fault() finding.Fault {
 		return f
 	}
 	f.Message = "the change removes the server behind Service " + r.Service + ", which is still in the configuration of " + joinNames(r.Clients)
-	f.Remedy = "keep it, or first point GitLab to another server or turn that use off; if the Service is provided outside the release, " + accept
+	f.Remedy = "keep the server, or first point GitLab to another server or turn off the feature that uses it; if the Service is provided outside the release, " + accept
 	return f
 }
 

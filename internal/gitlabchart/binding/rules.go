@@ -72,12 +72,12 @@ func rules() map[Kind]rule {
 	return map[Kind]rule{
 		RailsKeys: {
 			subject: "the source of the Rails keys", judge: always(lost), first: copySecret,
-			effect: "with other keys, CI variables, tokens and second factors cannot be decrypted",
+			effect: "GitLab cannot decrypt its CI variables, tokens and two-factor secrets with different keys",
 			values: "global.railsSecrets",
 		},
 		RailsEnvironment: {
 			subject: "the environment of the Rails keys", judge: always(lost), first: "back up the Rails secret",
-			effect: "new keys are generated for it, and CI variables, tokens and second factors cannot be decrypted",
+			effect: "GitLab gets new keys, and cannot decrypt its CI variables, tokens and two-factor secrets",
 			values: "shared-secrets.env",
 		},
 		GitalyStorage: {
@@ -88,7 +88,7 @@ func rules() map[Kind]rule {
 		},
 		PraefectNode: {
 			subject: "Praefect's node %s", judge: always(moved), first: "check that the other nodes have every repository",
-			effect: "repositories that only this node has are out of reach",
+			effect: "repositories that exist only on this node become unreachable",
 			values: "global.praefect.virtualStorages global.praefect gitlab.gitaly",
 		},
 		Volume: {
@@ -98,12 +98,12 @@ func rules() map[Kind]rule {
 		},
 		RegistryStorage: {
 			subject: "the registry's storage", judge: lostOnPodDisk, first: "copy the images",
-			effect: "the images stay in the old place",
+			effect: "the existing images stay in the old storage",
 			values: "registry.storage registry.minio global.registry.bucket global.minio registry.extraVolumes registry.extraVolumeMounts",
 		},
 		RegistryMetadata: {
 			subject: "the registry's metadata", judge: judgeMetadata, first: "migrate the metadata",
-			effect: "tags that only the old place has disappear",
+			effect: "tags that exist only in the old metadata store disappear",
 			values: "registry.database.enabled",
 		},
 		Database: {
@@ -115,23 +115,23 @@ func rules() map[Kind]rule {
 		},
 		Redis: {
 			subject: "Redis", label: redisLabel, judge: always(moved), sameData: sameRedis, first: "let Sidekiq's queues run empty",
-			effect: "queued jobs and sessions stay in the old one", explain: redisEffect, prepare: redisPreparation,
+			effect: "queued jobs and sessions stay in the old Redis", explain: redisEffect, prepare: redisPreparation,
 			values: "global.redis redis",
 		},
 		Bucket: {
 			subject: "the bucket for %s", judge: always(moved), first: "copy the objects",
-			effect: "existing objects are out of reach",
+			effect: "GitLab no longer finds the existing objects",
 			values: "global.appConfig.*.bucket global.pages.objectStore.bucket",
 		},
 		ObjectStore: {
 			subject: "the object store for %s", judge: lostOnPodDisk, first: "copy the objects",
-			effect: "if that is another store, existing objects are out of reach",
+			effect: "if that is a different store, GitLab no longer finds the existing objects",
 			values: "global.appConfig.*.connection global.pages.objectStore global.pages.localStore global.appConfig.object_store global.minio " +
 				"gitlab.toolbox.backups.objectStorage global.appConfig.uploads",
 		},
 		UnsealKey: {
 			subject: "the source of OpenBao's unseal key", judge: always(lost), first: copySecret,
-			effect: "with another key OpenBao stays sealed",
+			effect: "OpenBao stays sealed with a different key",
 			values: "global.openbao.unseal openbao.config.unseal openbao.staticUnsealSecret openbao",
 		},
 		Seal: {
@@ -142,12 +142,12 @@ func rules() map[Kind]rule {
 		LDAPServer: {
 			subject: "LDAP server %s", judge: always(moved), sameData: sameDirectory,
 			first:  `move the identities to the new key with "gitlab-rake gitlab:ldap:rename_provider[ldapOLD,ldapNEW]"`,
-			effect: "its key is a part of each identity, so its users can no longer sign in to their accounts",
+			effect: "each user's identity contains the server's key, so these users can no longer sign in to their accounts",
 			values: "global.appConfig.ldap.servers.*.host global.appConfig.ldap.servers",
 		},
 		HostKeys: {
 			subject: "the source of the SSH host keys", judge: always(moved), first: copySecret,
-			effect: "with other keys every client refuses to connect",
+			effect: "SSH clients refuse to connect when the host keys change",
 			values: "global.shell.hostKeys",
 		},
 	}

@@ -40,7 +40,7 @@ func (u SecretUse) Problem(content string) string {
 	tree, _ := values.Decode([]byte(content)) // The check of the format reports a text that is no map.
 	for _, path := range [][]string{{"s3", "bucket"}, {"s3_v2", "bucket"}, {"gcs", "bucket"}, {"azure", "container"}, {"azure_v2", "container"}} {
 		if bucket := values.StringAt(tree, path...); bucket != "" && bucket != u.Bucket && !values.Unknown(bucket) && !strings.Contains(bucket, "{") {
-			return "names another bucket"
+			return "names a different bucket"
 		}
 	}
 	return ""
@@ -49,6 +49,6 @@ func (u SecretUse) Problem(content string) string {
 func (u SecretUse) bucketFault(problem string) finding.Fault {
 	return finding.Fault{
 		Severity: finding.Warning, Code: finding.BackupIncomplete, Value: finding.Digest("the registry's bucket"),
-		Message: "the registry's storage Secret " + problem + " than global.registry.bucket, which backups read, so the images are in no backup",
+		Message: "the registry's storage Secret " + problem + " than global.registry.bucket, so backups miss the images",
 	}.Advise("set global.registry.bucket to the bucket in that Secret").At(u.at.origin())
 }

@@ -58,7 +58,7 @@ func (f Format) Problem(content string) string {
 	case f == RegistryStorage && tree["storage"] != nil:
 		return "has its driver one level too deep, below storage"
 	}
-	return "holds something else"
+	return "has a different format"
 }
 
 func (f Format) fits(content string, tree map[string]any) bool {

@@ -27,7 +27,7 @@ func ldapRules() []rule {
 				lower := strings.ToLower(s.text())
 				return lower != s.text() && lower != "plain" && isEncryption(lower)
 			}),
-			problem: "has capitals, so GitLab looks up users without encryption", remedy: "write it in lower case", source: ldapConfig,
+			problem: "has upper-case letters, so GitLab looks up users without encryption", remedy: "write it in lower case", source: ldapConfig,
 		},
 		{
 			at: ldapServer + "port", severity: finding.Warning, absent: true,

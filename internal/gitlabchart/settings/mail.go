@@ -81,7 +81,7 @@ func mailboxRule(mailbox string) rule {
 			reads := s.sibling("enabled").on() && s.sibling("inboxMethod").text() != "microsoft_graph"
 			return reads && (s.text() == "143" && s.sibling("ssl").value == true || s.text() == "993" && s.sibling("ssl").off())
 		}),
-		problem: "does not fit ssl, so no mail is fetched", remedy: "use port 993 with ssl: true, or port 143 with ssl: false",
+		problem: "does not match the setting ssl, so no mail is fetched", remedy: "use port 993 with ssl: true, or port 143 with ssl: false",
 		source: "GitLab manual, Incoming email",
 	}
 }

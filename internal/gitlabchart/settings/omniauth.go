@@ -33,7 +33,7 @@ func omniAuthRules() []rule {
 				return s.top(omniAuth+"enabled").on() && oneOf(s.text(),
 					"saml", "openid_connect", "oauth2_generic", "google_oauth2", "github", "gitlab", "bitbucket", "azure_activedirectory_v2")
 			}),
-			problem: "this provider needs credentials or an address, which an entry with a name cannot hold, so its sign-in fails",
+			problem: "this provider needs credentials or an address, but an inline entry cannot have them, so its sign-in fails",
 			remedy:  "put the whole provider into a Secret, and write only secret and key here", source: "chart, _checkConfig_omniauth.tpl",
 		},
 	}

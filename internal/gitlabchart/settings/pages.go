@@ -13,7 +13,7 @@ func pagesRules() []rule {
 			broken: when(func(s setting) bool {
 				return s.on() && s.top("global.pages.enabled").on() && counts(s) && strings.EqualFold(s.text(), gitLabHost(s.top("global.hosts")))
 			}),
-			problem: "is GitLab's own host, so Pages competes for its requests and every site can read its session cookies",
+			problem: "is GitLab's own host, so Pages gets requests that are meant for GitLab, and every site can read GitLab's session cookies",
 			remedy:  "give Pages a domain of its own", source: "GitLab manual, Pages administration",
 		}
 	}

@@ -24,7 +24,7 @@ func (r Release) milliBytes() []finding.Fault {
 	for _, path := range paths[:min(len(paths), maxFindings)] {
 		if s := (setting{&r, path, values.At(r.tree, path...)}); s.written() && s.origin().Field != "" {
 			out = append(out, s.fault(rule{
-				severity: finding.Warning, problem: "the suffix m means thousandths of a byte, which no container can live on",
+				severity: finding.Warning, problem: "the suffix m means thousandths of a byte, which is too little for any container",
 				remedy: "write Mi", source: "Kubernetes manual, Resource units",
 			}, finding.DidYouMean(milli.ReplaceAllString(s.text(), "${1}Mi"))))
 		}

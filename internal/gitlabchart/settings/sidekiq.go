@@ -68,7 +68,7 @@ func unservedBy(at string, decides func(setting) bool) rule {
 			}
 			return true, fmt.Sprintf("add %s to the queues of a pod", finding.List(queues, 5))
 		},
-		problem: "no pod serves a queue that gets jobs, so those never run", remedy: "list mailers and the queue of every routing rule", source: queuesSource,
+		problem: "some jobs go to a queue that no pod serves, so they never run", remedy: "list mailers and the queue of every routing rule", source: queuesSource,
 	}
 }
 

@@ -47,7 +47,7 @@ func (r Release) TurnedOff(defaults, written map[string]any) []finding.Fault {
 		}
 		if !slices.ContainsFunc(strings.Fields(c.instead), func(path string) bool { return at(written, path) == false || configures(at(written, path)) }) {
 			out = append(out, finding.Fault{
-				Severity: finding.Warning, Code: finding.ComponentOff, Message: "has settings for " + c.name + ", which the chart runs by default and the operator does not",
+				Severity: finding.Warning, Code: finding.ComponentOff, Message: "has settings for " + c.name + ", which is on by default with Helm but off under the operator",
 			}.Advise(c.remedy).At(r.root().get(paths[i]).origin()))
 		}
 	}

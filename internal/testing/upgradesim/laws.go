@@ -155,7 +155,7 @@ func (m *Model) checkRepaired() {
 	}
 	mayBeOlder := m.reason == v2alpha1.ReasonDowngradeRefused || m.reason == v2alpha1.ReasonVersionUnresolved // Its database may be so too.
 	// Values that were held while the restored pods still ran stay held. The outage is reported then.
-	heldBefore := m.refused() && m.outage && strings.Contains(m.message, "values wait")
+	heldBefore := m.refused() && m.outage && strings.Contains(m.message, "values are postponed")
 	if m.awaitsStart() && m.blocked == "" && !mayBeOlder && !heldBefore {
 		m.violate("G5: the restored instance stays down while the status says %s", m.reason)
 	}
@@ -199,7 +199,7 @@ func (m *Model) checkValuesFit() {
 // checkValuesApplied is called after each reconcile that ran to its end. Values are applied, or the status says what they wait for.
 func (m *Model) checkValuesApplied() {
 	hop := m.core.Status.Upgrade
-	held := (hop != nil && hop.ValuesHeld || m.refused()) && strings.Contains(m.message, "values wait")
+	held := (hop != nil && hop.ValuesHeld || m.refused()) && strings.Contains(m.message, "values are postponed")
 	if held && !m.facts.valuesEdited {
 		m.violate("G5: values wait although no person has changed them")
 	}

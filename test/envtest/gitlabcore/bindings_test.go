@@ -45,7 +45,7 @@ var _ = Describe("Values that are bound to stored data", func() {
 		}
 
 		message := says(set("global: {railsSecrets: {secret: other}}"), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonDataDetached)
-		Expect(message).To(And(ContainSubstring("spec.chart.valuesFrom[0]"), ContainSubstring("second factors")))
+		Expect(message).To(And(ContainSubstring("spec.chart.valuesFrom[0]"), ContainSubstring("two-factor secrets")))
 		Expect(i.webservice(ctx).Spec.Template.Spec.Volumes).To(mounts("instance-rails-secret"))
 
 		By("repairing what runs meanwhile")

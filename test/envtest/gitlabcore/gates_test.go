@@ -157,7 +157,7 @@ var _ = Describe("Values that wait with a version", func() {
 		i.setValues(ctx, `{"shared-secrets":null,"global":{"extraEnv":{"NEW":"x"}}}`)
 		says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonHooksRunning)
 		i.takeDown(ctx, "gitaly")
-		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("the changed values wait"))
+		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("the changed values are postponed"))
 		i.ended(ctx, nil)
 		Expect(i.pass(ctx).Status.Upgrade.ValuesHeld).To(BeTrue())
 		Expect(i.webservice(ctx).Spec).To(Equal(before))
@@ -174,7 +174,7 @@ var _ = Describe("Values that wait with a version", func() {
 		i.setValues(ctx, `{"shared-secrets":null,"global":{"extraEnv":{"NEW":"x"}}}`)
 		says(i.pass(ctx), v2alpha1.ConditionInitialized, metav1.ConditionFalse, v2alpha1.ReasonHooksRunning)
 		i.takeDown(ctx, "gitaly")
-		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("the changed values wait"))
+		Expect(i.blocked(ctx, v2alpha1.ReasonInstanceUnhealthy)).To(ContainSubstring("the changed values are postponed"))
 		Expect(i.webservice(ctx).Spec).To(Equal(before))
 	})
 

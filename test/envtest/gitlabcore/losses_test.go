@@ -111,7 +111,7 @@ var _ = Describe("A lost Rails Secret", func() {
 		i.lost(ctx)
 		Expect(w.Live.Create(ctx, i.railsSecret(railsKeys))).To(Succeed()) // The hook would fill it.
 		i.restart()
-		Expect(i.lost(ctx)).To(And(ContainSubstring("other keys"), Not(ContainSubstring("first-key"))))
+		Expect(i.lost(ctx)).To(And(ContainSubstring("different keys"), Not(ContainSubstring("first-key"))))
 		Expect(i.hookRuns(ctx)).To(BeFalse())
 		Expect(i.webservice(ctx).Spec).To(Equal(before))
 		holds("otp_key_base: added, db_key_base: 'first-key'")
@@ -129,7 +129,7 @@ var _ = Describe("A lost Rails Secret", func() {
 		i.now = i.now.Add(time.Minute)
 		holds("db_key_base: first-key")
 		i.restore(ctx, nil)
-		Expect(i.lost(ctx)).To(ContainSubstring("other keys"))
+		Expect(i.lost(ctx)).To(ContainSubstring("different keys"))
 	})
 
 	It("is not joined by the Secret of a component that is switched off", func(ctx context.Context) {

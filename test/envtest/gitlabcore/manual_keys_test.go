@@ -60,7 +60,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		a.writeSecret(ctx, "gitlab-keys", "secrets.yml", withRailsKeys(""))
 		a.startOperator()
 		a.settle(ctx)
-		Expect(a.says(ctx, v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)).To(ContainSubstring("has other keys"))
+		Expect(a.says(ctx, v2alpha1.ConditionReady, metav1.ConditionFalse, v2alpha1.ReasonWaitingForSecrets)).To(ContainSubstring("has different keys"))
 		Expect([]int{a.hooksRun, a.podsStarted}).To(Equal([]int{hooks, pods}))
 
 		By("deleting the original as the copy arrives")
@@ -75,7 +75,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 		By("overwriting the copy before the next reconcile")
 		a.writeSecret(ctx, "gitlab-keys", "secrets.yml", withRailsKeys(""))
 		a.settle(ctx)
-		Expect(a.lost(ctx)).To(HavePrefix("Secret gitlab-keys has other keys than before in db_key_base, otp_key_base, secret_key_base."))
+		Expect(a.lost(ctx)).To(HavePrefix("Secret gitlab-keys has different keys than before in db_key_base, otp_key_base, secret_key_base."))
 	})
 
 	It("gives up the Rails keys together with their Secret", Label("slow"), func(ctx context.Context) {

@@ -84,7 +84,7 @@ func gateEdits() []gateEdit {
 		},
 		{
 			name: "other Rails keys", after: "global: {railsSecrets: {secret: other}}", ofChange: true,
-			code: "DataDetached", says: "second factors", want: "refused", differs: stored,
+			code: "DataDetached", says: "two-factor secrets", want: "refused", differs: stored,
 		},
 		{
 			name: "another database", after: "global: {psql: {database: moved}}", ofChange: true,

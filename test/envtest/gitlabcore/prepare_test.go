@@ -85,7 +85,7 @@ var _ = Describe("A hop that has not begun", func() {
 		Expect(job.Spec.Template.Spec.Containers[0].Image).To(HaveSuffix("19.4.1"))
 		i.podOf(ctx, job, noImage)
 		i.restart()
-		Expect(i.blocked(ctx, v2alpha1.ReasonPreflightFailed)).To(And(ContainSubstring("ImagePullBackOff"), ContainSubstring("the changed values wait")))
+		Expect(i.blocked(ctx, v2alpha1.ReasonPreflightFailed)).To(And(ContainSubstring("ImagePullBackOff"), ContainSubstring("the changed values are postponed")))
 		says(i.read(ctx), v2alpha1.ConditionStalled, metav1.ConditionTrue, v2alpha1.ReasonPreflightFailed)
 		Expect(i.untouched(ctx)).To(Equal(before))
 

@@ -28,7 +28,7 @@ const (
 	wrongClass = `{"global":{"ingress":{"enabled":true,"class":"NGINX"}}}`
 	noVolume   = `{"gitlab":{"gitaly":{"persistence":{"enabled":false}}}}`
 	// withoutChart is a part of every answer that was given without the chart of the version.
-	withoutChart = "not checked without the chart"
+	withoutChart = "the chart of this version is not available yet"
 )
 
 // TestAnInstanceRunsAChartFromARepository goes through the life of an installation that bundles only chart 10.2.1, and has no
