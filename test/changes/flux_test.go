@@ -58,7 +58,7 @@ func TestWhatFluxRefuses(t *testing.T) {
 		"suspended":              {addedApps("suspend: true", homeless), mayBeInvalid, "resumed"},
 		"left-over Kustomization": {
 			Files{"clusters/prod/sync.yaml": Cluster("prod"), "old/ks.yaml": "<<|" + Kustomization("apps", "./apps", "prune: true") + ">>"}.With(homeless),
-			mayBeInvalid, "as it is written",
+			mayBeInvalid, "applied unchanged",
 		},
 
 		"encrypted ConfigMap": {addedApps("", settings("data: {a: 'ENC[AES256_GCM,data:YQ==,type:str]'}\nsops: {mac: a}")), "warning ManifestInvalid", "decrypt"},

@@ -39,10 +39,10 @@ func (c *Cluster) singleWriter(n *node) []Problem {
 		case !keepsOldPods(n, replicas):
 			continue
 		case onePod:
-			effect = "in a rolling update a new pod and the old pod wait for each other"
+			effect = "a rolling update hangs: the new pod cannot mount it while the old pod runs"
 		case oneNode && !onOneNode(n.pod) && !c.needsNoAttachment(claims[0]):
 			unproven = !c.isNetworkDisk(claims[0])
-			effect = "in a rolling update a new pod on another node and the old pod wait for each other"
+			effect = "a rolling update hangs if the new pod is scheduled on another node"
 		default:
 			continue
 		}

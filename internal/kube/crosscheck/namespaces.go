@@ -49,7 +49,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		wanted := references.Namespace(n.id.Namespace)
 		p := Problem{
 			Code: finding.NamespaceMissing, Path: values.Path{"metadata", "namespace"}, Subject: wanted.Name, Missing: wanted,
-			Rule: fmt.Sprintf("is %q, which nothing in the cluster's files creates, so applying fails unless the cluster has it", wanted.Name),
+			Rule: fmt.Sprintf("is %q, but no file creates that Namespace, so applying fails unless the cluster has it", wanted.Name),
 		}
 		meant, misspelled := c.index.Meant(wanted, func(m references.Match) bool { return m.Evidence == references.OneLetter })
 		if !misspelled {
@@ -61,7 +61,7 @@ func (c *Cluster) missingNamespaces() map[*node]Problem {
 		case c.mayCreateNamespace(wanted.Name):
 			continue
 		case n.Creates != "" && !used[n.Creates] && !unknown(n.Creates):
-			p.Remedy = fmt.Sprintf("its applier creates %q instead", n.Creates)
+			p.Remedy = fmt.Sprintf("the release or Application creates Namespace %q instead", n.Creates)
 		case createsAll, c.input.Whole && p.Gap != nil && !p.Gap.IsRelease(): // The manifests of the gap may create the others too.
 			p.Remedy = "add a Namespace, or declare it under providers in .portcullis.yaml"
 		default:

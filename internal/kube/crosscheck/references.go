@@ -48,7 +48,7 @@ func (c *Cluster) missingObject(n *node, need references.Need) []Problem {
 	}
 	p := Problem{
 		Code: finding.ReferenceMissing, Path: need.Path, Subject: need.String(), Missing: need.ID, Effect: string(need.Effect),
-		Rule: fmt.Sprintf("names %s %q, which nothing provides %s, so %s", need.Kind, need.Name, where, need.Effect),
+		Rule: fmt.Sprintf("names %s %q, which is not defined %s, so %s", need.Kind, need.Name, where, need.Effect),
 	}
 	meant, found := c.index.Meant(need.ID, a.shownBy)
 	p.Gap, p.Unproven = c.input.Gaps.Hiding(need.ID, meant.Evidence), !found || !references.Exact(meant)

@@ -66,7 +66,7 @@ func scaleTargetKind(n *node) []Problem {
 		if !served && references.Edits(strings.ToLower(written), strings.ToLower(kind)) <= references.MaxEdits {
 			return []Problem{{
 				Code: finding.ReferenceMissing, Path: path, Subject: written, Remedy: finding.DidYouMean(kind), Suggestion: kind,
-				Rule: fmt.Sprintf("is %q, which is no kind of %s, so nothing is scaled", written, version),
+				Rule: fmt.Sprintf("is %q, which is not a kind of %s, so nothing is scaled", written, version),
 			}}
 		}
 	}

@@ -34,7 +34,7 @@ func Kubelet(u *unstructured.Unstructured, t Target) []Problem {
 	}
 	if runsNoPod(u) {
 		for i, p := range out {
-			out[i] = p.Warn("this holds once it runs a pod")
+			out[i] = p.Warn("this matters once it runs a pod")
 		}
 	}
 	return out
@@ -67,7 +67,7 @@ func invalidImage(u *unstructured.Unstructured, c references.Container, t Target
 	case missingValue.MatchString(image):
 		p.Rule = "has a value that its template did not get, so the container never starts"
 	case looksLikePlaceholder(image):
-		p = p.Warn("this holds unless something replaces it")
+		p = p.Warn("this matters unless something replaces it")
 	}
 	return []Problem{p}
 }

@@ -45,7 +45,7 @@ func Served(u *unstructured.Unstructured, t Target) []Problem {
 		p.Rule += "; " + p.Remedy
 	}
 	if t.VersionAssumed {
-		p = p.Warn("give the cluster's version with --kube-version")
+		p = p.Warn("set --kube-version to check against your cluster's version")
 	}
 	return []Problem{p}
 }

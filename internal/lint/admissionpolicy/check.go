@@ -124,10 +124,10 @@ func (r review) report(p objectcheck.Problem) {
 		}
 		p.Path, p.Rule = nil, "creates Namespace "+a.Sent.GetName()+", which "+p.Rule
 		if owner := r.cluster.Owners.Of(a.Source); owner != nil && owner.Object.Entry != nil {
-			owner.Object.Entry.Add(p.Warn("this holds unless the Namespace exists").Fault(a.Sent))
+			owner.Object.Entry.Add(p.Warn("this matters unless the Namespace exists").Fault(a.Sent))
 		}
 	case a.By == nil && a.Source.Entry.Document.Built == nil && r.cluster.Layout.Apart(a.Source.Entry.Document):
-		a.Source.Report(p.Warn("this holds if the file is applied as it is"))
+		a.Source.Report(p.Warn("this matters only if the file is applied unchanged"))
 	default:
 		a.Source.Report(p)
 	}

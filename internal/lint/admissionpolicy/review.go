@@ -135,11 +135,11 @@ func (r review) doubt(b binding, request validating.Request, match validating.Ma
 	})
 	switch {
 	case !r.together(r.applied, b.written):
-		return "this holds if both go to one cluster; declare the clusters in .portcullis.yaml"
+		return "this matters only if both go to one cluster; declare the clusters in .portcullis.yaml"
 	case match == validating.Converted:
 		return "the policy reads another API version, whose fields may differ"
 	case match == validating.Probably:
-		return "this holds unless the Namespace has labels that the files do not show"
+		return "this matters unless the Namespace has labels that the files do not show"
 	case request.Object != nil && (mutated || limited):
 		return "mutating admission may correct it first"
 	case !defaulted:

@@ -140,7 +140,7 @@ func reportAtCause(ctx context.Context, o lint.Object, p objectcheck.Problem, id
 func (r *requirement) problem(why explanation) objectcheck.Problem {
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.AppliedTooLate, Path: r.path, Remedy: why.remedy,
-		Rule: fmt.Sprintf("needs %s, which comes too late: %s", r.what, why.reason), Note: "a cluster that has it already works, but a new cluster fails",
+		Rule: fmt.Sprintf("needs %s, which is applied too late: %s", r.what, why.reason), Note: "a cluster that has it already works, but a new cluster fails",
 	}
 	if r.binds {
 		p.Rule = fmt.Sprintf("leaves %s pending until its pod comes, which is too late: %s", r.what, why.reason)
@@ -163,7 +163,7 @@ func (s *startup) explain(r *requirement) explanation {
 	why := explanation{remedy: earlier, owners: []string{waiter.String(), provider.owner.String()}}
 	switch {
 	case r.mutual:
-		why.reason = fmt.Sprintf("it comes from %s, which in turn needs something of %s", provider.owner, waiter)
+		why.reason = fmt.Sprintf("it comes from %s, which in turn needs an object from %s", provider.owner, waiter)
 	case provider.owner != waiter && provider.owner.Below(waiter) && r.blocks != steps.ready:
 		why.reason = fmt.Sprintf("it comes from %s, which %s does not create until this object works", provider.owner, waiter)
 	case provider.owner != waiter:
@@ -176,7 +176,7 @@ func (s *startup) explain(r *requirement) explanation {
 	case own.stage.Name == provider.stage.Name:
 		return explanation{reason: fmt.Sprintf("both are applied %s, and this object comes first by its name", own.stage.Name), remedy: steps.plan.Remedy}
 	default:
-		return explanation{reason: fmt.Sprintf("it is applied %s, and this object before it, %s", provider.stage.Name, own.stage.Name), remedy: steps.plan.Remedy}
+		return explanation{reason: fmt.Sprintf("it is applied %s, but this object is applied earlier, %s", provider.stage.Name, own.stage.Name), remedy: steps.plan.Remedy}
 	}
 	return why
 }

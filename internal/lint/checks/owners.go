@@ -91,7 +91,7 @@ func ownerName(e *lint.Entry) string { return object.RefOf(e.Installer()).String
 func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectcheck.Problem {
 	p := objectcheck.Problem{
 		Severity: finding.Warning, Code: finding.OwnerConflict, Rule: ownerName(first) + " renders too",
-		Note: "they take it from each other, and removing either can delete it",
+		Note: "they overwrite each other, and removing either can delete it",
 	}
 	strict := false
 	for _, e := range []*lint.Entry{first, second} {
@@ -104,7 +104,7 @@ func conflict(u *unstructured.Unstructured, first, second *lint.Entry) objectche
 	}
 	switch {
 	case strict:
-		p.Severity, p.Note = finding.Error, "the one that comes second fails"
+		p.Severity, p.Note = finding.Error, "the second to apply it fails"
 	case first.Release.Applier == chartcheck.Flux && second.Release.Applier == chartcheck.Flux && !object.Kept(u):
 		p.Severity = finding.Error
 	}

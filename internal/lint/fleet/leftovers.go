@@ -114,6 +114,6 @@ func leftOutNote(folders []string) []string {
 	if len(folders) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("warnings are left out for what nothing applies: %d (%s); if a cluster gets one of these, add it to the paths of "+
+	return []string{fmt.Sprintf("warnings are left out for paths that nothing applies: %d (%s); if a cluster gets one of these, add it to the paths of "+
 		"that cluster in .portcullis.yaml", len(folders), finding.List(slices.Compact(slices.Sorted(slices.Values(folders))), listed))}
 }

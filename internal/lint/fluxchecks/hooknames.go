@@ -62,7 +62,7 @@ func firstUnnamed(e *lint.Entry, version flux.Version) (*unstructured.Unstructur
 		}
 		p.Rule += ", so Flux fails to post-render the release; " + p.Remedy
 		if postRendered == flux.Unknown {
-			p = p.Warn("this holds from Flux 2.9 on; " + flux.VersionRemedy)
+			p = p.Warn("this matters from Flux 2.9 on; " + flux.VersionRemedy)
 		}
 		return h.Object, p
 	}

@@ -66,14 +66,14 @@ func reportFirst(k *lint.Owner, objects []lint.Object, p objectcheck.Problem) {
 // whenApplied turns into a warning what depends on the settings of a Kustomization that may not be the ones it runs with.
 func whenApplied(k *lint.Owner, o lint.Object, p objectcheck.Problem) objectcheck.Problem {
 	if built := o.Entry.Document.Built; built == nil || !built.Settled {
-		return p.Warn("this holds if the Kustomization is applied as it is written")
+		return p.Warn("this matters only if the Kustomization is applied unchanged")
 	}
 	return unlessSuspended(k, p)
 }
 
 func unlessSuspended(o *lint.Owner, p objectcheck.Problem) objectcheck.Problem {
 	if o != nil && o.Spec("suspend") == true {
-		return p.Warn("this holds once the " + o.Object.GetKind() + " is resumed")
+		return p.Warn("this matters once the " + o.Object.GetKind() + " is resumed")
 	}
 	return p
 }

@@ -73,7 +73,7 @@ func (v *variableCheck) sources(k *lint.Owner) (known bool) {
 		if meant, found := index.Meant(id, references.Exact); found && v.first("source", id) && !index.Hides(id, meant.Evidence) {
 			k.Object.Report(objectcheck.Problem{
 				Severity: finding.Warning, Code: finding.ReferenceMissing, Path: values.Path{"spec", "postBuild", "substituteFrom", strconv.Itoa(i), "name"},
-				Rule: fmt.Sprintf("names %s, which this cluster does not get, so the build fails", id), Note: meant.Hint(),
+				Rule: fmt.Sprintf("names %s, which is not applied to this cluster, so the build fails", id), Note: meant.Hint(),
 			})
 		}
 	}
@@ -99,7 +99,7 @@ func (v *variableCheck) names(k *lint.Owner, holder lint.Object, field values.Pa
 			continue // It is not a valid key either.
 		}
 		if i < 0 {
-			p = p.Warn("this holds if its path has a manifest")
+			p = p.Warn("this matters only if its path has a manifest")
 		} else {
 			p = whenApplied(k, k.Objects[i], p)
 		}
@@ -139,7 +139,7 @@ func (v *variableCheck) reportUndefined(k *lint.Owner, o lint.Object, variable b
 	faultIn := func(version flux.Version) finding.Fault {
 		p := whenApplied(k, o, undefinedProblem(k, variable.Name, version))
 		if !sourcesKnown {
-			p = p.Warn("this holds unless the cluster has more variables than the files")
+			p = p.Warn("this matters unless the cluster has more variables than the files")
 		}
 		p.Path, p.Remedy = variable.Field, fmt.Sprintf("set it, or write $${%s} to keep the text", variable.Name)
 		if sets, maySet := e.Document.SetElsewhere(variable); sets {

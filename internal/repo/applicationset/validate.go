@@ -39,7 +39,7 @@ func unlessLocalSecret(p parameters) string {
 	if !p.local {
 		return ""
 	}
-	return "this holds unless cluster " + argocd.LocalName + " has a Secret outside the repository"
+	return "this matters unless cluster " + argocd.LocalName + " has a Secret outside the repository"
 }
 
 // Refusals returns the names, labels and annotations of a generated Application that the API server refuses.
