@@ -263,7 +263,7 @@ type GitLabCoreStatus struct {
 	// Upgrade is the upgrade that is under way or waits to begin, absent at other times. The reconciler reads it back.
 	// +optional
 	Upgrade *UpgradeStatus `json:"upgrade,omitempty"`
-	// UpgradeHops lists the chart versions of the current or last upgrade, with the start and end of each phase.
+	// UpgradeHops lists the chart versions of the current or last upgrade, with the start and end of each stage.
 	// +listType=atomic
 	// +optional
 	UpgradeHops []UpgradeHop `json:"upgradeHops,omitempty"`

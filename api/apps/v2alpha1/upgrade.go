@@ -33,7 +33,7 @@ func (s UpgradeStep) Prepares() bool {
 
 // UpgradeStatus is how far an upgrade is. It goes through one chart version after the other.
 type UpgradeStatus struct {
-	// Version is the chart version that is being applied, or that waits in the phases Window, Preflight and Backup.
+	// Version is the chart version that is being applied, or that waits in the stages Window, Preflight and Backup.
 	Version string `json:"version"`
 	// GitLabVersion is the version of GitLab it deploys.
 	// +optional
@@ -42,9 +42,9 @@ type UpgradeStatus struct {
 	Hop int32 `json:"hop"`
 	// Hops is the number of upgrade steps.
 	Hops int32 `json:"hops"`
-	// Step is the current phase of the upgrade step.
+	// Step is the current stage of the upgrade step.
 	Step UpgradeStep `json:"step"`
-	// StepStartedAt is when the phase began.
+	// StepStartedAt is when the stage began.
 	StepStartedAt metav1.Time `json:"stepStartedAt"`
 	// NextWindow is when the maintenance window opens next. It is absent while the window is open, and once the upgrade step has begun.
 	// +optional
@@ -61,7 +61,7 @@ type UpgradeHop struct {
 	From string `json:"from,omitempty"`
 	// Version is the chart version that it applies.
 	Version string `json:"version"`
-	// Steps lists the phases that were started, in order. It is empty until the upgrade step starts.
+	// Steps lists the stages that were started, in order. It is empty until the upgrade step starts.
 	// +listType=atomic
 	// +optional
 	Steps []UpgradeStepRecord `json:"steps,omitempty"`
@@ -69,7 +69,7 @@ type UpgradeHop struct {
 
 // UpgradeStepRecord says when a step ran.
 type UpgradeStepRecord struct {
-	// Step is the name of the phase.
+	// Step is the name of the stage.
 	Step UpgradeStep `json:"step"`
 	// StartedAt is when it began.
 	StartedAt metav1.Time `json:"startedAt"`

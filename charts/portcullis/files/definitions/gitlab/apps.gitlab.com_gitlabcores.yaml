@@ -1060,7 +1060,7 @@ spec:
                     format: date-time
                     type: string
                   step:
-                    description: Step is the current phase of the upgrade step.
+                    description: Step is the current stage of the upgrade step.
                     enum:
                     - PreMigrations
                     - Rollout
@@ -1072,7 +1072,7 @@ spec:
                     - Backup
                     type: string
                   stepStartedAt:
-                    description: StepStartedAt is when the phase began.
+                    description: StepStartedAt is when the stage began.
                     format: date-time
                     type: string
                   valuesHeld:
@@ -1081,7 +1081,7 @@ spec:
                     type: boolean
                   version:
                     description: Version is the chart version that is being applied,
-                      or that waits in the phases Window, Preflight and Backup.
+                      or that waits in the stages Window, Preflight and Backup.
                     type: string
                 required:
                 - hop
@@ -1092,7 +1092,7 @@ spec:
                 type: object
               upgradeHops:
                 description: UpgradeHops lists the chart versions of the current or
-                  last upgrade, with the start and end of each phase.
+                  last upgrade, with the start and end of each stage.
                 items:
                   description: UpgradeHop is one chart version of an upgrade.
                   properties:
@@ -1101,7 +1101,7 @@ spec:
                         starts from.
                       type: string
                     steps:
-                      description: Steps lists the phases that were started, in order.
+                      description: Steps lists the stages that were started, in order.
                         It is empty until the upgrade step starts.
                       items:
                         description: UpgradeStepRecord says when a step ran.
@@ -1115,7 +1115,7 @@ spec:
                             format: date-time
                             type: string
                           step:
-                            description: Step is the name of the phase.
+                            description: Step is the name of the stage.
                             enum:
                             - PreMigrations
                             - Rollout
