@@ -74,7 +74,7 @@ func (r Release) invalidObjects(ctx context.Context, tools Tools, rendered rende
 		found, gvk := tools.Passed.Check(ctx, u, target), u.GroupVersionKind()
 		for _, p := range objectcheck.Kubelet(u, target) {
 			if r.Applier == Operator {
-				p = p.Warn("it is applied, so that an instance that runs despite it can be repaired")
+				p = p.Warn("it is applied anyway, so that the operator can correct drift on the running instance")
 			}
 			found = append(found, p)
 		}

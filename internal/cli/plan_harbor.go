@@ -36,7 +36,7 @@ func (c *command) planHarborCommand() *cobra.Command {
 		Use: "harbor [flags] PATH...", Short: "Show what the operator would create, adopt, change or hold in a running Harbor",
 		Long: "Compares the Harbor resources in files and directories with a Harbor, as the operator does, and forecasts what retention policies\n" +
 			"would delete. It only reads. The password comes from $HARBOR_PASSWORD or --password-stdin.\n\n" +
-			"Exit codes: 0 every resource would apply, 1 one is held or blocked, 2 the command failed or something was not planned.\n" +
+			"Exit codes: 0 every resource would apply, 1 a resource is blocked, 2 the command failed or something was not planned.\n" +
 			"With --detailed-exitcode, 0 means that nothing changes, and 3 that every resource would apply and something changes.",
 		Example: "  portcullis plan harbor --url https://harbor.example.com registry/\n" +
 			"  kubectl get harbor -A -o yaml | portcullis plan harbor --existing - --prune -o markdown .",

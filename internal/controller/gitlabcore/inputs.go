@@ -71,7 +71,7 @@ func (r *Reconciler) missingInput(p *pass, in plan.Inputs) outcome.Outcome {
 	}
 	if in.ChartErr != nil && p.Ran() {
 		return outcome.Refuse{Reason: v2alpha1.ReasonChartUnavailable, Message: fmt.Sprintf(
-			"%s; the release runs this version and is not repaired without it: put its archive into the folder of HELM_CHARTS", in.ChartErr)}
+			"%s; the instance runs this version, and drift is not corrected without its chart: put its archive into the folder of HELM_CHARTS", in.ChartErr)}
 	}
 	for _, ref := range in.References {
 		if ref.Invalid {

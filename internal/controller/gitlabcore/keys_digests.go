@@ -166,7 +166,7 @@ func (r *Reconciler) recordDigests(ctx context.Context, p *pass, seen seenKeys, 
 	err := r.Engine.WriteKeyDigests(ctx, p.Pass, seen.stored, next, fields)
 	r.KeySecrets.expire(client.ObjectKeyFromObject(p.core))
 	if err != nil && len(givenUp) == 0 {
-		logf.FromContext(ctx).Error(err, "new keys are not on record until the next pass")
+		logf.FromContext(ctx).Error(err, "new keys are not on record until the next reconcile")
 		return nil
 	}
 	return err

@@ -32,7 +32,7 @@ func (r *Reconciler) endpoint(ctx context.Context, orbit *v2alpha1.Orbit, effect
 func (r *Reconciler) endpointLater(ctx context.Context, p *release.Pass, in plan.Inputs, status *v2alpha1.OrbitStatus, available outcome.Outcome) {
 	composed, err := plan.Compose(ctx, r.Reviewer.Tools, in, plan.Options{})
 	if err != nil {
-		logf.FromContext(ctx).Error(err, "cannot find the endpoint, trying again with the next pass")
+		logf.FromContext(ctx).Error(err, "cannot find the endpoint, trying again with the next reconcile")
 		return
 	}
 	if orbit, ok := p.Object.(*v2alpha1.Orbit); ok {

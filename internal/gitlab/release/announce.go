@@ -40,7 +40,7 @@ func (e *Engine) Announce(ctx context.Context, p *Pass, cached client.Reader) {
 		Outcome: outcome.Wait{Reason: v2alpha1.ReasonRenderPending, Message: strings.Join(changed, " and ") + " changed, so the chart is rendered again"},
 	})
 	if _, err := reconciler.WriteStatus(ctx, e.Client, p.Object, after); err != nil {
-		logf.FromContext(ctx).V(1).Info("the status stays as it is until the end of the pass", "cause", err)
+		logf.FromContext(ctx).V(1).Info("the status stays as it is until the end of the reconcile", "cause", err)
 		return
 	}
 	// The report sends the difference to p.Object, and must put back what was withdrawn. OldStatus keeps the last verdict, so

@@ -285,7 +285,7 @@ func (e *Engine) checkWorkloads(ctx context.Context, p *Pass, applied []object.R
 		applied = p.Workloads
 	}
 	if err := e.protectClaims(ctx, p); err != nil {
-		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next pass")
+		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
 	}
 	p.rollout = e.CheckWorkloads(ctx, p.Object.GetUID(), applied)
 	return p.rollout.Available

@@ -22,7 +22,7 @@ func (e *Engine) hooks(ctx context.Context, p *Pass, rendered render.Result) out
 	}
 	if p.HooksDone() {
 		if err := e.CleanUpHooks(ctx, p.Owner, rendered.Hooks, p.hookToken(), p.Now); err != nil {
-			logf.FromContext(ctx).Error(err, "a finished hook stays until the next pass")
+			logf.FromContext(ctx).Error(err, "a finished hook stays until the next reconcile")
 		}
 		return outcome.Continue{}
 	}

@@ -64,7 +64,7 @@ func (e *Engine) saveLastApplied(ctx context.Context, p *Pass, rendering Renderi
 	})
 	var err error
 	if *p.LastApplied, err = e.writeLastApplied(ctx, p, lastApplied{Version: p.Version, Objects: objects, Checked: p.Checked}); err != nil {
-		logf.FromContext(ctx).Error(err, "the running version cannot be repaired while a change waits")
+		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version while a change waits")
 	}
 }
 

@@ -70,7 +70,7 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 	}
 	objects, err := e.LastApplied(ctx, p)
 	if err != nil {
-		logf.FromContext(ctx).Error(err, "the running version is not repaired")
+		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version")
 	}
 	if len(objects) == 0 {
 		if missing := e.missingObjects(ctx, p); missing != "" {
@@ -89,7 +89,7 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 		}
 		ref := object.RefOf(o)
 		ref.Namespace = p.Owner.Release.Namespace
-		left = append(left, apply.Change{Ref: ref, Action: apply.Skipped, Reason: "it is not repaired for now"})
+		left = append(left, apply.Change{Ref: ref, Action: apply.Skipped, Reason: "its drift is not corrected for now"})
 	}
 	rendering, changes := skipContested(rendering, p.Owner, e.Memory.Contested(uid, p.digest, p.Now))
 	applied, o := e.ApplyObjects(ctx, p.Owner, rendering)
@@ -97,7 +97,7 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 	e.logChanges(ctx, p, changes, e.Memory.Drifted(uid, last, changes))
 	if o.Stops() {
 		// The API server's words can quote values of that earlier render, which this reconcile cannot mask.
-		o = outcome.Refuse{Reason: v2alpha1.ReasonApplyFailed, Message: "the running version cannot be repaired; not applied: " + named(changes.Failed())}
+		o = outcome.Refuse{Reason: v2alpha1.ReasonApplyFailed, Message: "drift on the running version cannot be corrected; not applied: " + named(changes.Failed())}
 		p.unrepaired = o
 	} else {
 		missing = e.missingOf(ctx, Workloads(left))
@@ -117,7 +117,7 @@ func (e *Engine) ReportMissing(ctx context.Context, p *Pass, stopped outcome.Out
 	if missing == "" {
 		return
 	}
-	message := "nothing is repaired until the cause that the condition Ready names is removed: " + missing
+	message := "drift is not corrected until you fix the cause in the condition Ready: " + missing
 	if wait, waits := stopped.(outcome.Wait); waits { // The phase stays that of the wait.
 		p.unrepaired = outcome.Wait{Reason: v2alpha1.ReasonObjectsMissing, Message: message, After: wait.After}
 	} else {

@@ -40,7 +40,7 @@ type Report struct {
 func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outcome.Outcome, r Report) (reported bool, result ctrl.Result, err error) {
 	if p.awaits != nil {
 		if fail, failed := o.(outcome.Fail); failed {
-			logf.FromContext(ctx).Error(fail.Err, "cannot repair the release while a dependency is not available")
+			logf.FromContext(ctx).Error(fail.Err, "cannot correct drift on the release while a dependency is not available")
 		}
 		o, p.Step = *p.awaits, Planning
 	}

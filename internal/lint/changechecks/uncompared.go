@@ -26,7 +26,7 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 		case g.Problem.Unchecked != "" && g.Problem.Remedy != "":
 			f.Remedy = g.Problem.Remedy
 		case g.Still && g.Problem.Unchecked == "":
-			f.Remedy = "repair it first"
+			f.Remedy = "fix it first"
 		}
 		switch r := g.Release; {
 		case g.Application != nil:

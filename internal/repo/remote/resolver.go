@@ -44,9 +44,9 @@ const (
 // Remedy returns what makes a repository available after Open failed.
 func Remedy(err error) string {
 	if errors.Is(err, ErrNotCloned) {
-		return "use --pull, or map a checkout that has the revision in .portcullis.yaml"
+		return "use --pull, or list a local checkout with that revision under repositories in .portcullis.yaml"
 	}
-	return "check the access with git ls-remote, or map a checkout in .portcullis.yaml"
+	return "check the access with git ls-remote, or list a local checkout under repositories in .portcullis.yaml"
 }
 
 // Tree is one revision of a repository.

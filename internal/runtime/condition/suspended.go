@@ -10,7 +10,7 @@ import (
 const Suspended = "Suspended"
 
 // SuspendedMessage says what a suspension means and how it ends.
-const SuspendedMessage = "spec.suspend is set: nothing is applied or repaired until it is removed"
+const SuspendedMessage = "spec.suspend is set: nothing is applied and no drift is corrected until you remove it"
 
 // WithSuspension sets or removes Suspended. A suspended resource is not Reconciling, whatever it waits for. One that is not
 // Ready is Stalled: Flux would otherwise wait for it until its timeout, and hold back the commit that resumes it.
