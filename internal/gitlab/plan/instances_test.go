@@ -25,7 +25,7 @@ func separate(name string, change func(*v2alpha1.GitLabCore)) *v2alpha1.GitLabCo
 }
 
 func TestTwoInstancesShareNothing(t *testing.T) {
-	const hostname, database, redis = "has the same hostname; give each instance its own",
+	const hostname, database, redis = "has the same hostname; give each instance its own hostname",
 		"uses the same database; give each instance its own database in spec.chart.values.global.psql.database",
 		"uses the same Redis database; give each instance its own database number in spec.chart.values.global.redis.database"
 	free := func(text string) func(*v2alpha1.GitLabCore) {

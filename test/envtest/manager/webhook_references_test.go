@@ -45,7 +45,7 @@ var _ = Describe("A GitLabCore is accepted with a warning", func() {
 		webhookSuite.warned.take()
 		Expect(webhookSuite.Live.Create(ctx, second, client.DryRunAll)).To(Succeed())
 		Expect(webhookSuite.warned.take()).To(ContainElement(
-			"spec.hostname: another GitLabCore of this namespace has the same hostname; give each instance its own [InstanceConflict]"))
+			"spec.hostname: another GitLabCore of this namespace has the same hostname; give each instance its own hostname [InstanceConflict]"))
 		elsewhere := good(webhookSuite.namespace(ctx, "hostname-of-another"))
 		Expect(webhookSuite.Live.Create(ctx, elsewhere, client.DryRunAll)).To(Succeed())
 		Expect(webhookSuite.warned.take()).NotTo(ContainElement(ContainSubstring("[InstanceConflict]")))
