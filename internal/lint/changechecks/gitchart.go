@@ -78,6 +78,7 @@ func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compa
 			continue
 		}
 		folder, _ := r.Folder()
+		written[i].KeptOnlyInGit = true
 		f.Subject, f.Entry = written[i], entryFor(written[i])
 		f.Message += fmt.Sprintf("; the cluster has chart %s as of commit %s, because the later edits kept its version", folder, commit)
 		f.Remedy = "to keep it, first raise the version in Chart.yaml in a commit of its own; to accept the loss, " + acceptance(f.Subject, *f.At)

@@ -56,6 +56,7 @@ func TestOnlyADeployedChartKeepsData(t *testing.T) {
 		"condition removed":   {[]Files{first, commit(dataClaim(""), "1.0.0", "true"), commit(dataClaim(""), "1.0.0", "false")}, true},
 		"edited again":        {[]Files{first, annotated, commit(kept+"# a", "1.0.0", "true"), commit(kept+"# a", "1.0.0", "false")}, true},
 		"raised too late":     {[]Files{first, annotated, commit(kept, "1.0.1", "false")}, true},
+		"template removed":    {[]Files{first, annotated, commit("", "1.0.1", "true")}, true},
 		"release removed":     {[]Files{first, annotated, withoutRelease(annotated)}, true},
 		"raised at once":      {[]Files{first, commit(kept, "1.0.1", "true"), commit(kept, "1.0.1", "false")}, false},
 		"the advice":          {[]Files{first, annotated, commit(kept, "1.0.1", "true")}, false},
@@ -70,6 +71,9 @@ func TestOnlyADeployedChartKeepsData(t *testing.T) {
 				t.Errorf("want a loss: %t; exit code %d:\n%s", c.lost, code, out)
 			}
 		})
+	}
+	if out, _ := afterCommits(t, "diff", first, annotated, commit(kept, "1.0.0", "false")); !strings.Contains(out, "removed PersistentVolumeClaim") {
+		t.Errorf("want the claim as removed:\n%s", out)
 	}
 }
 

@@ -121,7 +121,7 @@ func splitSchema(n *Node, fields []diff.Field) (single, schema []diff.Field) {
 func (c *Comparison) describeWhole(ctx context.Context, ch *Change) (kind string, fields []Field) {
 	fields = []Field{{Causes: c.causesOf(c.Causes(ctx, ch, nil))}}
 	if ch.After == nil {
-		if ch.Before.Role != deploy.Hook && ch.Before.Deletion() == nil {
+		if ch.Before.Role != deploy.Hook && ch.Before.Deletion() == nil && !ch.Before.KeptOnlyInGit {
 			return diff.Kept, fields
 		}
 		return diff.Removed, fields

@@ -55,6 +55,8 @@ type Node struct {
 	unknown bool
 	// ofDroppedCopy marks an object of the base that stands for one of another cluster, where it is compared.
 	ofDroppedCopy bool
+	// KeptOnlyInGit marks an object of the base that is deleted, because the edit of its chart that keeps it was never deployed.
+	KeptOnlyInGit bool
 	// Again is the object from a second render, if that differs.
 	Again map[string]any
 	// Installed is the object as an install renders it, if the node is from an upgrade and differs.
