@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/harbor/plan"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // exitChanges is the exit code of plan harbor --detailed-exitcode for a plan that applies and changes something.
@@ -109,8 +110,7 @@ func (c *command) planHarbor(ctx context.Context, f harborPlanFlags, paths []str
 	}
 	planned, err := plan.Make(ctx, options)
 	if err == nil {
-		planned.Mask(built.Objects[0].Source.Entry.Secrets().Clean)
-		err = c.printHarborPlan(planned)
+		err = c.printHarborPlan(values.MaskAll(planned, built.Objects[0].Source.Entry.Secrets().Clean))
 	}
 	switch {
 	case err != nil || planned.Incomplete():

@@ -10,12 +10,12 @@ import (
 
 // Object names a rendered object, and optionally a field of it and the template that rendered it.
 type Object struct {
-	APIVersion string `json:"apiVersion,omitempty"`
-	Kind       string `json:"kind"`
+	APIVersion string `json:"apiVersion,omitempty" mask:"-"`
+	Kind       string `json:"kind" mask:"-"`
 	Namespace  string `json:"namespace,omitempty"`
 	Name       string `json:"name"`
 	Field      string `json:"field,omitempty"`
-	Template   string `json:"template,omitempty"`
+	Template   string `json:"template,omitempty" mask:"-"`
 }
 
 // Cause is a short phrase that says why something was not checked. Reports count by cause, so it names no resource.

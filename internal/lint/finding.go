@@ -8,7 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
-// Finding is a fault with its position.
+// Finding is a fault with its position. It may quote a secret, so it is printed only through a Masker.
 type Finding struct {
 	repo.Position
 	finding.Fault
@@ -22,19 +22,15 @@ type Finding struct {
 	Involves []string
 	// StaysWarning says that no configured severity raises it, because nothing is known to apply what it is about.
 	StaysWarning bool
-	// HidesSecret says that a mask has changed its message.
-	HidesSecret bool
 
 	// reported is the fault before it was traced through parent releases.
 	reported finding.Fault
-	// unmasked marks a finding of a survey. Hardly any is printed, so its secrets are removed only when Entry.Masked is asked.
-	unmasked bool
 }
 
 // Late is what a comparison needs to know of a wrong order.
 type Late struct {
 	Needed object.ID
-	// MessageIfNew replaces the message if no cluster has the object yet. It is not masked.
+	// MessageIfNew replaces the message if no cluster has the object yet.
 	MessageIfNew string
 }
 

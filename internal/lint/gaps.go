@@ -117,12 +117,10 @@ func (c *Cluster) GapNotes() []string {
 	if len(c.assumed.of) == 0 {
 		return nil
 	}
-	secrets := Secrets(c.Entries...).With(SecretValues(c.Entries...))
 	out := make([]string, 0, len(c.assumed.of))
 	for _, owner := range slices.Sorted(maps.Keys(c.assumed.of)) {
 		hidden := finding.List(slices.Compact(slices.Sorted(slices.Values(c.assumed.of[owner]))), listed)
-		note := fmt.Sprintf("assumed to come from %s, whose objects are not all known: %s", owner, hidden)
-		out = append(out, finding.WithoutCredentials(secrets.Clean(note)))
+		out = append(out, fmt.Sprintf("assumed to come from %s, whose objects are not all known: %s", owner, hidden))
 	}
 	return out
 }

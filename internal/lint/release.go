@@ -3,6 +3,8 @@ package lint
 import (
 	"context"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
@@ -33,6 +35,8 @@ type Release struct {
 	Status RenderStatus
 	// Deferred is the Outcome.Render that a survey left out, or nil.
 	Deferred func(context.Context) (Outcome, error)
+
+	keptForMasking []*unstructured.Unstructured
 }
 
 // RenderStatus says whether a Flux, Argo CD or Kustomize release was rendered.

@@ -20,8 +20,8 @@ const GroupKustomize = "kustomize.config.k8s.io"
 
 // Resource names the resource that a result is about.
 type Resource struct {
-	APIVersion string `json:"apiVersion"`
-	Kind       string `json:"kind"`
+	APIVersion string `json:"apiVersion" mask:"-"`
+	Kind       string `json:"kind" mask:"-"`
 	Namespace  string `json:"namespace"`
 	Name       string `json:"name"`
 }

@@ -56,6 +56,8 @@ type Entry struct {
 
 	snapshot *repo.Snapshot
 	siblings siblings
+	// change knows the secrets of the comparison that the entry is reported in, if any.
+	change *Masker
 }
 
 // State says how an entry counts when it has no error.
@@ -109,30 +111,15 @@ func (e *Entry) locate(f finding.Fault) repo.Located {
 
 // Add locates faults of the entry's resource and appends them.
 func (e *Entry) Add(faults ...finding.Fault) {
-	located := make([]repo.Located, len(faults))
-	for i, f := range faults {
-		located[i] = e.locate(f)
+	for _, f := range faults {
+		e.add(f, e.locate(f))
 	}
-	e.addAll(faults, located)
 }
 
 // AddAt appends faults whose positions are known.
 func (e *Entry) AddAt(found ...repo.Located) {
-	faults := make([]finding.Fault, len(found))
-	for i, f := range found {
-		faults[i] = f.Fault
-	}
-	e.addAll(faults, found)
-}
-
-func (e *Entry) addAll(reported []finding.Fault, located []repo.Located) {
-	masked := slices.Clone(located)
-	if !e.Surveyed {
-		e.mask(masked)
-	}
-	for i, f := range masked {
-		e.add(reported[i], f)
-		e.Findings[len(e.Findings)-1].HidesSecret = f.Message != located[i].Message
+	for _, f := range found {
+		e.add(f.Fault, f)
 	}
 }
 
@@ -163,7 +150,6 @@ func (e *Entry) add(reported finding.Fault, f repo.Located) {
 	}))
 	e.Findings = append(e.Findings, Finding{
 		Position: f.Position, Fault: f.Fault, Fingerprint: hex.EncodeToString(sum[:16]), Topic: field + "\x00" + message, reported: reported,
-		unmasked: e.Surveyed,
 	})
 }
 
@@ -206,7 +192,7 @@ func (r *Result) Repeatable() bool {
 	})
 }
 
-// AddRendered adds findings about the rendered objects of an entry, without secrets and without guesses about unknown values.
+// AddRendered adds findings about the rendered objects of an entry, without guesses about unknown values.
 func (e *Entry) AddRendered(faults ...finding.Fault) {
 	if len(faults) == 0 {
 		return

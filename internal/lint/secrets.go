@@ -2,11 +2,10 @@ package lint
 
 import (
 	"slices"
-	"sync"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/portcullis-operator/portcullis/internal/memo"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -25,14 +24,20 @@ func Secrets(entries ...*Entry) values.Redactor {
 			}
 			releases.AddNames(at.Release.Key.Name, at.Release.Key.Namespace)
 			releases.AddValues(at.Release.Effective)
-			if rendered := at.Release.Rendered; rendered != nil {
-				for _, u := range rendered.WithHooks() {
-					releases.Add(u.Object)
-				}
+			for _, u := range at.Release.objects() {
+				releases.Add(u.Object)
 			}
 		}
 	}
 	return values.NewRedactor(sources...)
+}
+
+// objects returns the rendered objects, or after the checks those that were kept for masking.
+func (r *Release) objects() []*unstructured.Unstructured {
+	if r.Rendered != nil {
+		return r.Rendered.WithHooks()
+	}
+	return r.keptForMasking
 }
 
 // SecretValues returns all that the releases of some entries, and those that render them, read from Secrets. Most of it is no
@@ -57,47 +62,23 @@ func (e *Entry) Secrets() values.Redactor {
 	return e.snapshot.Secrets()
 }
 
-// Masked returns a finding of the entry without its secrets. Call it before printing or quoting a finding of a survey.
-func (e *Entry) Masked(f Finding) Finding {
-	if f.unmasked {
-		located := []repo.Located{{Fault: f.Fault}}
-		e.mask(located)
-		f.Fault, f.unmasked = located[0].Fault, false
-	}
-	return f
-}
-
-// Mask makes all findings fit to be printed.
-func (r *Result) Mask() {
-	for _, e := range r.Entries {
-		for i, f := range e.Findings {
-			e.Findings[i] = e.Masked(f)
-		}
-	}
-}
-
-// mask removes the secrets from faults, in place. Few have any, so the rendered objects are searched only once a text has a suspect.
-func (e *Entry) mask(faults []repo.Located) {
-	if len(faults) == 0 {
-		return
-	}
-	suspects := e.Secrets().With(e.credentialsOfValues())
-	secrets := sync.OnceValue(func() values.Redactor { return Secrets(e).With(SecretValues(e)) })
-	for i := range faults {
-		f := &faults[i]
-		for _, text := range []*string{&f.Message, &f.Remedy, &f.Lowered, &f.Field, &f.Object.Namespace, &f.Object.Name, &f.Object.Field} {
-			if suspects.Clean(*text) != *text {
-				*text = secrets().Clean(*text)
-			}
-			*text = finding.WithoutCredentials(*text)
-		}
-	}
-}
-
 // CredentialSearches is the kind of result under which a memo.Cache counts the values that were searched for credentials.
 const CredentialSearches = "credentials of values"
 
-// credentialsOfValues returns those of the entry's release and of the releases above it. The caller must not add to them.
+// secretsOfValues knows those of the releases of some entries and of the releases above them, but not the names of their objects.
+func secretsOfValues(entries []*Entry) values.Redactor {
+	var all values.Credentials
+	included := map[*values.Credentials]bool{}
+	for _, e := range entries {
+		if own := e.credentialsOfValues(); own != nil && !included[own] {
+			included[own] = true
+			all.Include(own)
+		}
+	}
+	return values.NewRedactor(&all)
+}
+
+// credentialsOfValues is nil for an entry that neither is a release nor comes from one.
 func (e *Entry) credentialsOfValues() *values.Credentials {
 	var all []values.Effective
 	var inputs []any
@@ -105,6 +86,9 @@ func (e *Entry) credentialsOfValues() *values.Credentials {
 		if at.Release != nil {
 			all, inputs = append(all, at.Release.Effective), append(inputs, at.Release.Effective.CredentialInputs())
 		}
+	}
+	if len(all) == 0 {
+		return nil
 	}
 	return memo.Shared(e.snapshot.Memo(), CredentialSearches, memo.Sum(inputs...), func() (*values.Credentials, bool) {
 		own := SecretValues(e)

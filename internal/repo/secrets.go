@@ -1,8 +1,10 @@
 package repo
 
 import (
+	"io/fs"
 	"maps"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -42,10 +44,27 @@ func (r *Snapshot) keepSecrets(variables []string) {
 		for _, value := range variables {
 			c.AddFromSecret(value)
 		}
+		c.WrittenIn(r.documentFiles)
 		return c
 	})
 	s.redactor = sync.OnceValue(func() values.Redactor { return values.NewRedactor(s.found()) })
 	r.secrets = s
+}
+
+// documentFiles yields the content of each file that a document comes from.
+func (r *Snapshot) documentFiles(yield func(string) bool) {
+	seen := map[string]bool{}
+	for _, d := range r.Documents {
+		if !seen[d.File] && !yield(string(d.text)) {
+			return
+		}
+		seen[d.File] = true
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.consumed)) {
+		if text, err := fs.ReadFile(r.Files, name); err == nil && !yield(string(text)) {
+			return
+		}
+	}
 }
 
 // ShareSecrets lets two snapshots search the objects that both have for credentials once. It must not be called while either is being read.

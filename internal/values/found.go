@@ -18,6 +18,8 @@ type Credentials struct {
 	identifiers map[string]bool
 	// read are the strings that were searched already: clusters share most of them.
 	read map[readText]bool
+	// written returns the identifiers that stand in a file as they are. It is nil if no files are known.
+	written func() map[string]bool
 }
 
 type readText struct {
@@ -29,13 +31,25 @@ func (c *Credentials) init() {
 	if c.found == nil {
 		*c = Credentials{
 			found: map[string]evidence{}, names: map[string]bool{}, words: map[string]bool{}, identifiers: map[string]bool{}, read: map[readText]bool{},
+			written: c.written,
 		}
 	}
 }
 
 // Clone returns a copy that can be added to.
 func (c *Credentials) Clone() *Credentials {
-	return &Credentials{maps.Clone(c.found), maps.Clone(c.names), maps.Clone(c.words), maps.Clone(c.identifiers), maps.Clone(c.read)}
+	return &Credentials{maps.Clone(c.found), maps.Clone(c.names), maps.Clone(c.words), maps.Clone(c.identifiers), maps.Clone(c.read), c.written}
+}
+
+// Include adds what another one has collected.
+func (c *Credentials) Include(other *Credentials) {
+	c.init()
+	for text, e := range other.found {
+		c.add(text, e)
+	}
+	maps.Copy(c.names, other.names)
+	maps.Copy(c.words, other.words)
+	maps.Copy(c.identifiers, other.identifiers)
 }
 
 // Add collects from an object or from chart values.

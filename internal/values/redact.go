@@ -27,13 +27,13 @@ type textSet struct {
 	shorter []int
 	// starts are the first minSecret bytes of the texts, and pairs the first two of them: most of a message ends there.
 	starts map[string]struct{}
-	pairs  []bool
+	pairs  [1 << 10]uint64 // a bit for each
 	// short are too short to search for. They are masked as a whole text or in quotes.
 	short map[string]bool
 }
 
 func newTextSet(all map[string]bool) *textSet {
-	r := &textSet{starts: make(map[string]struct{}, len(all)), pairs: make([]bool, 1<<16), short: map[string]bool{}}
+	r := &textSet{starts: make(map[string]struct{}, len(all)), short: map[string]bool{}}
 	for _, text := range slices.Sorted(maps.Keys(all)) {
 		if len(text) < minSecret {
 			r.short[text] = true
@@ -45,7 +45,7 @@ func newTextSet(all map[string]bool) *textSet {
 	r.shorter = make([]int, len(texts))
 	for i, text := range texts {
 		r.starts[text[:minSecret]] = struct{}{}
-		r.pairs[pair(text)] = true
+		r.pairs[pair(text)/64] |= 1 << (pair(text) % 64)
 		start := i - 1
 		for start >= 0 && !strings.HasPrefix(text, texts[start]) {
 			start = r.shorter[start]
@@ -73,7 +73,7 @@ func (r Redactor) known(text string) []span {
 	if len(r.sets) == 0 || len(text) < minSecret {
 		return found
 	}
-	return r.search(written(text), found, maxEncodings)
+	return slices.DeleteFunc(r.search(written(text), found, maxEncodings), func(s span) bool { return r.isPartOfName(text, s) })
 }
 
 // quoted returns the short secrets that stand in quotes.
@@ -112,7 +112,7 @@ func pair(text string) int { return int(text[0])<<8 | int(text[1]) }
 
 // known returns the length of the longest secret that a text starts with.
 func (r *textSet) known(text string) int {
-	if len(text) < minSecret || !r.pairs[pair(text)] {
+	if len(text) < minSecret || r.pairs[pair(text)/64]&(1<<(pair(text)%64)) == 0 {
 		return 0
 	}
 	if _, ok := r.starts[text[:minSecret]]; !ok {

@@ -14,7 +14,7 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 	r.open = slices.Clip(r.open)
 	for _, c := range sources {
 		all := slices.Concat(slices.Collect(maps.Keys(c.names)), slices.Collect(maps.Keys(c.words)))
-		r.open = append(r.open, openTexts{c.names, strings.Join(all, "\x00"), strings.Join(slices.Collect(maps.Keys(c.identifiers)), "\x00")})
+		r.open = append(r.open, openTexts{c, strings.Join(all, "\x00"), strings.Join(slices.Collect(maps.Keys(c.identifiers)), "\x00")})
 	}
 	texts := map[string]bool{}
 	for _, c := range sources {
@@ -38,22 +38,25 @@ func (r Redactor) secretLines(text string, e evidence) []string {
 	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return e == fromSecret && r.isName(strings.TrimSpace(line)) })
 }
 
-// openTexts are the names of a source, all its names and words in one string, and its identifiers in another.
+// openTexts has all of a source's names and words in one string, and its identifiers in another.
 type openTexts struct {
-	names            map[string]bool
+	source           *Credentials
 	all, identifiers string
 }
 
 // isInIdentifier reports whether a text is made of words and is a part of a name. Masking it there would rewrite the name, and tell the
 // reader the value.
 func (r Redactor) isInIdentifier(text string) bool {
-	isWords := hyphenatedWords.MatchString(text) || !strings.ContainsAny(text, "0123456789") && !looksRandom(text)
-	return isWords && slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.identifiers, text) })
+	return isMadeOfWords(text) && slices.ContainsFunc(r.open, func(o openTexts) bool { return strings.Contains(o.identifiers, text) })
+}
+
+func isMadeOfWords(text string) bool {
+	return hyphenatedWords.MatchString(text) || !strings.ContainsAny(text, "0123456789") && !looksRandom(text)
 }
 
 func (r Redactor) isName(text string) bool {
 	has := func(name string) bool {
-		return slices.ContainsFunc(r.open, func(o openTexts) bool { return o.names[name] })
+		return slices.ContainsFunc(r.open, func(o openTexts) bool { return o.source.names[name] })
 	}
 	namespace, name, _ := strings.Cut(text, "/")
 	return has(text) || name != "" && has(namespace) && has(name)

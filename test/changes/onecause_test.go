@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -114,5 +115,51 @@ func TestANewClaimForOneNode(t *testing.T) {
 		"beside local claims":  {beside(", storageClassName: local-path"), 0, "", anyFinding},
 	} {
 		t.Run(name, v.check)
+	}
+}
+
+func TestAFolderThatNothingAppliesIsOneLoss(t *testing.T) {
+	t.Parallel()
+	gone := func(objects string) string { return "<<" + objects + "|>>" }
+	out, code := Run(t, Manifests(Files{
+		"apps/all.yaml":        InWeb("ConfigMap", "a", "") + gone(Claim("used, namespace: web", "1Gi", "")),
+		"clusters/typo/a.yaml": gone(CRD("a.example.com", "") + CRD("b.example.com", "")), "clusters/typo/b.yaml": gone(CRD("c.example.com", "")),
+	}).Write(t), "validate")
+	if code != 1 || strings.Count(out, "warning: ") != 1 || strings.Count(out, "error: ") != 1 || !strings.Contains(out, "c.example.com") {
+		t.Errorf("want one warning that names all three, and the error, got exit code %d:\n%s", code, out)
+	}
+}
+
+func TestTheCommentHasAChangedTagOnce(t *testing.T) {
+	t.Parallel()
+	workloads := make([]string, 0, 4)
+	for _, name := range []string{"web", "worker", "cron"} {
+		workloads = append(workloads, Workload("Deployment", name, name, name+":{{ .Values.tag }}", ""))
+	}
+	workloads = append(workloads, ConfigMap("release: 'shop@{{ .Values.tag }}', mode: {{ .Values.mode }}"))
+	dir := Flux(strings.Join(workloads, ""), "values: {tag: <<a1b2c3d|e4f5a6b>>, mode: <<slow|fast>>}").Write(t)
+	out, _ := Run(t, dir, "diff", "-o", "markdown")
+	if strings.Count(out, "a1b2c3d") != 1 || strings.Count(out, "e4f5a6b") != 1 {
+		t.Errorf("want each tag once:\n%s", out)
+	}
+	for _, want := range []string{"Deployment web/worker", "data.release", "+ fast"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("want %q:\n%s", want, out)
+		}
+	}
+}
+
+func TestAdviceToMergeNamesTheIgnoreThatLetsTheCheckPass(t *testing.T) {
+	t.Parallel()
+	service := func(comment string) string {
+		return Manifests(Files{"apps/all.yaml": InWeb("Service", "web", "spec:\n  ports: [{port: 80}]\n  clusterIP: <<10.96.0.9|None"+comment+">>")}).Write(t)
+	}
+	out, code := Run(t, service(""), "validate")
+	advice := regexp.MustCompile(`merge it and.* add "(# portcullis:ignore .*?)" to this line`).FindStringSubmatch(out)
+	if code != 1 || advice == nil {
+		t.Fatalf("want an error with its ignore, got exit code %d:\n%s", code, out)
+	}
+	if out, code := Run(t, service(" "+advice[1]), "validate"); code != 0 {
+		t.Errorf("the ignore gives exit code %d:\n%s", code, out)
 	}
 }

@@ -34,7 +34,7 @@ func (p Plan) Digest() string {
 var ErrUnknownAdvice = errors.New("the suite cannot follow this advice")
 
 var (
-	acceptance  = regexp.MustCompile(`; to accept the loss, .*`)
+	acceptance  = regexp.MustCompile(`; to (accept the loss|let the check pass with those commands), .*`)
 	alternative = regexp.MustCompile(`[,;] or `)
 	// trimmings are the purpose before a remedy, and the explanation after it.
 	trimmings = regexp.MustCompile(`^to \w+ (it|them), |(; |, because ).*`)

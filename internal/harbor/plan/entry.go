@@ -23,7 +23,7 @@ const (
 
 // Plan is the output of portcullis plan harbor.
 type Plan struct {
-	URL     string  `json:"url"`
+	URL     string  `json:"url" mask:"-"`
 	Entries []Entry `json:"resources"`
 	// Summary counts the entries by action.
 	Summary map[lifecycle.Action]int `json:"summary"`
@@ -35,7 +35,7 @@ type Plan struct {
 
 // Entry is what happens for one resource.
 type Entry struct {
-	Kind      string           `json:"kind"`
+	Kind      string           `json:"kind" mask:"-"`
 	Namespace string           `json:"namespace,omitempty"`
 	Name      string           `json:"name"`
 	Action    lifecycle.Action `json:"action"`
@@ -49,7 +49,7 @@ type Entry struct {
 	// Successor names the resource that gets the object.
 	Successor string `json:"successor,omitempty"`
 	// Reason and Message are those of the condition Ready, or of the finding that refuses the resource.
-	Reason   string   `json:"reason,omitempty"`
+	Reason   string   `json:"reason,omitempty" mask:"-"`
 	Message  string   `json:"message,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 	// Forecast is what the next run of a retention policy would delete. ForecastFailed says that the artifacts could not be read.
@@ -107,25 +107,4 @@ func (p *Plan) HasChanges() bool {
 	return slices.ContainsFunc(p.Entries, func(e Entry) bool {
 		return e.Action != lifecycle.Unchanged && e.Action != Skipped || e.edited && len(e.NotCompared) > 0
 	})
-}
-
-// Mask passes every text that may quote a resource through clean.
-func (p *Plan) Mask(clean func(string) string) {
-	each := func(texts []string) {
-		for i := range texts {
-			texts[i] = clean(texts[i])
-		}
-	}
-	each(p.Notes)
-	each(p.NotPruned)
-	for i := range p.Entries {
-		e := &p.Entries[i]
-		e.Namespace, e.Name, e.Successor, e.Message = clean(e.Namespace), clean(e.Name), clean(e.Successor), clean(e.Message)
-		each(e.Warnings)
-		for j := range e.Changes {
-			change := &e.Changes[j]
-			change.Old = clean(change.Old)
-			change.New = clean(change.New)
-		}
-	}
 }

@@ -15,9 +15,6 @@ type Masker struct{ secrets values.Redactor }
 // NewMasker returns a Masker.
 func NewMasker(secrets values.Redactor) *Masker { return &Masker{secrets} }
 
-// Known removes the known secrets and inline credentials from a name or message.
-func (m *Masker) Known(text string) string { return m.secrets.Text(text) }
-
 // Value returns the printable form of a chart value.
 func (m *Masker) Value(path values.Path, value any) string {
 	return values.Printable(path, m.secrets.Value(nil, path, value), values.Origin{ForOwner: true})

@@ -164,7 +164,7 @@ func (r review) gap(b binding, reason string) {
 func (r review) name() string {
 	u := r.applied.Sent
 	name := lint.Resource{Kind: u.GetKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
-	return r.applied.Source.Entry.Secrets().Clean(name.String())
+	return name.String()
 }
 
 // podOf returns a pod as the controller of a workload creates it, with the path of its template. It is nil for other objects.

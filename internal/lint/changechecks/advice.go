@@ -19,22 +19,22 @@ const (
 
 // refusalRemedy says how to get past a refused update. Its commands come after the merge, because a tool undoes what is done
 // before it. test/judge runs this text against the controllers.
-func refusalRemedy(ch *compare.Change, r hazard.Refusal) string {
+func refusalRemedy(ch *compare.Change, r hazard.Refusal) (remedy string, hasCommands bool) {
 	n, replacement := ch.After, hazard.ReplacementOf(ch.Before.Unstructured, ch.After.Unstructured)
 	switch {
 	case r.Command != "":
 		replacement = hazard.Replacement{Commands: []string{r.Command}}
 	case r.Remedy != "":
-		return r.Remedy
+		return r.Remedy, false
 	}
-	remedy := revert
+	remedy = revert
 	if len(replacement.Commands) > 0 {
 		remedy += ", or " + byHand(n, replacement.Commands)
 	}
 	if replacement.Effect != "" {
 		remedy += "; " + replacement.Effect
 	}
-	return remedy
+	return remedy, len(replacement.Commands) > 0
 }
 
 // byHand says when to run commands on an object, and how to make its tool apply it again.

@@ -55,7 +55,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 	if defaults := u.ChangedDefaults(ctx); len(defaults) > 0 {
 		changed := make([]string, len(defaults))
 		for i, in := range defaults {
-			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, c.Masker().Value(in.Path, in.Before), c.Masker().Value(in.Path, in.After))
+			changed[i] = fmt.Sprintf("%s (%s -> %s)", in.Path, c.Fields().Value(in.Path, in.Before), c.Fields().Value(in.Path, in.After))
 		}
 		warn(finding.DefaultChanged, "chart "+u.BumpText()+" changes defaults that this release uses: "+listed(changed),
 			"set those that must not change in the release's values")

@@ -23,7 +23,7 @@ func deletions(ctx context.Context, c *compare.Comparison) []Finding {
 			out = append(out, deletion(ctx, c, k, n)...)
 		}
 	}
-	return out
+	return oneForEachLeftover(out)
 }
 
 // hasInvalidName reports whether no API server can have created an object.

@@ -56,7 +56,7 @@ func rewordLateAdditions(c *compare.Comparison) {
 				return n.Entry.Cluster == e.Cluster && n.Counterpart == nil && n.Compared() && n.Owner != nil && n.Owner.Counterpart != nil
 			}
 			if slices.ContainsFunc(c.Head.Named[f.Late.Needed], isAdded) {
-				e.Findings[i].Message = c.Masker().Known(f.Late.MessageIfNew)
+				e.Findings[i].Message = f.Late.MessageIfNew
 				e.Findings[i].SharedCause += "\x00new" // It does not fold with those that spare the running cluster.
 			}
 		}

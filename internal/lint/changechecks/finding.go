@@ -13,7 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// Finding is what a check returns. It is masked when it joins the result.
+// Finding is what a check returns.
 type Finding struct {
 	finding.Fault
 	// Entry gets it, and may be one of the base.
@@ -55,7 +55,7 @@ func harm(n *compare.Node, at compare.Edit, f finding.Fault, unless string) Find
 		f = f.Lower(finding.Unless(unless))
 	}
 	if f.Code == finding.DataLoss {
-		f.Remedy += "; to accept the loss, " + acceptance(n, at)
+		f.Remedy += "; to accept the loss, " + acceptance(f.Code, n, at)
 	}
 	return Finding{Fault: f, Entry: entryFor(n), At: &at, Subject: n}
 }
@@ -82,11 +82,12 @@ func entryFor(n *compare.Node) *lint.Entry {
 	return n.Entry
 }
 
-func acceptance(n *compare.Node, at compare.Edit) string {
+// acceptance names the ignore for a finding about an object.
+func acceptance(code finding.Code, n *compare.Node, at compare.Edit) string {
 	if !at.Cause.Removed && !at.InChart {
-		return `add "# portcullis:ignore DataLoss REASON" to this line`
+		return fmt.Sprintf(`add "# portcullis:ignore %s REASON" to this line`, code)
 	}
-	return fmt.Sprintf(`add {code: DataLoss, resource: %q, reason: REASON} to "ignores" in .portcullis.yaml`, n)
+	return fmt.Sprintf(`add {code: %s, resource: %q, reason: REASON} to "ignores" in .portcullis.yaml`, code, n)
 }
 
 // doubt names what the files do not tell and could change an object or some of its fields.

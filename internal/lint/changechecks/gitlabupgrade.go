@@ -50,7 +50,7 @@ func gitLabUpgrade(c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
 	if older(runs, ran) && !older(to, from) {
 		report(finding.Fault{
 			Severity: finding.Warning, Code: finding.ChartDowngrade, Remedy: "restore a backup of that version first: migrations cannot be undone",
-			Message: c.Masker().Known(fmt.Sprintf("GitLab is downgraded from %s to %s", ran, runs)),
+			Message: fmt.Sprintf("GitLab is downgraded from %s to %s", ran, runs),
 		})
 	}
 	chartStop, gitLabStop := requiredStop(u.After, "CHART_MIN_VERSION"), requiredStop(u.After, "MIN_VERSION")
@@ -60,7 +60,7 @@ func gitLabUpgrade(c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
 		f.Message = fmt.Sprintf("the upgrade from chart %s to %s skips the required stop %s", from, to, chartStop)
 		f.Remedy = fmt.Sprintf("upgrade to the latest %s.x first, in a change of its own; that chart may require an earlier stop", chartStop)
 	case older(ran, gitLabStop) && !older(runs, gitLabStop) && minorOf(runs) != gitLabStop && runs != "":
-		f.Message = c.Masker().Known(fmt.Sprintf("the upgrade from GitLab %s to %s skips the required stop %s", ran, runs, gitLabStop))
+		f.Message = fmt.Sprintf("the upgrade from GitLab %s to %s skips the required stop %s", ran, runs, gitLabStop)
 		f.Remedy = fmt.Sprintf("upgrade to the latest GitLab %s.x first, in a change of its own", gitLabStop)
 	default:
 		return out

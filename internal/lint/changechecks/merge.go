@@ -184,14 +184,14 @@ func isSubjectOf(n *compare.Node, f lint.Finding) bool {
 
 // add appends a finding to its entry. An entry of the base joins the result, without the findings that it had.
 func add(c *compare.Comparison, f Finding) {
-	e, n, known := f.Entry, f.Subject, c.Masker().Known
+	e, n := f.Entry, f.Subject
 	if !slices.Contains(c.Result.Entries, e) {
 		e.Findings, e.Hidden, e.Failure = nil, nil, nil
 		c.Result.Entries = append(c.Result.Entries, e)
 	}
 	e.State = lint.Checked
 	if n != nil {
-		f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: known(n.ID.Name), Field: f.Object.Field}
+		f.Object = finding.Object{APIVersion: n.GetAPIVersion(), Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: n.ID.Name, Field: f.Object.Field}
 	}
 	switch {
 	case f.Rendered:
@@ -200,7 +200,6 @@ func add(c *compare.Comparison, f Finding) {
 		e.Add(f.Fault)
 	default:
 		f.Transition = true
-		f.Message, f.Remedy, f.Lowered = known(f.Message), known(f.Remedy), known(f.Lowered)
 		e.AddAt(repo.Located{Position: f.At.Position, Fault: f.Fault.At(f.At.Origin)})
 	}
 	if n != nil && n.Release == nil && e.Object.GetKind() == n.GetKind() && e.Object.GetNamespace() == "" && n.ID.Namespace != "" {

@@ -158,7 +158,8 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 		r.Unless = ""
 	}
 	unless := cmp.Or(r.Unless, mayNotBeUpdated(n), doubt(c, n, fields))
-	r.Remedy = refusalRemedy(ch, r)
+	remedy, hasCommands := refusalRemedy(ch, r)
+	r.Remedy = remedy
 	f, at := refusal(n, r), func() compare.Edit { return c.Causes(ctx, ch, &fields[0])[0] }
 	if apply.RecreatesRefused && !r.Forbidden {
 		f.Remedy = revert // The force setting acts before any command could.
@@ -167,7 +168,11 @@ func refusedUpdate(ctx context.Context, c *compare.Comparison, ch *compare.Chang
 	if apply.ForceAnnotation != "" && n.Kind == "Job.batch" {
 		f.Remedy += ", or add the annotation " + apply.ForceAnnotation + " on " + n.String()
 	}
-	return []Finding{harm(n, at(), f, unless)}
+	edit := at()
+	if hasCommands && unless == "" { // The commands do not change the files, so the error stays.
+		f.Remedy += "; to let the check pass with those commands, " + acceptance(f.Code, n, edit)
+	}
+	return []Finding{harm(n, edit, f, unless)}
 }
 
 // mayNotBeUpdated returns a condition under which the tool of an object sends no update.

@@ -54,7 +54,7 @@ func comparedAsInstalls(c *compare.Comparison) []string {
 		return nil
 	}
 	slices.Sort(names)
-	return []string{c.Masker().Known("compared as installs, because their upgrades look up live objects: " + listed(slices.Compact(names)))}
+	return []string{"compared as installs, because their upgrades look up live objects: " + listed(slices.Compact(names))}
 }
 
 // skippedSchema makes errors of the schema violations of a release that skips validation only for the action that does not run.

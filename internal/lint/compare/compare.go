@@ -5,6 +5,7 @@ package compare
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -54,7 +55,8 @@ type Comparison struct {
 	Changes []*Change
 	// Upgrades holds the releases whose inputs changed and that are rendered on both sides, by their new side.
 	Upgrades map[*ReleaseNode]*Upgrade
-	Masker   func() *diff.Masker
+	// Masker knows the secrets of both revisions.
+	Masker *lint.Masker
 
 	unbumped unbumped
 	// old says for each finding of an entry whether HideExisting removes it.
@@ -108,10 +110,25 @@ func checkWithSteps(ctx context.Context, base, head Revision, reached map[string
 	if err != nil {
 		return nil, err
 	}
-	c.Masker = sync.OnceValue(c.newMasker)
+	c.Masker = lint.ChangeMasker(slices.Concat(c.Base.Entries, c.Head.Entries))
 	lint.Guard(c.Result.Entries, func() { c.buildSteps(ctx) })
 	return c, Interrupted(ctx)
 }
+
+// MaskResult gives the output the secrets of every revision that was compared. Call it once the Result has all its entries.
+func (c *Comparison) MaskResult() {
+	if len(c.Earlier) > 0 {
+		entries := slices.Concat(c.Base.Entries, c.Head.Entries)
+		for _, earlier := range c.Earlier {
+			entries = append(entries, earlier.Base.Entries...)
+		}
+		c.Masker = lint.ChangeMasker(entries)
+	}
+	c.Result.MaskWith(c.Masker)
+}
+
+// Fields returns what prints the values of fields without secrets.
+func (c *Comparison) Fields() *diff.Masker { return diff.NewMasker(c.Masker.Redactor()) }
 
 // Clusters returns a checked cluster of the new revision and its counterpart in the base. Either is nil if there is none.
 func (c *Comparison) Clusters(name string) (base, head *lint.Cluster) {

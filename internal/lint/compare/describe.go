@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/apiserver"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -52,7 +53,7 @@ func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
 			}
 		}
 	}
-	out.Releases = all.releases()
+	out.Releases = values.MaskAll(all.releases(), c.Masker.Quotation)
 	return out, Interrupted(ctx)
 }
 
@@ -61,9 +62,9 @@ func (s *Side) hasLike(n *Node) bool { return slices.ContainsFunc(s.Named[n.ID],
 
 // describe adds the visible parts of a change, and returns the number of the others.
 func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (folded int) {
-	n, known := cmp.Or(ch.After, ch.Before), c.Masker().Known
+	n := cmp.Or(ch.After, ch.Before)
 	in, cluster := c.groupOf(n)
-	object := Object{Change: diff.Changed, Kind: n.GetKind(), Namespace: known(n.ID.Namespace), Name: known(n.ID.Name)}
+	object := Object{Change: diff.Changed, Kind: n.GetKind(), Namespace: n.ID.Namespace, Name: n.ID.Name}
 	if ch.Before == nil || ch.After == nil {
 		object.Change, object.Fields = c.describeWhole(ctx, ch)
 		all.add(cluster, item{group: in, object: &object})
@@ -73,11 +74,8 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 	shown := slices.DeleteFunc(slices.Clone(applied), diff.Field.Noise)
 	single, schema := splitSchema(n, shown)
 	if len(schema) > 0 {
-		one, lines := object, diff.SchemaSummary(schema)
-		for i := range lines {
-			lines[i] = known(lines[i])
-		}
-		one.Fields = []Field{{Path: "spec.versions[].schema", Lines: lines, Causes: c.causesOf(c.Causes(ctx, ch, &schema[0]))}}
+		one, lines := object, values.MaskAll(diff.SchemaSummary(schema), c.Masker.Quotation)
+		one.Fields = []Field{{Path: "spec.versions[].schema", Lines: lines, Causes: causesOf(c.Causes(ctx, ch, &schema[0]))}}
 		all.add(cluster, item{group: in, object: &one})
 	}
 	for _, f := range single {
@@ -87,13 +85,13 @@ func (c *Comparison) describe(ctx context.Context, ch *Change, all *folder) (fol
 		one, edits := object, c.Causes(ctx, ch, &f)
 		// A secret may be too short to search for, or encoded by the chart.
 		f.Secret = slices.ContainsFunc(edits, func(e Edit) bool { return e.Origin.Sensitive || values.NamesCredential(e.value) })
-		one.Fields = []Field{{Path: known(f.Name), Lines: c.Masker().Lines(n.GetKind(), f), Causes: c.causesOf(edits)}}
+		one.Fields = []Field{{Path: f.Name, Lines: c.Fields().Lines(n.GetKind(), f), Causes: causesOf(edits)}}
 		if f.Reordered {
 			one.Fields[0].Path += " (order)"
 		}
 		all.add(cluster, item{group: in, object: &one})
 		for _, image := range imageChanges(ch, f) {
-			all.add(cluster, item{group: in, image: Image{object.String(), known(image.Container), known(image.From), known(image.To)}})
+			all.add(cluster, item{group: in, image: Image{object.String(), image.Container, image.From, image.To}})
 		}
 	}
 	if restarts(ch, applied) {
@@ -119,7 +117,7 @@ func splitSchema(n *Node, fields []diff.Field) (single, schema []diff.Field) {
 }
 
 func (c *Comparison) describeWhole(ctx context.Context, ch *Change) (kind string, fields []Field) {
-	fields = []Field{{Causes: c.causesOf(c.Causes(ctx, ch, nil))}}
+	fields = []Field{{Causes: causesOf(c.Causes(ctx, ch, nil))}}
 	if ch.After == nil {
 		if ch.Before.Role != deploy.Hook && ch.Before.Deletion() == nil && !ch.Before.KeptOnlyInGit {
 			return diff.Kept, fields
@@ -127,16 +125,15 @@ func (c *Comparison) describeWhole(ctx context.Context, ch *Change) (kind string
 		return diff.Removed, fields
 	}
 	if n := ch.After; n.Kind != deploy.KindCRD { // A schema has thousands of lines.
-		fields[0].Lines = c.Masker().Lines(n.GetKind(), diff.Field{After: n.stable()})
+		fields[0].Lines = c.Fields().Lines(n.GetKind(), diff.Field{After: n.stable()})
 	}
 	return diff.Added, fields
 }
 
-func (c *Comparison) causesOf(edits []Edit) []Cause {
+func causesOf(edits []Edit) []Cause {
 	out := make([]Cause, len(edits))
 	for i, e := range edits {
 		out[i] = e.Cause
-		out[i].What = c.Masker().Known(e.Cause.What)
 	}
 	return out
 }
@@ -246,7 +243,10 @@ func (c *Comparison) hazards() []Hazard {
 	}
 	out, index := []Hazard{}, map[key]int{}
 	for _, e := range c.Result.Entries {
+		masker := lint.NewMasker(e)
 		for _, f := range e.Findings {
+			mask := masker.For(f)
+			f.Fault = values.MaskAll(f.Fault, mask)
 			h := Hazard{
 				Severity: f.Severity.String(), Code: string(f.Code), File: f.File, Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Message, ": "),
 				Remedy: f.Remedy, WarningReason: f.WarningReason(), Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
@@ -259,7 +259,7 @@ func (c *Comparison) hazards() []Hazard {
 				h.Remedy = "" // It is printed below the message, which has it already.
 			}
 			if e.Resource != nil {
-				h.Resource = e.Resource.String()
+				h.Resource = values.MaskAll(e.Resource, mask).String()
 			}
 			notRendered := e.Release != nil && e.Release.Rendered == nil
 			objectsMissing := notRendered || e.Resource == nil

@@ -35,7 +35,7 @@ type Hazard struct {
 // Release is the change of one Helm release, or of the plain manifests that are applied together.
 type Release struct {
 	Name     string   `json:"name"`
-	Clusters []string `json:"clusters,omitempty"`
+	Clusters []string `json:"clusters,omitempty" mask:"-"`
 	// Chart is set for a bump: "web 1.0.0 -> 1.1.0".
 	Chart  string  `json:"chart,omitempty"`
 	Images []Image `json:"images,omitempty"`
@@ -55,8 +55,8 @@ type Image struct {
 // Object is the change of one Kubernetes object.
 type Object struct {
 	// Change is added, changed, removed, or kept for an object that is no longer applied and stays in the cluster.
-	Change    string `json:"change"`
-	Kind      string `json:"kind"`
+	Change    string `json:"change" mask:"-"`
+	Kind      string `json:"kind" mask:"-"`
 	Namespace string `json:"namespace,omitempty"`
 	Name      string `json:"name"`
 	// Fields has one entry without a path for an object that comes or goes as a whole.
@@ -74,14 +74,14 @@ func (o Object) String() string {
 // Field is one changed field with its causes.
 type Field struct {
 	Path string `json:"path,omitempty"`
-	// Lines are a unified diff: each starts with "-", "+" or a space.
-	Lines  []string `json:"lines,omitempty"`
+	// Lines are a unified diff: each starts with "-", "+" or a space. They are masked before they are compared, by their place in the object.
+	Lines  []string `json:"lines,omitempty" mask:"-"`
 	Causes []Cause  `json:"causes"`
 }
 
 // Cause is an edit that leads to a change.
 type Cause struct {
-	File string `json:"file"`
+	File string `json:"file" mask:"-"`
 	Line int    `json:"line"`
 	// Removed says that the change removes the line, so that Line counts in the base.
 	Removed bool `json:"removed,omitempty"`

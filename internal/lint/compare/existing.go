@@ -45,28 +45,16 @@ func (s *Side) findings() map[subject][]lint.Finding {
 	return out
 }
 
-// existing is finding.Existing for those of one subject. A finding stays old if only its masks differ, as when the change makes a
-// password of a word in its message.
+// existing is finding.Existing for those of one subject.
 func existing(before, after []lint.Finding) []bool {
-	compare := func(message func(lint.Finding) string) []bool {
-		faults := func(found []lint.Finding) []finding.Fault {
-			out := make([]finding.Fault, len(found))
-			for i, f := range found {
-				out[i] = withoutOrigin(f.Fault)
-				out[i].Message = message(f)
-			}
-			return out
+	faults := func(found []lint.Finding) []finding.Fault {
+		out := make([]finding.Fault, len(found))
+		for i, f := range found {
+			out[i] = withoutOrigin(f.Fault)
 		}
-		return finding.Existing(faults(before), faults(after))
+		return out
 	}
-	old := compare(func(f lint.Finding) string { return f.Message })
-	hidesSecret := func(f lint.Finding) bool { return f.HidesSecret }
-	if slices.ContainsFunc(before, hidesSecret) || slices.ContainsFunc(after, hidesSecret) {
-		for i, unmaskedIsOld := range compare(func(f lint.Finding) string { return f.Reported().Message }) {
-			old[i] = old[i] || unmaskedIsOld
-		}
-	}
-	return old
+	return finding.Existing(faults(before), faults(after))
 }
 
 // NewFindings returns the findings of an entry that the change is to answer for.
@@ -75,7 +63,7 @@ func (c *Comparison) NewFindings(e *lint.Entry) []lint.Finding {
 	old := c.old()[e]
 	for i, f := range e.Findings {
 		if i >= len(old) || !old[i] {
-			out = append(out, e.Masked(f))
+			out = append(out, f)
 		}
 	}
 	return out
@@ -247,7 +235,7 @@ func (c *Comparison) changedEntries() map[*lint.Entry]bool {
 // Obstacle returns the finding that kept a release from being rendered.
 func (r *ReleaseNode) Obstacle() finding.Fault {
 	if i := slices.IndexFunc(r.Entry.Findings, StopsRender); i >= 0 && r.Rendered == nil {
-		return r.Entry.Masked(r.Entry.Findings[i]).Fault
+		return r.Entry.Findings[i].Fault
 	}
 	return finding.Fault{Message: "its values are incomplete"}
 }

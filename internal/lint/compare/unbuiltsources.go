@@ -34,7 +34,7 @@ func (n *Node) unbuiltSource() (finding.Fault, bool) {
 	}
 	for _, e := range n.Checks {
 		if i := slices.IndexFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt }); i >= 0 {
-			return e.Masked(e.Findings[i]).Fault, true
+			return e.Findings[i].Fault, true
 		}
 	}
 	return finding.Fault{}, false

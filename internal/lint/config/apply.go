@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Scope says what a run has checked completely. Only there is an ignore that matched nothing known to be unused.
@@ -133,8 +134,10 @@ func (c *Config) NamesCluster(name string) bool {
 		slices.ContainsFunc(c.Ignores, func(one Ignore) bool { return one.Cluster != "" && textPattern(one.Cluster, `$`).MatchString(name) })
 }
 
-// textPattern compiles a pattern in which * matches any text. The empty pattern matches everything.
+// textPattern compiles a pattern in which * matches any text, as does the mask in a name that is copied from a finding. The empty
+// pattern matches everything.
 func textPattern(pattern, end string) *regexp.Regexp {
+	pattern = strings.ReplaceAll(pattern, values.Mask, "*")
 	return regexp.MustCompile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(cmp.Or(pattern, "*")), `\*`, `.*`) + end)
 }
 

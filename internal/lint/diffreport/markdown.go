@@ -61,7 +61,11 @@ func markdown(d *compare.Diff, maxBytes int) string {
 		for _, l := range overview(d) {
 			p.add(l.Title, blocksOf(l.Items, func(item string) block { return block{"- " + code(item) + "\n"} }))
 		}
-		p.add("Changes", blocksOf(d.Releases, releaseBlock))
+		var listed []retag
+		if !p.shortened {
+			listed = retags(d)
+		}
+		p.add("Changes", blocksOf(d.Releases, func(r compare.Release) block { return releaseBlock(r, listed) }))
 	}
 	if omitted > 0 {
 		p.WriteString("\n**" + count(omitted, "more hazard") + " did not fit.**\n")
@@ -94,7 +98,8 @@ func findingBlock(start string, h compare.Hazard) block {
 	return block{head + "\n", stated + "\n", full + "\n"}
 }
 
-func releaseBlock(r compare.Release) block {
+// releaseBlock does not repeat the tags that are listed under Images.
+func releaseBlock(r compare.Release, listed []retag) block {
 	head := code(title(r)) + "\n\n"
 	if len(r.Objects) == 0 {
 		return block{head, head, head, head}
@@ -104,7 +109,12 @@ func releaseBlock(r compare.Release) block {
 	for _, o := range r.Objects {
 		lines := []string{"@@ " + o.Change + " " + o.String() + " @@"}
 		for _, f := range o.Fields {
-			lines = append(append(lines, "# "+strings.TrimSpace(f.Path+"  "+causes(f))), f.Lines...)
+			heading := "# " + strings.TrimSpace(f.Path+"  "+causes(f))
+			if onlyRetags(f, listed) {
+				lines = append(lines, heading+": the new tag, see Images")
+			} else {
+				lines = append(append(lines, heading), f.Lines...)
+			}
 		}
 		names, all = append(names, lines[0]), append(all, lines...)
 		excerpt = append(excerpt, lines[:min(excerptLines, len(lines))]...)

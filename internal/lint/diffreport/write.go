@@ -109,12 +109,8 @@ type list struct {
 }
 
 func overview(d *compare.Diff) []list {
-	images, restarts := list{Title: "Images"}, list{Title: "Restarts"}
+	images, restarts := list{Title: "Images", Items: imageLines(d)}, list{Title: "Restarts"}
 	for _, r := range d.Releases {
-		for _, i := range r.Images {
-			images.Items = append(images.Items, fmt.Sprintf("%s%s, container %s: %s -> %s",
-				i.Workload, inClusters(r.Clusters), i.Container, cmp.Or(i.From, "(none)"), cmp.Or(i.To, "(none)")))
-		}
 		for _, workload := range r.Restarts {
 			restarts.Items = append(restarts.Items, workload+inClusters(r.Clusters))
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -112,9 +113,7 @@ func TestTheFindingsOfASurveyAreMaskedBeforeTheyArePrinted(t *testing.T) {
 	if _, err := surveyed.Survey(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	result := surveyed.Result()
-	result.Mask()
-	if got := result.Entries[0].Findings[0].Message; got != "cannot use [masked]" {
+	if got := report.Lines(surveyed.Result().Entries...)[0].Message; got != "cannot use [masked]" {
 		t.Errorf("got %q", got)
 	}
 }

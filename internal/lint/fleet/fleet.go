@@ -175,7 +175,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 			return err
 		}
 	}
-	c.hidden = c.GapNotes() // Only the rendered objects tell a name from a secret.
+	c.hidden = c.GapNotes()
 	c.Notes = append(c.Notes, c.hidden...)
 	c.Free(r.options.Keep)
 	for _, e := range c.Entries {
@@ -188,11 +188,20 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 		countUnrendered(e)
 		c.allowForOverlays(e)
 		c.leaveOutWarnings(e, r.options.Overview)
-		if e.Release != nil && !r.options.Keep {
+	}
+	if !r.options.Keep {
+		c.dropRenders()
+	}
+	return nil
+}
+
+func (c *member) dropRenders() {
+	c.KeepForMasking()
+	for _, e := range c.Entries {
+		if e.Release != nil {
 			e.Release.Chart, e.Release.Rendered, e.Release.Check = nil, nil, chartcheck.Release{}
 		}
 	}
-	return nil
 }
 
 func (c *member) run(ctx context.Context, check lint.Check) (err error) {

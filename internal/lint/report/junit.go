@@ -80,13 +80,13 @@ func (v verdict) junit() junitCase {
 	at := v.Document.Position("")
 	test := junitCase{Name: "(not readable)", Class: at.File, File: at.File, Line: at.Line}
 	if v.Resource != nil {
-		test.Name = fullName(v.Entry)
+		test.Name = v.maskers.fullName(v.Entry)
 	}
 	var lines strings.Builder
 	WriteLines(&lines, v.results, false)
 	switch {
 	case v.Failure != nil:
-		test.Error = &junitProblem{finding.WithoutCredentials(v.Secrets().Text(v.Failure.Error())), string(finding.CheckFailed), lines.String()}
+		test.Error = &junitProblem{v.maskers.of(v.Entry).Quotation(v.Failure.Error()), string(finding.CheckFailed), lines.String()}
 	case v.failed:
 		first := v.causes()[0]
 		first.Resource = nil // The test case names it.

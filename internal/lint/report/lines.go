@@ -11,15 +11,16 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Line is one finding as it is printed, with its repeats folded in. Fields may be added, never changed.
 type Line struct {
-	File     string         `json:"file"`
+	File     string         `json:"file" mask:"-"`
 	Line     int            `json:"line"`
 	Column   int            `json:"column"`
 	Resource *lint.Resource `json:"resource,omitempty"`
-	Severity string         `json:"severity"`
+	Severity string         `json:"severity" mask:"-"`
 	Field    string         `json:"field,omitempty"`
 	// Message includes the Remedy.
 	Message string         `json:"message"`
@@ -29,7 +30,7 @@ type Line struct {
 	// WarningReason is the part of Message that says why a finding that would be an error is only a warning.
 	WarningReason string `json:"warningReason,omitempty"`
 	// Fingerprint is that of the first occurrence.
-	Fingerprint string `json:"fingerprint,omitempty"`
+	Fingerprint string `json:"fingerprint,omitempty" mask:"-"`
 	// Affects lists where the finding occurs, if Resource does not say it all.
 	Affects []Affected `json:"affects,omitempty"`
 	// Count is the number of results that have one cause. The first of them has it, and the others have its fingerprint as RepeatOf.
@@ -44,14 +45,39 @@ type Line struct {
 
 // Affected is one occurrence of a finding.
 type Affected struct {
-	Cluster     string         `json:"cluster,omitempty"`
+	Cluster     string         `json:"cluster,omitempty" mask:"-"`
 	Resource    *lint.Resource `json:"resource,omitempty"`
 	Application string         `json:"application,omitempty"`
 	Release     string         `json:"release,omitempty"`
 }
 
 // Lines returns the findings of entries by position. What several entries say about one position becomes one line.
-func Lines(entries ...*lint.Entry) []Line { return fold(entries, false) }
+func Lines(entries ...*lint.Entry) []Line { return maskers{}.lines(entries, false) }
+
+// maskers has a Masker for each entry that was printed.
+type maskers map[*lint.Entry]lint.Masker
+
+func (m maskers) of(e *lint.Entry) lint.Masker {
+	if _, known := m[e]; !known {
+		m[e] = lint.NewMasker(e)
+	}
+	return m[e]
+}
+
+func (m maskers) lines(entries []*lint.Entry, errorsPerResource bool) []Line {
+	releases := map[*lint.Resource]int{}
+	for _, e := range entries {
+		releases[e.Resource]++
+	}
+	groups := fold(entries, errorsPerResource)
+	out := make([]Line, len(groups))
+	for i, g := range groups {
+		g.entries = slices.Compact(g.entries)
+		g.countPositions()
+		out[i] = g.line(releases[g.entries[0].Resource], m)
+	}
+	return sorted(out)
+}
 
 // group is a finding with all entries that have it.
 type group struct {
@@ -71,11 +97,10 @@ type groupKey struct {
 // listIndex says nothing of a cause. It also differs between overlays that add items before the same written one.
 var listIndex = regexp.MustCompile(`\[\d+\]`)
 
-func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
+func fold(entries []*lint.Entry, errorsPerResource bool) []*group {
 	var groups []*group
-	index, releases := map[groupKey]*group{}, map[*lint.Resource]int{}
+	index := map[groupKey]*group{}
 	for _, e := range entries {
-		releases[e.Resource]++
 		for _, f := range e.Findings {
 			key := groupKey{at: f.Position, severity: f.Severity, code: f.Code, topic: f.Topic}
 			if f.Code == finding.SchemaUnreadable { // It is about the chart, not about one release.
@@ -100,13 +125,7 @@ func fold(entries []*lint.Entry, errorsPerResource bool) []Line {
 			index[key], index[literal], g.entries = g, g, append(g.entries, e)
 		}
 	}
-	out := make([]Line, len(groups))
-	for i, g := range groups {
-		g.entries = slices.Compact(g.entries)
-		g.countPositions()
-		out[i] = g.line(releases[g.entries[0].Resource])
-	}
-	return sorted(out)
+	return groups
 }
 
 // field leaves out "dependencies", the field of Chart.yaml that stands for the release of a chart folder, unless the finding is about them.
@@ -142,13 +161,14 @@ func (g *group) countPositions() {
 }
 
 // line takes the number of releases that the resource of the first entry has.
-func (g *group) line(releases int) Line {
+func (g *group) line(releases int, m maskers) Line {
 	first := g.entries[0]
-	out := Line{
+	out := values.MaskAll(Line{
 		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
-		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint, said: g.Text(),
+		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint,
 		WarningReason: g.WarningReason(),
-	}
+	}, m.of(first).For(g.Finding))
+	out.said = out.Message
 	if g.SharedCause != "" {
 		out.sharedCause = strings.Join([]string{g.SharedCause, g.Object.Template, g.Remedy}, "\x00")
 	}
@@ -158,13 +178,14 @@ func (g *group) line(releases int) Line {
 		if e.Release != nil {
 			one.Release = e.Release.Key.Name
 		}
+		one = values.MaskAll(one, m.of(e).Text)
 		if len(g.entries) > 1 || e.Cluster != "" || e.Parent != nil || one.Application != "" {
 			out.Affects = append(out.Affects, one)
 		}
 		if e.Resource == first.Resource && one.Application != "" {
 			applications = append(applications, one.Application)
 		} else if fmt.Sprint(e.Resource) != fmt.Sprint(first.Resource) {
-			others = append(others, name(e))
+			others = append(others, m.name(e))
 		}
 	}
 	if len(applications) > 0 && len(applications) < releases {

@@ -8,10 +8,10 @@ import (
 // objects prints what is applied, in order, and logs what is not.
 func (c Listing) objects(e *lint.Entry, secrets values.Redactor) error {
 	if e.Release.Rendered == nil {
-		printf(c.Out, "%s: nothing was rendered\n", title(e))
+		printf(c.Out, "%s: nothing was rendered\n", c.title(e))
 		return nil
 	}
-	m, heading := e.Release.Manifest(), title(e)
+	m, heading := e.Release.Manifest(), c.title(e)
 	if c.RBAC {
 		m = lint.Manifest{Objects: m.Provisioned}
 	}
@@ -28,7 +28,7 @@ func (c Listing) objects(e *lint.Entry, secrets values.Redactor) error {
 		}
 	}
 	for _, sentence := range m.NotApplied {
-		c.Logf("%s: %s", e.Resource, sentence)
+		c.Logf("%s", c.masked(e, e.Resource.String()+": "+sentence))
 	}
 	return nil
 }

@@ -38,7 +38,8 @@ func Write(w io.Writer, format string, found *lint.Result, options Options) (Sum
 	if !ok {
 		return Summary{}, fmt.Errorf("unknown output format %q", format)
 	}
-	r := &report{options, found.Entries, Lines(found.Entries...), Summarize(found, options)}
+	m := maskers{}
+	r := &report{options, m, found.Entries, m.lines(found.Entries, false), m.summarize(found, options)}
 	if options.WithoutBase != nil && NeedsOldFindings(format) {
 		r.results = withOld(r.results, Lines(options.WithoutBase.Entries...))
 	}
@@ -67,6 +68,7 @@ func withOld(ofChange, all []Line) []Line {
 
 type report struct {
 	Options
+	maskers maskers
 	entries []*lint.Entry
 	results []Line
 	summary Summary
@@ -75,6 +77,7 @@ type report struct {
 // verdict is an entry for the formats that list every one.
 type verdict struct {
 	*lint.Entry
+	maskers maskers
 	results []Line
 	failed  bool
 }
@@ -82,7 +85,7 @@ type verdict struct {
 func (r *report) verdicts() []verdict {
 	out := make([]verdict, len(r.entries))
 	for i, e := range r.entries {
-		out[i] = verdict{e, Lines(e), r.fails(e)}
+		out[i] = verdict{e, r.maskers, r.maskers.lines([]*lint.Entry{e}, false), r.fails(e)}
 	}
 	return out
 }
@@ -108,7 +111,7 @@ func writeResults(r *report, w io.Writer) error {
 	return WriteJSON(w, struct {
 		Results []Line  `json:"results"`
 		Summary Summary `json:"summary"`
-	}{withRepeats(fold(r.entries, true)), r.summary})
+	}{withRepeats(r.maskers.lines(r.entries, true)), r.summary})
 }
 
 // printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has

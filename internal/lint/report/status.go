@@ -28,7 +28,7 @@ func writeStatus(r *report, w io.Writer) error {
 func (v verdict) status() metav1.Status {
 	kind, name := v.Object.GroupVersionKind().GroupKind(), ""
 	if resource := v.Resource; resource != nil {
-		name = resource.Name
+		name = v.maskers.of(v.Entry).Text(resource.Name)
 	}
 	status := &metav1.Status{Status: metav1.StatusSuccess, Details: &metav1.StatusDetails{Group: kind.Group, Kind: kind.Kind, Name: name}}
 	if v.failed {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Summary counts entries, and distinct warnings. Fields may be added, never changed.
@@ -41,7 +42,12 @@ type Gap struct {
 
 // Summarize counts a result.
 func Summarize(found *lint.Result, options Options) Summary {
-	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes}
+	return maskers{}.summarize(found, options)
+}
+
+func (m maskers) summarize(found *lint.Result, options Options) Summary {
+	checked := slices.DeleteFunc(slices.Clone(found.Entries), func(e *lint.Entry) bool { return e.Release != nil && e.State == lint.Unchanged })
+	s := values.MaskAll(Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes}, lint.NewMasker(checked...).Text)
 	for _, e := range found.Entries {
 		s.addHidden(e)
 		s.Incomplete = s.Incomplete || e.Failure != nil
@@ -50,7 +56,7 @@ func Summarize(found *lint.Result, options Options) Summary {
 		} else if e.RenderStatus() == lint.Unrendered && e.Release.Tools.Schemas != nil { // Only a release with a chart gets that far.
 			s.NotRendered++
 		}
-		switch unchecked := s.addGaps(e); {
+		switch unchecked := s.addGaps(e, m); {
 		case options.fails(e):
 			s.Failed++
 		case unchecked:
@@ -62,7 +68,11 @@ func Summarize(found *lint.Result, options Options) Summary {
 			s.Passed++
 		}
 	}
-	s.Warnings = countWarnings(Lines(found.Entries...))
+	for _, g := range fold(found.Entries, false) {
+		if g.Severity == finding.Warning {
+			s.Warnings++
+		}
+	}
 	slices.SortStableFunc(s.NotChecked, func(a, b Gap) int { return len(b.Names) - len(a.Names) })
 	return s
 }
@@ -86,7 +96,7 @@ func countWarnings(results []Line) (count int) {
 }
 
 // addGaps reports whether a part of an entry was not checked, and counts it.
-func (s *Summary) addGaps(e *lint.Entry) bool {
+func (s *Summary) addGaps(e *lint.Entry, m maskers) bool {
 	var counted []int
 	unchecked := false
 	for _, f := range e.Findings {
@@ -94,14 +104,14 @@ func (s *Summary) addGaps(e *lint.Entry) bool {
 			continue
 		}
 		unchecked = true
-		f.Remedy = cmp.Or(f.Remedy, "see: portcullis explain "+string(f.Code))
+		f.Remedy = cmp.Or(m.of(e).Text(f.Remedy), "see: portcullis explain "+string(f.Code))
 		i := slices.IndexFunc(s.NotChecked, func(g Gap) bool { return g.Cause == f.Unchecked && g.Remedy == f.Remedy })
 		if i < 0 {
 			i, s.NotChecked = len(s.NotChecked), append(s.NotChecked, Gap{Cause: f.Unchecked, Remedy: f.Remedy})
 		}
-		what, known := fullName(e), slices.Contains(counted, i)
+		what, known := m.fullName(e), slices.Contains(counted, i)
 		if f.OfUnknownRoot() { // The chart counts once, with all that it renders.
-			what = fullName(e.Root())
+			what = m.fullName(e.Root())
 			known = slices.Contains(s.NotChecked[i].Names, what)
 		}
 		if !known {
@@ -125,19 +135,19 @@ func (o Options) fails(e *lint.Entry) bool {
 }
 
 // name names the release of an entry, or else its resource or file.
-func name(e *lint.Entry) string {
+func (m maskers) name(e *lint.Entry) string {
 	switch {
 	case e.Application() != "":
-		return "Application " + e.Application()
+		return "Application " + m.of(e).Text(e.Application())
 	case e.Resource != nil:
-		return e.Shown().String()
+		return values.MaskAll(e.Shown(), m.of(e).Text).String()
 	}
 	return e.Document.FileLine()
 }
 
-func fullName(e *lint.Entry) string {
+func (m maskers) fullName(e *lint.Entry) string {
 	if e.Cluster == "" || e.Cluster == "." {
-		return name(e)
+		return m.name(e)
 	}
-	return name(e) + " of " + e.Cluster
+	return m.name(e) + " of " + e.Cluster
 }

@@ -142,6 +142,9 @@ type sourceLine struct {
 func newSources(entries []*lint.Entry) *sources {
 	s := &sources{map[repo.Position]site{}, map[sourceFile]map[int]string{}, sync.OnceValue(func() values.Redactor {
 		found := slices.DeleteFunc(slices.Clone(entries), func(e *lint.Entry) bool { return len(e.Findings) == 0 })
+		if len(found) > 0 && found[0].IsCompared() {
+			return lint.NewMasker(found...).Redactor()
+		}
 		return lint.Secrets(entries...).With(lint.SecretValues(found...))
 	})}
 	for _, e := range entries {

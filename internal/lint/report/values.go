@@ -41,13 +41,21 @@ func (c Listing) Write(result *lint.Result) (printed int, err error) {
 	return printed, err
 }
 
-func title(e *lint.Entry) string {
-	text := "# " + e.Resource.String()
+// masked returns a text about an entry as the listing shows it.
+func (c Listing) masked(e *lint.Entry, text string) string {
+	if c.ShowSecrets {
+		return text
+	}
+	return lint.NewMasker(e).Text(text)
+}
+
+func (c Listing) title(e *lint.Entry) string {
+	text := "# " + c.masked(e, e.Resource.String())
 	if e.Cluster != "" {
 		text += " of " + e.Cluster
 	}
 	if e.Application() != "" {
-		text += ", Application " + e.Application()
+		text += ", Application " + c.masked(e, e.Application())
 	}
 	if e.Release.Chart == nil {
 		return oneLine(text + ", chart not found")
@@ -71,7 +79,7 @@ func (c Listing) values(e *lint.Entry, secrets values.Redactor) (err error) {
 		c.writeOrigins(e, all)
 		return nil
 	}
-	printf(c.Out, "%s\n", title(e))
+	printf(c.Out, "%s\n", c.title(e))
 	return writeYAML(c.Out, treeOf(all))
 }
 
@@ -103,7 +111,7 @@ func treeOf(all []values.Leaf) map[string]any {
 
 // writeOrigins prints a table of the values and what set them, with its line. The value is the last column, since it may be long.
 func (c Listing) writeOrigins(e *lint.Entry, all []values.Leaf) {
-	printf(c.Out, "%s\n", title(e))
+	printf(c.Out, "%s\n", c.title(e))
 	table := tabwriter.NewWriter(c.Out, 0, 0, 2, ' ', 0)
 	printf(table, "VALUE OF\tSET BY\tFIELD\tLINE\tVALUE\n")
 	for _, l := range all {

@@ -118,6 +118,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 		w.reportGaps(comparison.Result, head.Snapshot, revision.Gaps())
 	}
 	w.applyConfig(comparison.Result, head.Snapshot, false)
+	comparison.MaskResult()
 	return use(comparison)
 }
 

@@ -97,7 +97,6 @@ func (w *Workspace) loadWithUsers(ctx context.Context, paths []string) (*repo.Sn
 
 // applyConfig applies severities and ignores. Only a complete run can tell that an ignore is unused.
 func (w *Workspace) applyConfig(result *lint.Result, snapshot *repo.Snapshot, complete bool) {
-	result.Mask()
 	scope := config.Scope{NotRun: []finding.Code{
 		finding.UpdateRefused, finding.DataLoss, finding.ValueDropped, finding.DefaultChanged, finding.CRDNotUpgraded, finding.ChartDowngrade, finding.NotCompared,
 	}}
