@@ -134,16 +134,16 @@ func TestAValuesFileOfBothRevisionsIsDecodedOnce(t *testing.T) {
 	}
 }
 
-// The chart of the release is missing, which is a finding in both revisions.
-func TestTheValuesOfAClusterThatIsNotReachedAreNotSearchedForCredentials(t *testing.T) {
-	for reached, wantSearch := range map[string]bool{"a": false, "b": true} {
+// The chart of the release is missing, which is a finding in both revisions. It is printed only if the release is edited.
+func TestOnlyTheValuesOfAnEditedReleaseAreSearchedForCredentials(t *testing.T) {
+	for tag, wantSearch := range map[string]bool{"a": false, "<<a|b>>": true} {
 		files := Files{
-			"clusters/a/sync.yaml": Cluster("a") + Object("v1", "Namespace", "web", ""), "clusters/b/sync.yaml": Cluster("b") + Object("v1", "Namespace", "web", ""),
-			"clusters/b/web.yaml": HelmRelease("web", "values: {password: correct-horse}"), "clusters/" + reached + "/edited.yaml": settings("edited", "<<a|b>>"),
+			"clusters/b/sync.yaml": Cluster("b") + Object("v1", "Namespace", "web", ""), "clusters/b/edited.yaml": settings("edited", "<<a|b>>"),
+			"clusters/b/web.yaml": HelmRelease("web", "values: {password: correct-horse, tag: "+tag+"}"),
 		}
 		w, messages := compared(t, files.Write(t), nil)
-		if got := w.Computed(lint.CredentialSearches); (got > 0) != wantSearch || messages != "" {
-			t.Errorf("an edit in cluster %s takes %d searches, and has these findings:\n%s", reached, got, messages)
+		if got := w.Computed(lint.CredentialSearches); (got > 0) != wantSearch || (messages != "") != wantSearch {
+			t.Errorf("the tag %s takes %d searches, and has these findings:\n%s", tag, got, messages)
 		}
 	}
 }
