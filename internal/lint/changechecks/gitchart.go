@@ -81,7 +81,7 @@ func addPackagedLosses(ctx context.Context, c *compare.Comparison, history compa
 		written[i].KeptOnlyInGit = true
 		f.Subject, f.Entry = written[i], entryFor(written[i])
 		f.Message += fmt.Sprintf("; the cluster has chart %s as of commit %s, because the later edits kept its version", folder, commit)
-		f.Remedy = "to keep it, first raise the version in Chart.yaml in a commit of its own; to accept the loss, " + acceptance(f.Subject, *f.At)
+		f.Remedy = "to keep it, first raise the version in Chart.yaml in a commit of its own; to accept the loss, " + acceptance(finding.DataLoss, f.Subject, *f.At)
 		removeReplaced(f.covering(f.Subject))
 		add(c, f)
 	}
