@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/admissionpolicy"
+	"github.com/portcullis-operator/portcullis/internal/lint/report"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -41,6 +42,7 @@ func compared(t *testing.T, dir string, store memo.Store) (*workspace.Workspace,
 	if err != nil {
 		t.Fatal(err)
 	}
+	report.Lines(result.Entries...) // Masking is a part of the work.
 	var messages strings.Builder
 	for _, e := range result.Entries {
 		for _, f := range e.Findings {
