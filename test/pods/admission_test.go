@@ -24,7 +24,7 @@ func TestABackupNeedsStorageThatOutlastsTheUpgrade(t *testing.T) {
 		"it never had storage":    {from: "9.11.4", to: "9.11.4", before: []string{noMinIO}, after: []string{noMinIO, `hostname: git.example.com`}, want: []string{"warning: the backup has no storage"}},
 		"the hop removes MinIO":   {from: "9.11.4", to: "10.0.2", after: []string{storage}, want: []string{"error: the backup before this upgrade goes to the bundled MinIO"}},
 		"the storage came first":  {from: "9.11.4", to: "10.0.2", before: []string{storage}, after: []string{storage}},
-		"it comes with a version": {from: "9.11.4", to: "10.0.2", before: []string{noMinIO}, after: []string{storage}, want: []string{"error: the running release"}},
+		"it comes with a version": {from: "9.11.4", to: "10.0.2", before: []string{noMinIO}, after: []string{storage}, want: []string{"error: the backup before this upgrade uses the running values"}},
 	}
 	t.Run("stand-in", func(t *testing.T) { admits(t, reviewerOf(t, "testdata/charts"), cases) })
 	t.Run("published", func(t *testing.T) { admits(t, published(t), cases) })

@@ -46,7 +46,7 @@ var _ = Describe("Between two states, the operator", Label("manual", "slow"), fu
 			spec: {version: {version: 10.3.0}, chart: {values: {global: {railsSecrets: {secret: gitlab-keys}}}}}}`)
 		Expect(a.list(ctx, "batch/v1/Job")).To(hookJob)
 		a.run(ctx, "kubectl -n gitlab delete secret gitlab-rails-secret")
-		Expect(a.lost(ctx)).To(HaveSuffix("copy Secret gitlab-keys to the name gitlab-rails-secret"))
+		Expect(a.lost(ctx)).To(HaveSuffix("Copy Secret gitlab-keys to the name gitlab-rails-secret"))
 		Expect(a.list(ctx, "batch/v1/Job")).NotTo(hookJob)
 		a.writeSecret(ctx, "gitlab-postgresql", "password", "second")
 		a.settle(ctx)
