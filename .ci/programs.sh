@@ -56,6 +56,13 @@ linter=$(awk '$1 == "github.com/golangci/golangci-lint/v2" { print substr($2, 2)
 if from_conda_forge "$programs/tools" "golangci-lint=$linter" kubernetes-helm=4.2; then
   export GOLANGCI_LINT=$programs/tools/bin/golangci-lint PATH=$programs/tools/bin:$PATH
 fi
+# Each Kustomize gets the Helm that Argo CD ships with it; 5.7 refuses Helm 4.
+if from_conda_forge "$programs/kustomize-5.7" kustomize=5.7 kubernetes-helm=3; then
+  export KUSTOMIZE_57=$programs/kustomize-5.7/bin
+fi
+if from_conda_forge "$programs/kustomize-5.8" kustomize=5.8 kubernetes-helm=4.2; then
+  export KUSTOMIZE_58=$programs/kustomize-5.8/bin
+fi
 if from_conda_forge "$programs/site" mkdocs-material=9.7 mkdocs=1.6; then
   export MKDOCS=$programs/site/bin/mkdocs
 fi

@@ -67,7 +67,7 @@ func (r Release) inputs(req Request, known Values) memo.Digest {
 func (c *Cache) check(ctx context.Context, r Release, req Request, known Values, key memo.Digest) (Checked, error) {
 	renderer, ok := req.Tools.Renderer.(probingRenderer)
 	if c == nil || !ok || key == (memo.Digest{}) {
-		return r.checkPostRendered(ctx, req)
+		return r.checkPostRendered(ctx, req, known)
 	}
 	watch := &watched{probingRenderer: renderer, cache: c}
 	req.Tools.Renderer = watch
@@ -77,7 +77,7 @@ func (c *Cache) check(ctx context.Context, r Release, req Request, known Values,
 	if stored, rendered, found := c.find(key, own); found {
 		return stored.restore(r, req, known, rendered), nil
 	}
-	out, err := r.checkPostRendered(ctx, req)
+	out, err := r.checkPostRendered(ctx, req, known)
 	transient := func(f finding.Fault) bool {
 		return f.Code == finding.RenderSkipped || f.Code == finding.SchemaUnreadable
 	}

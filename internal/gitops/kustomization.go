@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
@@ -28,7 +29,7 @@ type kustomizedChart struct {
 	folder string
 	// tree is its repository, empty where that is not known.
 	tree remote.Tree
-	// around is nil if the build changes nothing that the chart renders, or is not known.
+	// around is nil if the build is not known.
 	around *build.Inflation
 }
 
@@ -54,6 +55,14 @@ func kustomizationReleases(u *unstructured.Unstructured, facts Facts) []Release 
 
 func (k kustomizedChart) release(u *unstructured.Unstructured, namespace, home string) Release {
 	entry := k.entry
+	var inflated *Inflated
+	if k.around != nil {
+		flags := render.PrintFlags{IncludeCRDs: entry.is("includeCRDs"), NoHooks: entry.is("skipHooks"), SkipTests: entry.is("skipTests")}
+		inflated = &Inflated{Inflation: k.around, Field: k.field, Flags: flags}
+		if k.around.Kustomize57 {
+			namespace = ""
+		}
+	}
 	return Release{
 		Key: object.ReleaseKey{
 			Name:      cmp.Or(entry.text("releaseName"), "release-name"), // as helm template calls one without a name
@@ -67,9 +76,7 @@ func (k kustomizedChart) release(u *unstructured.Unstructured, namespace, home s
 		Applier:     chartcheck.Kustomize,
 		Resource:    u,
 		layers:      k.layers,
-		PostRender: PostRender{
-			Inflation: k.around, ChartField: k.field, SkipsHooks: entry.is("skipHooks"), IncludesCRDs: entry.is("includeCRDs"),
-		},
+		PostRender:  PostRender{Inflated: inflated},
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
@@ -30,11 +31,8 @@ type PostRender struct {
 	Metadata build.CommonMetadata
 	// SkipsHooks says that hooks stay as they are, and HooksForCertain that they do not, whatever release of Flux the cluster runs.
 	SkipsHooks, HooksForCertain bool
-	// Inflation takes the place of the steps for the chart in ChartField of a kustomization file. IncludesCRDs says that it gets the
-	// crds folders too.
-	Inflation    *build.Inflation
-	ChartField   string
-	IncludesCRDs bool
+	// Inflated takes the place of the steps for the chart of a kustomization file.
+	Inflated *Inflated
 	// Replaced are the objects that Argo CD takes from a later source instead.
 	Replaced Replaced
 }
@@ -47,10 +45,14 @@ type PostRenderStep struct {
 	Field string `json:"-"`
 }
 
-// patches reports whether Kustomize runs on the objects.
-func (p PostRender) patches() bool { return len(p.Steps) > 0 || p.Inflation != nil }
+// patches reports whether Kustomize may change the objects.
+func (p PostRender) patches() bool {
+	return len(p.Steps) > 0 || p.Inflated != nil && p.Inflated.ID != memo.Digest{}
+}
 
-func (p PostRender) changes() bool { return p.patches() || !p.Metadata.Empty() }
+func (p PostRender) changes() bool {
+	return len(p.Steps) > 0 || p.Inflated != nil || !p.Metadata.Empty()
+}
 
 func fluxPostRender(release flux.HelmRelease) PostRender {
 	spec, hooks := fields(release.Resource.Object).sub("spec"), release.PostRendersHooks()
@@ -76,34 +78,18 @@ func (p *PostRender) add(field string, settings fields) {
 // indexKey follows an object through Kustomize. An annotation would create a map that a patch may depend on.
 const indexKey = "portcullisIndex"
 
-// Inputs returns the objects of a render that go to Kustomize.
-func (p PostRender) Inputs(rendered render.Result) []map[string]any {
-	p.SkipsHooks = p.SkipsHooks || sharesNames(rendered)
-	objects := p.inputs(rendered)
-	out := make([]map[string]any, 0, len(objects))
-	for _, u := range objects {
-		out = append(out, u.Object)
-	}
-	return out
-}
-
-// inputs returns the objects, then the hooks, then the definitions.
-func (p PostRender) inputs(rendered render.Result) []*unstructured.Unstructured {
-	all := slices.Clone(rendered.Objects)
-	if !p.SkipsHooks {
-		for _, hook := range rendered.Hooks {
-			all = append(all, hook.Object)
-		}
-	}
-	if p.IncludesCRDs {
-		all = append(all, rendered.Definitions...)
-	}
-	return all
-}
+// cannotPatch starts the message for a patch that fails.
+const cannotPatch = "Kustomize cannot patch what the chart renders: "
 
 // apply returns a render after the steps. If one fails, it returns the render unchanged and the finding.
 func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault) {
-	all := p.inputs(rendered)
+	if p.Inflated != nil {
+		return p.Inflated.apply(rendered)
+	}
+	all := rendered.Objects
+	if !p.SkipsHooks {
+		all = rendered.WithHooks()
+	}
 	objects := make([]map[string]any, len(all))
 	for i, u := range all {
 		objects[i] = maps.Clone(u.Object)
@@ -113,15 +99,11 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 	if failure != nil {
 		return rendered, failure
 	}
-	out, firstDefinition := rendered, len(all)
+	out := rendered
 	out.Objects, out.Templates = nil, map[object.Ref]string{}
 	maps.Copy(out.Templates, rendered.Templates)
 	if !p.SkipsHooks {
 		out.Hooks = nil
-	}
-	if p.IncludesCRDs {
-		out.Definitions = nil
-		firstDefinition -= len(rendered.Definitions)
 	}
 	for _, content := range objects {
 		index, _ := content[indexKey].(int64)
@@ -129,15 +111,12 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 		u := &unstructured.Unstructured{Object: p.Metadata.AddTo(content)}
 		i := min(max(int(index), 0), len(all)-1) // A patch can write any field.
 		out.Templates[object.RefOf(u)] = rendered.Templates[object.RefOf(all[i])]
-		switch {
-		case i < len(rendered.Objects):
+		if i < len(rendered.Objects) {
 			out.Objects = append(out.Objects, u)
-		case i < firstDefinition:
+		} else {
 			hook := rendered.Hooks[i-len(rendered.Objects)]
 			hook.Object = u
 			out.Hooks = append(out.Hooks, hook)
-		default:
-			out.Definitions = append(out.Definitions, u)
 		}
 	}
 	return out, nil
@@ -145,22 +124,14 @@ func (p PostRender) apply(rendered render.Result) (render.Result, *finding.Fault
 
 // run passes objects through Kustomize.
 func (p PostRender) run(objects []map[string]any) ([]map[string]any, *finding.Fault) {
-	failure := func(field string, err error) *finding.Fault {
-		return &finding.Fault{Code: finding.PostRenderFailed, Field: field, Message: "Kustomize cannot patch what the chart renders: " + err.Error()}
-	}
 	var err error
-	if p.Inflation != nil {
-		if objects, err = p.Inflation.Apply(p.ChartField, objects); err != nil {
-			return nil, failure(p.ChartField, err)
-		}
-	}
 	for _, step := range p.Steps {
 		if objects, err = step.Apply(objects); err != nil {
 			field := step.Field
 			if failed, ok := errors.AsType[*build.PatchError](err); ok && failed.Index >= 0 {
 				field = item(field, failed.Index)
 			}
-			return nil, failure(field, err)
+			return nil, &finding.Fault{Code: finding.PostRenderFailed, Field: field, Message: cannotPatch + err.Error()}
 		}
 	}
 	return objects, nil
@@ -178,6 +149,9 @@ type postRenderer struct {
 
 func (p *postRenderer) Render(ctx context.Context, req render.Request) (render.Result, error) {
 	req.KeepNulls = true // A JSON patch can remove or replace such a key.
+	if in := p.steps.Inflated; in != nil {
+		req.Print = &in.Flags
+	}
 	rendered, err := p.Renderer.Render(ctx, req)
 	if err != nil {
 		return rendered, err
@@ -224,9 +198,16 @@ func sharesNames(rendered render.Result) bool {
 	return false
 }
 
+// postRenderer returns the renderer of a request with the steps of PostRender.
+func (r Release) postRenderer(req Request, known Values) *postRenderer {
+	steps := r.PostRender
+	steps.Inflated = steps.Inflated.with(req, known)
+	return &postRenderer{Renderer: req.Tools.Renderer, steps: steps}
+}
+
 // checkPostRendered is Check with the steps of PostRender.
-func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, error) {
-	renderer := &postRenderer{Renderer: req.Tools.Renderer, steps: r.PostRender}
+func (r Release) checkPostRendered(ctx context.Context, req Request, known Values) (Checked, error) {
+	renderer := r.postRenderer(req, known)
 	if (r.PostRender.changes() || len(r.PostRender.Replaced.Names) > 0) && !req.NoRender {
 		req.Tools.Renderer = renderer
 	}
@@ -249,14 +230,29 @@ func (r Release) checkPostRendered(ctx context.Context, req Request) (Checked, e
 		return out, nil
 	}
 	failure := *renderer.failure
-	incomplete := r.PostRender.Inflation != nil && r.PostRender.Inflation.Incomplete
-	if undecided || incomplete || len(out.Missing) > 0 || mayRenderMore(req, out, failure) {
-		failure = failure.Lower(finding.Because("this may change with what only the cluster knows"))
-		failure.Unchecked = "patch depends on the cluster"
+	uncertain := undecided || len(out.Missing) > 0
+	if in := r.PostRender.Inflated; in != nil {
+		uncertain = uncertain || in.Incomplete
+		// Helm accepts both, and Kustomize neither.
+		out.Faults = slices.DeleteFunc(out.Faults, func(f finding.Fault) bool {
+			return f.Code == finding.FieldDuplicate && f.Template != "" || f.Code == finding.DuplicateObject
+		})
+	} else {
+		uncertain = uncertain || mayRenderMore(req, out, failure)
+	}
+	if uncertain && failure.Severity == finding.Error {
+		failure = UncertainPatch(failure)
 	}
 	out.Rendered = nil
 	out.Faults = append(slices.DeleteFunc(out.Faults, ofObject), chartcheck.Masked([]finding.Fault{failure}, out.Effective, r.Key.Name, r.Key.Namespace)...)
 	return out, nil
+}
+
+// UncertainPatch returns a PostRenderFailed as the warning for a build that may have more than is known.
+func UncertainPatch(failure finding.Fault) finding.Fault {
+	failure = failure.Lower(finding.Because("this may change with what only the cluster knows"))
+	failure.Unchecked = "patch depends on the cluster"
+	return failure
 }
 
 // mayRenderMore reports whether a patch misses an object that the chart may render in the real cluster.

@@ -98,7 +98,7 @@ func (s storedCheck) restore(r Release, req Request, known Values, rendered *ren
 	out := Checked{Values: known, Input: s.Input.Release, Tools: req.Tools, Rendered: rendered}
 	out.Faults, out.Input.Chart, out.Input.Effective = s.Faults, req.Chart, known.Effective
 	if r.PostRender.changes() {
-		out.Tools.Renderer = &postRenderer{Renderer: req.Tools.Renderer, steps: r.PostRender}
+		out.Tools.Renderer = r.postRenderer(req, known)
 	}
 	return out
 }

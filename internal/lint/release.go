@@ -29,6 +29,8 @@ type Release struct {
 	Inputs memo.Digest
 	// Rendered is nil if nothing was rendered.
 	Rendered *render.Result
+	// Renamed is that of Rendered, and outlasts it.
+	Renamed []render.Rename
 	// Check and Tools are what it was rendered with.
 	Check  chartcheck.Release
 	Tools  chartcheck.Tools

@@ -30,6 +30,9 @@ func (p *Prepared) compose(req Request, out output) (Result, error) {
 	if release.Definitions, err = p.definitions(out.chart, release.Templates, req.Limits.Documents); err != nil {
 		return Result{}, err
 	}
+	if req.Print != nil {
+		release.Printed = req.Print.printed(out, req.Helm4)
+	}
 	release.Notes = notes
 	release.Lookups, release.LookedUp, release.Volatile = out.lookups, out.LookedUp, out.Volatile
 	release.AppVersion = appVersion(release, out.chart.AppVersion())
@@ -63,7 +66,8 @@ func splitHooks(req Request, docs []document) (Result, error) {
 			release.Warnings = append(release.Warnings, unknownEvents(doc.template, u, unknown))
 			continue
 		}
-		if isHook && len(hook.Events) == 0 {
+		skipsHooks := req.Print != nil && req.Print.NoHooks
+		if isHook && (len(hook.Events) == 0 || skipsHooks) {
 			continue
 		}
 		if err := named(u, !req.forOperator()); err != nil {

@@ -21,7 +21,7 @@ func hookOf(u *unstructured.Unstructured) (hook Hook, unknown []string, yes bool
 	}
 	for _, event := range commaList(deploy.Annotation(u, helm.AnnotationHook)) {
 		switch {
-		case event == eventTest || event == "test-success":
+		case isTestEvent(event):
 		case knownEvent(event):
 			hook.Events = append(hook.Events, event)
 		default:
@@ -34,6 +34,12 @@ func hookOf(u *unstructured.Unstructured) (hook Hook, unknown []string, yes bool
 	}
 	hook.Object, hook.Weight, hook.DeletePolicies = u, helm.Weight(u), helm.DeletePolicies(u)
 	return hook, nil, true
+}
+
+func isTestEvent(event string) bool { return event == eventTest || event == "test-success" }
+
+func isTest(u *unstructured.Unstructured) bool {
+	return slices.ContainsFunc(commaList(deploy.Annotation(u, helm.AnnotationHook)), isTestEvent)
 }
 
 func knownEvent(event string) bool {

@@ -32,6 +32,8 @@ type Request struct {
 	ForArgoCD bool
 	// KeepNulls leaves the nulls in objects and hooks, for a post-renderer that patches them. Package sandbox ignores it.
 	KeepNulls bool
+	// Print asks for Result.Printed. Package sandbox ignores it.
+	Print *PrintFlags
 	// Revision is .Release.Revision, for Helm 4 only. Above 1 the templates see an upgrade; zero is an install.
 	Revision int
 	// ClockOffset is added to the time that the templates see. Package sandbox ignores it.
@@ -108,6 +110,9 @@ type Result struct {
 	// LookedUp names the templates that called lookup, for Helm 4 only. Volatile says that one used randomness or the clock.
 	LookedUp []string
 	Volatile bool
+	// Printed is the text behind the objects, if the request asks for it. Renamed is set by With. Neither must be changed.
+	Printed []Printed `json:",omitempty"`
+	Renamed []Rename  `json:",omitempty"`
 }
 
 // Hook is an object that runs at an event of the release instead of belonging to it.

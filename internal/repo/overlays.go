@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/argoinstall"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 )
 
@@ -34,15 +35,17 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 		}
 	}
 	r.dirs = dirs
+	kustomize57 := argoinstall.HasKustomize57(r.options.ArgoCD.Version)
 	built, err := build.Build(ctx, r.Files, dirs, build.Options{
 		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
 		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots, Charts: r.options.charts,
+		Kustomize57: kustomize57,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)
 	}
 	for _, name := range single {
-		if charted, ok := build.Charted(r.Files, name); ok && !built.Consumed[name] {
+		if charted, ok := build.Charted(r.Files, name, build.Options{Kustomize57: kustomize57}); ok && !built.Consumed[name] {
 			built.Resources, built.Consumed[name] = append(built.Resources, charted), true
 		}
 	}

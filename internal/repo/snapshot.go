@@ -49,7 +49,7 @@ type Options struct {
 	rendered []build.Rendered
 	// formerRoots are those that the base revision has and this one no longer shows.
 	formerRoots []*build.Resource
-	charts      map[build.ChartKey][]map[string]any
+	charts      []*build.Chart
 }
 
 // Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
@@ -143,7 +143,7 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 }
 
 // WithCharts returns the snapshot as it is if the objects of some charts are built together with those around them.
-func (r *Snapshot) WithCharts(ctx context.Context, charts map[build.ChartKey][]map[string]any) (*Snapshot, error) {
+func (r *Snapshot) WithCharts(ctx context.Context, charts []*build.Chart) (*Snapshot, error) {
 	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, charts: charts})
 	if err != nil {
 		return nil, err

@@ -38,10 +38,10 @@ func rendersWithHelm3(r *lint.Release) bool { return r.GitOps != nil && r.GitOps
 
 // inflationOf identifies the build around the chart of a kustomization file, which the other objects of that build share.
 func inflationOf(r *lint.Release) memo.Digest {
-	if r.GitOps == nil || r.GitOps.PostRender.Inflation == nil {
+	if r.GitOps == nil || r.GitOps.PostRender.Inflated == nil {
 		return memo.Digest{}
 	}
-	return r.GitOps.PostRender.Inflation.ID
+	return r.GitOps.PostRender.Inflated.ID
 }
 
 func ownInputs(e *lint.Entry) memo.Digest {

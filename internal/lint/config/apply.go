@@ -149,8 +149,23 @@ func resourceNames(e *lint.Entry, f lint.Finding) []string {
 			out = append(out, kind+"/"+namespace+"/"+name, kind+"/"+name, namespace+"/"+name, name)
 		}
 	}
+	// An object of a kustomization file's chart may also be named as the chart renders it.
+	addRendered := func(by *lint.Entry, kind, namespace, name string) {
+		if by == nil || by.Release == nil {
+			return
+		}
+		for _, r := range by.Release.Renamed {
+			if r.To.GVK.Kind == kind && r.To.Name == name && cmp.Or(r.To.Namespace, namespace) == namespace {
+				add(r.From.GVK.Kind, r.From.Namespace, r.From.Name)
+				add(r.From.GVK.Kind, cmp.Or(r.From.Namespace, namespace), r.From.Name)
+				add(r.From.GVK.Kind, cmp.Or(r.From.Namespace, by.Release.Key.Namespace), r.From.Name)
+			}
+		}
+	}
 	add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
+	addRendered(e, f.Object.Kind, f.Object.Namespace, f.Object.Name)
 	for ; e != nil && e.Resource != nil; e = e.Parent {
+		addRendered(e.Parent, e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
 		add(e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)
 		add(e.Resource.Kind, e.Shown().Namespace, e.Resource.Name)
 		add(argocd.KindApplication.Name(), e.Resource.Namespace, e.Application())

@@ -88,7 +88,7 @@ func (r *Fleet) resource(ctx context.Context, base *lint.Entry, levels [][]*lint
 		default:
 			o.Release.Status = lint.Unrendered
 		}
-		e.Add(r.belowUnknownValues(e, o.Faults)...)
+		addFaults(r.snapshot, e, r.belowUnknownValues(e, o.Faults))
 		below, err := r.rendered(ctx, e, levels)
 		if err != nil {
 			return nil, err

@@ -169,6 +169,7 @@ func (r *Fleet) done(ctx context.Context, document int) error {
 	if c.stage != checked {
 		return nil
 	}
+	c.buildWhole()
 	c.Collect(r.options.CRDs)
 	for _, check := range r.options.Checks {
 		if err := c.run(ctx, check); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/render"
 )
 
 // GitOps is the Checker of Flux HelmReleases, Argo CD Applications, kustomization files and chart folders.
@@ -91,9 +92,14 @@ func checkPolicies(ctx context.Context, o gitops.Outcome, req lint.Request) ([]f
 }
 
 func releaseOf(o gitops.Outcome) *lint.Release {
+	var renamed []render.Rename
+	if o.Rendered != nil {
+		renamed = o.Rendered.Renamed
+	}
 	return &lint.Release{
 		Key: o.Release.Key, Applier: o.Release.Applier, GitOps: new(o.Release), Chart: o.Chart,
 		Effective: o.Effective.ForOwner(), Missing: o.Missing, Rendered: o.Rendered, Check: o.Input, Tools: o.Tools, Inputs: o.Inputs,
+		Renamed: renamed,
 	}
 }
 

@@ -16,6 +16,8 @@ import (
 const (
 	// firstWithHelm4 is the first release of Argo CD that renders with Helm 4.
 	firstWithHelm4 = "3.5.0-0"
+	// firstWithKustomize58 is the first release of Argo CD that builds with Kustomize 5.8.
+	firstWithKustomize58 = "3.3.0-0"
 	// lastChartWithHelm3 is the last version of the chart argo-cd that is known to install an earlier one.
 	lastChartWithHelm3 = "10.1.1"
 
@@ -33,6 +35,11 @@ func versionKeywords() []string { return []string{chartName, "argoproj/argocd", 
 func IsVersion(text string) bool {
 	_, err := semver.NewVersion(text)
 	return err == nil && strings.Contains(text, ".")
+}
+
+// HasKustomize57 reports whether a text names a release of Argo CD whose Kustomize is 5.7 or earlier.
+func HasKustomize57(version string) bool {
+	return IsVersion(version) && semver.MustParse(version).LessThan(semver.MustParse(firstWithKustomize58))
 }
 
 // Helm is a set of major versions of Helm.

@@ -157,6 +157,10 @@ func copyDigest(root *folder, folders []*folder, in form) memo.Digest {
 	return memo.Sum(inputs...)
 }
 
+func (c *Cache) buildAsWritten(folders []*folder) ([]resource, error) {
+	return c.build(folders[0], folders, asWritten)
+}
+
 // build is copiedBuild, unless the same copy was built before.
 func (c *Cache) build(root *folder, folders []*folder, in form) ([]resource, error) {
 	if err := strayPaths(folders); err != nil {

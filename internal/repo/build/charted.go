@@ -14,13 +14,13 @@ import (
 
 // Charted returns a kustomization file as a resource, so that the charts in its helmCharts can be checked. Its name is its folder. It is
 // false for any other file, and for one without charts.
-func Charted(files fs.FS, name string) (Resource, bool) {
-	r := newRun(files, Options{})
-	resource, ok := r.charted(name)
-	if ok {
-		r.addInflation(&resource, r.alone(path.Dir(name)), path.Dir(name))
+func Charted(files fs.FS, name string, options Options) (Resource, bool) {
+	r := newRun(files, options)
+	if _, ok := r.charted(name); !ok {
+		return Resource{}, false
 	}
-	return resource, ok
+	dir := path.Dir(name)
+	return r.chartsIn(r.folder(dir), chartUse{kustomized: r.alone(dir)})[0], true
 }
 
 // alone returns the build of a folder with charts that nothing is known to include.
@@ -28,14 +28,6 @@ func (r *run) alone(dir string) kustomized {
 	b := kustomized{root: r.folder(dir)}
 	b.folders, b.err = r.closure(b.root)
 	return b
-}
-
-// addInflation gives a kustomization file the build around its charts. Its field "transformations" changes with all of that build
-// that may reach their objects.
-func (r *run) addInflation(resource *Resource, b kustomized, dir string) {
-	resource.Inflation = r.inflation(b, dir)
-	digest := b.transformations(r.folder(dir), false)
-	resource.Object["transformations"] = hex.EncodeToString(digest[:])
 }
 
 func (r *run) charted(name string) (Resource, bool) {
@@ -76,12 +68,14 @@ func (r *run) charted(name string) (Resource, bool) {
 type chartUse struct {
 	common Resource
 	kustomized
+	// namespace is that of an overlay which is not part of the build.
+	namespace string
 }
 
 func (r *run) useCharts(b kustomized, common Resource) {
 	for _, f := range b.folders {
-		if len(f.charts) > 0 {
-			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common, b})
+		if len(f.charts) > 0 && f.copyOf == "" {
+			r.chartUses[f.dir] = append(r.chartUses[f.dir], chartUse{common: common, kustomized: b})
 		}
 	}
 }
@@ -101,7 +95,7 @@ func (r *run) addCharted() {
 		}
 		r.addUsedCharts(dir)
 		if len(r.chartUses[dir]) == 0 {
-			r.addCharts(f, namespaces[dir], chartUse{kustomized: r.alone(dir)})
+			r.addCharts(f, chartUse{kustomized: r.alone(dir), namespace: namespaces[dir]})
 		}
 	}
 }
@@ -109,27 +103,49 @@ func (r *run) addCharted() {
 // addUsedCharts adds the kustomization file of a folder for each build that has it.
 func (r *run) addUsedCharts(dir string) {
 	for _, use := range r.chartUses[dir] {
-		namespaces := map[string]string{}
-		r.inheritNamespace(use.folders[0], "", namespaces)
-		r.addCharts(r.folder(dir), namespaces[dir], use)
+		r.addCharts(r.folder(dir), use)
 	}
 }
 
-func (r *run) addCharts(f *folder, namespace string, use chartUse) {
-	resource, ok := r.charted(f.file)
-	if !ok {
-		return
+func (r *run) addCharts(f *folder, use chartUse) {
+	for _, resource := range r.chartsIn(f, use) {
+		if use.common.BuiltBy != "" {
+			resource.BuiltBy, resource.Inputs, resource.dir = use.common.BuiltBy, use.inputs, use.common.dir
+		}
+		resource.Cluster, resource.AppliedBy, resource.Source = use.common.Cluster, use.common.AppliedBy, use.common.Source
+		r.result.Resources = append(r.result.Resources, resource)
+		r.result.Consumed[f.file] = true
 	}
-	if namespace != "" {
-		resource.Object["namespace"] = namespace
+}
+
+// chartsIn returns the kustomization file of a folder for each namespace that a build installs its charts in. Its field
+// "transformations" changes with all of that build that may reach their objects.
+func (r *run) chartsIn(f *folder, use chartUse) []Resource {
+	var namespaces map[string]string
+	folders, err := r.closure(use.root)
+	if err == nil {
+		folders, namespaces = r.byNamespace(folders)
 	}
-	r.addInflation(&resource, use.kustomized, f.dir)
-	if use.common.BuiltBy != "" {
-		resource.BuiltBy, resource.Inputs, resource.dir = use.common.BuiltBy, use.inputs, use.common.dir
+	var out []Resource
+	for _, own := range folders {
+		if cmp.Or(own.copyOf, own.dir) != f.dir {
+			continue
+		}
+		resource, ok := r.charted(f.file)
+		if !ok {
+			return nil
+		}
+		if namespace := cmp.Or(namespaces[own.dir], use.namespace); namespace != "" {
+			resource.Object["namespace"] = namespace
+		}
+		if err == nil {
+			resource.Inflation = r.inflation(folders, own.dir, use.common.AppliedBy != nil && use.common.AppliedBy.Assumed)
+		}
+		digest := use.transformations(f, false)
+		resource.Object["transformations"] = hex.EncodeToString(digest[:])
+		out = append(out, resource)
 	}
-	resource.Cluster, resource.AppliedBy, resource.Source = use.common.Cluster, use.common.AppliedBy, use.common.Source
-	r.result.Resources = append(r.result.Resources, resource)
-	r.result.Consumed[f.file] = true
+	return out
 }
 
 // inheritNamespace notes the namespace that the charts of a folder and its bases are installed in: their own, or else that of an

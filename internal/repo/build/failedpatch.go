@@ -14,14 +14,14 @@ type writtenPatch struct {
 }
 
 // failedPatch returns the patch that stops a build. Kustomize does not name it, so the build is repeated with fewer patches.
-func (c *Cache) failedPatch(b kustomized) (Position, bool) {
+func (c *Cache) failedPatch(built []*folder, failure error) (writtenPatch, bool) {
 	var patches []writtenPatch
-	for _, f := range slices.Backward(b.folders) {
+	for _, f := range slices.Backward(built) {
 		patches = append(patches, f.writtenPatches...)
 	}
 	failsWithFirst := func(count int) bool {
-		folders := make([]*folder, len(b.folders))
-		for i, f := range b.folders {
+		folders := make([]*folder, len(built))
+		for i, f := range built {
 			fewer := *f
 			fewer.kustomization.Patches = slices.DeleteFunc(slices.Clone(f.kustomization.Patches), func(p types.Patch) bool {
 				return slices.ContainsFunc(patches[count:], func(later writtenPatch) bool { return later.path == p.Path })
@@ -29,15 +29,14 @@ func (c *Cache) failedPatch(b kustomized) (Position, bool) {
 			folders[i] = &fewer
 		}
 		_, err := c.build(folders[0], folders, asWritten)
-		return err != nil && err.Error() == b.err.Error()
+		return err != nil && err.Error() == failure.Error()
 	}
 	if len(patches) == 0 || failsWithFirst(0) {
-		return Position{}, false
+		return writtenPatch{}, false
 	}
 	i := sort.Search(len(patches), func(i int) bool { return failsWithFirst(i + 1) })
 	if i == len(patches) {
-		return Position{}, false
+		return writtenPatch{}, false
 	}
-	at := patches[i].at()
-	return at, at.File != ""
+	return patches[i], true
 }

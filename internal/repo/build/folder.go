@@ -72,13 +72,24 @@ type folder struct {
 	unread        []any
 	secretPlugins []string
 	// charts are those that Kustomize would install from here.
-	charts []string
-	// inflated counts those whose objects the copy has.
-	inflated int
+	charts []chartEntry
+	// conditional is that of the ChartOutput that it holds.
+	conditional []string
+	// unknown names a part of its build that no file shows.
+	unknown string
+	// copyOf is the dir that it repeats for another namespace, or empty.
+	copyOf string
 	// problems are faults that stop Kustomize, but are left out of the copy.
 	problems []Problem
 	// err says why the folder cannot be built.
 	err error
+}
+
+// chartEntry is a chart in a kustomization file.
+type chartEntry struct {
+	name, field string
+	// inheritsNamespace says that Helm gets the namespace of the folder, and known that the copy has all that it renders.
+	inheritsNamespace, known bool
 }
 
 // planner prepares folders for Kustomize, each one once.
@@ -90,8 +101,9 @@ type planner struct {
 	// generated are the folders without a kustomization file, and ignores the patterns of each mount.
 	generated map[location]*folder
 	ignores   map[location]*remote.Ignore
-	// charts are the Options.Charts.
-	charts map[ChartKey][]map[string]any
+	// charts and kustomize57 are those of the Options.
+	charts      []*Chart
+	kustomize57 bool
 	// lock guards all of it once the builds are done and positions are asked for.
 	lock sync.Mutex
 }
@@ -158,13 +170,19 @@ func (p *planner) closure(root *folder) ([]*folder, error) {
 
 // absent returns something that the build leaves out although a patch may change it, empty for none.
 func (f *folder) absent() string {
-	switch {
-	case len(f.skipped) > 0:
+	if len(f.skipped) > 0 {
 		return f.skipped[0].Name
-	case len(f.charts) > 0:
-		return "chart " + f.charts[0]
 	}
-	return ""
+	for _, c := range f.charts {
+		if !c.known {
+			return "chart " + c.name
+		}
+	}
+	return f.unknown
+}
+
+func lacksPart(folders []*folder) bool {
+	return slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" })
 }
 
 // maxVisits is how often a build may enter a folder; two bases that each have two bases grow without end otherwise.

@@ -1,114 +1,234 @@
 package build
 
 import (
-	"errors"
-	"maps"
-	"path"
+	"bytes"
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/api/konfig"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// chartMark is a field that follows an object of a chart through Kustomize. An annotation would create a map that a patch may depend on.
-const chartMark = "portcullisChart"
-
 // Inflation is the build around the charts of a kustomization file. Kustomize would render them with a process, so the caller renders
-// them and passes the objects through it.
+// them and gives it the text.
 type Inflation struct {
-	// ID identifies all that Apply reads besides its arguments.
-	ID memo.Digest
+	// ID identifies all that can change the objects of a chart, and is zero if nothing does. Inputs identifies all that Apply reads.
+	ID, Inputs memo.Digest
+	// Build identifies the build without any chart.
+	Build memo.Digest `json:"-"`
 	// Entangled says that the other objects of the build depend on those of its charts, as when both are renamed. The build is then
 	// only right with Options.Charts.
 	Entangled bool
-	// Incomplete says that the build lacks a part or fails by itself, so that an error of Apply is not certain.
+	// Separate says that the build has several charts that cannot change each other. Apply then builds each by itself, so that an edit
+	// of one does not repeat the checks of all, and only BuildWhole tells whether Kustomize accepts them together.
+	Separate bool
+	// Incomplete says that the build lacks a part, so that an error of Apply is not certain.
 	Incomplete bool
+	// IsDeferred says that the caller only collects the charts, for Options.Charts.
+	IsDeferred bool
+	// Kustomize57 is Options.Kustomize57.
+	Kustomize57 bool
 
-	// build identifies the copy without any chart, and dir has the kustomization file.
-	build   memo.Digest
-	dir     string
-	folders []*folder
+	// dir has the kustomization file. Folders are the whole build, and applied are those that Apply builds. Neither has a chart.
+	dir              string
+	folders, applied []*folder
+	// others are the Options.Charts of the build.
+	others     []*Chart
+	repository *repository
 }
 
-// ChartKey names one chart of one build.
-type ChartKey struct {
-	build      memo.Digest
-	dir, field string
+// ChartObject is what a build has made of an object of a chart.
+type ChartObject struct {
+	Object map[string]any
+	// Document is the index of its ChartDocument, and Was its name there.
+	Document int
+	Was      object.Ref
 }
 
-// Key returns that of the chart in a field of the kustomization file.
-func (i *Inflation) Key(field string) ChartKey { return ChartKey{i.build, i.dir, field} }
+// ChartError says that Kustomize refuses a build with charts.
+type ChartError struct {
+	Reason string
+	// Chart is the index of the chart to report it with: the one that Kustomize cannot read, or else the first.
+	Chart int
+	// Elsewhere says that this is not the chart that was given to Apply.
+	Elsewhere bool
+	// Patch names the patch that fails, for PositionOfPatch. It is empty if none is to blame.
+	Patch string
+	// Incomplete says that the build lacks a part.
+	Incomplete bool
+}
 
-// Apply returns what the build makes of the objects that the chart in a field renders.
-func (i *Inflation) Apply(field string, objects []map[string]any) ([]map[string]any, error) {
-	key := i.Key(field)
-	resources, _, err := buildTolerantly(withChart(i.folders, key, objects), func(folders []*folder) ([]resource, error) {
-		return copiedBuild(folders[0], folders, asWritten.text)
+// Error returns the reason.
+func (e *ChartError) Error() string { return e.Reason }
+
+// Deferred returns the inflation with IsDeferred.
+func (i *Inflation) Deferred() *Inflation {
+	return &Inflation{Build: i.Build, IsDeferred: true, Kustomize57: i.Kustomize57, dir: i.dir}
+}
+
+// Apply returns what the build makes of a chart. The error is a *ChartError.
+func (i *Inflation) Apply(chart *Chart) ([]ChartObject, error) {
+	charts := sortedCharts(append(slices.DeleteFunc(slices.Clone(i.others), func(c *Chart) bool { return c.name() == chart.name() }), chart))
+	isLoaded := slices.ContainsFunc(i.others, func(c *Chart) bool {
+		return c.name() == chart.name() && slices.Equal(c.output.Documents, chart.output.Documents)
 	})
-	if err != nil {
-		return nil, errors.New(strings.TrimPrefix(err.Error(), errBuild.Error()+": "))
+	build := buildOnce
+	if isLoaded { // The manifests come from the same build.
+		build = i.repository.cache.buildAsWritten
 	}
-	var out []map[string]any
+	resources, failure := i.build(i.applied, charts, build)
+	if failure != nil {
+		failure.Elsewhere = charts[failure.Chart] != chart
+		return nil, failure
+	}
+	var out []ChartObject
 	for _, r := range resources {
-		if r.object[chartMark] == key.file() {
-			delete(r.object, chartMark)
-			out = append(out, r.object)
+		source, isOwn := chart.sourceOf(r.object)
+		if !isOwn {
+			continue
 		}
+		content := r.object
+		if isLoaded {
+			content = runtime.DeepCopyJSON(content)
+		}
+		removeChartMarks(content)
+		out = append(out, ChartObject{Object: content, Document: source.document, Was: source.ref})
 	}
 	return out, nil
 }
 
-// file returns where the copy has the objects of the chart.
-func (k ChartKey) file() string {
-	return copyPath(repositoryRoot, path.Join(k.dir, "portcullis-chart-"+k.field))
+// BuildWhole returns why Kustomize refuses the build with those of its charts that are available, or nil.
+func (i *Inflation) BuildWhole(charts []*Chart) *ChartError {
+	inputs := []any{"whole build", i.Build, i.Kustomize57, i.Incomplete}
+	for _, c := range charts {
+		inputs = append(inputs, c.name(), c.output.Partial, c.output.Conditional)
+		for _, document := range c.output.Documents {
+			inputs = append(inputs, document.Template, document.Text)
+		}
+	}
+	return memo.Value(i.repository.cache.Memo, memo.Sum(inputs...), func() (*ChartError, bool) {
+		_, failure := i.build(i.folders, charts, buildOnce)
+		return failure, true
+	})
 }
 
-// inflation returns the build around the charts of one folder, nil if it changes nothing or cannot be prepared.
-func (p *planner) inflation(b kustomized, dir string) *Inflation {
-	folders, err := p.closure(b.root)
-	if err != nil {
-		return nil
+// buildOnce is for a copy that is unlikely to be built again, and so is not worth keeping.
+func buildOnce(folders []*folder) ([]resource, error) {
+	return copiedBuild(folders[0], folders, asWritten.text)
+}
+
+// build gives Kustomize some folders with some charts.
+func (i *Inflation) build(folders []*folder, charts []*Chart, build func([]*folder) ([]resource, error)) ([]resource, *ChartError) {
+	resources, folders, err := buildTolerantly(withCharts(folders, charts), build)
+	if err == nil {
+		return resources, nil
 	}
-	out := &Inflation{dir: dir, Entangled: slices.ContainsFunc(folders, (*folder).entangles)}
-	out.Incomplete = slices.ContainsFunc(b.folders, func(f *folder) bool { return len(f.skipped)+len(f.problems) > 0 })
+	failure := &ChartError{Reason: strings.TrimPrefix(err.Error(), errBuild.Error()+": "), Incomplete: i.Incomplete || lacksPart(folders)}
+	for number, c := range charts {
+		if reason := c.malformed(); reason != "" {
+			failure.Reason, failure.Chart = reason, number
+			return nil, failure
+		}
+	}
+	if patch, found := i.repository.cache.failedPatch(folders, err); found {
+		failure.Patch = patch.path
+	}
+	return nil, failure
+}
+
+// PositionOfPatch returns where the patch of a ChartError is written.
+func (i *Inflation) PositionOfPatch(name string) (Position, bool) {
+	for _, f := range i.folders {
+		for _, patch := range f.writtenPatches {
+			if patch.path == name {
+				at := patch.at()
+				i.repository.files.relabel(&at.File)
+				return at, at.File != ""
+			}
+		}
+	}
+	return Position{}, false
+}
+
+// inflation returns the build around the charts of one of some folders, the root first. Assumed says that its settings are a guess.
+func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflation {
+	out := &Inflation{dir: dir, Build: copyDigest(folders[0], folders, asWritten), Kustomize57: p.kustomize57, repository: p.repository}
+	out.Entangled, out.others = p.entangles(folders), p.chartsOf(folders)
+	root, count := folders[0].clone(), 0
+	if root.kustomization.Kind == types.ComponentKind { // Nothing is known to include it.
+		root.kustomization.TypeMeta, root.unknown = types.TypeMeta{}, "the overlay that includes it"
+	}
+	if assumed || slices.ContainsFunc(folders, (*folder).hasPlaceholder) {
+		root.unknown = "a parameter of its ApplicationSet"
+	}
+	out.folders = slices.Concat([]*folder{root}, folders[1:])
+	for _, f := range out.folders {
+		count += len(f.charts)
+		out.Incomplete = out.Incomplete || f.unknown != "" || len(f.skipped)+len(f.problems) > 0
+	}
+	out.applied = out.folders
+	var reaching []*folder
 	if out.Entangled {
-		out.build = copyDigest(folders[0], folders, asWritten)
-		out.folders = p.withCharts(folders)
-		out.Incomplete = out.Incomplete || b.err != nil || slices.ContainsFunc(out.folders, func(f *folder) bool { return f.inflated < len(f.charts) })
-	} else if out.folders = withoutManifests(folders); !slices.ContainsFunc(out.folders, (*folder).transforms) {
-		return nil
+		reaching = withCharts(out.folders, out.others)
+		out.Incomplete = out.Incomplete || lacksPart(reaching)
+	} else if reaching = withoutManifests(out.folders); count > 1 {
+		out.Separate, out.applied = true, reaching
 	}
-	if root := out.folders[0]; root.kustomization.Kind == types.ComponentKind { // Nothing is known to include it.
-		root = root.clone()
-		root.kustomization.TypeMeta = types.TypeMeta{}
-		out.folders = append([]*folder{root}, out.folders[1:]...)
+	if out.Entangled || slices.ContainsFunc(reaching, p.transforms) {
+		out.ID = copyDigest(reaching[0], reaching, asWritten)
 	}
-	out.ID = copyDigest(out.folders[0], out.folders, asWritten)
+	out.Inputs = memo.Sum(out.ID, dir, copyDigest(out.applied[0], out.applied, asWritten))
+	for _, c := range out.others {
+		out.Inputs = memo.Sum(out.Inputs, c.output.Conditional)
+	}
 	return out
 }
 
-// entangles reports whether a folder makes one object depend on another, or fails if an object is missing.
-func (f *folder) entangles() bool {
-	k := f.kustomization
-	merges := slices.ContainsFunc(k.ConfigMapGenerator, func(g types.ConfigMapArgs) bool { return g.Behavior != "" }) ||
-		slices.ContainsFunc(k.SecretGenerator, func(g types.SecretArgs) bool { return g.Behavior != "" })
-	copies := len(k.Replacements)+len(k.Vars) > 0 //nolint:staticcheck // many repositories have them
-	return merges || copies || k.NamePrefix+k.NameSuffix != "" || len(k.Replicas)+len(k.Transformers) > 0
+// entangles reports whether a build makes one object depend on another, or fails if an object is missing.
+func (p *planner) entangles(folders []*folder) bool {
+	movesCharts := p.kustomize57 && slices.ContainsFunc(folders, func(f *folder) bool { return f.kustomization.Namespace != "" })
+	return slices.ContainsFunc(folders, func(f *folder) bool {
+		k := f.kustomization
+		merges := slices.ContainsFunc(k.ConfigMapGenerator, func(g types.ConfigMapArgs) bool { return g.Behavior != "" }) ||
+			slices.ContainsFunc(k.SecretGenerator, func(g types.SecretArgs) bool { return g.Behavior != "" })
+		return merges || f.movesValues() || len(k.Replicas) > 0 || movesCharts && f.mayFollowNamespace()
+	})
 }
 
-// transforms reports whether a folder may change the objects of a chart. Its namespace only reaches Helm.
-func (f *folder) transforms() bool {
+// mayFollowNamespace reports whether a folder may have a reference in which Kustomize updates the namespace of another object.
+func (f *folder) mayFollowNamespace() bool {
+	return slices.ContainsFunc(f.kustomization.Resources, func(name string) bool {
+		has := func(kind string) bool { return bytes.Contains(f.copied[name].text, []byte(kind)) }
+		return slices.ContainsFunc([]string{"ServiceAccount", "WebhookConfiguration", "APIService"}, has)
+	})
+}
+
+// hasPlaceholder reports whether an ApplicationSet gives a folder a setting or a patch that is not known.
+func (f *folder) hasPlaceholder() bool {
 	k := f.kustomization
-	k.Resources, k.Components, k.Namespace, k.MetaData, k.BuildMetadata = nil, nil, "", nil, nil
+	inPatch := func(patch types.Patch) bool {
+		return bytes.Contains(f.copied[patch.Path].text, []byte(values.MarkStart))
+	}
+	return strings.Contains(fmt.Sprint(k.Namespace, k.NamePrefix, k.NameSuffix, k.Replicas), values.MarkStart) || slices.ContainsFunc(k.Patches, inPatch)
+}
+
+// transforms reports whether a folder may change the objects of a chart. From Kustomize 5.8 on, its namespace only reaches Helm.
+func (p *planner) transforms(f *folder) bool {
+	k := f.kustomization
+	k.Resources, k.Components, k.MetaData, k.BuildMetadata = nil, nil, nil, nil
+	if !p.kustomize57 {
+		k.Namespace = ""
+	}
 	return k.CheckEmpty() == nil
 }
 
-// withoutManifests returns the folders without their files of resources. Each trial render of a chart repeats the build.
+// withoutManifests returns the folders without their files of resources.
 func withoutManifests(folders []*folder) []*folder {
 	out := make([]*folder, len(folders))
 	for i, f := range folders {
@@ -128,56 +248,29 @@ func withoutManifests(folders []*folder) []*folder {
 	return out
 }
 
-// withCharts returns the folders of a build with the objects that Options.Charts has for it.
-func (p *planner) withCharts(folders []*folder) []*folder {
-	if len(p.charts) == 0 || !slices.ContainsFunc(folders, func(f *folder) bool { return len(f.charts) > 0 }) {
-		return folders
+// chartsOf returns the Options.Charts of a build.
+func (p *planner) chartsOf(folders []*folder) []*Chart {
+	if len(p.charts) == 0 || !hasCharts(folders) {
+		return nil
 	}
 	build := copyDigest(folders[0], folders, asWritten)
-	for _, key := range slices.SortedFunc(maps.Keys(p.charts), func(a, b ChartKey) int { return strings.Compare(a.file(), b.file()) }) {
-		if key.build == build {
-			folders = withChart(folders, key, p.charts[key])
-		}
+	return sortedCharts(slices.DeleteFunc(slices.Clone(p.charts), func(c *Chart) bool { return c.build != build }))
+}
+
+// sortedCharts keeps one of each name: several clusters may share a build.
+func sortedCharts(charts []*Chart) []*Chart {
+	slices.SortStableFunc(charts, func(a, b *Chart) int { return cmp.Compare(a.name(), b.name()) })
+	return slices.CompactFunc(charts, func(a, b *Chart) bool { return a.name() == b.name() })
+}
+
+func hasCharts(folders []*folder) bool {
+	return slices.ContainsFunc(folders, func(f *folder) bool { return len(f.charts) > 0 })
+}
+
+// withCharts returns the folders of a build with some charts, in their order.
+func withCharts(folders []*folder, charts []*Chart) []*folder {
+	for _, c := range slices.Backward(charts) {
+		folders = c.addTo(folders)
 	}
 	return folders
-}
-
-// withChart returns the folders with the objects of a chart, as Kustomize's generator would add them.
-func withChart(folders []*folder, key ChartKey, objects []map[string]any) []*folder {
-	var text []byte
-	for _, object := range objects {
-		data, _ := yaml.Marshal(asGenerated(object, key)) // They were read from YAML.
-		text = append(append(text, "---\n"...), data...)
-	}
-	out := slices.Clone(folders)
-	for i, f := range out {
-		if f.dir != key.dir {
-			continue
-		}
-		f = f.clone()
-		if _, has := f.copied[key.file()]; !has {
-			f.kustomization.Resources = append(slices.Clip(f.kustomization.Resources), key.file())
-			f.inflated++
-		}
-		f.copied[key.file()] = fixed(text, text)
-		f.kustomization.BuildMetadata = nil
-		out[i] = f
-	}
-	return out
-}
-
-// asGenerated returns a marked copy of an object. Kustomize leaves the namespace of what has its annotation to Helm.
-func asGenerated(object map[string]any, key ChartKey) map[string]any {
-	with := func(table any, name string, value any) map[string]any {
-		out := map[string]any{}
-		if written, ok := table.(map[string]any); ok {
-			maps.Copy(out, written)
-		}
-		out[name] = value
-		return out
-	}
-	annotations := with(values.At(object, "metadata", "annotations"), konfig.HelmGeneratedAnnotation, "true")
-	out := with(object, "metadata", with(object["metadata"], "annotations", annotations))
-	out[chartMark] = key.file()
-	return out
 }

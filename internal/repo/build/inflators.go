@@ -31,9 +31,11 @@ func (w *rewriter) inflates(i int, entry, file string, roots []*nodes.Node) bool
 	}) {
 		return false
 	}
-	w.folder.inflators, w.folder.reads = append(w.folder.inflators, found...), append(w.folder.reads, reads...)
+	w.folder.reads = append(w.folder.reads, reads...)
 	for _, b := range found {
-		w.folder.charts = append(w.folder.charts, values.StringAt(b.object, "name"))
+		field := "generators[" + index(len(w.folder.inflators)) + "]"
+		w.folder.charts = append(w.folder.charts, chartEntry{name: values.StringAt(b.object, "name"), field: field})
+		w.folder.inflators = append(w.folder.inflators, b)
 	}
 	return true
 }

@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,15 +8,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
-	nodes "go.yaml.in/yaml/v3"
 	jsonnumbers "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/resmap"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
-	"sigs.k8s.io/kustomize/kyaml/resid"
 )
 
 // errBuild is behind every error of Kustomize.
@@ -38,34 +34,22 @@ func (p *planner) kustomize(root *folder) ([]built, []*folder, error) {
 	if plain, ok := p.untransformed(folders); ok {
 		return plain, folders, nil
 	}
-	resources, folders, err := buildTolerantly(p.withCharts(folders), func(folders []*folder) ([]resource, error) {
-		return p.repository.cache.build(folders[0], folders, asWritten)
-	})
+	unfolded, _ := p.byNamespace(folders)
+	if charts := p.chartsOf(unfolded); len(charts) > 0 {
+		folders = withCharts(unfolded, charts)
+	}
+	resources, folders, err := buildTolerantly(folders, p.repository.cache.buildAsWritten)
 	if err != nil {
 		return nil, folders, err
 	}
 	second := &markedBuild{planner: p, root: folders[0], folders: folders}
 	out := make([]built, 0, len(resources))
 	for i, r := range resources {
-		if r.object[chartMark] == nil {
+		if chartMarkOf(r.object) == "" {
 			out = append(out, built{r.shared, &resourceOrigins{build: second, number: i, count: len(resources), kind: r.kind, name: r.name}})
 		}
 	}
 	return out, folders, nil
-}
-
-// buildTolerantly builds some folders, the root first. If that fails and a part is absent, it goes on without what needs that part.
-func buildTolerantly(folders []*folder, build func([]*folder) ([]resource, error)) ([]resource, []*folder, error) {
-	resources, err := build(folders)
-	if err == nil || !slices.ContainsFunc(folders, func(f *folder) bool { return f.absent() != "" }) {
-		return resources, folders, err
-	}
-	folders = optionalPatches(folders)
-	for dropGenerator(folders, err); ; {
-		if resources, err = build(folders); err == nil || !dropGenerator(folders, err) {
-			return resources, folders, err
-		}
-	}
 }
 
 // resource is an object as Kustomize returns it, with the kind and the name it had in its file.
@@ -169,89 +153,6 @@ func read(found resmap.ResMap) ([]resource, error) {
 		out = append(out, next)
 	}
 	return out, nil
-}
-
-// optionalPatches returns the folders with patches that may match nothing: what they change can be in a remote base or in a chart. A
-// patch with a target is optional for Kustomize.
-func optionalPatches(folders []*folder) []*folder {
-	out := make([]*folder, 0, len(folders))
-	for _, f := range folders {
-		f = f.clone()
-		patches := make([]types.Patch, 0, len(f.kustomization.Patches))
-		for _, patch := range f.kustomization.Patches {
-			patches = append(patches, f.optional(patch)...)
-		}
-		f.kustomization.Patches = patches
-		out = append(out, f)
-	}
-	return out
-}
-
-// dropGenerator removes the generators that failed because they change an object which the build leaves out, and names them.
-func dropGenerator(folders []*folder, err error) (dropped bool) {
-	for _, f := range folders {
-		failed := func(kind string, args types.GeneratorArgs) bool {
-			name := fmt.Sprintf("generated %s %q", kind, args.Name)
-			if args.Behavior == "" || !strings.Contains(err.Error(), name+" does not exist") {
-				return false
-			}
-			dropped = true
-			for _, source := range slices.Concat(args.FileSources, args.EnvSources) {
-				key, stored, _ := strings.Cut(source, "=")
-				f.unread = append(f.unread, key, f.copied[cmp.Or(stored, key)].text)
-			}
-			f.skipped = append(f.skipped, Skipped{
-				File: f.file, Line: 1, Name: name, Reason: "it merges into an object of a remote base, chart or plugin that is not built", Cause: causeIncomplete,
-			})
-			return true
-		}
-		k := &f.kustomization
-		k.ConfigMapGenerator = slices.DeleteFunc(slices.Clone(k.ConfigMapGenerator), func(g types.ConfigMapArgs) bool { return failed("ConfigMap", g.GeneratorArgs) })
-		k.SecretGenerator = slices.DeleteFunc(slices.Clone(k.SecretGenerator), func(g types.SecretArgs) bool { return failed("Secret", g.GeneratorArgs) })
-	}
-	return dropped
-}
-
-// optional returns a patch for each document of a patch, with what the document names as its target.
-func (f *folder) optional(patch types.Patch) []types.Patch {
-	if patch.Target != nil {
-		return []types.Patch{patch}
-	}
-	whole := f.copied[patch.Path]
-	documents, _ := parse(whole.text)
-	marked := sync.OnceValue(func() []*nodes.Node {
-		roots, _ := parse(whole.marked())
-		return roots
-	})
-	out := make([]types.Patch, 0, len(documents))
-	for i, document := range documents {
-		text, err := nodes.Marshal(document)
-		if err != nil || document.Kind != nodes.MappingNode {
-			return []types.Patch{patch}
-		}
-		one := copied{text: text, marked: sync.OnceValue(func() []byte {
-			if len(marked()) == len(documents) {
-				if withMarks, err := nodes.Marshal(marked()[i]); err == nil {
-					return withMarks
-				}
-			}
-			return text
-		})}
-		next := patch
-		next.Path, next.Target = patch.Path+"-"+index(i), targetOf(document)
-		f.copied[next.Path], out = one, append(out, next)
-	}
-	return out
-}
-
-func targetOf(document *nodes.Node) *types.Selector {
-	group, version, found := strings.Cut(text(document, "apiVersion"), "/")
-	if !found {
-		group, version = "", group
-	}
-	return &types.Selector{ResId: resid.ResId{
-		Gvk: resid.Gvk{Group: group, Version: version, Kind: text(document, "kind")}, Name: regexp.QuoteMeta(text(document, "metadata", "name")),
-	}}
 }
 
 // sentence takes the reason out of a message of Kustomize, which repeats itself for every folder on the way.

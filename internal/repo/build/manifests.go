@@ -37,9 +37,11 @@ type Options struct {
 	ArgoCD func(cluster, namespace string) applicationset.Controller
 	// Rendered are followed like the resources in files.
 	Rendered []Rendered
-	// Charts are the rendered objects of the charts in entangled builds. The other objects are built together with them, and Result
-	// leaves them out.
-	Charts map[ChartKey][]map[string]any
+	// Charts are those of entangled builds. The other objects are built together with them, and Result leaves theirs out.
+	Charts []*Chart
+	// Kustomize57 builds charts as Kustomize does before 5.8: the namespace of an overlay replaces that of their objects, and does
+	// not reach Helm.
+	Kustomize57 bool
 	// FormerRoots read their folders whatever those hold.
 	FormerRoots []*Resource
 	// Cache may be nil.
@@ -167,7 +169,7 @@ type Resource struct {
 	Undefined []Variable
 	// MistypedLabel is the key of a label that is not a string. Flux then drops all the labels that the resource has itself.
 	MistypedLabel string
-	// Inflation is set for a kustomization file with charts, if its build changes what they render.
+	// Inflation is set for a kustomization file with charts, unless its build cannot be prepared.
 	Inflation *Inflation
 	// Inputs are the files that its build read. The resources of a build share the slice.
 	Inputs []string

@@ -61,8 +61,7 @@ func (r Resource) NamedPatches() []NamedPatch {
 // selectsNothing asks Kustomize, which also selects by earlier names and may delete an object afterwards: with a patch that fails on
 // every object, the build succeeds only if the target selects none.
 func (b *markedBuild) selectsNothing(selector *types.Selector) bool {
-	incomplete := slices.ContainsFunc(b.folders, func(f *folder) bool { return f.absent() != "" || len(f.inflators) > 0 })
-	if incomplete || strings.Contains(selector.Name, "$") {
+	if lacksPart(b.folders) || hasCharts(b.folders) || strings.Contains(selector.Name, "$") {
 		return false
 	}
 	folders := make([]*folder, len(b.folders))

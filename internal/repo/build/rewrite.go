@@ -203,8 +203,9 @@ func (w *rewriter) written(field ...string) *origin {
 // charts takes out the Helm charts, which Kustomize would render with a process.
 func (w *rewriter) charts() {
 	k := &w.folder.kustomization
-	for _, chart := range k.HelmCharts {
-		w.folder.charts = append(w.folder.charts, chart.Name)
+	for i, chart := range k.HelmCharts {
+		entry := chartEntry{name: chart.Name, field: "helmCharts[" + index(i) + "]", inheritsNamespace: chart.Namespace == ""}
+		w.folder.charts = append(w.folder.charts, entry)
 	}
 	k.HelmCharts, k.HelmGlobals = nil, nil
 }

@@ -79,7 +79,7 @@ func newRun(files fs.FS, options Options) *run {
 		planner: planner{
 			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}, cache: options.Cache},
 			folders:    map[string]*folder{}, generated: map[location]*folder{}, ignores: map[location]*remote.Ignore{},
-			charts: options.Charts,
+			charts: options.Charts, kustomize57: options.Kustomize57,
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
 		objects: &objects{

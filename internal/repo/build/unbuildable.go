@@ -66,7 +66,7 @@ func (r *run) refuseCharts(b kustomized, k *fluxKustomization) {
 				line = key.Line
 			}
 		}
-		reason := fmt.Sprintf("Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build; install it with a HelmRelease", f.charts[0], field)
+		reason := fmt.Sprintf("Flux runs Kustomize without --enable-helm, so chart %q in %s fails the build; install it with a HelmRelease", f.charts[0].name, field)
 		r.stopped(Position{File: f.file, Line: line}, k.name(), obstacle{reason: reason, certain: true})
 	}
 }
