@@ -13,6 +13,8 @@ import (
 
 	helmchart "helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // StandInAnnotation marks, with "true" in its Chart.yaml, a chart that only imitates the published chart of its name and version.
@@ -44,6 +46,9 @@ type Chart struct {
 
 	// unpacked saves decompressing the archive again until the next garbage collection.
 	unpacked atomic.Pointer[weak.Pointer[[]File]]
+
+	aliasesChecked sync.Once
+	aliasesErr     error
 
 	loading sync.Mutex
 	loaded  weak.Pointer[helmchart.Chart]
@@ -118,6 +123,9 @@ func describe(files []File, limits Limits) (*Chart, error) {
 	if i < 0 {
 		return nil, problem(ErrUnreadable, "it has no Chart.yaml")
 	}
+	if err := checkAliases(files[i:i+1], limits, &values.ExpansionBudget{}); err != nil {
+		return nil, problem(ErrTooLarge, "its %v", err)
+	}
 	meta, err := load(files[i : i+1])
 	if err != nil {
 		return nil, notLoaded("its Chart.yaml is not valid", err)
@@ -164,6 +172,10 @@ func (c *Chart) AllFiles() []File {
 // *Problem: values.yaml and the subcharts are parsed only here.
 func (c *Chart) Helm() (*helmchart.Chart, error) {
 	files := c.Files()
+	c.aliasesChecked.Do(func() { c.aliasesErr = checkAliases(files, c.limits, &values.ExpansionBudget{}) })
+	if c.aliasesErr != nil {
+		return nil, notLoaded(fmt.Sprintf("chart %s cannot be loaded", c.Ref), c.aliasesErr)
+	}
 	for i := range files {
 		files[i].Data = bytes.Clone(files[i].Data)
 	}

@@ -3,6 +3,7 @@ package values
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v2"
@@ -49,7 +50,7 @@ func toJSON(text []byte, convert func([]byte) ([]byte, error)) ([]byte, error) {
 	if err := checkDirectives(text); err != nil {
 		return nil, err
 	}
-	if expands(text) {
+	if new(ExpansionBudget).expands(text) {
 		return nil, &ExpansionError{}
 	}
 	out, err := convert(text)
@@ -57,6 +58,27 @@ func toJSON(text []byte, convert func([]byte) ([]byte, error)) ([]byte, error) {
 		return nil, &ExpansionError{}
 	}
 	return out, err
+}
+
+// ExpansionBudget bounds what aliases add to several files together, for files that another library parses. The zero value is unspent.
+type ExpansionBudget struct{ added extent }
+
+// Take counts every document of a file. The error is an *ExpansionError or wraps a *SyntaxError; any other fault is left to the parser.
+func (b *ExpansionBudget) Take(text []byte) error {
+	if err := checkDirectives(text); err != nil {
+		return fmt.Errorf("is not valid: %w", err)
+	}
+	if !mayHaveAlias(text) {
+		return nil
+	}
+	// A parser reads either the first document of the whole text, or each part between its separators.
+	whole, parts := *b, *b
+	documents, _ := splitFile(text)
+	if whole.expands(text) || len(documents) > 1 && slices.ContainsFunc(documents, func(d fileDocument) bool { return parts.expands(d.text) }) {
+		return &ExpansionError{}
+	}
+	b.added = extent{values: max(whole.added.values, parts.added.values), bytes: max(whole.added.bytes, parts.added.bytes)}
+	return nil
 }
 
 // isExcessive reports whether the parser has given up on the aliases of a document.
@@ -71,15 +93,15 @@ func checkDirectives(text []byte) error {
 	return &SyntaxError{Format: "YAML", Problem: fmt.Sprintf("it has more than %d %%TAG directives", maxTagDirectives)}
 }
 
-// expands reports whether the aliases of a document add more to it than maxGrowth. It asks the parser of the conversion,
+// expands reports whether the aliases of a document add more to it than is left of maxGrowth. It asks the parser of the conversion,
 // so that both see the same aliases; that one shares texts between the places they are repeated at, and gives up by
 // itself where maps and lists multiply. A text without aliases is not parsed, and what is wrong with one the conversion
 // says.
-func expands(text []byte) bool {
+func (b *ExpansionBudget) expands(text []byte) bool {
 	if !mayHaveAlias(text) {
 		return false
 	}
-	limit := extent{values: len(text) + maxGrowth/100, bytes: len(text) + maxGrowth}
+	limit := extent{values: len(text) + maxGrowth/100 - b.added.values, bytes: len(text) + maxGrowth - b.added.bytes}
 	if expandsFar(text, limit) {
 		return true
 	}
@@ -87,7 +109,9 @@ func expands(text []byte) bool {
 	if err := yaml.Unmarshal(text, &tree); err != nil {
 		return isExcessive(err)
 	}
-	return extentOf(tree).exceeds(limit)
+	held := extentOf(tree)
+	b.added.add(extent{values: max(0, held.values-len(text)), bytes: max(0, held.bytes-len(text))})
+	return held.exceeds(limit)
 }
 
 // expandsFar reports whether a document is far beyond a limit, at the cost of reading its text: it adds up the sizes of the anchors
