@@ -148,7 +148,7 @@ func (g buildGenerator) files() Files {
 				"roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}\nsubjects: [{kind: ServiceAccount, name: web, namespace: default}]")),
 	}
 	bases, components := "../base", ""
-	switch g.IntN(6) {
+	switch g.IntN(7) {
 	case 0:
 		bases, files["middle/kustomization.yaml"] = "../middle", "resources: [../base]\n"+g.settings("middle")
 	case 1:
@@ -156,6 +156,9 @@ func (g buildGenerator) files() Files {
 		files["a/kustomization.yaml"] = "resources: [../base]\nnamespace: a\n" + g.oneOf("", "nameSuffix: -a\n", "nameSuffix: -a\n")
 		files["b/kustomization.yaml"] = "resources: [../base]\nnamespace: b\n"
 	case 2:
+		bases = "../base, ../other"
+		files["other/kustomization.yaml"] = "helmGlobals: {chartHome: ../base/charts}\nhelmCharts: [" + g.chart("db") + "]\n" + g.sometimes(2, g.settings("other"))
+	case 3:
 		components = "components: [../team]\n"
 		files["team/kustomization.yaml"] = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\nhelmGlobals: {chartHome: ../base/charts}\n" +
 			"helmCharts: [" + g.chart("team") + "]\n" + g.settings("team")

@@ -147,6 +147,13 @@ func (c *Chart) sourceOf(built map[string]any) (chartSource, bool) {
 	return chartSource{}, false
 }
 
+// isNamedIn reports whether a message of Kustomize has the ID of an object of the chart.
+func (c *Chart) isNamedIn(reason string) bool {
+	return slices.ContainsFunc(c.marked().sources, func(s chartSource) bool {
+		return strings.Contains(reason, " "+s.ref.GVK.Kind+".") && strings.Contains(reason, "/"+s.ref.Name+".")
+	})
+}
+
 func removeChartMarks(built map[string]any) {
 	delete(built, chartField)
 	metadata, _ := built["metadata"].(map[string]any)

@@ -1,9 +1,7 @@
 package build
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,7 +10,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Inflation is the build around the charts of a kustomization file. Kustomize would render them with a process, so the caller renders
@@ -54,7 +51,7 @@ type ChartObject struct {
 // ChartError says that Kustomize refuses a build with charts.
 type ChartError struct {
 	Reason string
-	// Chart is the index of the chart to report it with: the one that Kustomize cannot read, or else the first.
+	// Chart is the index of the chart to report it with: the one nearest to the cause, or else the first.
 	Chart int
 	// Elsewhere says that this is not the chart that was given to Apply.
 	Elsewhere bool
@@ -139,6 +136,16 @@ func (i *Inflation) build(folders []*folder, charts []*Chart, build func([]*fold
 	if patch, found := i.repository.cache.failedPatch(folders, err); found {
 		failure.Patch = patch.path
 	}
+	for number, c := range charts {
+		holdsPatch := func(f *folder) bool { _, has := f.copied[failure.Patch]; return has && f.dir == c.dir }
+		if slices.ContainsFunc(folders, holdsPatch) {
+			failure.Chart = number
+			break
+		}
+		if failure.Patch == "" && c.isNamedIn(failure.Reason) {
+			failure.Chart = number
+		}
+	}
 	return nil, failure
 }
 
@@ -178,7 +185,7 @@ func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflat
 		reaching = withCharts(out.folders, out.others)
 		out.Incomplete = out.Incomplete || lacksPart(reaching)
 	} else if reaching = withoutManifests(out.folders); count > 1 {
-		out.Separate, out.applied = true, reaching
+		out.Separate, out.applied = true, withoutUnrelated(reaching, dir)
 	}
 	if out.Entangled || slices.ContainsFunc(reaching, p.transforms) {
 		out.ID = copyDigest(reaching[0], reaching, asWritten)
@@ -186,64 +193,6 @@ func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflat
 	out.Inputs = memo.Sum(out.ID, dir, copyDigest(out.applied[0], out.applied, asWritten))
 	for _, c := range out.others {
 		out.Inputs = memo.Sum(out.Inputs, c.output.Conditional)
-	}
-	return out
-}
-
-// entangles reports whether a build makes one object depend on another, or fails if an object is missing.
-func (p *planner) entangles(folders []*folder) bool {
-	movesCharts := p.kustomize57 && slices.ContainsFunc(folders, func(f *folder) bool { return f.kustomization.Namespace != "" })
-	return slices.ContainsFunc(folders, func(f *folder) bool {
-		k := f.kustomization
-		merges := slices.ContainsFunc(k.ConfigMapGenerator, func(g types.ConfigMapArgs) bool { return g.Behavior != "" }) ||
-			slices.ContainsFunc(k.SecretGenerator, func(g types.SecretArgs) bool { return g.Behavior != "" })
-		return merges || f.movesValues() || len(k.Replicas) > 0 || movesCharts && f.mayFollowNamespace()
-	})
-}
-
-// mayFollowNamespace reports whether a folder may have a reference in which Kustomize updates the namespace of another object.
-func (f *folder) mayFollowNamespace() bool {
-	return slices.ContainsFunc(f.kustomization.Resources, func(name string) bool {
-		has := func(kind string) bool { return bytes.Contains(f.copied[name].text, []byte(kind)) }
-		return slices.ContainsFunc([]string{"ServiceAccount", "WebhookConfiguration", "APIService"}, has)
-	})
-}
-
-// hasPlaceholder reports whether an ApplicationSet gives a folder a setting or a patch that is not known.
-func (f *folder) hasPlaceholder() bool {
-	k := f.kustomization
-	inPatch := func(patch types.Patch) bool {
-		return bytes.Contains(f.copied[patch.Path].text, []byte(values.MarkStart))
-	}
-	return strings.Contains(fmt.Sprint(k.Namespace, k.NamePrefix, k.NameSuffix, k.Replicas), values.MarkStart) || slices.ContainsFunc(k.Patches, inPatch)
-}
-
-// transforms reports whether a folder may change the objects of a chart. From Kustomize 5.8 on, its namespace only reaches Helm.
-func (p *planner) transforms(f *folder) bool {
-	k := f.kustomization
-	k.Resources, k.Components, k.MetaData, k.BuildMetadata = nil, nil, nil, nil
-	if !p.kustomize57 {
-		k.Namespace = ""
-	}
-	return k.CheckEmpty() == nil
-}
-
-// withoutManifests returns the folders without their files of resources.
-func withoutManifests(folders []*folder) []*folder {
-	out := make([]*folder, len(folders))
-	for i, f := range folders {
-		f = f.clone()
-		k := &f.kustomization
-		k.Resources = slices.DeleteFunc(slices.Clone(k.Resources), func(name string) bool {
-			_, isFile := f.copied[name]
-			delete(f.copied, name)
-			return isFile
-		})
-		if len(k.Resources) == 0 {
-			k.Resources = nil
-		}
-		(&rewriter{folder: f}).finish()
-		out[i] = f
 	}
 	return out
 }

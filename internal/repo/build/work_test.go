@@ -115,7 +115,7 @@ func TestAnOptionalPatchGetsMarksOnlyForAPosition(t *testing.T) {
 		marked++
 		return []byte("kind: A\nmark: a\n---\nkind: B\nmark: b\n")
 	}}}}
-	parts := f.optional(types.Patch{Path: "patch"})
+	parts := f.optional(types.Patch{Path: "patch"}, func(string) bool { return true })
 	if len(parts) != 2 || marked != 0 {
 		t.Fatalf("%d patches, marked %d times", len(parts), marked)
 	}
