@@ -120,7 +120,7 @@ func (p *placeChange) retargetedInputs(ctx context.Context, c *compare.Compariso
 			}
 			if cause, _ := p.loserOf(n, p.inputNeeds, in.ID); cause == nil {
 				problem := in.problem()
-				problem.Rule = fmt.Sprintf("names %s, which nothing provides, so %s", in.ID, in.Effect)
+				problem.Rule = fmt.Sprintf("names %s, which is not defined, so %s", in.ID, in.Effect)
 				problem.Remedy = retargetRemedy(former)
 				out = append(out, p.unlessInGap(ctx, c, ch, problem)...)
 			}
