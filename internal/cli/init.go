@@ -40,5 +40,8 @@ func (c *command) initConfig(ctx context.Context, dir string, dryRun bool) error
 		return fmt.Errorf("write the configuration: %w", err)
 	}
 	printf(c.Stdout, "wrote %s (clusters: %d); review it, then run: %s validate %s\n", file, len(found.Clusters), c.Name, at.Display("."))
+	if found.NeedsArgoCDClusters() {
+		printf(c.Stdout, "an ApplicationSet selects clusters that are not in the repository; list them under argocd.clusters\n")
+	}
 	return nil
 }

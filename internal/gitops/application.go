@@ -32,10 +32,12 @@ type application struct {
 	sources []argosource.Source
 	// generated says that an ApplicationSet makes it, which leaves marks for what is not known, and assumed that it may not do so.
 	generated, assumed bool
-	// inferred says that some of its parameters are taken from the names of value files.
+	// inferred says that some of its parameters are taken from the names of files.
 	inferred bool
 	// partial says that the patch of its set may give it more fields.
 	partial bool
+	// remedy says how to replace its placeholders, where the configuration can.
+	remedy string
 	// built says that its Kustomize and directory sources are built with the repository.
 	built bool
 }
@@ -115,7 +117,7 @@ func (a application) unchecked(source argosource.Source, field string) []finding
 		f.Field, f.Message, f.Unchecked, f.Remedy = field+".plugin", "a config management plugin generates its manifests", "plugin source", pipe
 	case source.IsOCI():
 		f.Field, f.Message, f.Unchecked = field+".repoURL", "only charts are read from OCI artifacts", "OCI artifact with manifests"
-	case source.Dir == "" || source.Err == nil && a.hasMark(source.Dir): // The folders that it may stand for are checked by themselves.
+	case source.Dir == "" || source.Err == nil && a.hasMark(source.Dir): // The overlays and manifests that it may stand for are checked by themselves.
 		return nil
 	case from.Unresolved != "":
 		f.Message, f.Unchecked, f.Remedy = from.Unresolved, cmp.Or(from.Cause, remote.Cause), from.Remedy
@@ -138,7 +140,7 @@ func (a application) chart(source argosource.Source) (Source, bool) {
 	for _, field := range []string{"repoURL", "chart", "path", "targetRevision"} {
 		if text := spec.text(field); argosource.Undecided(text) && (field != "targetRevision" || source.Dir == "") {
 			isChart := source.Tool == argosource.Helm || source.Dir != "" && (field != "path" || mayInstall(source.Tree.Files, source.Dir))
-			return Source{Unresolved: field + " is " + text + ", which only Argo CD knows", Cause: "parameter of a generator"}, isChart
+			return Source{Unresolved: field + " is " + text + ", which only Argo CD knows", Cause: CauseGenerator, Remedy: a.remedy}, isChart
 		}
 	}
 	switch {
@@ -200,7 +202,7 @@ func (a application) release(source argosource.Source, field string, from Source
 		APIVersions: helm.texts("apiVersions"),
 		Fields:      chartcheck.Fields{Spec: field, Chart: field + "." + chartField(source.Spec)},
 		ValuesField: field + ".helm.valuesObject",
-		Unread:      a.unreadFiles(source),
+		Unread:      a.unread(source),
 		overrides:   source.Overrides,
 		layers: func(c *chart.Chart, cache *Cache) layers {
 			return argoValues{application: a, source: source, helm: helm, field: field + ".helm", chart: c, from: from}.layers(cache)

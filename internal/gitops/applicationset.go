@@ -2,7 +2,6 @@ package gitops
 
 import (
 	"fmt"
-	"path"
 	"reflect"
 	"slices"
 	"strings"
@@ -14,7 +13,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
+
+// CauseGenerator groups what a placeholder keeps from being checked.
+const CauseGenerator finding.Cause = "parameter of a generator"
+
+// RemedyListClusters replaces the placeholders of a clusters generator.
+const RemedyListClusters = "list the clusters under argocd.clusters in .portcullis.yaml"
 
 // applicationSetReleases returns what the Applications of an ApplicationSet install, with the fields of its template.
 func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Release, []finding.Fault) {
@@ -22,7 +28,11 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 	var out []Release
 	var faults []finding.Fault
 	names := map[string]int{}
-	for _, app := range generatedApplications(expanded, application{field: "spec.template.spec", facts: facts, generated: true, built: isBuilt(u, facts)}) {
+	common := application{field: "spec.template.spec", facts: facts, generated: true, built: isBuilt(u, facts)}
+	if expanded.UnknownClusters() > 0 {
+		common.remedy = RemedyListClusters
+	}
+	for _, app := range generatedApplications(expanded, common) {
 		name := app.resource.GetName()
 		if names[name]++; names[name] == 2 && !app.assumed && !applicationset.HasMark(name) {
 			faults = append(faults, chartcheck.Fault(finding.Error, finding.ManifestInvalid, "spec.template.metadata.name",
@@ -68,15 +78,16 @@ func applicationSetReleases(u *unstructured.Unstructured, facts Facts) ([]Releas
 // not exist and has no folder is left out, unless that leaves none.
 func generatedApplications(expanded applicationset.Expansion, common application) []application {
 	var out, unlikely []application
-	for i, object := range expanded.Applications {
+	for _, generated := range argosource.GeneratedBy(expanded, common.facts.Repository) {
 		app := common
-		app.resource, app.assumed, app.partial = &unstructured.Unstructured{Object: object}, expanded.Assumed[i], expanded.Partial[i]
-		if !app.assumed {
+		app.resource = &unstructured.Unstructured{Object: generated.Object}
+		app.assumed, app.partial, app.inferred = generated.Assumed, generated.Partial, generated.Inferred
+		if !app.assumed && !values.Unknown(generated.Object["spec"]) {
 			out = append(out, app)
 			continue
 		}
-		app.sources = argosource.Of(object, app.facts.Repository)
-		if slices.ContainsFunc(app.sources, func(s argosource.Source) bool {
+		app.sources = argosource.Of(generated.Object, app.facts.Repository)
+		if app.assumed && slices.ContainsFunc(app.sources, func(s argosource.Source) bool {
 			return s.Tree.Files != nil && !app.hasMark(s.Dir) && s.Tree.Lacks(s.Dir)
 		}) {
 			unlikely = append(unlikely, app)
@@ -98,17 +109,17 @@ func (a application) perValueFile() []application {
 	var out []application
 	for _, source := range a.sources {
 		from, _ := a.chart(source)
-		for _, name := range fields(source.Spec).sub("helm").texts("valueFiles") {
+		optional := fields(source.Spec).sub("helm").is("ignoreMissingValueFiles")
+		for _, name := range valueFileNames(source) {
 			pattern, err := argoValues{application: a, source: source, from: from}.resolve(name)
-			if err != nil || pattern.in == nil || !a.hasMark(pattern.name) {
+			if err != nil || pattern.tree.Files == nil || !a.hasMark(pattern.name) {
 				continue
 			}
-			for _, file := range pattern.in.match(applicationset.Pattern(pattern.name)) {
-				object := applicationset.Bind(a.resource.Object, pattern.name, file)
-				known := func(other application) bool { return reflect.DeepEqual(other.resource.Object, object) }
-				if object != nil && path.Base(file) != "Chart.yaml" && path.Base(file) != "kustomization.yaml" && !slices.ContainsFunc(out, known) {
+			for _, object := range a.bindValueFile(pattern, optional) {
+				if !slices.ContainsFunc(out, func(other application) bool { return reflect.DeepEqual(other.resource.Object, object) }) {
 					one := a
-					one.resource, one.inferred = &unstructured.Unstructured{Object: object}, true
+					one.resource = &unstructured.Unstructured{Object: object}
+					one.assumed, one.inferred = true, true
 					out = append(out, one)
 				}
 			}
@@ -116,6 +127,18 @@ func (a application) perValueFile() []application {
 	}
 	if len(out) == 0 {
 		return []application{a}
+	}
+	return out
+}
+
+// bindValueFile returns the Application with the parameters of each file that a pattern matches.
+func (a application) bindValueFile(pattern filePattern, optional bool) []map[string]any {
+	var out []map[string]any
+	wildcard := applicationset.NewWildcard(pattern.name)
+	for _, file := range argosource.MatchingValueFiles(pattern.tree, pattern.name, optional) {
+		if object := wildcard.Bind(a.resource.Object, file); object != nil {
+			out = append(out, object)
+		}
 	}
 	return out
 }

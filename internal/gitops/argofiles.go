@@ -52,7 +52,7 @@ func (f valueFile) addTo(out *layers, field string, helm3 bool) {
 	case err != nil:
 		out.invalidFile(field, f.name, err)
 	case f.decrypted && tree["sops"] == nil: // Another backend decides what its values become.
-		out.lacks("file " + f.name)
+		out.conceal("file " + f.name)
 	default:
 		if f.decrypted {
 			delete(tree, "sops")
@@ -138,13 +138,13 @@ func (v argoValues) open(out *layers, field, name string) []valueFile {
 		out.lacks("file " + name)
 		out.fault(finding.Error, finding.ReferenceMissing, field, err.Error())
 	case errors.Is(err, remote.ErrNoFiles) || errors.Is(err, argosource.ErrUndecided):
-		out.unreadFile(field, name, err.Error(), "")
+		out.unreadFile(field, name, err.Error(), v.remedy)
 	case err != nil:
 		out.unreadFile(field, name, err.Error(), remote.Remedy(err))
 	case pattern.in == nil || v.hasMark(name) && (v.inferred || v.helm.is("ignoreMissingValueFiles")):
 		out.lacks("file " + name)
 	case v.hasMark(name):
-		out.unreadFile(field, name, "its name "+argosource.ErrUndecided.Error(), "")
+		out.unreadFile(field, name, "its name "+argosource.ErrUndecided.Error(), v.remedy)
 	default:
 		return v.read(out, field, pattern)
 	}
@@ -161,7 +161,7 @@ func (v argoValues) read(out *layers, field string, pattern filePattern) []value
 		out.unreadFile(field, label, "its repository is not checked out", remote.RemedyCheckOut)
 	case v.helm.is("ignoreMissingValueFiles"):
 	case v.inferred:
-		out.unreadFile(field, label, "it does not exist, but only Argo CD knows whether this Application does", "")
+		out.unreadFile(field, label, "it does not exist, but only Argo CD knows whether this Application does", v.remedy)
 	default:
 		out.lacks("file " + label)
 		out.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("file %q not found", label))

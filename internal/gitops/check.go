@@ -43,6 +43,9 @@ type Checked struct {
 	// Input and Tools are what the release was rendered with, so that it can be rendered again with other values.
 	Input chartcheck.Release
 	Tools chartcheck.Tools
+
+	// standIns are those that Effective has got, because the chart does not render with a placeholder.
+	standIns []standIn
 }
 
 // Check checks the values of a release against its chart. What a value that is not known may cause is a warning. The error says that
@@ -65,29 +68,22 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		release.Key.Name = defaultReleaseName
 	}
 	prober, probes := proberOf(req.Tools.Renderer)
-	found, rendered, err := r.judge(ctx, req, &release)
+	judged, err := r.judge(ctx, req, release, out.Values)
+	found := judged.faults
 	if err == nil && probes && !req.NoRender {
-		found, err = release.Confirmed(ctx, req.Tools, prober, found)
+		found, err = judged.release.Confirmed(ctx, req.Tools, prober, found)
 	}
 	if err != nil {
 		return Checked{}, err
 	}
-	out.Rendered, out.Input, out.Tools = rendered, release, req.Tools
-	placeholders := values.Placeholders{Variables: true, Marks: r.Application != "", NoPlugins: release.Target.NoPlugins}
-	if variable := variables(out.Effective, placeholders); len(variable) > 0 && finding.Refused(found) {
-		release.Effective = out.Effective.Without(variable...)
-		without, _, err := r.judge(ctx, req, &release)
-		if err != nil {
-			return Checked{}, err
-		}
-		found = softened(found, without, fieldsOf(out.Effective, variable))
-	}
-	found = Provisional(r.awaitingTargets(found, out.Values), out.Missing)
+	out.Rendered, out.Input, out.Tools = judged.rendered, judged.release, req.Tools
+	found = Provisional(found, out.Missing)
 	if gitlab, ok := GitLabOf(req.Tools, req.Chart, out.Effective); ok {
 		found = append(found, gitlab.Check(len(out.Missing) > 0)...)
 		found = append(found, out.notProvided(gitlab)...)
 	}
 	out.Faults = append(out.Faults, chartcheck.Masked(found, out.Effective, r.Key.Name, r.Key.Namespace, req.Chart.Ref.Name)...)
+	out.Effective, out.standIns = judged.release.Effective, judged.standIns
 	return out, nil
 }
 
@@ -111,25 +107,57 @@ func (r Release) capabilities(cluster render.Capabilities) render.Capabilities {
 	return cluster
 }
 
-// judge asks the schemas of the chart, and its templates where those refuse nothing.
-func (r Release) judge(ctx context.Context, req Request, release *chartcheck.Release) ([]finding.Fault, *render.Result, error) {
-	found, usable, err := release.CheckValues(ctx, req.Tools)
-	if err != nil {
-		return nil, nil, err
+// judge asks the schemas of the chart, and its templates where those certainly refuse nothing.
+func (r Release) judge(ctx context.Context, req Request, release chartcheck.Release, known Values) (attempt, error) {
+	unknown := unknownValues(release.Effective, values.Placeholders{Variables: true, Marks: r.Application != "", NoPlugins: release.Target.NoPlugins})
+	found, usable, err := r.checkValues(ctx, req, release, unknown)
+	if len(known.Concealed) > 0 {
+		found = Provisional(found, known.Missing)
 	}
-	found = r.tolerated(found)
-	if !usable || req.NoRender || finding.Refused(found) {
-		return found, nil, nil
+	out := attempt{release: release, faults: found}
+	if err != nil || !usable || req.NoRender || finding.Refused(found) {
+		return out, err
 	}
-	rendered, shown, err := r.render(ctx, req, release)
-	if err != nil && ctx.Err() != nil {
-		return nil, nil, err
+	if out, err = r.renderDespite(ctx, req, release, unknown, known.Concealed); err != nil {
+		return out, err
 	}
-	// What the templates make of a replaced map is told with it.
+	// What the templates make of a replaced map or an absent value is told with it.
 	found = slices.DeleteFunc(found, func(f finding.Fault) bool {
-		return f.Code == finding.TableReplaced && slices.ContainsFunc(shown, func(s finding.Fault) bool { return s.Field == f.Field })
+		isAssumed := len(out.standIns) > 0 && f.NeedsMoreValues()
+		return (f.Code == finding.TableReplaced || isAssumed) && slices.ContainsFunc(out.faults, func(s finding.Fault) bool { return s.Field == f.Field })
 	})
-	return append(found, r.tolerated(shown)...), rendered, nil
+	out.faults = append(found, out.faults...)
+	return out, nil
+}
+
+// checkValues asks the schemas of the chart. What they say only because of an unknown value is no error.
+func (r Release) checkValues(ctx context.Context, req Request, release chartcheck.Release, unknown unknownPaths) ([]finding.Fault, bool, error) {
+	found, usable, err := release.CheckValues(ctx, req.Tools)
+	if found = r.tolerated(found); err != nil || len(unknown.leaves) == 0 || !finding.Refused(found) {
+		return found, usable, err
+	}
+	release.Effective = release.Effective.Without(unknown.leaves...)
+	without, _, err := release.CheckValues(ctx, req.Tools)
+	return softened(found, without, unknown.fields), usable, err
+}
+
+// renderDespite renders a release with values that are not known. If the chart refuses their placeholders, it tries other stand-ins.
+func (r Release) renderDespite(ctx context.Context, req Request, release chartcheck.Release, unknown unknownPaths, concealed []string) (attempt, error) {
+	out, err := r.attemptWith(ctx, req, attempt{release: release})
+	switch {
+	case err != nil || !finding.Refused(out.faults):
+	case out.rendered == nil && len(concealed) > 0:
+		out, err = r.fillRequired(ctx, req, out, concealed)
+	default:
+		out, err = r.replaceUnknown(ctx, req, out)
+	}
+	if err != nil || len(unknown.leaves) == 0 || !finding.Refused(out.faults) {
+		return out, err
+	}
+	release.Effective = out.release.Effective.Without(unknown.leaves...)
+	without, err := r.attemptWith(ctx, req, attempt{release: release})
+	out.faults = softened(out.faults, without.faults, unknown.fields)
+	return out, err
 }
 
 // tolerated turns into warnings what does not stop the controller of the release.
@@ -169,10 +197,23 @@ func undecided(value any, marked bool) bool {
 	return values.Placeholders{Variables: true, Marks: marked}.In(value)
 }
 
-func fieldsOf(effective values.Effective, paths []values.Path) []string {
-	out := make([]string, len(paths))
-	for i, p := range paths {
-		out[i] = effective.Origin(p).Field
+// unknownPaths are the values that something else than the files decides.
+type unknownPaths struct {
+	// leaves have a whole list for an unknown item, and fields name both.
+	leaves []values.Path
+	fields []string
+}
+
+func unknownValues(effective values.Effective, placeholders values.Placeholders) unknownPaths {
+	out := unknownPaths{leaves: variables(effective, placeholders)}
+	for _, leaf := range out.leaves {
+		out.fields = append(out.fields, effective.Origin(leaf).Field)
+		value, _ := effective.Lookup(leaf)
+		for at, text := range values.All[string](value, leaf) {
+			if placeholders.In(text) {
+				out.fields = append(out.fields, effective.Origin(at).Field)
+			}
+		}
 	}
 	return out
 }

@@ -17,6 +17,8 @@ const (
 	absent
 	// concealed is a text that only the cluster knows: encrypted, or put in by a variable.
 	concealed
+	// elsewhere is a key that must exist, in an object that is not among the files.
+	elsewhere
 )
 
 // dataOf returns a key of a ConfigMap or a Secret.
@@ -48,6 +50,8 @@ func textOf(data fields, key string) (string, state) {
 	value, there := data[key]
 	text, _ := value.(string)
 	switch {
+	case !there && data[values.UnknownText] != nil: // A generator has read an env file that is not known.
+		return "", concealed
 	case !there:
 		return "", absent
 	case values.IsPlaceholder(text):

@@ -16,36 +16,39 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// read returns the text of a key that a reference names. False means that there is nothing to add, and that it was said why.
-func (l *layers) read(field string, ref fields, namespace string, facts Facts) (text, source string, ok bool) {
+// read returns the text of a key that a reference names. Where that is not known, it has said why.
+func (l *layers) read(field string, ref fields, namespace string, facts Facts) (text, source string, found state) {
 	kind, name, key := ref.text("kind"), ref.text("name"), cmp.Or(ref.text("valuesKey"), "values.yaml")
 	source = kind + " " + name
 	resource := facts.Resource("", kind, namespace, name)
 	if resource == nil {
-		if isNamed := name != "" && !values.HasVariable(name); isNamed && !ref.is("optional") && workTree(facts) != nil {
+		l.lacks(source)
+		if ref.is("optional") || name == "" || workTree(facts) == nil {
+			return "", source, absent
+		}
+		if !values.HasVariable(name) {
 			l.fault(finding.Warning, finding.ReferenceMissing, field, source+" is not among the files, so its values are not checked; the release fails without it")
 		}
-		l.lacks(source)
-		return "", source, false
+		return "", source, elsewhere
 	}
-	text, state := dataOf(resource, kind, key)
-	switch state {
-	case absent:
-		if !ref.is("optional") {
-			l.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("key %q is missing in %s", key, source))
-			l.lacks(source)
-		}
-	case concealed:
+	text, found = dataOf(resource, kind, key)
+	switch {
+	case found == absent && !ref.is("optional"):
+		l.fault(finding.Error, finding.ReferenceMissing, field, fmt.Sprintf("key %q is missing in %s", key, source))
 		l.lacks(source)
-	case known:
+	case found == concealed:
+		l.lacks(source)
 	}
-	return text, source, state == known
+	return text, source, found
 }
 
 // addReference adds the values that a ConfigMap or a Secret holds as YAML.
 func (l *layers) addReference(field string, ref fields, namespace string, facts Facts) {
-	text, source, ok := l.read(field, ref, namespace, facts)
-	if !ok {
+	text, source, found := l.read(field, ref, namespace, facts)
+	if found == concealed {
+		l.conceal(source)
+	}
+	if found != known {
 		return
 	}
 	tree, err := values.Decode([]byte(text))
@@ -61,15 +64,16 @@ func (l *layers) addReference(field string, ref fields, namespace string, facts 
 	l.add(values.ReferenceTree(field, source, ref.text("kind") == "Secret", tree).OfObject(ref.text("kind"), ref.text("name")))
 }
 
-// addTarget sets a single value, as helm --set does. It reports whether there is one.
-func (l *layers) addTarget(field string, ref fields, namespace string, facts Facts) bool {
-	text, source, ok := l.read(field, ref, namespace, facts)
-	if !ok {
-		return false
+// addTarget sets a single value, as helm --set does. It reports whether there is one, and whether that only stands in for it.
+func (l *layers) addTarget(field string, ref fields, namespace string, facts Facts) (added, unknown bool) {
+	text, source, found := l.read(field, ref, namespace, facts)
+	if found == absent {
+		return false, false
 	}
-	if ref.text("kind") == "Secret" && flux.HasCiphertext(text) {
-		l.lacks(source) // The value is a whole file, which Flux decrypts first.
-		return false
+	// A text with a ciphertext is a whole file, which Flux decrypts first.
+	if unknown = found != known || ref.text("kind") == "Secret" && flux.HasCiphertext(text); unknown {
+		l.lacks(source)
+		text = values.UnknownText
 	}
 	set := strvals.ParseInto
 	if ref.is("literal") {
@@ -91,7 +95,7 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	default:
 		l.invalidPath(field, path, err)
 	}
-	return err == nil
+	return err == nil, unknown
 }
 
 // takesValue reports whether an assignment that failed would work with another value.

@@ -50,19 +50,48 @@ func (s Source) unread() []string {
 	return out
 }
 
-// unreadFiles returns the values files of a source that lie in a repository which is not available.
-func (a application) unreadFiles(source argosource.Source) []string {
-	unavailable := func(err error) bool { return err != nil && !errors.Is(err, remote.ErrPinned) }
+// unread returns the paths that a source may read from the checkout although they could not be opened. Of those with a placeholder, it
+// returns the edited ones that match.
+func (a application) unread(source argosource.Source) []string {
+	own, _ := a.facts.Repository("", "") // The tree is empty after an error.
+	var out []string
+	for _, name := range a.unreadFiles(source) {
+		if a.hasMark(name) {
+			out = append(out, argosource.EditedValueFiles(own.Change, name)...)
+		} else {
+			out = append(out, name)
+		}
+	}
+	switch {
+	case source.Err == nil || errors.Is(source.Err, remote.ErrPinned):
+	case a.hasMark(source.Dir):
+		out = append(out, argosource.EditedCharts(own.Change, source.Dir)...)
+	case errors.Is(source.Err, argosource.ErrUndecided):
+		out = append(out, source.Dir)
+	}
+	return out
+}
+
+// valueFileNames returns the files that a source takes values from, as they are written and without the scheme of helm-secrets.
+func valueFileNames(source argosource.Source) []string {
 	helm := fields(source.Spec).sub("helm")
 	names := helm.texts("valueFiles")
 	for _, parameter := range helm.maps("fileParameters") {
 		names = append(names, parameter.text("path"))
 	}
-	var out []string
-	for _, name := range names {
+	for i, name := range names {
 		if file, _, ok := secretsFile(name); ok {
-			name = file
+			names[i] = file
 		}
+	}
+	return names
+}
+
+// unreadFiles returns the values files of a source that lie in a repository which is not available.
+func (a application) unreadFiles(source argosource.Source) []string {
+	unavailable := func(err error) bool { return err != nil && !errors.Is(err, remote.ErrPinned) }
+	var out []string
+	for _, name := range valueFileNames(source) {
 		ref, below, _ := strings.Cut(name, "/")
 		name = source.Expand(a.resource.Object, name)
 		i := slices.IndexFunc(a.sources, func(s argosource.Source) bool { return "$"+fields(s.Spec).text("ref") == ref })

@@ -29,6 +29,8 @@ type kustomizedChart struct {
 	folder string
 	// tree is its repository, empty where that is not known.
 	tree remote.Tree
+	// fromGit says that a controller builds the folder from a commit, which has no file that Git ignores.
+	fromGit bool
 	// around is nil if the build is not known.
 	around *build.Inflation
 }
@@ -41,13 +43,15 @@ func kustomizationReleases(u *unstructured.Unstructured, facts Facts) []Release 
 	if built, ok := facts.(interface{ Inflation() *build.Inflation }); ok {
 		around = built.Inflation()
 	}
+	applier, known := facts.(interface{ AppliedFromGit() bool })
+	fromGit := known && applier.AppliedFromGit()
 	out := make([]Release, 0, len(file.maps("helmCharts")))
 	for i, entry := range file.maps("helmCharts") {
-		k := kustomizedChart{entry: entry, field: item("helmCharts", i), folder: u.GetName(), tree: tree, around: around}
+		k := kustomizedChart{entry: entry, field: item("helmCharts", i), folder: u.GetName(), tree: tree, around: around, fromGit: fromGit}
 		out = append(out, k.release(u, file.text("namespace"), file.sub("helmGlobals").text("chartHome")))
 	}
 	for i, entry := range file.maps("generators") {
-		k := kustomizedChart{entry: entry, field: item("generators", i), folder: u.GetName(), tree: tree, around: around}
+		k := kustomizedChart{entry: entry, field: item("generators", i), folder: u.GetName(), tree: tree, around: around, fromGit: fromGit}
 		out = append(out, k.release(u, "", entry.text("chartHome")))
 	}
 	return out

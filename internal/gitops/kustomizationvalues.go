@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -68,6 +69,10 @@ func (k kustomizedChart) read(out *layers, field, name string) valuesFile {
 		return refuse(fmt.Sprintf("file %q is not in this repository", name))
 	}
 	text, err := fs.ReadFile(k.tree.Files, full)
+	if err != nil && !k.fromGit && k.tree.Key == "" && remote.IgnoredByGit(k.tree.Files, full) {
+		out.conceal("file " + name)
+		return valuesFile{}
+	}
 	if err != nil {
 		return refuse(fmt.Sprintf("file %q not found", full))
 	}

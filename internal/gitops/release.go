@@ -122,15 +122,18 @@ type Values struct {
 	Effective values.Effective
 	// Missing names what further values come from and is not known here, such as «Secret default/app».
 	Missing []string
+	// Concealed are those of Missing that are whole files of values which are encrypted, or which Git ignores.
+	Concealed []string
 	// Faults are about the values as such, whatever the chart is.
 	Faults []finding.Fault
 }
 
 // layers are values before they are merged, the lowest first.
 type layers struct {
-	list    []values.Layer
-	missing []string
-	faults  []finding.Fault
+	list      []values.Layer
+	missing   []string
+	concealed []string
+	faults    []finding.Fault
 	// items counts those that single values add to lists.
 	items int
 	// cache has the values files that were decoded. It may be nil.
@@ -143,6 +146,14 @@ func (l *layers) lacks(name string) {
 	if !slices.Contains(l.missing, name) {
 		l.missing = append(l.missing, name)
 	}
+}
+
+// conceal notes a file of values that exists and cannot be read here.
+func (l *layers) conceal(name string) {
+	if !slices.Contains(l.concealed, name) {
+		l.concealed = append(l.concealed, name)
+	}
+	l.lacks(name)
 }
 
 func (l *layers) fault(severity finding.Severity, code finding.Code, field, message string) {
@@ -180,7 +191,7 @@ func (r Release) values(c *chart.Chart, cache *Cache) Values {
 		l.list = slices.Insert(l.list, 0, values.ReferenceTree(r.Fields.Chart, file, false, tree))
 	}
 	l.faults = append(l.faults, r.Chart.strayValues(r.Fields.Chart)...)
-	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Faults: l.faults}
+	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Concealed: l.concealed, Faults: l.faults}
 }
 
 // Kinds are the resources of a cluster that Releases reads.

@@ -13,8 +13,9 @@ import (
 
 // storedCheck is a Checked without what the next run has anyway, and without the content of its objects.
 type storedCheck struct {
-	Faults []finding.Fault
-	Input  struct {
+	Faults   []finding.Fault
+	StandIns []standIn
+	Input    struct {
 		chartcheck.Release
 		Chart, Effective omitted
 	}
@@ -34,7 +35,7 @@ type storedTemplate struct {
 }
 
 func storedOf(checked Checked) storedCheck {
-	out := storedCheck{Faults: checked.Faults}
+	out := storedCheck{Faults: checked.Faults, StandIns: checked.standIns}
 	out.Input.Release = checked.Input
 	r := checked.Rendered
 	if r == nil {
@@ -95,7 +96,8 @@ func (s *storedRender) with(contents []any) *render.Result {
 }
 
 func (s storedCheck) restore(r Release, req Request, known Values, rendered *render.Result) Checked {
-	out := Checked{Values: known, Input: s.Input.Release, Tools: req.Tools, Rendered: rendered}
+	known.Effective = withStandIns(known.Effective, s.StandIns)
+	out := Checked{Values: known, Input: s.Input.Release, Tools: req.Tools, Rendered: rendered, standIns: s.StandIns}
 	out.Faults, out.Input.Chart, out.Input.Effective = s.Faults, req.Chart, known.Effective
 	if r.PostRender.changes() {
 		out.Tools.Renderer = r.postRenderer(req, known)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -21,6 +20,8 @@ type target struct {
 	files int
 	// inList says that its path leads into an item of a list, whose other content stays.
 	inList bool
+	// unknown says that its value is a stand-in. The release then often repeats the key, to show what the Secret sets.
+	unknown bool
 }
 
 // fluxLayers are the values of a HelmRelease: the files of spec.valuesFrom, then spec.values, and among or above those the single values
@@ -38,8 +39,12 @@ func fluxLayers(spec fields, namespace string, facts Facts) layers {
 	out.add(values.Tree(values.FreeForm, "spec.values", spec.sub("values")))
 	var targets []target
 	for i, ref := range refs {
-		if field := item("spec.valuesFrom", i); ref.text("targetPath") != "" && out.addTarget(field, ref, namespace, facts) {
-			targets = append(targets, target{field, out.list[len(out.list)-1], filesBefore[i], strings.Contains(ref.text("targetPath"), "[")})
+		if ref.text("targetPath") == "" {
+			continue
+		}
+		field := item("spec.valuesFrom", i)
+		if added, unknown := out.addTarget(field, ref, namespace, facts); added {
+			targets = append(targets, target{field, out.list[len(out.list)-1], filesBefore[i], strings.Contains(ref.text("targetPath"), "["), unknown})
 		}
 	}
 	if len(targets) > 0 {
@@ -65,7 +70,7 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 			_, inLaterFile := later.Lookup(leaf.Path)
 			wins = wins || (version.AtLeast(1) && changesInline(leaf.Path, inline, values.Merge(below...), i == 0))
 			switch {
-			case isInline && wins && t.inList:
+			case t.unknown, isInline && wins && t.inList:
 			case isInline && wins:
 				l.fault(finding.Warning, finding.ShadowedField, leaf.Path.Under("spec.values"), "has no effect, since "+t.field+" sets the same value"+unlessOlder(version, "this one"))
 			case isInline:
@@ -83,30 +88,6 @@ func (l *layers) orderTargets(files []values.Layer, written values.Layer, target
 	if older {
 		l.list = slices.Concat(below, files[placed:], []values.Layer{written}, above)
 	}
-}
-
-// awaitingTargets replaces the failure of a template for lack of a value that a target path supplies from an object that is not known.
-func (r Release) awaitingTargets(faults []finding.Fault, known Values) []finding.Fault {
-	if r.Applier != chartcheck.Flux || r.Resource == nil {
-		return faults
-	}
-	for i, ref := range fields(r.Resource.Object).sub("spec").maps("valuesFrom") {
-		path, source := ref.text("targetPath"), ref.text("kind")+" "+ref.text("name")
-		if path == "" || ref.is("optional") || !slices.Contains(known.Missing, source) {
-			continue
-		}
-		if _, isWritten := values.LookupField(known.Effective.Values(), path); isWritten {
-			continue
-		}
-		for n, f := range faults {
-			if f.Code == finding.RenderFailed && f.Field == "spec.values."+path {
-				faults[n] = chartcheck.Fault(finding.Warning, finding.RenderSkipped, item("spec.valuesFrom", i),
-					fmt.Sprintf("not rendered: the chart needs %s, which comes from %s and is not known here", path, source))
-				faults[n].Unchecked = finding.DependsOnCluster
-			}
-		}
-	}
-	return faults
 }
 
 func unlessOlder(version flux.Version, other string) string {

@@ -8,11 +8,17 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 )
 
 // Generated returns the Applications of an entry whose resource is an ApplicationSet.
 func (e *Entry) Generated() applicationset.Expansion {
 	return gitops.Generated(e.writtenResource(), e.snapshot.Cluster(e.Cluster))
+}
+
+// Applications returns those of Generated, with one for each folder or file that a placeholder matches.
+func (e *Entry) Applications() []argosource.Generated {
+	return argosource.GeneratedBy(e.Generated(), e.snapshot.Cluster(e.Cluster).Repository)
 }
 
 // ArgoCDController returns what the ApplicationSet of an entry is expanded with.

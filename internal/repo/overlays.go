@@ -61,6 +61,9 @@ func (r *Snapshot) Gaps() []build.Gap { return r.built.Gaps }
 // FilesOfOverlays returns all that the overlays at or below a path read.
 func (r *Snapshot) FilesOfOverlays(name string) map[string]bool { return r.built.FilesOfOverlays(name) }
 
+// MayGenerate reports whether an ApplicationSet may apply a folder, from parameters that are not known.
+func (r *Snapshot) MayGenerate(dir string) bool { return r.built.MayGenerate(dir) }
+
 // MayBeGenerated reports whether an ApplicationSet may apply a folder that holds a file, from parameters that are not known.
 func (r *Snapshot) MayBeGenerated(file string) bool {
 	for dir := path.Dir(file); dir != "." && dir != "/"; dir = path.Dir(dir) {
@@ -73,6 +76,11 @@ func (r *Snapshot) MayBeGenerated(file string) bool {
 
 // NotIncludedBy returns an Application whose directory.include leaves out a file of its folder, or nil.
 func (r *Snapshot) NotIncludedBy(name string) *build.Resource { return r.built.NotIncluded[name] }
+
+// UnreadBy returns an Application that would read a file with directory.recurse, and its folder. It is nil if there is none.
+func (r *Snapshot) UnreadBy(name string) (application *build.Resource, dir string) {
+	return r.built.UnreadBy(name)
+}
 
 // Guesses returns the Applications that may be in one cluster, and are not taken for that.
 func (r *Snapshot) Guesses() build.Guesses { return r.built.Guesses }

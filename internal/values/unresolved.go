@@ -14,6 +14,9 @@ const (
 
 const sopsStart = "ENC["
 
+// UnknownText stands in for a text that only the cluster knows. Every check takes it for a value that SOPS encrypted.
+const UnknownText = sopsStart + "unknown]"
+
 // pluginReference is the start of what argocd-vault-plugin, argocd-vault-replacer or argocd-secret-replacer replaces.
 var pluginReference = regexp.MustCompile(`<(path|vault|secret):`)
 

@@ -106,7 +106,7 @@ func TestARequiredValueMayComeFromAnEncryptedSecret(t *testing.T) {
 		})
 	}
 	checkAll(t, map[string]expectation{
-		"that value":    {supplied("api.key"), "warning RenderSkipped", "needs api.key, which comes from Secret login"},
+		"that value":    {supplied("api.key"), "", "0 skipped\n"},
 		"another value": {supplied("api.user"), "warning RenderFailed", "set api.key"},
 	})
 }

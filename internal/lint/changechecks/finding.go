@@ -101,6 +101,9 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 	if source := n.RemovedVariables(); source != nil {
 		return "the removal of " + source.String() + " stops " + n.Owner.String()
 	}
+	if application := n.InferredApplication(); application != nil {
+		return "the set does not generate Application " + application.ID.Name
+	}
 	if u := c.UpgradeOf(n); u != nil {
 		suspended := !u.Before.Resource.Reconciles() || !u.After.Resource.Reconciles()
 		if suspended && u.After.GitOps == nil {

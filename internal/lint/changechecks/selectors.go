@@ -5,6 +5,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
@@ -18,7 +19,7 @@ func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
 			continue
 		}
 		narrowed := applicationset.Narrowed(set.Object, set.Counterpart.Object)
-		if narrowed == "" || compare.UnknownClusters(set.Expansion()) == 0 {
+		if narrowed == "" || set.Expansion().UnknownClusters() == 0 {
 			continue
 		}
 		if applications := set.Children(); len(applications) > 0 && !applications[0].DeleteBy(set.Counterpart).Prunes {
@@ -27,7 +28,7 @@ func narrowedSelectors(_ context.Context, c *compare.Comparison) []Finding {
 		f := finding.Fault{
 			Severity: finding.Warning, Code: finding.NotCompared,
 			Message: "the set may select fewer clusters, which are not known, and Argo CD deletes the Application of each cluster that drops out",
-			Remedy:  "list the clusters under argocd.clusters in .portcullis.yaml",
+			Remedy:  gitops.RemedyListClusters,
 		}
 		if lost := lostWith(set); len(lost) > 0 {
 			f.Code, f.Message = finding.DataLoss, f.Message+", with "+lost[0].String()+" and "+hazard.Data(lost[0].Unstructured)

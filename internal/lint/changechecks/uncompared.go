@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -42,7 +43,23 @@ func uncompared(_ context.Context, c *compare.Comparison) []Finding {
 			out = append(out, Finding{Fault: f, Entry: r.Counterpart.Entry})
 		}
 	}
+	for _, application := range c.BehindPlaceholders {
+		out = append(out, behindPlaceholder(application))
+	}
 	return out
+}
+
+// behindPlaceholder returns the finding for an Application of the base that a placeholder may stand for in the new revision.
+func behindPlaceholder(application *compare.Node) Finding {
+	set := application.Owner.Counterpart
+	f := finding.Fault{
+		Severity: finding.Warning, Code: finding.NotCompared, Unchecked: gitops.CauseGenerator, Remedy: reviewByHand,
+		Message: "the change is not compared, because only Argo CD knows what it makes of Application " + application.ID.Name,
+	}
+	if set.Expansion().UnknownClusters() > 0 {
+		f.Remedy = gitops.RemedyListClusters
+	}
+	return Finding{Fault: f, Entry: set.OwnEntry()}
 }
 
 // unbuiltSource completes the fault for a source of Argo CD.

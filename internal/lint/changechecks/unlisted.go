@@ -22,7 +22,7 @@ import (
 var notForClusters = regexp.MustCompile(`(?i)(^|[/._-])(examples?|samples?|templates?|tmpl|tests?|disabled|archived?|bootstrap|manual)([/._-]|$)`)
 
 // unlistedManifests finds the manifests and overlays that the change adds beside a kustomization file which does not list them,
-// or to the folder of an Application that does not include them.
+// or to the folder of an Application that does not read them.
 func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	seen := map[string]bool{}
@@ -54,9 +54,32 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 				Message: fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
 				Remedy:  "add it to resources there, or name it in a comment if it is left out on purpose",
 			}))
+		} else if by, dir := unreadSubfolder(c.Head, n, name); by != "" {
+			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+				Severity: finding.Warning, Code: finding.ManifestNotListed,
+				Message: fmt.Sprintf("%s is never applied: Application %s does not read the subfolders of %s", path.Base(name), by, c.Head.Snapshot.Display(dir)),
+				Remedy:  "move the file up or set directory.recurse: true, or list it under directory.exclude if it is left out on purpose",
+			}))
 		}
 	}
 	return out
+}
+
+// unreadSubfolder returns the name and the folder of an Application that misses a plain manifest only because it does not recurse.
+func unreadSubfolder(s *compare.Side, n *compare.Node, name string) (application, dir string) {
+	by, dir := s.Snapshot.UnreadBy(name)
+	if by == nil || n.Entry.Document.Built != nil || notForClusters.MatchString(strings.TrimPrefix(name, dir+"/")) {
+		return "", ""
+	}
+	for below := path.Dir(name); below != dir; below = path.Dir(below) {
+		if kustomizationIn(s.Snapshot.Files, below) != "" || s.IsSourceFolder(below) {
+			return "", ""
+		}
+	}
+	if application = by.Unstructured().GetName(); tools.IsOwner(n.Kind) && n.ID.Name == by.Root().Unstructured().GetName() {
+		return "", "" // A root is applied by hand.
+	}
+	return application, dir
 }
 
 // unreadPath returns the file of a manifest that no build reads, or the folder of an overlay that no other build includes.

@@ -2,12 +2,10 @@ package compare
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
-	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // generatedBy returns the Applications of each ApplicationSet that both revisions have.
@@ -29,7 +27,7 @@ func (s *Side) markUnknownClusters() {
 			continue
 		}
 		here, there := set.Expansion(), set.Counterpart.Expansion()
-		placeholdersGo := UnknownClusters(here) > UnknownClusters(there)
+		placeholdersGo := here.UnknownClusters() > there.UnknownClusters()
 		for _, n := range applications {
 			if n.Counterpart != nil {
 				continue
@@ -51,19 +49,10 @@ func (n *Node) OwnEntry() *lint.Entry {
 	return n.Entry
 }
 
-// UnknownClusters counts the generators whose clusters only Argo CD knows.
-func UnknownClusters(e applicationset.Expansion) int {
-	return len(slices.DeleteFunc(slices.Clone(e.Unknown), func(field string) bool { return !strings.HasSuffix(field, ".clusters") }))
-}
-
 // standsForAny reports whether an Application is one that may not exist.
 func standsForAny(application *Node, in applicationset.Expansion) bool {
-	for i, generated := range in.Applications {
-		if values.StringAt(generated, "metadata", "name") == application.ID.Name {
-			return in.Assumed[i]
-		}
-	}
-	return true // Its name was inferred from a value file.
+	i := indexOfName(in, application.ID.Name)
+	return i < 0 || in.Assumed[i] // A name that is not there was inferred from a file.
 }
 
 // unregistered reports whether the destination of an Application is a known cluster that the other revision of its set lacks.

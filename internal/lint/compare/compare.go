@@ -53,6 +53,8 @@ type Comparison struct {
 	Base, Head *Side
 	// Changes are the objects that are added, changed or removed.
 	Changes []*Change
+	// BehindPlaceholders has an Application of the base for each ApplicationSet whose change a placeholder hides.
+	BehindPlaceholders []*Node
 	// Upgrades holds the releases whose inputs changed and that are rendered on both sides, by their new side.
 	Upgrades map[*ReleaseNode]*Upgrade
 	// Masker knows the secrets of both revisions.
@@ -161,6 +163,7 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 	c.Head.markUnknownClusters()
 	c.Base.pairEmptyApplications()
 	c.Head.pairEmptyApplications()
+	c.BehindPlaceholders = c.Base.markPlaceholders()
 	for _, r := range c.Head.Releases {
 		if r.Same {
 			r.Entry.State = lint.Unchanged

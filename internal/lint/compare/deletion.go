@@ -29,7 +29,7 @@ type Deletion struct {
 // Deletion returns nil for an object that stays. One that is deleted may be created again afterwards.
 // Annotations count as the base has them, because appliers read them from the live object.
 func (n *Node) Deletion() *Deletion {
-	if n.Role != deploy.Regular || !n.Known() {
+	if n.Role != deploy.Regular || !n.Known() || n.mayStay {
 		return nil
 	}
 	if n.AppliesItself() {
@@ -193,5 +193,5 @@ func IsSystemNamespace(name string) bool {
 // LeftBehind reports whether a resource of the base is removed from the repository, and nothing deletes it from the cluster.
 func (n *Node) LeftBehind() bool {
 	applies := n.Kind == flux.KindKustomization || n.Kind == argocd.KindApplication
-	return applies && n.Owner != nil && n.Heir() == nil && n.Deletion() == nil
+	return applies && !n.mayStay && n.Owner != nil && n.Heir() == nil && n.Deletion() == nil
 }

@@ -146,6 +146,10 @@ func (c *Comparison) shownByRelease(n *Node, f diff.Field) bool {
 		if u == nil || !slices.Equal(u.Before.Missing, u.After.Missing) { // No render shows what unknown values do.
 			return false
 		}
+		isOfRelease := func(ch *Change) bool { return c.UpgradeOf(cmp.Or(ch.After, ch.Before)) == u }
+		if len(u.After.Missing) > 0 && !slices.ContainsFunc(c.Changes, isOfRelease) { // The input may matter together with those.
+			return false
+		}
 		bumped = bumped || u.ChartChanged()
 	}
 	spelledOut := f.Key() == "releaseName" && len(n.Installs) == 1 && n.Installs[0].Key == n.Installs[0].Counterpart.Key

@@ -38,8 +38,8 @@ func (s *Side) pairEmptyApplications() {
 		set := n.Owner.Counterpart
 		if generated[set] == nil {
 			generated[set] = map[string]map[string]any{}
-			for _, content := range set.Expansion().Applications {
-				generated[set][identify(content).Name] = content
+			for _, application := range set.OwnEntry().Applications() {
+				generated[set][identify(application.Object).Name] = application.Object
 			}
 		}
 		content := generated[set][n.ID.Name]

@@ -53,6 +53,8 @@ type Node struct {
 	inGraph *lint.Owner
 	// unknown marks an object whose state in the other revision is not known.
 	unknown bool
+	// mayStay marks an Application of the base that was inferred from files which are gone. Its generator may still give it.
+	mayStay bool
 	// ofDroppedCopy marks an object of the base that stands for one of another cluster, where it is compared.
 	ofDroppedCopy bool
 	// KeptOnlyInGit marks an object of the base that is deleted, because the edit of its chart that keeps it was never deployed.

@@ -1,12 +1,14 @@
 package compare
 
 import (
+	"path"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 )
@@ -38,6 +40,14 @@ func (n *Node) unbuiltSource() (finding.Fault, bool) {
 		}
 	}
 	return finding.Fault{}, false
+}
+
+// IsSourceFolder reports whether a Kustomization or an Application may name a folder, whatever its revision and tool are.
+func (s *Side) IsSourceFolder(dir string) bool {
+	isFolder := func(written string) bool { return written != "" && path.Join(".", written) == dir }
+	return s.Snapshot.MayGenerate(dir) || slices.ContainsFunc(s.Nodes, func(n *Node) bool {
+		return tools.IsOwner(n.Kind) && slices.ContainsFunc(sourceFolders(n.Object), isFolder)
+	})
 }
 
 func (n *Node) getsBuiltSources() bool {

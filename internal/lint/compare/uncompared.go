@@ -213,8 +213,8 @@ func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
 	}
 	folders := sourceFolders(e.Object.Object)
 	if deploy.KindOf(e.Object) == argocd.KindApplicationSet {
-		for _, application := range e.Generated().Applications {
-			folders = append(folders, sourceFolders(application)...)
+		for _, application := range e.Applications() {
+			folders = append(folders, sourceFolders(application.Object)...)
 		}
 	}
 	if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt && f.Unchecked == remote.Cause }) {

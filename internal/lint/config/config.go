@@ -41,6 +41,8 @@ type Config struct {
 	// file is the name in messages, dir the folder of the repository that paths start from, and lines the line of each field.
 	file, dir string
 	lines     map[string]int
+	// needsArgoCDClusters is set by Discover.
+	needsArgoCDClusters bool
 }
 
 // Cluster is what one cluster applies, and what only that cluster knows.

@@ -56,8 +56,15 @@ func Discover(ctx context.Context, snapshot *repo.Snapshot, options lint.Options
 	byName := func(a, b Cluster) int { return cmp.Compare(a.Name, b.Name) }
 	return &Config{
 		Version: Version, Exclude: exclude, Clusters: slices.SortedFunc(maps.Values(clusters), byName),
-		Severity: map[finding.Code]Level{finding.DataLoss: Error},
+		Severity: map[finding.Code]Level{finding.DataLoss: Error}, needsArgoCDClusters: slices.ContainsFunc(result.Entries, selectsUnknownClusters),
 	}, nil
+}
+
+// NeedsArgoCDClusters reports whether Discover found an ApplicationSet whose clusters the repository does not tell.
+func (c *Config) NeedsArgoCDClusters() bool { return c.needsArgoCDClusters }
+
+func selectsUnknownClusters(e *lint.Entry) bool {
+	return e.Object != nil && deploy.KindOf(e.Object) == argocd.KindApplicationSet && e.Generated().UnknownClusters() > 0
 }
 
 // entryPoints returns the files and folders that each named cluster starts from.
@@ -140,6 +147,12 @@ const severityHint = "\n\n# DataLoss also fails where something outside the file
 const hints = `
 # Without a Kubernetes version, what depends on it is only a warning. A cluster can set its own.
 # kubeVersion: "1.34"
+
+# Under argocd.clusters, list the clusters of Argo CD if their Secrets are not in Git. ApplicationSets are then checked for each of them.
+# argocd:
+#   clusters:
+#     - name: north
+#       labels: {stage: prod}
 
 # exclude: [examples, "**/testdata"]
 

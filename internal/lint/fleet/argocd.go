@@ -14,6 +14,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -51,7 +52,7 @@ func (r *Fleet) placeholderNotes() []string {
 		note += ", and what depends on their " + finding.List(slices.Sorted(maps.Keys(fields)), 2*listed)
 	}
 	if ofClusters {
-		note += "; list the clusters under argocd.clusters in .portcullis.yaml"
+		note += "; " + gitops.RemedyListClusters
 	}
 	return []string{note}
 }

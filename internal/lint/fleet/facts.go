@@ -37,6 +37,8 @@ func (f renderedFacts) Repository(url, ref string) (gitremote.Tree, error) {
 	return tree, err
 }
 
+func (f renderedFacts) AppliedFromGit() bool { return f.entry.Document.AppliedBy().ReadsGit() }
+
 func (f renderedFacts) ArgoCDController(namespace string) applicationset.Controller {
 	return gitops.ArgoCDOf(f.Facts).ArgoCDController(namespace)
 }

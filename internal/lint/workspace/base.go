@@ -70,6 +70,7 @@ func (w *Workspace) Review(ctx context.Context, paths []string) (result *lint.Re
 func (w *Workspace) WithoutBase(ctx context.Context, paths []string) (*lint.Result, error) {
 	whole := *w
 	whole.Base, whole.Logf = "", func(string, ...any) {}
+	whole.change = nil
 	return whole.Validate(ctx, paths)
 }
 
@@ -89,6 +90,8 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 		w.baseBranch = revision.Branch()
 		defer func() { err = errors.Join(err, revision.Close()) }()
 	}
+	w.change = &remote.Change{Base: files, Head: w.openRoot(w.locate(paths).Root)}
+	defer func() { w.change = nil }()
 	if paths, err = w.withUsers(ctx, paths); err != nil { // Only what changed is checked, so no focus is needed.
 		return err
 	}

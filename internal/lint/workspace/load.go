@@ -139,6 +139,7 @@ func (w *Workspace) openRoot(dir string) fs.FS {
 // repositories returns what finds the files behind a Git URL.
 func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
 	out := &remote.Resolver{Own: w.describe(location.Root, nil), Git: w.Git}
+	out.Own.Change = w.change
 	// A pipeline checks out a commit, and names the branch that it is on or is merged into.
 	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_REF_NAME", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "CI_COMMIT_BRANCH", "CI_DEFAULT_BRANCH", "PORTCULLIS_BRANCH"} {
 		if branch, set := w.Lookup(name); set {

@@ -69,6 +69,8 @@ type Workspace struct {
 	rootDir string
 	// baseBranch is the branch that Options.Base names. The change is merged into it, so the work tree stands for it.
 	baseBranch string
+	// change has the files of both revisions while they are compared.
+	change *remote.Change
 	// copiedRoots are the files that are not loaded, because they only repeat other roots.
 	copiedRoots []string
 	// checkouts maps Git URLs to absolute directories. The checked repository itself stands for a fork or a mirror.

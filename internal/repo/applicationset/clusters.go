@@ -48,7 +48,7 @@ func (e *expansion) clusters(field string, of map[string]any, outer parameters) 
 	}
 	out := e.knownClusters(selector)
 	if len(out) == 0 && !e.controller.Complete || e.controller.More {
-		out = append(out, hiddenParameters("name", "nameNormalized", "server", "project", "metadata.labels", "metadata.annotations"))
+		out = append(out, e.hiddenCluster(selector))
 		e.out.Unknown = append(e.out.Unknown, field)
 	}
 	out = e.withValues(field, out, of, outer)
@@ -62,6 +62,24 @@ func (e *expansion) clusters(field string, of map[string]any, outer parameters) 
 		}
 	}
 	return []parameters{{values: map[string]any{"clusters": all}, local: slices.ContainsFunc(out, func(p parameters) bool { return p.local })}}
+}
+
+// hiddenCluster stands for the clusters that only Argo CD knows. They all have the labels that the selector leaves one value for.
+func (e *expansion) hiddenCluster(selector map[string]any) parameters {
+	p := hiddenParameters("name", "nameNormalized", "server", "project", "metadata.labels", "metadata.annotations")
+	labels := map[string]string{}
+	for _, r := range requirementsOf(selector) {
+		if r.operator == "In" && len(r.values) == 1 && !unknownText(text(r.values[0])) {
+			labels[r.key] = text(r.values[0])
+		}
+	}
+	if len(labels) == 0 {
+		return p
+	}
+	if p.values["metadata"] = map[string]any{"labels": labels}; !e.goTemplate {
+		p.values = flattened(p.values)
+	}
+	return p
 }
 
 func (e *expansion) knownClusters(selector map[string]any) []parameters {

@@ -40,6 +40,11 @@ type Expansion struct {
 	Problems []Problem
 }
 
+// UnknownClusters counts the generators whose clusters only Argo CD knows.
+func (e Expansion) UnknownClusters() int {
+	return len(slices.DeleteFunc(slices.Clone(e.Unknown), func(field string) bool { return !strings.HasSuffix(field, ".clusters") }))
+}
+
 // Problem is something that Argo CD refuses, or that is most likely not meant.
 type Problem struct {
 	Field string

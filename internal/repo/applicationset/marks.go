@@ -26,11 +26,8 @@ func Example(text string) string {
 	if !HasMark(text) {
 		return text
 	}
-	return normalize(strings.NewReplacer(markStart, "", markEnd, "").Replace(text))
+	return normalize(strings.NewReplacer(markStart, "", markEnd, "").Replace(Unqualified(text)))
 }
-
-// Pattern returns a path.Match pattern of the names that a text may have once its marks are known.
-func Pattern(text string) string { return marks.ReplaceAllLiteralString(text, "*") }
 
 // gap starts a comment of YAML.
 const gap = " # "
@@ -40,17 +37,3 @@ func HasGap(text string) bool { return strings.Contains(text, gap+markStart) }
 
 // AsVariables returns a text with a variable in place of each mark.
 func AsVariables(text string) string { return marks.ReplaceAllLiteralString(text, "${parameter}") }
-
-// Bind returns an Application whose marks have the values that make a text equal to a name, nil if there are none.
-func Bind(application map[string]any, text, name string) map[string]any {
-	matcher, err := regexp.Compile("^" + marks.ReplaceAllLiteralString(regexp.QuoteMeta(text), "([^/]+)") + "$")
-	if err != nil || !matcher.MatchString(name) {
-		return nil
-	}
-	found := matcher.FindStringSubmatch(name)
-	pairs := make([]string, 0, 2*len(found))
-	for i, one := range marks.FindAllString(text, -1) {
-		pairs = append(pairs, gap+one, gap+one, one, found[i+1])
-	}
-	return table(replaced(application, strings.NewReplacer(pairs...)))
-}

@@ -50,6 +50,9 @@ type Source struct {
 	Overrides []Override
 }
 
+// overridePrefix starts the name of the Override of one Application.
+const overridePrefix = ".argocd-source-"
+
 // Override is a file that changes the options of a source.
 type Override struct {
 	File  string
@@ -115,8 +118,8 @@ func (s *Source) resolve(metadata map[string]any, open Open) {
 		if s.Tree, s.Err = s.Repository(open); s.Err == nil {
 			s.override(".argocd-source.yaml")
 			// An Application outside Argo CD's own namespace goes by namespace_name.
-			if !s.override(fmt.Sprintf(".argocd-source-%v_%v.yaml", metadata["namespace"], metadata["name"])) {
-				s.override(fmt.Sprintf(".argocd-source-%v.yaml", metadata["name"]))
+			if !s.override(fmt.Sprintf(overridePrefix+"%v_%v.yaml", metadata["namespace"], metadata["name"])) {
+				s.override(fmt.Sprintf(overridePrefix+"%v.yaml", metadata["name"]))
 			}
 		}
 	}

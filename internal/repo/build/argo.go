@@ -26,10 +26,13 @@ func (r *run) buildApplicationSet(set *Resource) {
 		controller = r.options.ArgoCD(set.Cluster, values.StringAt(set.Object, "metadata", "namespace"))
 	}
 	expanded := r.repository.cache.Expansions.Expand(set.Object, r.options.Repositories.Open, controller)
-	for i, object := range expanded.Applications {
+	for _, object := range expanded.Applications {
+		r.noteTemplatedPaths(object)
+	}
+	for _, generated := range argosource.GeneratedBy(expanded, r.options.Repositories.Open) {
 		r.buildApplication(&Resource{
-			Object: object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,
-			Assumed: set.Assumed || expanded.Assumed[i], origins: set.origins.below("spec", "template"),
+			Object: generated.Object, BuiltBy: set.name(), Cluster: set.Cluster, AppliedBy: set, Inputs: set.Inputs,
+			Assumed: set.Assumed || generated.Assumed, inferred: generated.Inferred, origins: set.origins.below("spec", "template"),
 		})
 	}
 }
@@ -41,7 +44,6 @@ func (r *run) buildApplication(application *Resource) {
 	cluster, destination := r.destination(application), argocd.DestinationOf(application.Unstructured())
 	r.building = Gap{Cluster: cluster, Owner: application}
 	for i, source := range argosource.Of(application.Object, r.options.Repositories.Open) {
-		r.noteTemplatedPath(source)
 		// A plugin is not run. Most of them call Kustomize, so its result is the nearest to what the cluster gets.
 		ofPlugin := source.Tool == argosource.Plugin && source.Has(".") && application.APIServer() == ""
 		if !isBuilt(source) && !ofPlugin {
@@ -73,22 +75,27 @@ func (r *run) buildApplication(application *Resource) {
 	}
 }
 
-// noteTemplatedPath keeps a path in this repository that is partly known. One that is all placeholders says nothing about a folder.
-func (r *run) noteTemplatedPath(source argosource.Source) {
-	if !applicationset.HasMark(source.Dir) || source.Err != nil || source.Tree.Key != "" {
+// noteTemplatedPaths keeps the paths in this repository that are partly known.
+func (r *run) noteTemplatedPaths(application map[string]any) {
+	if !(values.Placeholders{Marks: true}).In(application["spec"]) {
 		return
 	}
-	if pattern := applicationset.Pattern(source.Dir); strings.Trim(pattern, "*/") != "" && !slices.Contains(r.result.templatedPaths, pattern) {
-		r.result.templatedPaths = append(r.result.templatedPaths, pattern)
+	for _, source := range argosource.Of(application, r.options.Repositories.Open) {
+		isOwn := source.Err == nil && source.Tree.Key == ""
+		if isOwn && applicationset.HasMark(source.Dir) && !argosource.IsVague(source.Dir) {
+			r.result.templatedPaths[source.Dir] = applicationset.NewWildcard(source.Dir)
+		}
 	}
 }
 
 // MayGenerate reports whether an ApplicationSet may generate an Application for a folder, from parameters that are not known.
 func (r *Result) MayGenerate(dir string) bool {
-	return slices.ContainsFunc(r.templatedPaths, func(pattern string) bool {
-		matches, _ := path.Match(pattern, dir) // A malformed pattern matches nothing.
-		return matches
-	})
+	for _, wildcard := range r.templatedPaths {
+		if wildcard.Matches(dir) {
+			return true
+		}
+	}
+	return false
 }
 
 // isBuilt reports whether a source is one of Kustomize or a directory, and is available.
@@ -167,6 +174,7 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 	if b.err == nil && !application.Assumed && !r.pluginMayDecrypt(b) {
 		b = r.undecrypted(b, common.BuiltBy, "Argo CD needs a plugin for that")
 	}
+	common.failsByItself = application.inferred && source.Options() == nil
 	r.useCharts(b, common)
 	r.addOverlay(b, common, named)
 }

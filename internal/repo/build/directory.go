@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -38,20 +39,19 @@ type RefusedFile struct {
 func (r *run) addDirectory(dir string, options map[string]any, common Resource) {
 	_, declared := r.objects.declared[common.Cluster]
 	loose := !declared && r.wasAsked(dir)
-	// In these patterns a star matches slashes too.
-	matches := func(option, name string) bool {
-		flat := strings.NewReplacer("/", "\x00")
-		return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
-	}
+	matches := func(option, name string) bool { return matchesOption(options, option, dir, name) }
 	err := fs.WalkDir(r.repository.files, dir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil || name == dir:
 			return err
 		case entry.IsDir() && options["recurse"] != true:
+			r.result.unreadFolders[name] = unreadFolder{common.AppliedBy, options}
 			return fs.SkipDir
 		case entry.IsDir() || r.options.Exclude(name) || matches("exclude", name):
 		case values.StringAt(options, "include") != "" && !matches("include", name):
-			r.result.NotIncluded[name] = common.AppliedBy
+			if !common.AppliedBy.inferred && !applicationset.HasMark(values.StringAt(options, "include")) {
+				r.result.NotIncluded[name] = common.AppliedBy
+			}
 		case strings.HasSuffix(name, ".jsonnet"):
 			r.skipJsonnet(name, dir, options)
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
@@ -67,6 +67,35 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 	if err != nil {
 		r.stopped(common.AppliedBy.at("spec"), common.BuiltBy, obstacle{reason: err.Error(), cause: causeBuildFailed})
 	}
+}
+
+// matchesOption reports whether include or exclude matches a file of a directory source. In these patterns a star matches slashes too.
+func matchesOption(options map[string]any, option, dir, name string) bool {
+	flat := strings.NewReplacer("/", "\x00")
+	return doublestar.MatchUnvalidated(flat.Replace(values.StringAt(options, option)), flat.Replace(strings.TrimPrefix(name, dir+"/")))
+}
+
+// unreadFolder is a subfolder of a directory source that does not recurse.
+type unreadFolder struct {
+	application *Resource
+	options     map[string]any
+}
+
+// UnreadBy returns the nearest Application that would read a file with directory.recurse, and its folder. It is nil if there is none.
+func (r *Result) UnreadBy(name string) (application *Resource, dir string) {
+	for below := path.Dir(name); below != "." && below != "/"; below = path.Dir(below) {
+		folder, found := r.unreadFolders[below]
+		if !found {
+			continue
+		}
+		dir = path.Dir(below)
+		isIncluded := values.StringAt(folder.options, "include") == "" || matchesOption(folder.options, "include", dir, name)
+		if !isIncluded || matchesOption(folder.options, "exclude", dir, name) {
+			return nil, ""
+		}
+		return folder.application, dir
+	}
+	return nil, ""
 }
 
 // leaveToCaller notes the Application of a file, and queues what the resources in it apply.

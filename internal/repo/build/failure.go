@@ -37,7 +37,7 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 	stop := obstacle{reason: b.err.Error(), cause: causeBuildFailed, inputs: b.inputs, ofEnvFile: errors.Is(b.err, errEnvEncoding)}
 	stop.certain = !errors.Is(b.err, errTooLarge) && !errors.Is(b.err, errInvalid)
 	if common.AppliedBy != nil {
-		stop.certain = stop.certain && !common.AppliedBy.Assumed
+		stop.certain = stop.certain && (!common.AppliedBy.Assumed || common.failsByItself)
 	} else {
 		stop.certain = stop.certain && common.BuiltBy == b.folders[0].dir && !slices.ContainsFunc(b.folders, r.isTemplate)
 	}

@@ -37,6 +37,8 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 		}
 		if source := w.input(name, append(field, "files", index(j))); source != nil {
 			files = append(files, key+"="+w.storeValue(source.text, &origin{place: source.place(), key: key, parent: data}))
+		} else if w.isIgnoredByGit(name) {
+			files = append(files, key+"="+w.storeValue([]byte(values.UnknownText), data))
 		}
 	}
 	for j, entry := range pairs.LiteralSources {
@@ -48,6 +50,7 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 		}
 		files = append(files, key+"="+w.storeValue([]byte(unquote(value)), &origin{place: o.place, key: key, at: o.at, value: o.value, parent: data}))
 	}
+	hasUnknownKey := false
 	for j, entry := range pairs.EnvSources {
 		if source := w.input(entry, append(field, "envs", index(j))); source != nil {
 			text := source.text
@@ -58,6 +61,9 @@ func (w *rewriter) generator(pairs *types.KvPairSources, field ...string) {
 			if environments = append(environments, target); len(text) != len(source.text) && flux.IsEncryptedEnv(string(source.text)) {
 				w.folder.encryptedEnvs = append(w.folder.encryptedEnvs, encryptedEnv{target, source.text})
 			}
+		} else if w.isIgnoredByGit(entry) && !hasUnknownKey {
+			files = append(files, values.UnknownText+"="+w.storeValue([]byte(values.UnknownText), data))
+			hasUnknownKey = true
 		}
 	}
 	pairs.FileSources, pairs.LiteralSources, pairs.EnvSources = files, nil, environments

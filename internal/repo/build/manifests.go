@@ -89,7 +89,9 @@ type Result struct {
 	// substitutions are those of the Flux Kustomizations that were built.
 	substitutions []substitution
 	// templatedPaths are the patterns of the folders that generated Applications may apply.
-	templatedPaths []string
+	templatedPaths map[string]applicationset.Wildcard
+	// unreadFolders are the subfolders of the directory sources that do not recurse.
+	unreadFolders map[string]unreadFolder
 	// run has the files and folders that were read, for Reapply.
 	run *run
 }
@@ -174,6 +176,9 @@ type Resource struct {
 	// Inputs are the files that its build read. The resources of a build share the slice.
 	Inputs []string
 
+	// inferred is that of argosource.Generated. failsByItself says that such an Application adds nothing to the build of the resource,
+	// so that a failure is one of the overlay.
+	inferred, failsByItself bool
 	// dir is the folder that its build starts from.
 	dir     string
 	origins *resourceOrigins

@@ -31,7 +31,7 @@ func (r *run) consume(b kustomized) {
 			r.ignored[name] = true
 		}
 		for _, s := range f.skipped {
-			r.skipPart(s, r.inputsOfSkipped(b, f, s))
+			r.skipOrRefuse(b, f, s)
 		}
 		for _, problem := range f.problems {
 			r.problem(problem)

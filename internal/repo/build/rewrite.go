@@ -93,6 +93,10 @@ func (w *rewriter) missing(what, name string, field ...string) {
 		w.skip(Skipped{Name: name, Reason: "it is not checked out", Cause: remote.CauseNotCheckedOut, Remedy: remote.RemedyCheckOut}, field...)
 		return
 	}
+	if w.isIgnoredByGit(name) {
+		w.skipIgnored(name, field...)
+		return
+	}
 	w.problem(fmt.Sprintf("%s %q not found", what, name), field...)
 }
 
@@ -213,6 +217,7 @@ func (w *rewriter) charts() {
 // settings rewrites the files that tell Kustomize about kinds, and those that hold replacements.
 func (w *rewriter) settings() error {
 	k := &w.folder.kustomization
+	w.dropIgnoredSettings()
 	for _, names := range [][]string{k.Configurations, k.Crds} {
 		for i, name := range names {
 			target, err := w.plain(name)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/memo"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
@@ -172,6 +173,8 @@ func (r *run) pass(ctx context.Context, roots []*start) error {
 		skipped: map[Skipped]bool{}, problems: map[Problem]bool{}, gaps: map[Gap]bool{},
 	}
 	r.result.NotIncluded = map[string]*Resource{}
+	r.result.templatedPaths = map[string]applicationset.Wildcard{}
+	r.result.unreadFolders = map[string]unreadFolder{}
 	r.ahead.resources = 0
 	r.chartUses, r.rendered = map[string][]chartUse{}, map[memo.Digest][]Rendered{}
 	for _, rendered := range r.options.Rendered {

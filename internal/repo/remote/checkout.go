@@ -25,6 +25,8 @@ type Checkout struct {
 	Sparse bool
 	// Reftable says that Git keeps the refs in a binary format, so that Describe found no Branches.
 	Reftable bool
+	// Change is nil unless the run compares two revisions of the checkout.
+	Change *Change
 
 	// refs is the directory of Git that has the tags. It may be nil.
 	refs fs.FS

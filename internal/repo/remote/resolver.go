@@ -56,6 +56,8 @@ type Tree struct {
 	Key, Ref string
 	// Assumed says that the controller may see other files than these.
 	Assumed bool
+	// Change is that of the work tree, and nil for any other tree.
+	Change *Change
 }
 
 // Label returns the name of a file in findings: its path in the work tree, or a URL in the form that Kustomize uses.
@@ -111,7 +113,7 @@ func (r *Resolver) OpenOther(url, ref string) (Tree, error) { return r.once(url,
 
 func (r *Resolver) once(url, ref string, mayGuess bool) (Tree, error) {
 	if url == "" {
-		return Tree{Files: r.Own.Files, Assumed: r.Own.Sparse}, nil
+		return Tree{Files: r.Own.Files, Assumed: r.Own.Sparse, Change: r.Own.Change}, nil
 	}
 	type request struct {
 		key, ref string
@@ -128,7 +130,7 @@ func (r *Resolver) open(url, ref string, mayGuess bool) (Tree, error) {
 	switch {
 	case checkout == nil || guessed && !mayGuess:
 	case checkout == &r.Own && checkout.follows(ref):
-		return Tree{Files: checkout.Files, Assumed: guessed || checkout.Sparse}, nil
+		return Tree{Files: checkout.Files, Assumed: guessed || checkout.Sparse, Change: checkout.Change}, nil
 	case checkout != &r.Own && (checkout.follows(ref) || checkout.Dir == ""):
 		tree.Files, tree.Assumed = checkout.Files, checkout.Sparse || !checkout.follows(ref)
 		return tree, nil

@@ -1,0 +1,174 @@
+package gitops
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/render"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+const (
+	// plainText stands in where a chart refuses values.UnknownText. It is a valid name and valid base64, and long enough for a key.
+	plainText = "unknownunknownunknownunknown0000"
+	// maxFilled is how many required values may be assumed to come from a concealed file. Each costs a render.
+	maxFilled = 16
+)
+
+// standIn is what a release is rendered with in place of a value that only the cluster knows.
+type standIn struct {
+	Path  values.Path
+	Value any
+}
+
+func withStandIns(effective values.Effective, standIns []standIn) values.Effective {
+	for _, s := range standIns {
+		effective = effective.With(s.Path, s.Value)
+	}
+	return effective
+}
+
+// attempt is one render of a release.
+type attempt struct {
+	release  chartcheck.Release
+	standIns []standIn
+	rendered *render.Result
+	faults   []finding.Fault
+	// read are the values that a template reads where it fails.
+	read []values.Path
+}
+
+// attemptWith renders a release with further stand-ins. The error says that the check was interrupted.
+func (r Release) attemptWith(ctx context.Context, req Request, from attempt, more ...standIn) (attempt, error) {
+	out := attempt{release: from.release, standIns: slices.Concat(from.standIns, more)}
+	out.release.Effective = withStandIns(from.release.Effective, more)
+	var err error
+	if out.rendered, out.faults, err = r.render(ctx, req, &out.release); err != nil && ctx.Err() != nil {
+		return out, err
+	}
+	if failure, ok := errors.AsType[*render.Error](err); ok {
+		out.read = failure.Paths
+	}
+	out.faults = r.tolerated(out.faults)
+	return out, nil
+}
+
+// replaceUnknown returns a render without errors in which other values stand in for the unknown ones, or else the failed one.
+func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt) (attempt, error) {
+	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // Without them the stand-ins only fit less well.
+	var tried [][]standIn
+	for _, choose := range []func(text string, byDefault any) any{ofSameType, asByDefault, asNumber} {
+		var standIns []standIn
+		for at, text := range values.All[string](failed.release.Effective.Values(), nil) {
+			if values.IsPlaceholder(text) {
+				byDefault, _ := values.Lookup(defaults, at)
+				standIns = append(standIns, standIn{slices.Clone(at), choose(text, byDefault)})
+			}
+		}
+		slices.SortFunc(standIns, func(a, b standIn) int { return slices.Compare(a.Path, b.Path) })
+		isRepeated := slices.ContainsFunc(tried, func(other []standIn) bool { return reflect.DeepEqual(other, standIns) })
+		if tried = append(tried, standIns); len(standIns) == 0 || isRepeated {
+			continue
+		}
+		// A render by itself is much cheaper than the search for the cause of its failure.
+		trial := failed.release
+		trial.Effective = withStandIns(trial.Effective, standIns)
+		if _, err := req.Tools.Renderer.Render(ctx, trial.Request()); err != nil {
+			continue
+		}
+		if next, err := r.attemptWith(ctx, req, failed, standIns...); err != nil || !finding.Refused(next.faults) {
+			return next, err
+		}
+	}
+	return failed, nil
+}
+
+// ofSameType goes by the chart's default, or else by the type that SOPS notes beside a ciphertext.
+func ofSameType(text string, byDefault any) any {
+	_, isText := byDefault.(string)
+	switch {
+	case byDefault != nil && !isText:
+		return byDefault
+	case strings.HasSuffix(text, ",type:int]"), strings.HasSuffix(text, ",type:float]"):
+		return float64(1)
+	case strings.HasSuffix(text, ",type:bool]"):
+		return true
+	}
+	return plainText
+}
+
+func asByDefault(text string, byDefault any) any {
+	if byDefault != nil {
+		return byDefault
+	}
+	if typed := ofSameType(text, nil); typed != plainText {
+		return typed
+	}
+	return ""
+}
+
+func asNumber(_ string, byDefault any) any {
+	if byDefault != nil && byDefault != "" {
+		return byDefault
+	}
+	return float64(1)
+}
+
+// fillRequired gives a stand-in to each value whose absence fails a render, since a concealed file may set it. If that does not help,
+// it returns the failed render with a remedy.
+func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, concealed []string) (attempt, error) {
+	next, sources := failed, strings.Join(concealed, " or ")
+	var assumed []finding.Fault
+	for next.rendered == nil && len(assumed) < maxFilled {
+		at := r.unsetValue(req, next)
+		if at == nil {
+			break
+		}
+		note := chartcheck.Fault(finding.Warning, finding.ReferenceMissing, at.Under(r.ValuesField), "the chart needs this value; make sure that "+sources+" sets it")
+		note.Minor = true
+		assumed = append(assumed, note)
+		var err error
+		if next, err = r.attemptWith(ctx, req, next, standIn{at, values.UnknownText}); err != nil {
+			return failed, err
+		}
+	}
+	var err error
+	if finding.Refused(next.faults) {
+		next, err = r.replaceUnknown(ctx, req, next)
+	}
+	if next.rendered != nil {
+		next.faults = append(next.faults, assumed...)
+		return next, err
+	}
+	for i, f := range failed.faults {
+		if f.Code == finding.RenderFailed && !f.OfTemplate && f.Remedy == "" {
+			failed.faults[i].Remedy = fmt.Sprintf("if %s sets the value, give it an example in a source of values that comes before", sources)
+		}
+	}
+	return failed, err
+}
+
+// unsetValue returns a value that a failed render names, and that neither the release nor the chart sets. It is nil if there is none.
+func (r Release) unsetValue(req Request, failed attempt) values.Path {
+	var named []values.Path
+	for _, f := range failed.faults {
+		if field, below := strings.CutPrefix(f.Field, r.ValuesField+"."); below && f.Code == finding.RenderFailed && !strings.Contains(field, "[") {
+			named = append(named, strings.Split(field, "."))
+		}
+	}
+	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // A chart that renders has them.
+	for _, at := range append(named, failed.read...) {
+		written, _ := failed.release.Effective.Lookup(at)
+		byDefault, _ := values.Lookup(defaults, at)
+		if len(at) > 0 && written == nil && (byDefault == nil || byDefault == "") {
+			return at
+		}
+	}
+	return nil
+}

@@ -1,0 +1,90 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// markPlaceholders keeps the comparison from taking a placeholder of the new revision for the absence of what it may stand for.
+// It returns the first Application of each set of the base whose change is not compared for that reason.
+func (s *Side) markPlaceholders() []*Node {
+	generated := s.generatedBy()
+	var out []*Node
+	for _, set := range s.Nodes {
+		if len(generated[set]) == 0 {
+			continue
+		}
+		var first *Node
+		var before, after *applicationset.Expansion
+		for _, n := range generated[set] {
+			if n.unknown || n.Counterpart != nil && !n.markUnknownFolder() {
+				continue
+			}
+			if n.Counterpart == nil && before == nil {
+				before, after = new(set.Expansion()), new(set.Counterpart.Expansion())
+			}
+			if uncompared := n.Counterpart != nil || n.markStillGenerated(*before, *after); uncompared && first == nil {
+				first = n
+			}
+		}
+		if first != nil {
+			out = append(out, first)
+		}
+	}
+	return out
+}
+
+// markUnknownFolder reports whether an Application gets other folders, one of which only Argo CD knows, and then marks its objects.
+func (n *Node) markUnknownFolder() bool {
+	before, after := sourceFolders(n.Object), sourceFolders(n.Counterpart.Object)
+	if slices.Equal(before, after) || !slices.ContainsFunc(slices.Concat(before, after), applicationset.HasMark) {
+		return false
+	}
+	for _, child := range n.Children() {
+		child.unknown = child.unknown || !child.staysWith(n.Counterpart)
+	}
+	return true
+}
+
+// markStillGenerated marks an Application of the base for which the new revision has only a placeholder. It reports whether the user
+// must be told that the change is not compared.
+func (n *Node) markStillGenerated(before, after applicationset.Expansion) bool {
+	i := indexOfName(before, n.ID.Name)
+	if i >= 0 && !before.Assumed[i] && applicationset.NeedsCluster(n.Owner.Object) {
+		return false // The files tell that its cluster drops out.
+	}
+	for j, application := range after.Applications {
+		name := values.StringAt(application, "metadata", "name")
+		if !after.Assumed[j] || !applicationset.MayBeEqual(n.ID.Name, name) {
+			continue
+		}
+		// No setting lists pull requests, so the end of a preview must pass.
+		if i < 0 && !n.Owner.SpecChanged() && after.UnknownClusters() == 0 {
+			n.mayStay = true
+			return false
+		}
+		n.unknown = true
+		return true
+	}
+	return false
+}
+
+func indexOfName(in applicationset.Expansion, name string) int {
+	return slices.IndexFunc(in.Applications, func(application map[string]any) bool {
+		return values.StringAt(application, "metadata", "name") == name
+	})
+}
+
+// InferredApplication returns the Application that applies an object, if only the names of files suggest that its set generates it.
+func (n *Node) InferredApplication() *Node {
+	for at := range n.Chain() {
+		isGenerated := at.OwnedBy(argocd.KindApplicationSet) && len(at.Owner.Checks) > 0
+		if isGenerated && indexOfName(at.Owner.Expansion(), at.ID.Name) < 0 {
+			return at
+		}
+	}
+	return nil
+}
