@@ -164,9 +164,11 @@ func (r Release) unsetValue(req Request, failed attempt) values.Path {
 	}
 	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // A chart that renders has them.
 	for _, at := range append(named, failed.read...) {
-		written, _ := failed.release.Effective.Lookup(at)
-		byDefault, _ := values.Lookup(defaults, at)
-		if len(at) > 0 && written == nil && (byDefault == nil || byDefault == "") {
+		written, isWritten := failed.release.Effective.Lookup(at)
+		byDefault, hasDefault := values.Lookup(defaults, at)
+		isSet := isWritten && written != nil
+		isPreset := hasDefault && byDefault != nil && byDefault != ""
+		if len(at) > 0 && !isSet && !isPreset {
 			return at
 		}
 	}

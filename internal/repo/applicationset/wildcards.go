@@ -25,18 +25,30 @@ func Pattern(text string) string { return marks.ReplaceAllLiteralString(text, "*
 type Wildcard struct {
 	text    string
 	matcher *regexp.Regexp
+	// suffix follows the last mark, and rules out most names at little cost.
+	suffix       string
+	spansFolders bool
 }
 
 // NewWildcard returns the Wildcard of a text.
 func NewWildcard(text string) Wildcard {
+	w := Wildcard{text: text, suffix: text}
+	if i := strings.LastIndex(text, markEnd); i >= 0 {
+		w.suffix = strings.TrimPrefix(text[i+len(markEnd):], "/")
+	}
 	pattern := marks.ReplaceAllStringFunc(regexp.QuoteMeta(strings.ToValidUTF8(text, "")), func(quoted string) string {
 		if withoutSlash.MatchString(strings.ReplaceAll(quoted, `\`, "")) {
 			return "([^/]+)"
 		}
+		w.spansFolders = true
 		return "(.*)"
 	})
-	return Wildcard{text, regexp.MustCompile("^" + pattern + "$")}
+	w.matcher = regexp.MustCompile("^" + pattern + "$")
+	return w
 }
+
+// SpansFolders reports whether a mark may stand for a slash.
+func (w Wildcard) SpansFolders() bool { return w.spansFolders }
 
 // Folder returns the innermost folder that holds every path that matches.
 func (w Wildcard) Folder() string {
@@ -49,6 +61,9 @@ func (w Wildcard) Matches(name string) bool { return w.valuesIn(name) != nil }
 
 // valuesIn returns the value of each mark, in their order. It is nil unless the name matches.
 func (w Wildcard) valuesIn(name string) []string {
+	if !strings.HasSuffix(name, w.suffix) {
+		return nil
+	}
 	found := w.matcher.FindStringSubmatch(name)
 	if found == nil && strings.HasPrefix(w.text, markStart) {
 		found = w.matcher.FindStringSubmatch("./" + name) // The first mark may be the root of the repository.

@@ -35,7 +35,8 @@ func GeneratedBy(expanded applicationset.Expansion, open Open) []Generated {
 	}
 	for i, object := range expanded.Applications {
 		written := Generated{Object: object, Assumed: expanded.Assumed[i], Partial: expanded.Partial[i]}
-		if !(values.Placeholders{Marks: true}).In([]any{nameOf(object), object["spec"]}) {
+		spec := table(object["spec"])
+		if !(values.Placeholders{Marks: true}).In([]any{nameOf(object), spec["source"], spec["sources"], spec["sourceHydrator"]}) {
 			out = append(out, written)
 			continue
 		}

@@ -27,11 +27,14 @@ func matches(tree remote.Tree, text string, optional bool) []string {
 
 // MatchingValueFiles returns the files of a tree that the path of a value file with placeholders may stand for.
 func MatchingValueFiles(tree remote.Tree, text string, optional bool) []string {
-	edited := slices.DeleteFunc(EditedValueFiles(tree.Change, text), func(name string) bool { return !optional && !exists(tree.Files, name) })
 	names := slices.DeleteFunc(matches(tree, text, optional), func(name string) bool {
 		info, err := fs.Stat(tree.Files, name)
 		return err == nil && info.IsDir() || !mayHoldValues(name)
 	})
+	if !applicationset.NewWildcard(text).SpansFolders() {
+		return names
+	}
+	edited := slices.DeleteFunc(EditedValueFiles(tree.Change, text), func(name string) bool { return !optional && !exists(tree.Files, name) })
 	return sortedSet(append(names, edited...))
 }
 
@@ -41,8 +44,10 @@ var kindLine = regexp.MustCompile(`(?m)^kind:`)
 func EditedValueFiles(change *remote.Change, text string) []string {
 	wildcard := applicationset.NewWildcard(text)
 	edited := change.Edited(wildcard.Folder(), func(name string) bool {
-		isYAML := slices.Contains([]string{".yaml", ".yml", path.Ext(text)}, path.Ext(name))
-		return isYAML && mayHoldValues(name) && !strings.Contains("/"+name, "/templates/") && wildcard.Matches(name)
+		if !wildcard.Matches(name) || strings.Contains("/"+name, "/templates/") {
+			return false
+		}
+		return mayHoldValues(name) && slices.Contains([]string{".yaml", ".yml", path.Ext(text)}, path.Ext(name))
 	})
 	return slices.DeleteFunc(edited, func(name string) bool {
 		content, err := fs.ReadFile(change.Head, name)
