@@ -274,3 +274,15 @@ func TestNoLossIsInferredFromAPlaceholder(t *testing.T) {
 		})
 	}
 }
+
+func TestAReleasePerValueFileUsesWhatAnotherSetProvides(t *testing.T) {
+	const set = "argocd/shop.yaml"
+	files := templatedLayouts()["value file by label"].withSet(0)
+	files = files.replacing("shop/templates/all.yaml", "image:", "envFrom: [{configMapRef: {name: settings}}], image:").With(Files{
+		"argocd/infra.yaml": regexp.MustCompile(`path: shop, helm: .*\]\}`).ReplaceAllLiteralString(strings.NewReplacer("-shop", "-infra", "name: shop", "name: infra").Replace(files[set]), "path: infra"),
+		"infra/all.yaml":    ConfigMap("a: b") + InWeb("ConfigMap", "other", ""),
+	})
+	if out, _ := diffOf(t, files, files.replacing("infra/all.yaml", ConfigMap("a: b"), ""), ""); !strings.Contains(Findings(out), "ReferenceMissing") {
+		t.Errorf("the broken reference is not reported:\n%s", out)
+	}
+}

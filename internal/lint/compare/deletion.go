@@ -148,7 +148,7 @@ func (n *Node) heldBack() string {
 func (n *Node) Heir() *Node {
 	for _, other := range n.Side.Other.Named[n.ID] {
 		sameCluster := other == n.Counterpart || other.Cluster() == n.Cluster()
-		if other.Owner != nil && sameCluster && other.APIServer().name == n.APIServer().name {
+		if other.Owner != nil && sameCluster && other.APIServer().name == n.APIServer().name && !n.hasTwin(other) {
 			return other
 		}
 	}

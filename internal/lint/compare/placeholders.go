@@ -88,3 +88,13 @@ func (n *Node) InferredApplication() *Node {
 	}
 	return nil
 }
+
+// hasTwin reports whether an object of the other revision is what another Application of the same set has had all along, at an API
+// server that is a placeholder. That is most likely another cluster.
+func (n *Node) hasTwin(other *Node) bool {
+	twin := other.Counterpart
+	if twin == nil || twin.Owner == nil || n.Owner == nil || twin.Owner == n.Owner {
+		return false
+	}
+	return n.Owner.OwnedBy(argocd.KindApplicationSet) && twin.Owner.Owner == n.Owner.Owner && applicationset.HasMark(n.Destination())
+}

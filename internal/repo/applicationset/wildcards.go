@@ -75,8 +75,17 @@ func (w Wildcard) valuesIn(name string) []string {
 }
 
 // Bind returns an Application whose marks have the values that make the text equal to a name, nil if there are none.
-// The marks that stay in its name and destination say those values, so that the Applications of two names differ.
+// The marks that stay in its name say those values, so that the Applications of two names differ.
 func (w Wildcard) Bind(application map[string]any, name string) map[string]any {
+	return w.bind(application, name, nameFields)
+}
+
+// BindApart is Bind for an Application that also gets an API server of its own.
+func (w Wildcard) BindApart(application map[string]any, name string) map[string]any {
+	return w.bind(application, name, identifyingFields)
+}
+
+func (w Wildcard) bind(application map[string]any, name string, qualified func(map[string]any) []mapEntry) map[string]any {
 	found, names := w.valuesIn(name), marks.FindAllString(w.text, -1)
 	if found == nil {
 		return nil
@@ -87,13 +96,13 @@ func (w Wildcard) Bind(application map[string]any, name string) map[string]any {
 			return nil
 		}
 		pairs = append(pairs, gap+one, gap+one, one, found[i])
-		for _, qualified := range qualifiedForms(application, one) {
-			pairs = append(pairs, qualified, found[i])
+		for _, form := range qualifiedForms(application, one) {
+			pairs = append(pairs, form, found[i])
 		}
 	}
 	bound := table(replaced(application, strings.NewReplacer(pairs...)))
 	qualify := strings.NewReplacer(markEnd, qualifier+strings.Join(slices.Compact(found), " ")+markEnd)
-	for _, field := range identifyingFields(bound) {
+	for _, field := range qualified(bound) {
 		if written := text(field.in[field.key]); HasMark(written) {
 			field.in[field.key] = qualify.Replace(written)
 		}
@@ -106,10 +115,14 @@ type mapEntry struct {
 	key string
 }
 
+func nameFields(application map[string]any) []mapEntry {
+	return []mapEntry{{table(application["metadata"]), "name"}}
+}
+
 // identifyingFields returns the fields that tell the Applications of a set apart.
 func identifyingFields(application map[string]any) []mapEntry {
 	destination := table(table(application["spec"])["destination"])
-	return []mapEntry{{table(application["metadata"]), "name"}, {destination, "name"}, {destination, "server"}}
+	return append(nameFields(application), mapEntry{destination, "name"}, mapEntry{destination, "server"})
 }
 
 // qualifiedForms returns a mark as earlier calls of Bind have left it in an Application.

@@ -87,7 +87,7 @@ func (g Generated) infer(index int, slotsOf func(Source, map[string]any) []slot,
 		stays = stays || s.stays
 		wildcard := applicationset.NewWildcard(s.text)
 		for _, name := range s.names {
-			if object := wildcard.Bind(g.Object, name); object != nil && !slices.ContainsFunc(Of(object, open), Source.lacksFolder) {
+			if object := wildcard.BindApart(g.Object, name); object != nil && !slices.ContainsFunc(Of(object, open), Source.lacksFolder) {
 				out = append(out, Generated{Object: object, Assumed: true, Partial: g.Partial, Inferred: true})
 			}
 		}
