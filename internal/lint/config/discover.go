@@ -144,15 +144,17 @@ func environmentFiles(files map[string]string, name string) []string {
 
 const severityHint = "\n\n# DataLoss also fails where something outside the files may save the data. Any code takes error, warning or \"off\"."
 
-const hints = `
-# Without a Kubernetes version, what depends on it is only a warning. A cluster can set its own.
-# kubeVersion: "1.34"
-
-# Under argocd.clusters, list the clusters of Argo CD if their Secrets are not in Git. ApplicationSets are then checked for each of them.
+const argoCDHint = `
+# Under argocd.clusters, list the clusters that are registered with Argo CD. ApplicationSets are then checked for each of them.
 # argocd:
 #   clusters:
 #     - name: north
 #       labels: {stage: prod}
+`
+
+const hints = `
+# Without a Kubernetes version, what depends on it is only a warning. A cluster can set its own.
+# kubeVersion: "1.34"
 
 # exclude: [examples, "**/testdata"]
 
@@ -173,6 +175,9 @@ func (c *Config) Text() ([]byte, error) {
 	encoder.SetIndent(2)
 	if err := errors.Join(encoder.Encode(c), encoder.Close()); err != nil {
 		return nil, fmt.Errorf("write the configuration: %w", err)
+	}
+	if c.needsArgoCDClusters {
+		out.WriteString(argoCDHint)
 	}
 	const key = "\nseverity:\n"
 	return append(bytes.Replace(out.Bytes(), []byte(key), []byte(severityHint+key), 1), hints...), nil
