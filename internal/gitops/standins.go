@@ -62,11 +62,12 @@ func (r Release) attemptWith(ctx context.Context, req Request, from attempt, mor
 // replaceUnknown returns a render without errors in which other values stand in for the unknown ones, or else the failed one.
 func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt) (attempt, error) {
 	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // Without them the stand-ins only fit less well.
+	placeholders := values.Placeholders{Variables: !failed.release.Target.Literal, NoPlugins: failed.release.Target.NoPlugins}
 	var tried [][]standIn
 	for _, choose := range []func(text string, byDefault any) any{ofSameType, asByDefault, asNumber} {
 		var standIns []standIn
 		for at, text := range values.All[string](failed.release.Effective.Values(), nil) {
-			if values.IsPlaceholder(text) {
+			if values.IsPlaceholder(text) && placeholders.In(text) {
 				byDefault, _ := values.Lookup(defaults, at)
 				standIns = append(standIns, standIn{slices.Clone(at), choose(text, byDefault)})
 			}
