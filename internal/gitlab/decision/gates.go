@@ -152,7 +152,7 @@ func (p preparation) hold(step v2alpha1.UpgradeStep, why outcome.Outcome) Action
 	}
 	intro := fmt.Sprintf("the upgrade %s has changed nothing yet", FromTo(status.Version, p.hop.Version))
 	if action.Upgrade.ValuesHeld {
-		intro += ", and the changed values are postponed until it begins (" + applyFirst(p.Core) + ")"
+		intro += ", and the changed values are postponed (" + applyFirst(p.Core) + ")"
 	}
 	if p.starts() {
 		intro += fmt.Sprintf(" (chart %s starts first; if it does not start, set spec.version to it, with values that suit it)", status.Version)
