@@ -178,7 +178,7 @@ func (s Schema) severity(u *unstructured.Unstructured, p Problem, t Target) Prob
 	case s.Mutated && !p.Local:
 		return p.Warn("a mutating webhook may complete the resource first")
 	case t.Fragment && !p.Local:
-		return p.Warn("this matters only if the resource is applied unchanged")
+		return p.Warn("this matters if the resource is applied unchanged")
 	}
 	return p
 }

@@ -127,7 +127,7 @@ func (r review) report(p objectcheck.Problem) {
 			owner.Object.Entry.Add(p.Warn("this matters unless the Namespace exists").Fault(a.Sent))
 		}
 	case a.By == nil && a.Source.Entry.Document.Built == nil && r.cluster.Layout.Apart(a.Source.Entry.Document):
-		a.Source.Report(p.Warn("this matters only if the file is applied unchanged"))
+		a.Source.Report(p.Warn("this matters if the file is applied unchanged"))
 	default:
 		a.Source.Report(p)
 	}

@@ -84,7 +84,7 @@ func withoutGuesses(layout lint.Layout, d *repo.Document, problems []objectcheck
 		text, _ := value.(string)
 		placeholder := strings.ContainsAny(text, "${<") || (strings.Contains(text, "_") && text == strings.ToUpper(text))
 		if placeholder || p.Missing || (layout.Managed && !tools.IsResource(&d.Unstructured)) || layout.Apart(d) {
-			problems[i] = p.Warn("this matters only if the file is applied unchanged")
+			problems[i] = p.Warn("this matters if the file is applied unchanged")
 		}
 	}
 	return problems

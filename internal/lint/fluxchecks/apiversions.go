@@ -47,7 +47,7 @@ func notServed(o lint.Object, running flux.Version) (objectcheck.Problem, bool) 
 		}
 	}
 	if o.Owner == nil {
-		p = p.Warn("this matters only if the file is applied unchanged")
+		p = p.Warn("this matters if the file is applied unchanged")
 	}
 	return p, true
 }

@@ -66,7 +66,7 @@ func reportFirst(k *lint.Owner, objects []lint.Object, p objectcheck.Problem) {
 // whenApplied turns into a warning what depends on the settings of a Kustomization that may not be the ones it runs with.
 func whenApplied(k *lint.Owner, o lint.Object, p objectcheck.Problem) objectcheck.Problem {
 	if built := o.Entry.Document.Built; built == nil || !built.Settled {
-		return p.Warn("this matters only if the Kustomization is applied unchanged")
+		return p.Warn("this matters if the Kustomization is applied unchanged")
 	}
 	return unlessSuspended(k, p)
 }
