@@ -37,10 +37,19 @@ func (r Release) asFluxFails(c *chart.Chart, checked Checked) []finding.Fault {
 			}
 		case f.Code == finding.ObjectInvalid && len(r.Chart.ValuesFiles) > 0 && strings.Contains(f.Message, version+valuesFilesSuffix):
 			faults[i].Message += "; with valuesFiles, Flux appends " + valuesFilesSuffix + " to the chart version"
-			faults[i].Field, faults[i].Remedy = r.Fields.Chart+".spec.valuesFiles", `the template needs | replace "+" "_"`
+			faults[i].Field, faults[i].Remedy = r.Fields.Chart+".spec.valuesFiles", VersionSuffixRemedy(f.Object.Field)
 		}
 	}
 	return faults
+}
+
+// VersionSuffixRemedy is the advice for a field that breaks when Flux appends a suffix to the chart's version. Only labels and
+// annotations keep the suffix. An image with it does not exist, and a name may have no "_".
+func VersionSuffixRemedy(field string) string {
+	if strings.Contains(strings.ToLower(field), "labels") || strings.Contains(field, "annotations") {
+		return `the template needs | replace "+" "_"`
+	}
+	return `the template needs the version without it: {{ splitList "+" .Chart.Version | first }}`
 }
 
 // refusedDuplicate returns the warning behind a finding, if its object certainly fails in the Kustomize step with which helm-controller

@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -49,7 +50,7 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 				p = p.Warn("Flux appends +digest to the version of an OCIRepository's chart, unless DisableChartDigestTracking is on")
 			}
 			f := r.Check.FaultOf(u, p, *rendered)
-			f.Field, f.Remedy = r.Check.Fields.Chart, suffixRemedy(p.Path)
+			f.Field, f.Remedy = r.Check.Fields.Chart, gitops.VersionSuffixRemedy(p.Path.String())
 			return []finding.Fault{f}, nil
 		}
 	}
@@ -66,12 +67,4 @@ func withSuffix(c *chart.Chart) *chart.Chart {
 		return nil
 	}
 	return lint.WithVersionSuffix(c)
-}
-
-// suffixRemedy keeps the suffix only in labels and annotations. An image with it does not exist, and a name may have no "_".
-func suffixRemedy(at values.Path) string {
-	if slices.Contains(at, "labels") || slices.Contains(at, "matchLabels") || slices.Contains(at, "annotations") {
-		return `the template needs | replace "+" "_"`
-	}
-	return `the template needs the version without it: {{ splitList "+" .Chart.Version | first }}`
 }
