@@ -42,7 +42,7 @@ func TestWhatASecretGeneratorReadsFromSOPSIsUnknown(t *testing.T) {
 		"a binary file as values":      {"files: [key=a.bin]", "valuesKey: key", 0, " 0 warnings"},
 		"an INI file as a value":       {"files: [key=a.ini]", asValue, 0, " 0 warnings"},
 		"a YAML file as a value":       {"files: [key=a.yaml]", asValue, 0, " 0 warnings"},
-		"a YAML file as values":        {"files: [key=a.yaml]", "valuesKey: key", 2, "needs values that are not known"},
+		"a YAML file as values":        {"files: [key=a.yaml]", "valuesKey: key", 0, " 0 warnings"},
 		"a plain value in a YAML file": {"files: [key=b.yaml]", "valuesKey: key", 1, "replicas.*must be"},
 		"a key that is not there":      {"envs: [b.env]", asValue, 1, `key "key" is missing`},
 		"a key of SOPS":                {"envs: [a.env]", "valuesKey: sops_mac, targetPath: replicas", 1, `key "sops_mac" is missing`},

@@ -5,16 +5,17 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
-
-	"github.com/portcullis-operator/portcullis/internal/memo"
+	"sync"
 )
 
 // Change holds the two revisions of the checkout that a run compares. It is safe for concurrent use, and nil has no files.
 type Change struct {
 	Base, Head fs.FS
 
-	listed memo.Map[string, []string]
-	edited memo.Map[string, bool]
+	// lock guards the files below each folder, and whether each file is edited.
+	lock   sync.Mutex
+	listed map[string][]string
+	edited map[string]bool
 }
 
 // Glob returns the names that a pattern matches in either revision, sorted.
@@ -32,18 +33,27 @@ func (c *Change) Edited(dir string, wanted func(name string) bool) []string {
 	if c == nil {
 		return nil
 	}
-	names := c.listed.Get(dir, func() []string {
-		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(filesBelow(c.Base, dir), filesBelow(c.Head, dir)))))
-	})
+	c.lock.Lock()
+	defer c.lock.Unlock()
+	if c.listed == nil {
+		c.listed = map[string][]string{}
+		c.edited = map[string]bool{}
+	}
+	names, known := c.listed[dir]
+	if !known {
+		names = slices.Compact(slices.Sorted(slices.Values(slices.Concat(filesBelow(c.Base, dir), filesBelow(c.Head, dir)))))
+		c.listed[dir] = names
+	}
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !wanted(name) || !c.edits(name) })
 }
 
 func (c *Change) edits(name string) bool {
-	return c.edited.Get(name, func() bool {
+	if _, known := c.edited[name]; !known {
 		before, _ := fs.ReadFile(c.Base, name) // A missing file counts as empty.
 		after, _ := fs.ReadFile(c.Head, name)
-		return !bytes.Equal(before, after)
-	})
+		c.edited[name] = !bytes.Equal(before, after)
+	}
+	return c.edited[name]
 }
 
 func filesBelow(files fs.FS, dir string) []string {
