@@ -165,6 +165,10 @@ func sentence(message string) string {
 	if found := regexp.MustCompile(`id resid\.ResId\{.*?Kind:\W+(\w+).*?Name:\W+([\w.-]+).*?\} ([^"\n]*)`).FindStringSubmatch(message); found != nil {
 		return fmt.Sprintf("generated %s %q %s", found[1], found[2], found[3])
 	}
+	// Here it prints whole objects.
+	if found := regexp.MustCompile(`(?s)produces ID conflict: .*?/previousKinds\W+(\w+).*?/previousNames\W+([\w.:-]+)`).FindStringSubmatch(message); found != nil {
+		return fmt.Sprintf("the namespace of an overlay gives two objects the same ID: %s %q", found[1], found[2])
+	}
 	for _, noise := range []string{
 		`recursed (?:accumulation of|merging from) path '[^']*': `, `accumulateDirectory: "`, `accumulating (?:resources|components): `,
 		`merging from generator &\{(?s:.*)\}: `, "trouble configuring builtin [^`]*`[^`]*`: ",
@@ -176,6 +180,7 @@ func sentence(message string) string {
 	// Only here does the cause follow on a line of its own. Other lines may quote a resource.
 	message = regexp.MustCompile(`(Failed to read kustomization file under [^\n]*?:)(?:\n|\\n)`).ReplaceAllString(message, "$1 ")
 	message, _, _ = strings.Cut(message, "\n")
+	message, _, _ = strings.Cut(message, `{"apiVersion":`)
 	message = strings.TrimRight(message, `". `)
 	if len(message) > 300 {
 		message = message[:300] + "..."
