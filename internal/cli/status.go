@@ -66,7 +66,7 @@ func (c *command) statusCommand() *cobra.Command {
 		Use: "status [NAME]", Short: "Show the GitLab instances and Harbor resources of a cluster, and what is wrong", Args: cobra.MaximumNArgs(1),
 		Long: "Shows a GitLabCore, or all in the namespace: version, address, Secrets, upgrade, components, Siphon and Orbit.\n" +
 			"It also shows the Harbor resources, or the one named NAME or KIND/NAME, with what each retention policy will delete.\n" +
-			"Each problem has its cause and the next command to run. It finds the cluster as kubectl does, and reads no Secret.\n\n" +
+			"Each finding has its cause and the next command to run. It finds the cluster as kubectl does, and reads no Secret.\n\n" +
 			"Exit codes: 0 the status was read, whatever it says, 2 all or part of it could not be read.",
 		Example: "  portcullis status gitlab -n gitlab --watch\n  kubectl portcullis status --all-namespaces -o json",
 		RunE:    c.run(func(ctx context.Context, args []string) (int, error) { return c.status(ctx, f, args) }),

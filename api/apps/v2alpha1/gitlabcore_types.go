@@ -277,7 +277,7 @@ type GitLabCoreStatus struct {
 	// LastBackup is the last backup that was made before an upgrade.
 	// +optional
 	LastBackup *BackupRecord `json:"lastBackup,omitempty"`
-	// LastAppliedDigest identifies the content of the Secret NAME-last-applied, from which the running version is repaired while a
+	// LastAppliedDigest identifies the content of the Secret NAME-last-applied, from which drift of the running version is corrected while a
 	// change waits. The reconciler reads it back.
 	// +optional
 	LastAppliedDigest string `json:"lastAppliedDigest,omitempty"`

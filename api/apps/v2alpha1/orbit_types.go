@@ -158,7 +158,7 @@ type OrbitStatus struct {
 	// GRPCEndpoint is.
 	// +optional
 	CASecretRef *ReportedSecretKey `json:"caSecretRef,omitempty"`
-	// AppliedReferences is what the release took from the GitLabCore and the Siphon. The reconciler repairs the release from it
+	// AppliedReferences is what the release took from the GitLabCore and the Siphon. The reconciler corrects drift from it
 	// while one of them is not available.
 	// +optional
 	AppliedReferences *OrbitReferences `json:"appliedReferences,omitempty"`

@@ -57,13 +57,13 @@ type RetentionPolicySpec struct {
 	// keeps the rules and the schedule that it had, unless the trigger is removed.
 	// +optional
 	DryRun bool `json:"dryRun,omitempty"`
-	// AcceptRules applies rules that are held because one of them matches nothing. Copy the value from status.held.digest. It accepts only
+	// AcceptRules applies rules that are blocked because one of them matches nothing. Copy the value from status.held.digest. It accepts only
 	// those rules, so a later change is checked again.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	AcceptRules string `json:"acceptRules,omitempty"`
 	// MaxDeletions is the most artifacts that one run of the trigger may delete. While the forecast is higher, a change that deletes more is
-	// held, and the schedule is removed in Harbor. It is also removed before a run that cannot be forecast. Absent means no limit.
+	// blocked, and the schedule is removed in Harbor. It is also removed before a run that cannot be forecast. Absent means no limit.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	MaxDeletions *int64 `json:"maxDeletions,omitempty"`
