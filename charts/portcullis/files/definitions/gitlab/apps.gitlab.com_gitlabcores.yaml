@@ -912,7 +912,7 @@ spec:
                 type: string
               lastAppliedDigest:
                 description: |-
-                  LastAppliedDigest identifies the content of the Secret NAME-last-applied, from which the running version is repaired while a
+                  LastAppliedDigest identifies the content of the Secret NAME-last-applied, from which drift of the running version is corrected while a
                   change waits. The reconciler reads it back.
                 type: string
               lastAttemptedVersion:

@@ -373,7 +373,7 @@ spec:
             properties:
               appliedReferences:
                 description: |-
-                  AppliedReferences is what the release took from the GitLabCore and the Siphon. The reconciler repairs the release from it
+                  AppliedReferences is what the release took from the GitLabCore and the Siphon. The reconciler corrects drift from it
                   while one of them is not available.
                 properties:
                   datalakeDatabase:

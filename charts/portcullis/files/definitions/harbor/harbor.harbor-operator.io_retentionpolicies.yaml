@@ -68,7 +68,7 @@ spec:
             properties:
               acceptRules:
                 description: |-
-                  AcceptRules applies rules that are held because one of them matches nothing. Copy the value from status.held.digest. It accepts only
+                  AcceptRules applies rules that are blocked because one of them matches nothing. Copy the value from status.held.digest. It accepts only
                   those rules, so a later change is checked again.
                 maxLength: 64
                 type: string
@@ -123,7 +123,7 @@ spec:
               maxDeletions:
                 description: |-
                   MaxDeletions is the most artifacts that one run of the trigger may delete. While the forecast is higher, a change that deletes more is
-                  held, and the schedule is removed in Harbor. It is also removed before a run that cannot be forecast. Absent means no limit.
+                  blocked, and the schedule is removed in Harbor. It is also removed before a run that cannot be forecast. Absent means no limit.
                 format: int64
                 minimum: 0
                 type: integer
