@@ -63,13 +63,17 @@ func retags(d *compare.Diff) []retag {
 	return out
 }
 
-// onlyRetags reports whether a field of one line changes by nothing but a tag. With several tags its reader could not tell which,
-// unless the field is the image itself.
+// distinctTag is the length of an abbreviated commit. A shorter tag may equal another value by chance, such as a number of replicas.
+const distinctTag = 7
+
+// onlyRetags reports whether a field of one line changes by nothing but a tag. Unless the field is the image itself, that must be a
+// distinct tag and the only one, so that its reader can tell which.
 func onlyRetags(f compare.Field, changes []retag) bool {
 	if len(f.Lines) != 2 || style(f.Lines[0]) != diff.Removed || style(f.Lines[1]) != diff.Added {
 		return false
 	}
-	if len(changes) > 1 && !strings.HasSuffix(f.Path, "].image") {
+	isDistinct := len(changes) == 1 && len(changes[0].to) >= distinctTag
+	if !isDistinct && !strings.HasSuffix(f.Path, "].image") {
 		return false
 	}
 	before, after := f.Lines[0][1:], f.Lines[1][1:]
