@@ -28,6 +28,9 @@ const (
 	chartAnnotation = konfig.ConfigAnnoDomain + "/portcullis-chart"
 )
 
+// chartPrefix starts the name of the file that holds the output of a chart in a build.
+const chartPrefix = "portcullis-chart-"
+
 // ChartOutput is what Helm prints for a chart.
 type ChartOutput struct {
 	Documents []ChartDocument
@@ -72,7 +75,7 @@ func (i *Inflation) Chart(field string, output ChartOutput) *Chart {
 }
 
 // name is unique in a build.
-func (c *Chart) name() string { return path.Join(c.dir, "portcullis-chart-"+c.field) }
+func (c *Chart) name() string { return path.Join(c.dir, chartPrefix+c.field) }
 
 // mark reads the documents as the generator does. One that Kustomize refuses stays as it is, and so stops the build.
 func (c *Chart) mark(kustomize57 bool) markedChart {

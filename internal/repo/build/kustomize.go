@@ -172,6 +172,7 @@ func sentence(message string) string {
 	for _, noise := range []string{
 		`recursed (?:accumulation of|merging from) path '[^']*': `, `accumulateDirectory: "`, `accumulating (?:resources|components): `,
 		`merging from generator &\{(?s:.*)\}: `, "trouble configuring builtin [^`]*`[^`]*`: ",
+		`[^\s']*` + chartPrefix + `[\w-]+'?: `, // No user has the file of a chart's output.
 	} {
 		if found := regexp.MustCompile(noise).FindAllStringIndex(message, -1); found != nil {
 			message = message[found[len(found)-1][1]:]
