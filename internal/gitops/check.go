@@ -154,9 +154,12 @@ func (r Release) renderDespite(ctx context.Context, req Request, release chartch
 	if err != nil || len(unknown.leaves) == 0 || !finding.Refused(out.faults) {
 		return out, err
 	}
+	written := release.Effective
 	release.Effective = out.release.Effective.Without(unknown.leaves...)
 	without, err := r.attemptWith(ctx, req, attempt{release: release})
-	out.faults = softened(out.faults, without.faults, unknown.fields)
+	if out.faults = softened(out.faults, without.faults, unknown.fields); out.rendered == nil {
+		out.faults = r.askForExample(out.faults, written, unknown)
+	}
 	return out, err
 }
 

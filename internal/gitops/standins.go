@@ -64,13 +64,21 @@ func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt
 	defaults, _ := req.Tools.Schemas.Defaults(req.Chart) // Without them the stand-ins only fit less well.
 	placeholders := values.Placeholders{Variables: !failed.release.Target.Literal, NoPlugins: failed.release.Target.NoPlugins}
 	var tried [][]standIn
-	for _, choose := range []func(text string, byDefault any) any{ofSameType, asByDefault, asNumber} {
+	for _, way := range []struct {
+		examples bool
+		choose   func(text string, byDefault any) any
+	}{{true, ofSameType}, {false, ofSameType}, {true, asByDefault}, {false, asByDefault}, {false, asNumber}} {
 		var standIns []standIn
 		for at, text := range values.All[string](failed.release.Effective.Values(), nil) {
-			if values.IsPlaceholder(text) && placeholders.In(text) {
-				byDefault, _ := values.Lookup(defaults, at)
-				standIns = append(standIns, standIn{slices.Clone(at), choose(text, byDefault)})
+			if !values.IsPlaceholder(text) || !placeholders.In(text) {
+				continue
 			}
+			byDefault, _ := values.Lookup(defaults, at)
+			value := way.choose(text, byDefault)
+			if example, found := exampleAt(failed.release.Effective, at); found && way.examples {
+				value = example
+			}
+			standIns = append(standIns, standIn{slices.Clone(at), value})
 		}
 		slices.SortFunc(standIns, func(a, b standIn) int { return slices.Compare(a.Path, b.Path) })
 		isRepeated := slices.ContainsFunc(tried, func(other []standIn) bool { return reflect.DeepEqual(other, standIns) })
@@ -88,6 +96,36 @@ func (r Release) replaceUnknown(ctx context.Context, req Request, failed attempt
 		}
 	}
 	return failed, nil
+}
+
+// exampleAt returns the value that an unknown one replaces. Its author chose it, so it is the likeliest to have the right form.
+func exampleAt(effective values.Effective, at values.Path) (any, bool) {
+	example, found := effective.Without(at).Lookup(at)
+	return example, found && example != nil && example != ""
+}
+
+// askForExample completes the faults of a render that failed with every stand-in for the value of a target path.
+func (r Release) askForExample(faults []finding.Fault, effective values.Effective, unknown unknownPaths) []finding.Fault {
+	var names []string
+	for _, leaf := range unknown.leaves {
+		if value, _ := effective.Lookup(leaf); value == values.UnknownText {
+			names = append(names, leaf.String())
+		}
+	}
+	if len(names) == 0 || r.Applier != chartcheck.Flux {
+		return faults
+	}
+	remedy := fmt.Sprintf("if the chart checks the form of %s, give it an example in a ConfigMap that comes first in valuesFrom", strings.Join(names, " or "))
+	i := slices.IndexFunc(faults, func(f finding.Fault) bool { return f.Code == finding.RenderFailed })
+	if i < 0 && !finding.Refused(faults) {
+		f := chartcheck.Fault(finding.Warning, finding.RenderSkipped, r.Fields.Spec, "not rendered: the chart refuses the stand-in for a value that is not known here")
+		f.Unchecked, f.Remedy = finding.DependsOnCluster, remedy
+		return append(faults, f)
+	}
+	if i >= 0 && faults[i].Remedy == "" && !strings.HasPrefix(faults[i].Field, r.ValuesField+".") {
+		faults[i].Remedy = remedy
+	}
+	return faults
 }
 
 // ofSameType goes by the chart's default, or else by the type that SOPS notes beside a ciphertext.
