@@ -101,8 +101,8 @@ func doubt(c *compare.Comparison, n *compare.Node, fields []diff.Field) string {
 	if source := n.RemovedVariables(); source != nil {
 		return "the removal of " + source.String() + " stops " + n.Owner.String()
 	}
-	if application := n.InferredApplication(); application != nil {
-		return "the set does not generate Application " + application.ID.Name
+	if n.InferredApplication() != nil { // Without the name, one edit that reaches several Applications is one finding.
+		return "the set does not generate its Application"
 	}
 	if u := c.UpgradeOf(n); u != nil {
 		suspended := !u.Before.Resource.Reconciles() || !u.After.Resource.Reconciles()

@@ -1,6 +1,9 @@
 package changechecks
 
-import "path"
+import (
+	"path"
+	"slices"
+)
 
 // oneForEachLeftover makes one finding of the losses that a folder would have if something applied it. Its reader has to decide only
 // whether that is so.
@@ -15,7 +18,10 @@ func oneForEachLeftover(losses []Finding) []Finding {
 		}
 		folder := path.Dir(f.At.Position.File)
 		if at, known := first[folder]; known {
-			others[at] = append(others[at], f.Subject.String())
+			// Several overlays may build the same object.
+			if name := f.Subject.String(); name != out[at].Subject.String() && !slices.Contains(others[at], name) {
+				others[at] = append(others[at], name)
+			}
 			continue
 		}
 		first[folder], out = len(out), append(out, f)
