@@ -66,6 +66,7 @@ func (a application) unread(source argosource.Source) []string {
 	case source.Err == nil || errors.Is(source.Err, remote.ErrPinned):
 	case a.hasMark(source.Dir):
 		out = append(out, argosource.EditedCharts(own.Change, source.Dir)...)
+		out = append(out, argosource.EditedOverrides(own.Change, source.Dir)...)
 	case errors.Is(source.Err, argosource.ErrUndecided):
 		out = append(out, source.Dir)
 	}

@@ -116,7 +116,18 @@ func folderSlots(source Source, _ map[string]any) []slot {
 	if source.Tool != Kustomize && source.Tool != Directory {
 		names = append(names, EditedCharts(source.Tree.Change, source.Dir)...)
 	}
+	names = slices.DeleteFunc(names, func(dir string) bool { return isLibrary(source.Tree.Files, dir) })
 	return []slot{{text: source.Dir, names: sortedSet(names), stays: len(near) == 0}}
+}
+
+// isLibrary reports whether a folder has a chart that only other charts can use.
+func isLibrary(files fs.FS, dir string) bool {
+	text, err := fs.ReadFile(files, path.Join(dir, "Chart.yaml"))
+	if err != nil {
+		return false
+	}
+	content, _ := values.Decode(text) // The check of the release reports a file that cannot be read.
+	return content["type"] == "library"
 }
 
 // mayRead reports whether a folder that the path of a source matches suits its tool, and is not only a part of other folders.

@@ -87,6 +87,15 @@ func EditedCharts(change *remote.Change, text string) []string {
 	return sortedSet(edited)
 }
 
+// EditedOverrides returns the edited override files in the folders that a path with placeholders may stand for.
+func EditedOverrides(change *remote.Change, text string) []string {
+	wildcard := applicationset.NewWildcard(text)
+	return change.Edited(wildcard.Folder(), func(name string) bool {
+		base := path.Base(name)
+		return (base == ".argocd-source.yaml" || strings.HasPrefix(base, overridePrefix)) && wildcard.Matches(path.Dir(name))
+	})
+}
+
 func exists(files fs.FS, name string) bool {
 	_, err := fs.Stat(files, name)
 	return err == nil
