@@ -178,6 +178,7 @@ func sentence(message string) string {
 			message = message[found[len(found)-1][1]:]
 		}
 	}
+	message = regexp.MustCompile(`': new root '[^']*`+chartPrefix+`.*`).ReplaceAllString(message, "")
 	// Only here does the cause follow on a line of its own. Other lines may quote a resource.
 	message = regexp.MustCompile(`(Failed to read kustomization file under [^\n]*?:)(?:\n|\\n)`).ReplaceAllString(message, "$1 ")
 	message, _, _ = strings.Cut(message, "\n")
