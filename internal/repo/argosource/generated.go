@@ -134,10 +134,14 @@ func isLibrary(files fs.FS, dir string) bool {
 func (s Source) mayRead(dir string) bool {
 	pattern := strings.Split(applicationset.Pattern(s.Dir), "/")
 	for i, name := range strings.Split(dir, "/") {
-		isShared := convention.Bases.Is(name) || convention.SharedValues.Is(name) || name == "components"
+		isPart := convention.Bases.Is(name) || convention.Patches.Is(name) || name == "components"
+		isShared := isPart || convention.SharedValues.Is(name)
 		if name != pattern[i] && (isShared || strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_")) {
 			return false
 		}
+	}
+	if isComponent(s.Tree.Files, dir) {
+		return false
 	}
 	s.Dir = dir
 	switch s.Tool {
