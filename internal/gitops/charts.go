@@ -66,6 +66,9 @@ func (r Release) Unchecked(err error, withoutChart Values) []finding.Fault {
 	if _, ok := errors.AsType[dependencyError](err); ok {
 		why.OfDependencies = true
 	}
+	if why.OfDefaults && withoutChart.defaultsTooLarge {
+		return withoutChart.Faults // One of them says the same, at the file.
+	}
 	return append([]finding.Fault{why}, withoutChart.Faults...)
 }
 

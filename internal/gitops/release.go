@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -126,6 +127,9 @@ type Values struct {
 	Concealed []string
 	// Faults are about the values as such, whatever the chart is.
 	Faults []finding.Fault
+
+	// defaultsTooLarge says that one of the Faults is about the aliases in the values.yaml of the chart.
+	defaultsTooLarge bool
 }
 
 // layers are values before they are merged, the lowest first.
@@ -185,13 +189,15 @@ func (r Release) Values(c *chart.Chart) Values { return r.values(c, nil) }
 func (r Release) values(c *chart.Chart, cache *Cache) Values {
 	l := r.layers(c, cache)
 	file := r.Chart.label(path.Join(r.Chart.Path, "values.yaml"))
-	if tree, err := r.Chart.ofSubcharts(l.list); err != nil {
+	tree, err := r.Chart.ofSubcharts(l.list)
+	if err != nil {
 		l.invalidFile(r.Fields.Chart, file, err)
 	} else if len(tree) > 0 {
 		l.list = slices.Insert(l.list, 0, values.ReferenceTree(r.Fields.Chart, file, false, tree))
 	}
 	l.faults = append(l.faults, r.Chart.strayValues(r.Fields.Chart)...)
-	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Concealed: l.concealed, Faults: l.faults}
+	_, tooLarge := errors.AsType[*values.ExpansionError](err)
+	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Concealed: l.concealed, Faults: l.faults, defaultsTooLarge: tooLarge}
 }
 
 // Kinds are the resources of a cluster that Releases reads.
