@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 )
 
 // notForClusters matches the names of files and folders that are kept beside manifests to be copied or applied by hand.
@@ -60,9 +61,31 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 				Message: fmt.Sprintf("%s is never applied: Application %s does not read the subfolders of %s", path.Base(name), by, c.Head.Snapshot.Display(dir)),
 				Remedy:  "move the file up or set directory.recurse: true, or list it under directory.exclude if it is left out on purpose",
 			}))
+		} else if by := unreadOverlay(c.Head, n, name); by != "" {
+			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
+				Severity: finding.Warning, Code: finding.ManifestNotListed,
+				Message: fmt.Sprintf("%s is never applied: Application %s does not read the subfolders of %s", path.Base(name), by, c.Head.Snapshot.Display(path.Dir(name))),
+				Remedy:  "add an Application for it, or list its files under directory.exclude if it is left out on purpose",
+			}))
 		}
 	}
 	return out
+}
+
+// unreadOverlay returns the name of an Application whose directory source has an overlay right below it that nothing applies.
+// With directory.recurse, Argo CD would fail on the kustomization file.
+func unreadOverlay(s *compare.Side, n *compare.Node, name string) string {
+	if n.Entry.Document.Built == nil || tools.IsOwner(n.Kind) { // An overlay with a root is applied by hand.
+		return ""
+	}
+	by, dir := s.Snapshot.UnreadBy(kustomizationIn(s.Snapshot.Files, name))
+	if by == nil || dir != path.Dir(name) || s.IsSourceFolder(name) {
+		return ""
+	}
+	if folder := path.Base(name); notForClusters.MatchString(folder) || convention.Bases.Is(folder) {
+		return ""
+	}
+	return by.Unstructured().GetName()
 }
 
 // unreadSubfolder returns the name and the folder of an Application that misses a plain manifest only because it does not recurse.
