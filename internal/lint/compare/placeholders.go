@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
@@ -62,7 +63,7 @@ func (n *Node) markStillGenerated(before, after applicationset.Expansion) bool {
 			continue
 		}
 		// No setting lists pull requests, so the end of a preview must pass.
-		if i < 0 && !n.Owner.SpecChanged() && after.UnknownClusters() == 0 {
+		if i < 0 && !n.Owner.SpecChanged() && (after.UnknownClusters() == 0 || n.losesFolderOfOther()) {
 			n.mayStay = true
 			return false
 		}
@@ -70,6 +71,24 @@ func (n *Node) markStillGenerated(before, after applicationset.Expansion) bool {
 		return true
 	}
 	return false
+}
+
+// losesFolderOfOther reports whether the change deletes the folders of an inferred Application, and a written one applied each of them.
+// The findings of that one tell what becomes of the objects.
+func (n *Node) losesFolderOfOther() bool {
+	written := map[string]bool{}
+	for _, other := range n.Side.Nodes {
+		if other.Kind == argocd.KindApplication && !other.OwnedBy(argocd.KindApplicationSet) {
+			for _, folder := range sourceFolders(other.Object) {
+				written[path.Join(".", folder)] = true
+			}
+		}
+	}
+	folders := slices.DeleteFunc(sourceFolders(n.Object), func(folder string) bool { return folder == "" })
+	return len(folders) > 0 && !slices.ContainsFunc(folders, func(folder string) bool {
+		folder = path.Join(".", folder)
+		return !written[folder] || n.Side.Other.Has(folder)
+	})
 }
 
 func indexOfName(in applicationset.Expansion, name string) int {

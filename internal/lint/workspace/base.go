@@ -120,6 +120,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if inGit {
 		w.reportGaps(comparison.Result, head.Snapshot, revision.Gaps())
 	}
+	doubtInferred(comparison.Result, true)
 	w.applyConfig(comparison.Result, head.Snapshot, false)
 	comparison.MaskResult()
 	return use(comparison)

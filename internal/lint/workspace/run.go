@@ -36,6 +36,7 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 	result, err := fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
 	if err == nil {
 		w.repeatable = result.Repeatable()
+		doubtInferred(result, !w.isOverview())
 		w.applyConfig(result, snapshot, true)
 	}
 	return result, err

@@ -60,6 +60,7 @@ func (r *run) buildApplication(application *Resource) {
 		case r.options.Exclude(dir):
 			r.gap(dir)
 		case source.Tool == argosource.Directory:
+			application.readsDirectory = true
 			r.addDirectory(dir, source.Options(), common)
 		case r.repository.kustomizationFile(dir) == "":
 		case ofPlugin:
@@ -74,6 +75,12 @@ func (r *run) buildApplication(application *Resource) {
 		}
 	}
 }
+
+// IsInferred reports whether only the names of files suggest that a set generates an Application. It is false for nil.
+func (r *Resource) IsInferred() bool { return r != nil && r.inferred }
+
+// IsInferredDirectory reports whether such an Application applies plain manifests.
+func (r *Resource) IsInferredDirectory() bool { return r.IsInferred() && r.readsDirectory }
 
 // noteTemplatedPaths keeps the paths in this repository that are partly known.
 func (r *run) noteTemplatedPaths(application map[string]any) {

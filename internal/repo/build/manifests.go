@@ -179,6 +179,8 @@ type Resource struct {
 	// inferred is that of argosource.Generated. failsByItself says that such an Application adds nothing to the build of the resource,
 	// so that a failure is one of the overlay.
 	inferred, failsByItself bool
+	// readsDirectory says that an Application has a directory source.
+	readsDirectory bool
 	// dir is the folder that its build starts from.
 	dir     string
 	origins *resourceOrigins
