@@ -77,7 +77,7 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 		return Checked{}, err
 	}
 	out.Rendered, out.Input, out.Tools = judged.rendered, judged.release, req.Tools
-	found = Provisional(found, out.Missing)
+	found = out.provisional(found)
 	if gitlab, ok := GitLabOf(req.Tools, req.Chart, out.Effective); ok {
 		found = append(found, gitlab.Check(len(out.Missing) > 0)...)
 		found = append(found, out.notProvided(gitlab)...)
@@ -157,6 +157,9 @@ func (r Release) renderDespite(ctx context.Context, req Request, release chartch
 	written := release.Effective
 	release.Effective = out.release.Effective.Without(unknown.leaves...)
 	without, err := r.attemptWith(ctx, req, attempt{release: release})
+	if err == nil && out.rendered != nil && without.rendered == nil { // The chart requires them.
+		without.faults, err = r.faultsOfKnownValues(ctx, req, out, unknown)
+	}
 	if out.faults = softened(out.faults, without.faults, unknown.fields); out.rendered == nil {
 		out.faults = r.askForExample(out.faults, written, unknown)
 	}
@@ -231,6 +234,16 @@ func softened(faults, without []finding.Fault, unknown []string) []finding.Fault
 	uncertain := func(f finding.Fault) bool { return f.Severity == finding.Error && !said[sentence{f.Field, f.Message}] }
 	faults = slices.DeleteFunc(faults, func(f finding.Fault) bool { return uncertain(f) && slices.Contains(unknown, f.Field) })
 	return finding.Soften(faults, finding.Because("this may change once the variables of the values are known"), uncertain)
+}
+
+// provisional is Provisional, but for the objects of a render in which every unknown value has a stand-in. No value is added to those.
+func (v Values) provisional(faults []finding.Fault) []finding.Fault {
+	for i, f := range faults {
+		if v.AnyKey || f.Code != finding.ObjectInvalid {
+			Provisional(faults[i:i+1], v.Missing)
+		}
+	}
+	return faults
 }
 
 // Provisional turns into warnings what values that are missing here may resolve: a key that is not set, and what the templates say.

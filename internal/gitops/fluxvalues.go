@@ -66,6 +66,7 @@ func (l *layers) addReference(field string, ref fields, namespace string, facts 
 
 // addTarget sets a single value, as helm --set does. It reports whether there is one, and whether that only stands in for it.
 func (l *layers) addTarget(field string, ref fields, namespace string, facts Facts) (added, unknown bool) {
+	anyKey := l.anyKey
 	text, source, found := l.read(field, ref, namespace, facts)
 	if found == absent {
 		return false, false
@@ -86,6 +87,7 @@ func (l *layers) addTarget(field string, ref fields, namespace string, facts Fac
 	layer, err := l.assigned(field, source, ref.text("kind") == "Secret", path+"="+text, set)
 	switch {
 	case err == nil:
+		l.anyKey = anyKey
 		l.add(layer.OfObject(ref.text("kind"), ref.text("name")))
 	case l.takesValue(path, err):
 		l.fault(severityOf(err), finding.ValuesReferenceInvalid, field, fmt.Sprintf(

@@ -125,6 +125,8 @@ type Values struct {
 	Missing []string
 	// Concealed are those of Missing that are whole files of values which are encrypted, or which Git ignores.
 	Concealed []string
+	// AnyKey says that what is Missing may set any key. Otherwise each key that it sets has a stand-in.
+	AnyKey bool
 	// Faults are about the values as such, whatever the chart is.
 	Faults []finding.Fault
 
@@ -138,6 +140,8 @@ type layers struct {
 	missing   []string
 	concealed []string
 	faults    []finding.Fault
+	// anyKey says that what is missing may set any key, and not only those that have a stand-in.
+	anyKey bool
 	// items counts those that single values add to lists.
 	items int
 	// cache has the values files that were decoded. It may be nil.
@@ -147,6 +151,7 @@ type layers struct {
 func (l *layers) add(layer values.Layer) { l.list = append(l.list, layer) }
 
 func (l *layers) lacks(name string) {
+	l.anyKey = true
 	if !slices.Contains(l.missing, name) {
 		l.missing = append(l.missing, name)
 	}
@@ -197,7 +202,7 @@ func (r Release) values(c *chart.Chart, cache *Cache) Values {
 	}
 	l.faults = append(l.faults, r.Chart.strayValues(r.Fields.Chart)...)
 	_, tooLarge := errors.AsType[*values.ExpansionError](err)
-	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Concealed: l.concealed, Faults: l.faults, defaultsTooLarge: tooLarge}
+	return Values{Effective: values.Merge(l.list...), Missing: l.missing, Concealed: l.concealed, AnyKey: l.anyKey, Faults: l.faults, defaultsTooLarge: tooLarge}
 }
 
 // Kinds are the resources of a cluster that Releases reads.

@@ -17,6 +17,8 @@ import (
 const (
 	// plainText stands in where a chart refuses values.UnknownText. It is a valid name and valid base64, and long enough for a key.
 	plainText = "unknownunknownunknownunknown0000"
+	// otherText differs from it in content and length.
+	otherText = "another0"
 	// maxFilled is how many required values may be assumed to come from a concealed file. Each costs a render.
 	maxFilled = 16
 )
@@ -57,6 +59,23 @@ func (r Release) attemptWith(ctx context.Context, req Request, from attempt, mor
 	}
 	out.faults = r.tolerated(out.faults)
 	return out, nil
+}
+
+// faultsOfKnownValues returns the findings that stand at a written value, and that other stand-ins lead to as well.
+func (r Release) faultsOfKnownValues(ctx context.Context, req Request, rendered attempt, unknown unknownPaths) ([]finding.Fault, error) {
+	others := make([]standIn, 0, len(unknown.leaves))
+	for _, at := range unknown.leaves {
+		value, _ := rendered.release.Effective.Lookup(at)
+		if _, isText := value.(string); !isText {
+			return nil, nil
+		}
+		others = append(others, standIn{at, otherText})
+	}
+	again, err := r.attemptWith(ctx, req, rendered, others...)
+	return slices.DeleteFunc(again.faults, func(f finding.Fault) bool {
+		isTraced := f.Source.Path != "" || strings.HasPrefix(f.Field, r.ValuesField+".")
+		return !isTraced || slices.Contains(unknown.fields, f.Field)
+	}), err
 }
 
 // replaceUnknown returns a render without errors in which other values stand in for the unknown ones, or else the failed one.

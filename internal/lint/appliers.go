@@ -106,3 +106,6 @@ func remote(owner *unstructured.Unstructured) string { return tools.APIServerOf(
 
 // Guessed reports whether the entry follows from the bare defaults of a chart that no known release installs.
 func (e *Entry) Guessed() bool { return e.Document.ChartFolder != "" && e.Document.Cluster == "" }
+
+// ReadElsewhere reports whether a path that the resource of an entry cannot read is certainly one of another repository.
+func (e *Entry) ReadElsewhere(name string) bool { return e.snapshot.ReadElsewhere(name) }

@@ -106,3 +106,6 @@ func valueFileUses(sources []map[string]any) []remote.Use {
 	}
 	return out
 }
+
+// ReadElsewhere reports whether a path that is not available is certainly one of another repository.
+func (r *Snapshot) ReadElsewhere(name string) bool { return r.options.Repositories.ReadElsewhere(name) }

@@ -85,7 +85,7 @@ func (r Redactor) searches(text string, e evidence) bool {
 	case len(text) < shortest:
 		return false
 	case e == fromSecret:
-		return !r.isName(text) && !placeholder.MatchString(text) && (!word || len(text) >= 2*minSecret || !r.isOpen(text))
+		return (!r.isName(text) || looksRandom(text)) && !placeholder.MatchString(text) && (!word || len(text) >= 2*minSecret || !r.isOpen(text))
 	case e == nameOrSecret && r.startsWithName(text), r.isInIdentifier(text):
 		return false
 	case e == certain && hyphenatedWords.MatchString(text) && r.isName(text): // A made-up key for a server that checks none.

@@ -58,6 +58,16 @@ func TestASecretInANameIsMaskedInBothRevisions(t *testing.T) {
 	}
 }
 
+func TestAGeneratedSecretThatIsAWholeNameIsMasked(t *testing.T) {
+	t.Parallel()
+	files := Files{"apps/all.yaml": Object("v1", "Namespace", `"${S}"`, "") + Object("v1", "ConfigMap", `a, namespace: "${S}"`, "dta: {a: <<b|c>>}")}
+	for name, out := range everyOutput(t, withVariable("zq1h7k2m9p4r6t8w", files).Write(t)) {
+		if strings.Contains(out, "zq1") || name == "validate new" && !strings.Contains(out, "ConfigMap [masked]/a") {
+			t.Errorf("%s prints:\n%s", name, out)
+		}
+	}
+}
+
 func TestANameThatMerelyContainsASecretIsNotRewritten(t *testing.T) {
 	for secret, name := range map[string]string{
 		"db-password": "db-passwords", "shop-login": "old-shop-login-copy", "postgres14": "postgres14-data", "administration": "administration-ui",

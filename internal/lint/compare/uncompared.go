@@ -189,7 +189,7 @@ func (n *Node) sourceChanged() bool {
 	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	return n.relevantSpecChanged() || otherVariables || otherSource || n.Side.files.changedBelow(sourceFolders(n.Object))
+	return n.relevantSpecChanged() || otherVariables || otherSource || n.Side.files.changedFor(n.Entry, sourceFolders(n.Object))
 }
 
 func (n *Node) relevantSpecChanged() bool {
@@ -218,11 +218,16 @@ func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
 		}
 	}
 	if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt && f.Unchecked == remote.Cause }) {
-		return f.changedBelow(append(folders, e.UnavailablePaths()...))
+		return f.changedFor(e, append(folders, e.UnavailablePaths()...))
 	}
 	isRoot := func(folder string) bool { return folder != "" && path.Clean(folder) == "." }
 	readsAll := argocd.IsOwner(deploy.KindOf(e.Object)) && slices.ContainsFunc(folders, isRoot) // As a plugin does.
 	return f.changedBelow(folders) || readsAll && f.changedAnywhere()
+}
+
+// changedFor is changedBelow without the folders that an entry looks for in another repository.
+func (f *fileChanges) changedFor(e *lint.Entry, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return f.changedBelow([]string{folder}) && !e.ReadElsewhere(folder) })
 }
 
 // changedBelow reports whether some folders have changed, or what they include.

@@ -129,7 +129,11 @@ func (e *expansion) failed(field string, err error, p parameters) {
 	}
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
 	e.localFails = e.localFails || p.local
-	e.note(Problem{Field: field, Message: err.Error(), Passes: p.local, Doubt: unlessLocalSecret(p)})
+	message := err.Error()
+	if e.controller.Complete && strings.Contains(message, "<.metadata.") {
+		message += "; if the cluster has it, add it to its entry under argocd.clusters in .portcullis.yaml"
+	}
+	e.note(Problem{Field: field, Message: message, Passes: p.local, Doubt: unlessLocalSecret(p)})
 }
 
 func (e *expansion) problem(field, message string) { e.note(Problem{Field: field, Message: message}) }

@@ -57,7 +57,7 @@ func (r *run) addDirectory(dir string, options map[string]any, common Resource) 
 		case !isYAML(name) && !strings.HasSuffix(name, ".json"), !r.takes(name, entry.Type()&fs.ModeSymlink != 0, common):
 		case r.result.Files[name].AppliedBy != nil:
 			r.addFile(name, common)
-		case loose && !r.hiddenFromCaller(dir, name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
+		case loose && !r.hiddenFromCaller(name), slices.Contains(r.options.Files, name) && !r.wasAsked(name):
 			r.leaveToCaller(name, common)
 		default:
 			r.addFile(name, common)
@@ -110,9 +110,11 @@ func (r *run) leaveToCaller(name string, common Resource) {
 }
 
 // hiddenFromCaller reports whether a file lies in a folder that a search for manifests leaves out, although Argo CD reads it.
-func (r *run) hiddenFromCaller(dir, name string) bool {
-	for at := path.Dir(name); at != dir && at != "."; at = path.Dir(at) {
-		if strings.HasPrefix(path.Base(at), ".") || IsChart(r.repository.files, at) {
+// That folder may be above the source's own.
+func (r *run) hiddenFromCaller(name string) bool {
+	for at := path.Dir(name); at != "." && !slices.Contains(r.dirs, at); at = path.Dir(at) {
+		isTemplates := path.Base(at) == "templates" && IsChart(r.repository.files, path.Dir(at))
+		if strings.HasPrefix(path.Base(at), ".") || IsChart(r.repository.files, at) || isTemplates {
 			return true
 		}
 	}

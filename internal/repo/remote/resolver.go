@@ -95,12 +95,14 @@ type Resolver struct {
 	Others []Checkout
 	// Git is nil where only work trees can be read.
 	Git Git
-	// Uses returns what the files of Own read from repositories. It is called only if Own has no remote, and may be nil.
+	// Uses returns what the files of Own read from repositories. It is seldom needed, and may be nil.
 	Uses func() []Use
 
 	opened  sync.Map
 	guessed sync.Once
 	mayBe   func(key string) bool
+	listed  sync.Once
+	uses    []Use
 }
 
 // Open returns a revision of a repository. The empty URL is the checkout that is being checked, and the empty ref the default branch.
