@@ -111,10 +111,10 @@ func (a application) unchecked(source argosource.Source, field string) []finding
 	if source.Dir != "" {
 		from = gitChart(source.Tree, source.Err, source.Dir)
 	}
-	const pipe = "pipe its output to portcullis validate -"
+	const accept = `pipe its output to portcullis validate -, and add {code: NotBuilt, key: "*.plugin", reason: REASON} to "ignores" in .portcullis.yaml`
 	switch {
 	case source.Tool == argosource.Plugin:
-		f.Field, f.Message, f.Unchecked, f.Remedy = field+".plugin", "a config management plugin generates its manifests", "plugin source", pipe
+		f.Field, f.Message, f.Unchecked, f.Remedy = field+".plugin", "a config management plugin generates its manifests", "plugin source", accept
 	case source.IsOCI():
 		f.Field, f.Message, f.Unchecked = field+".repoURL", "only charts are read from OCI artifacts", "OCI artifact with manifests"
 	case source.Dir == "" || source.Err == nil && a.hasMark(source.Dir): // The overlays and manifests that it may stand for are checked by themselves.

@@ -90,7 +90,8 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 		used[[2]string{scope, namespace}] = written().Controller(scope, namespace)
 		return used[[2]string{scope, namespace}]
 	}
-	built, err := r.buildOverlays(ctx, paths)
+	kustomize4 := sync.OnceValue(func() bool { return r.hasKustomize4(files()) })
+	built, err := r.buildOverlays(ctx, paths, kustomize4)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +102,7 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 	}
 	for key, controller := range used {
 		if !reflect.DeepEqual(controller, r.controller(key[0], key[1])) {
-			return r.buildOverlays(ctx, paths)
+			return r.buildOverlays(ctx, paths, kustomize4)
 		}
 	}
 	return built, nil

@@ -72,6 +72,25 @@ func (r *Snapshot) argoHelms(files []argoFile) argoHelms {
 	return h
 }
 
+// hasKustomize4 reports whether the declared Argo CD, or else each one that the files install, builds with Kustomize 4.
+func (r *Snapshot) hasKustomize4(files []argoFile) bool {
+	if declared := r.options.ArgoCD.Version; declared != "" {
+		return argoinstall.HasKustomize4(declared)
+	}
+	found := false
+	for _, file := range files {
+		for _, object := range file.objects {
+			if argoinstall.HelmOf(object) == 0 { // It installs none.
+				continue
+			}
+			if found = argoinstall.InstallsKustomize4(object); !found {
+				return false
+			}
+		}
+	}
+	return found
+}
+
 // ComesBefore tells the snapshot which revision it is compared with. If that upgrades one of several installations of Argo CD, each
 // cluster that may run it is taken to have Helm 3 here. It must be called before the snapshot is shared.
 func (r *Snapshot) ComesBefore(next *Snapshot) {

@@ -22,7 +22,7 @@ import (
 
 // buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are directories. Of a path that is a
 // kustomization file, it returns what has its charts.
-func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Result, error) {
+func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, kustomize4 func() bool) (*build.Result, error) {
 	var dirs, single []string
 	for _, p := range paths {
 		name, ok := r.Inside(p)
@@ -39,13 +39,13 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string) (*build.Re
 	built, err := build.Build(ctx, r.Files, dirs, build.Options{
 		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
 		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots, Charts: r.options.charts,
-		Kustomize57: kustomize57,
+		Kustomize57: kustomize57, Kustomize4: kustomize4,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("build the overlays: %w", err)
 	}
 	for _, name := range single {
-		if charted, ok := build.Charted(r.Files, name, build.Options{Kustomize57: kustomize57}); ok && !built.Consumed[name] {
+		if charted, ok := build.Charted(r.Files, name, build.Options{Kustomize57: kustomize57, Kustomize4: kustomize4}); ok && !built.Consumed[name] {
 			built.Resources, built.Consumed[name] = append(built.Resources, charted), true
 		}
 	}

@@ -14,6 +14,8 @@ type Version struct {
 	// Minor is the N of 2.N. Unless Exact is set, the cluster may run any later release.
 	Minor int
 	Exact bool
+	// LikelyBefore is a minor version that the cluster has probably not reached, to judge by the other clusters. It is 0 for none.
+	LikelyBefore int
 	// Gates are the feature gates that the arguments of the controllers set.
 	Gates map[string]bool
 	// OwnNamespaceOnly has the kinds whose controller refuses a source in another namespace.

@@ -6,7 +6,7 @@ import (
 )
 
 // oneForEachLeftover makes one finding of the losses that a folder would have if something applied it. Its reader has to decide only
-// whether that is so.
+// whether that is so, and not even that for an object whose loss is reported for a cluster.
 func oneForEachLeftover(losses []Finding) []Finding {
 	out := make([]Finding, 0, len(losses))
 	first, others := map[string]int{}, map[int][]string{}
@@ -14,6 +14,9 @@ func oneForEachLeftover(losses []Finding) []Finding {
 		d := f.Subject.Deletion()
 		if !f.StaysWarning || d == nil || !d.LeftOver() {
 			out = append(out, f)
+			continue
+		}
+		if slices.ContainsFunc(losses, func(other Finding) bool { return !other.StaysWarning && other.Subject.ID == f.Subject.ID }) {
 			continue
 		}
 		folder := path.Dir(f.At.Position.File)

@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // notForClusters matches the names of files and folders that are kept beside manifests to be copied or applied by hand.
@@ -49,7 +50,7 @@ func unlistedManifests(_ context.Context, c *compare.Comparison) []Finding {
 				Message: fmt.Sprintf("%s is never applied: directory.include of Application %s does not match it", path.Base(name), by.Unstructured().GetName()),
 				Remedy:  "rename the file or widen the pattern, or list it under directory.exclude if it is left out on purpose",
 			}))
-		} else if file, entry := omittedBy(c.Head.Snapshot.Files, name); file != "" {
+		} else if file, entry := omittedBy(c.Head.Snapshot.Files, name, appliedFolder(n)); file != "" {
 			out = append(out, atEdit(n.Entry, compare.EditAt(n.Entry.Document.Position("kind"), false), finding.Fault{
 				Severity: finding.Warning, Code: finding.ManifestNotListed,
 				Message: fmt.Sprintf("%s is never applied: %s does not list it", entry, c.Head.Snapshot.Display(file)),
@@ -123,6 +124,15 @@ func unreadPath(s *compare.Side, n *compare.Node) string {
 	return name
 }
 
+// appliedFolder returns the path of a Flux Kustomization or an Application, and is empty for other objects.
+func appliedFolder(n *compare.Node) string {
+	written := cmp.Or(values.StringAt(n.Object, "spec", "path"), values.StringAt(n.Object, "spec", "source", "path"))
+	if written == "" || !tools.IsOwner(n.Kind) {
+		return ""
+	}
+	return path.Join(".", written)
+}
+
 func kustomizationIn(files fs.FS, dir string) string {
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		if _, err := fs.Stat(files, path.Join(dir, name)); err == nil {
@@ -133,12 +143,13 @@ func kustomizationIn(files fs.FS, dir string) string {
 }
 
 // omittedBy returns the nearest kustomization file above a path, and the entry that it lacks. It must list the like of that entry
-// and must not mention the entry, even in a comment.
-func omittedBy(files fs.FS, name string) (file, entry string) {
+// and must not mention the entry, even in a comment. That of the folder which the manifest itself applies does not count.
+func omittedBy(files fs.FS, name, applied string) (file, entry string) {
 	dir := name
 	for file == "" && dir != "." {
-		dir = path.Dir(dir)
-		file = kustomizationIn(files, dir)
+		if dir = path.Dir(dir); dir != applied {
+			file = kustomizationIn(files, dir)
+		}
 	}
 	text, err := fs.ReadFile(files, file)
 	if entry = strings.TrimPrefix(name, dir+"/"); err != nil || notForClusters.MatchString(entry) {

@@ -26,6 +26,9 @@ func updates(ctx context.Context, c *compare.Comparison) []Finding {
 		if apply.CreateOnly || apply.Recreates || !updatedInPlace(n, synced[n.Owner] != nil) || ch.Before.Deletion() != nil {
 			continue
 		}
+		if n.Kind == "Job.batch" && n.Entry.LeftOver { // It is created by hand for each run.
+			continue
+		}
 		if catalogs[n.Cluster()] == nil {
 			catalogs[n.Cluster()] = catalog(c, n.Cluster())
 		}

@@ -13,7 +13,7 @@ func WithFlux(snapshot *repo.Snapshot, target func(cluster string) lint.Target) 
 		t := target(cluster)
 		found := installations.version(cluster)
 		if t.Flux.Exact || t.Flux.Minor > found.Minor {
-			found.Minor, found.Exact = t.Flux.Minor, t.Flux.Exact
+			found.Minor, found.Exact, found.LikelyBefore = t.Flux.Minor, t.Flux.Exact, 0
 		}
 		t.Flux = found
 		return t
@@ -25,6 +25,8 @@ type fluxInstallations struct {
 	ofCluster map[string]*flux.Evidence
 	// unapplied is from the documents that nothing is known to apply, such as those of a bootstrap script.
 	unapplied flux.Evidence
+	// all is from every document outside the samples.
+	all flux.Evidence
 }
 
 func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
@@ -34,7 +36,10 @@ func fluxInstallationsOf(documents []*repo.Document) *fluxInstallations {
 			f.ofCluster[d.Cluster] = &flux.Evidence{}
 		}
 		f.ofCluster[d.Cluster].Add(d.Object)
-		if d.AppliedBy() == nil && !lint.IsSample(d.File) {
+		if lint.IsSample(d.File) {
+			continue
+		}
+		if f.all.Add(d.Object); d.AppliedBy() == nil {
 			f.unapplied.Add(d.Object)
 		}
 	}
@@ -47,5 +52,8 @@ func (f *fluxInstallations) version(cluster string) flux.Version {
 	}
 	found := f.unapplied.Version()
 	found.OwnNamespaceOnly = nil // The files may be those of another cluster.
+	if others := f.all.Version(); others.Exact && !found.Exact {
+		found.LikelyBefore = others.Minor + 1
+	}
 	return found
 }

@@ -40,6 +40,8 @@ func notServed(o lint.Object, running flux.Version) (objectcheck.Problem, bool) 
 		p.Rule = fmt.Sprintf("%s needs Flux 2.%d for this kind, and the cluster runs %s", o.GetAPIVersion(), life.Added, running)
 	case life.Removed == 0 || running.Before(life.Removed):
 		return p, false
+	case running.LikelyBefore != 0 && running.LikelyBefore <= life.Removed:
+		return p, false
 	default:
 		p.Rule, p.Remedy = fmt.Sprintf("%s was removed in Flux 2.%d", o.GetAPIVersion(), life.Removed), "use "+life.Newest
 		if !running.AtLeast(life.Removed) {

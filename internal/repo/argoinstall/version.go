@@ -3,6 +3,7 @@ package argoinstall
 import (
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/Masterminds/semver/v3"
@@ -18,6 +19,8 @@ const (
 	firstWithHelm4 = "3.5.0-0"
 	// firstWithKustomize58 is the first release of Argo CD that builds with Kustomize 5.8.
 	firstWithKustomize58 = "3.3.0-0"
+	// firstWithKustomize5 is the first release of Argo CD that builds with Kustomize 5.
+	firstWithKustomize5 = "2.7.0-0"
 	// lastChartWithHelm3 is the last version of the chart argo-cd that is known to install an earlier one.
 	lastChartWithHelm3 = "10.1.1"
 
@@ -40,6 +43,29 @@ func IsVersion(text string) bool {
 // HasKustomize57 reports whether a text names a release of Argo CD whose Kustomize is 5.7 or earlier.
 func HasKustomize57(version string) bool {
 	return IsVersion(version) && semver.MustParse(version).LessThan(semver.MustParse(firstWithKustomize58))
+}
+
+// HasKustomize4 reports whether a text names a release of Argo CD whose Kustomize is 4 or earlier.
+func HasKustomize4(version string) bool {
+	return IsVersion(version) && semver.MustParse(version).LessThan(semver.MustParse(firstWithKustomize5))
+}
+
+// InstallsKustomize4 reports whether an object names images or manifests of Argo CD, and only those of such releases.
+func InstallsKustomize4(object map[string]any) bool {
+	var versions []string
+	for _, text := range values.All[string](object, nil) {
+		for _, pattern := range []*regexp.Regexp{image, manifests} {
+			if found := pattern.FindStringSubmatch(text); found != nil {
+				versions = append(versions, strings.Join(found[1:], ""))
+			}
+		}
+	}
+	for _, entry := range values.MapsAt(object, "images") {
+		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
+			versions = append(versions, values.StringAt(entry, "newTag"))
+		}
+	}
+	return len(versions) > 0 && !slices.ContainsFunc(versions, func(version string) bool { return !HasKustomize4(version) })
 }
 
 // Helm is a set of major versions of Helm.

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -188,11 +189,17 @@ func (r *run) addKustomized(dir string, source argosource.Source, common Resourc
 
 // addWithoutPlugin adds the overlay of a plugin source to its cluster. It has no owner, since the Application may apply something else.
 func (r *run) addWithoutPlugin(dir string, common Resource) {
+	b := r.kustomized(dir, func() *folder { return r.folder(dir) })
+	// The plugin may complete the overlay, and the Application says that it is not checked. Charts report a failure themselves.
+	if errors.Is(b.err, errBuild) && !hasCharts(b.folders) {
+		r.consume(b)
+		r.gap(common.BuiltBy)
+		return
+	}
 	if common.Cluster == "" || !r.first(common.Cluster+" "+dir) {
 		return
 	}
 	common.AppliedBy = nil
-	b := r.kustomized(dir, func() *folder { return r.folder(dir) })
 	r.useCharts(b, common)
 	r.addOverlay(b, common, func() Position { return Position{File: r.repository.kustomizationFile(dir), Line: 1} })
 }

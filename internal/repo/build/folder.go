@@ -104,6 +104,8 @@ type planner struct {
 	// charts and kustomize57 are those of the Options.
 	charts      []*Chart
 	kustomize57 bool
+	// kustomize4 is that of the Options, and nil where Flux may build.
+	kustomize4 func() bool
 	// lock guards all of it once the builds are done and positions are asked for.
 	lock sync.Mutex
 }
@@ -136,11 +138,11 @@ func (p *planner) read(f *folder) error {
 	if err != nil {
 		return fmt.Errorf("%w: %s cannot be read", errInvalid, f.file)
 	}
-	if err := f.kustomization.Unmarshal(data); err != nil {
+	w := &rewriter{planner: p, folder: f, root: &origin{place: source.place(), at: roots[0], value: roots[0]}}
+	if err := f.kustomization.Unmarshal(data); err != nil && !w.readAsKustomize4(data) {
 		return fmt.Errorf("%s: %w", f.file, err)
 	}
 	f.reads = append(f.reads, f.file)
-	w := &rewriter{planner: p, folder: f, root: &origin{place: source.place(), at: roots[0], value: roots[0]}}
 	return w.rewrite()
 }
 

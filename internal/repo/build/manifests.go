@@ -42,6 +42,8 @@ type Options struct {
 	// Kustomize57 builds charts as Kustomize does before 5.8: the namespace of an overlay replaces that of their objects, and does
 	// not reach Helm.
 	Kustomize57 bool
+	// Kustomize4 reports whether Argo CD builds with Kustomize 4. It may be nil, and is only asked for a file that needs that version.
+	Kustomize4 func() bool
 	// FormerRoots read their folders whatever those hold.
 	FormerRoots []*Resource
 	// Cache may be nil.

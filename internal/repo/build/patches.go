@@ -1,6 +1,7 @@
 package build
 
 import (
+	"encoding/json"
 	"path"
 	"slices"
 	"strings"
@@ -13,22 +14,46 @@ import (
 // from printing that they are deprecated.
 func (w *rewriter) patches() {
 	k := &w.folder.kustomization
-	old, patches, json := k.PatchesStrategicMerge, k.Patches, k.PatchesJson6902 //nolint:staticcheck // many repositories have them
-	k.Patches, k.PatchesStrategicMerge, k.PatchesJson6902 = nil, nil, nil       //nolint:staticcheck // as above
-	w.folder.reordered = len(old)+len(json) > 0
+	old, patches, ofJSON := k.PatchesStrategicMerge, k.Patches, k.PatchesJson6902 //nolint:staticcheck // many repositories have them
+	k.Patches, k.PatchesStrategicMerge, k.PatchesJson6902 = nil, nil, nil         //nolint:staticcheck // as above
+	w.folder.reordered = len(old)+len(ofJSON) > 0
+	oldField := "patchesStrategicMerge"
+	if w.plainPatches {
+		oldField = "patches"
+	}
 	for i, entry := range old {
 		patch := types.Patch{Patch: string(entry)}
 		if full, ok := resolve(w.folder.dir, string(entry)); ok && w.repository.isFile(full) || isYAML(string(entry)) && !strings.Contains(string(entry), ": ") {
 			patch = types.Patch{Path: string(entry)}
 		}
-		w.patch(patch, "patchesStrategicMerge", index(i))
+		w.patch(patch, oldField, index(i))
 	}
 	for i, patch := range patches {
 		w.patch(patch, "patches", index(i), "patch")
 	}
-	for i, patch := range json {
+	for i, patch := range ofJSON {
 		w.patch(patch, "patchesJson6902", index(i), "patch")
 	}
+}
+
+// readAsKustomize4 reads a kustomization whose patches are plain texts, which Kustomize 4 takes for patchesStrategicMerge. It is false
+// for any other.
+func (w *rewriter) readAsKustomize4(data []byte) bool {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(data, &fields) != nil || fields["patches"] == nil || fields["patchesStrategicMerge"] != nil {
+		return false
+	}
+	fields["patchesStrategicMerge"] = fields["patches"]
+	delete(fields, "patches")
+	var k types.Kustomization
+	if renamed, err := json.Marshal(fields); err != nil || k.Unmarshal(renamed) != nil {
+		return false
+	}
+	w.folder.kustomization, w.plainPatches = k, true
+	if w.kustomize4 == nil || !w.kustomize4() {
+		w.problem("Kustomize 5 refuses plain file names under patches; rename the field to patchesStrategicMerge", "patches")
+	}
+	return true
 }
 
 func (w *rewriter) patch(patch types.Patch, field ...string) {

@@ -20,6 +20,8 @@ type rewriter struct {
 	root *origin
 	// edits replace root while the settings of a controller are added.
 	edits *resourceOrigins
+	// plainPatches says that the entries of patchesStrategicMerge are written under patches.
+	plainPatches bool
 }
 
 func (w *rewriter) rewrite() error {

@@ -80,7 +80,7 @@ func newRun(files fs.FS, options Options) *run {
 		planner: planner{
 			repository: &repository{files: &mounts{own: files, resolver: options.Repositories}, fetch: options.Fetch, known: map[string]*file{}, cache: options.Cache},
 			folders:    map[string]*folder{}, generated: map[location]*folder{}, ignores: map[location]*remote.Ignore{},
-			charts: options.Charts, kustomize57: options.Kustomize57,
+			charts: options.Charts, kustomize57: options.Kustomize57, kustomize4: options.Kustomize4,
 		},
 		options: options, builds: map[string]kustomized{}, inFile: map[string][]*start{}, ignored: map[string]bool{},
 		objects: &objects{
@@ -148,6 +148,9 @@ func (r *run) discover(ctx context.Context, dirs []string) error {
 		if err := r.find(ctx, dir); err != nil {
 			return err
 		}
+	}
+	if len(r.fluxFiles) > 0 {
+		r.kustomize4 = nil
 	}
 	for _, name := range r.fluxFiles {
 		if r.leavesOut(name, remote.Filter{}) {
