@@ -127,7 +127,7 @@ func templatedLayouts() map[string]templated {
 
 // withSet returns the files of a layout with its ApplicationSet, in a style that the seed chooses.
 func (l templated) withSet(seed int) Files {
-	random := rand.New(rand.NewPCG(uint64(seed), 0)) //nolint:gosec // a seed must repeat a run
+	random := rand.New(rand.NewPCG(uint64(seed), 0))
 	destination := []string{"name: '{{name}}'", "server: '{{server}}'"}[random.IntN(2)]
 	generator := []string{"clusters: {selector: {matchLabels: {fleet: shops}}}", "clusters: {selector: {matchExpressions: [{key: zone, operator: Exists}]}}"}[random.IntN(2)]
 	spec := "  generators: [{" + generator + "}]\n  template:\n    metadata: {name: '{{name}}-shop'}\n" +

@@ -7,7 +7,7 @@ import (
 )
 
 func TestWhatComesFromOutsideTheFilesIsNoMistake(t *testing.T) {
-	release := changes.Flux("", "valuesFrom: [{kind: Secret, name: db-pguser-web, valuesKey: password, targetPath: password}]")
+	release := changes.Flux("{{ if .Values.password }}{{ end }}", "valuesFrom: [{kind: Secret, name: db-pguser-web, valuesKey: password, targetPath: password}]")
 	database := func(name string) changes.Files {
 		return release.With(changes.Files{"apps/db.yaml": changes.Object("postgres-operator.crunchydata.com/v1beta1", "PostgresCluster", name+", namespace: web", "")})
 	}

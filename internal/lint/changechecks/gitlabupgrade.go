@@ -24,7 +24,7 @@ func gitLabUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
 		if u := c.Upgrades[r]; u != nil && r.GitOps != nil {
-			out = append(out, gitLabUpgrade(c, u)...)
+			out = append(out, gitLabUpgrade(u)...)
 		}
 	}
 	return out
@@ -32,7 +32,7 @@ func gitLabUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 
 // gitLabUpgrade checks a release of the GitLab chart, or of a chart that wraps it, for a downgrade of GitLab and for a
 // skipped required stop. The chart checks the stop itself, but in a hook, after the change is merged.
-func gitLabUpgrade(c *compare.Comparison, u *compare.Upgrade) (out []Finding) {
+func gitLabUpgrade(u *compare.Upgrade) (out []Finding) {
 	from, wrapped := gitLabChart(u.Before)
 	to, _ := gitLabChart(u.After)
 	if from == "" || to == "" {

@@ -11,11 +11,10 @@ import (
 	"strings"
 	"sync"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxHistory is how many commits before the base are tried.
@@ -89,11 +88,11 @@ func (h *history) unbumpedEdits(ctx context.Context, folder string) []compare.Co
 
 // chartVersion is empty for a Chart.yaml that cannot be read.
 func chartVersion(text []byte) string {
-	var metadata struct {
-		Version string `json:"version"`
+	metadata, _ := values.Decode(text)
+	if metadata["version"] == nil {
+		return ""
 	}
-	_ = yaml.Unmarshal(text, &metadata)
-	return metadata.Version
+	return fmt.Sprint(metadata["version"]) // 1.0 is a number.
 }
 
 func (h *history) close() (err error) {

@@ -47,16 +47,17 @@ func (r *run) fail(b kustomized, common Resource, at Position) {
 		stop.certain = stop.certain && absent == "" && !f.reordered && len(f.problems) == 0
 	}
 	isReported := false
-	if where, reason := r.malformed(b); reason != "" {
+	switch where, reason := r.malformed(b); {
+	case reason != "":
 		at, stop.reason, stop.certain = where, reason, isRefused // No part that is left out can cure the file.
 		stop.ofEnvFile = false
-	} else if absent != "" {
+	case absent != "":
 		stop.reason += fmt.Sprintf("; it may need %s, which the build leaves out", absent)
 		root := b.folders[0]
 		at, common.BuiltBy, stop.cause = Position{File: cmp.Or(root.file, at.File), Line: 1}, root.dir, causeIncomplete
-	} else if hasCharts(b.folders) && errors.Is(b.err, errBuild) {
+	case hasCharts(b.folders) && errors.Is(b.err, errBuild):
 		isReported = true // Its charts go through the same build.
-	} else if errors.Is(b.err, errBuild) {
+	case errors.Is(b.err, errBuild):
 		if patch, found := r.repository.cache.failedPatch(b.folders, b.err); found && patch.at().File != "" {
 			at = patch.at()
 		}

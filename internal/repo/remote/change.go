@@ -66,7 +66,7 @@ func filesBelow(files fs.FS, dir string) []string {
 		case name != dir && strings.HasPrefix(entry.Name(), "."):
 			return fs.SkipDir
 		}
-		return nil
+		return nil //nolint:nilerr // what cannot be listed has no files here
 	})
 	return names
 }
