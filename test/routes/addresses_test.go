@@ -87,6 +87,7 @@ func TestWhatThePublishedChartLeavesOutIsWarnedOf(t *testing.T) {
 		policy    = `{apiVersion: gateway.envoyproxy.io/v1alpha1, kind: SecurityPolicy, metadata: {name: own, namespace: prod}}`
 		issuer    = `chart: {values: {global: {ingress: {enabled: true, class: nginx, annotations: {cert-manager.io/cluster-issuer: acme}}}}}`
 		secrets   = `chart: {values: {gitlab: {webservice: {ingress: {tls: {secretName: web}}}, kas: {ingress: {tls: {secretName: agents}}}}}}`
+		withTLS   = `chart: {values: {global: {ingress: {tls: {enabled: true}}}}}`
 		registry  = `chart: {values: {registry: {enabled: true, storage: {secret: images}}}}`
 		ownWeb    = `{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: own, namespace: prod}, spec: {defaultBackend: {service: {name: gitlab-webservice-default}}}}`
 	)
@@ -95,12 +96,13 @@ func TestWhatThePublishedChartLeavesOutIsWarnedOf(t *testing.T) {
 		"an allow-list":                 {parts: []string{gateway, allowList}, want: []string{"warning NotProvided spec.chart.values.gatewayApiResources.envoy.securityPolicySpec"}},
 		"the user has created it":       {parts: []string{gateway, allowList}, beside: []string{policy}},
 		"one Secret for two issuances":  {parts: []string{issuer, exposed}, want: []string{"warning NotProvided spec.chart.values.global.ingress.enabled"}},
-		"a Secret for each":             {parts: []string{issuer, exposed, secrets}},
+		"a Secret for each":             {parts: []string{issuer, exposed, secrets, withTLS}},
+		"a CA that nothing generates":   {parts: []string{issuer, exposed, secrets}, want: []string{"warning NotProvided spec"}},
 		"a registry beside a web route": {parts: []string{registry, exposed}, beside: []string{ownWeb}, want: []string{"warning NoRoute spec.chart.values.registry.enabled"}},
 	} {
 		found := review(t, asWebhook(r, beside(t, c.beside...)), nil, core(t, "10.3.0", append(c.parts, backups)...))
 		if diff := cmp.Diff(c.want, verdict(found.Verdict.Faults)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", name, diff)
+			t.Errorf("%s (-want +got):\n%s%v", name, diff, found.Verdict.Faults)
 		}
 	}
 }

@@ -256,7 +256,7 @@ func TestARenamedGitalyIsOneErrorWithOneAcceptance(t *testing.T) {
 }
 
 func TestTheChartValuesThatARefusalNamesWork(t *testing.T) {
-	next := core(t, "10.3.0", backups, ingress, chartValues("global: {psql: {port: 6432}, redis: {host: cache, auth: {enabled: false}}}"))
+	next := core(t, "10.3.0", backups, ingress, exposed, chartValues("global: {psql: {port: 6432}, redis: {host: cache, auth: {enabled: false}}}"))
 	unstructured.RemoveNestedField(next.Object, "spec", "redis")
 	found := review(t, reviewerOf(t, published(t)), nil, next)
 	places := found.Plan.Bindings().Places

@@ -59,7 +59,8 @@ func (p *Plan) ingressCertificateFault(c servedCertificate, shared bool, chosen 
 			"name your certificate in gitlab.gitlab-pages.ingress.tls.secretName"), true
 	case shared && selfSigned && (annotations["cert-manager.io/issuer"] != nil || annotations["cert-manager.io/cluster-issuer"] != nil):
 		return p.gap(finding.NotProvided, "shared certificate", routing, "several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate",
-			"give each Ingress its own Secret in gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName and registry.ingress.tls.secretName"), true
+			"give each Ingress its own Secret in gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName and registry.ingress.tls.secretName, "+
+				"and set global.ingress.tls.enabled: true"), true // Without that, the pods mount a self-signed CA that is no longer generated.
 	case !selfSigned || isIssued(c.by) || generates == false || p.turnsOff("global.ingress.configureCertmanager", chosen):
 		return finding.Fault{}, false
 	}
