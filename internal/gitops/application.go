@@ -117,7 +117,9 @@ func (a application) unchecked(source argosource.Source, field string) []finding
 		f.Field, f.Message, f.Unchecked, f.Remedy = field+".plugin", "a config management plugin generates its manifests", "plugin source", accept
 	case source.IsOCI():
 		f.Field, f.Message, f.Unchecked = field+".repoURL", "only charts are read from OCI artifacts", "OCI artifact with manifests"
-	case source.Dir == "" || source.Err == nil && a.hasMark(source.Dir): // The overlays and manifests that it may stand for are checked by themselves.
+	case source.Dir == "":
+		return nil
+	case source.Err == nil && a.hasMark(source.Dir): // The overlays and manifests that it may stand for are checked by themselves.
 		return nil
 	case from.Unresolved != "":
 		f.Message, f.Unchecked, f.Remedy = from.Unresolved, cmp.Or(from.Cause, remote.Cause), from.Remedy

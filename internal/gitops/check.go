@@ -124,7 +124,10 @@ func (r Release) judge(ctx context.Context, req Request, release chartcheck.Rele
 	// What the templates make of a replaced map or an absent value is told with it.
 	found = slices.DeleteFunc(found, func(f finding.Fault) bool {
 		isAssumed := len(out.standIns) > 0 && f.NeedsMoreValues()
-		return (f.Code == finding.TableReplaced || isAssumed) && slices.ContainsFunc(out.faults, func(s finding.Fault) bool { return s.Field == f.Field })
+		if f.Code != finding.TableReplaced && !isAssumed {
+			return false
+		}
+		return slices.ContainsFunc(out.faults, func(s finding.Fault) bool { return s.Field == f.Field })
 	})
 	out.faults = append(found, out.faults...)
 	return out, nil

@@ -212,7 +212,7 @@ func (r Release) fillRequired(ctx context.Context, req Request, failed attempt, 
 	return failed, err
 }
 
-// unsetValue returns a value that a failed render names, and that neither the release nor the chart sets. It is nil if there is none.
+// unsetValue returns a value that a failed render names, and that neither the release nor the chart sets. It returns nil otherwise.
 func (r Release) unsetValue(req Request, failed attempt) values.Path {
 	var named []values.Path
 	for _, f := range failed.faults {

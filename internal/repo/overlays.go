@@ -77,7 +77,7 @@ func (r *Snapshot) MayBeGenerated(file string) bool {
 // NotIncludedBy returns an Application whose directory.include leaves out a file of its folder, or nil.
 func (r *Snapshot) NotIncludedBy(name string) *build.Resource { return r.built.NotIncluded[name] }
 
-// UnreadBy returns an Application that would read a file with directory.recurse, and its folder. It is nil if there is none.
+// UnreadBy returns an Application that would read a file with directory.recurse, and its folder. It returns nil otherwise.
 func (r *Snapshot) UnreadBy(name string) (application *build.Resource, dir string) {
 	return r.built.UnreadBy(name)
 }

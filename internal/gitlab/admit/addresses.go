@@ -25,9 +25,11 @@ func checkAddresses(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	// The reconciler goes on warning of a gap until it is closed.
 	warning := apimeta.FindStatusCondition(s.core().Status.Conditions, v2alpha1.ConditionConfigWarning)
 	return slices.DeleteFunc(found, func(f finding.Fault) bool {
-		warnedBefore := warning != nil && (warning.Reason == string(f.Code) || warning.Reason == v2alpha1.ConditionConfigWarning)
-		if s.request.Baseline != nil && warnedBefore {
-			return false
+		if s.request.Baseline != nil && warning != nil {
+			warnedOfThis, warnedOfSeveral := warning.Reason == string(f.Code), warning.Reason == v2alpha1.ConditionConfigWarning
+			if warnedOfThis || warnedOfSeveral {
+				return false
+			}
 		}
 		return slices.ContainsFunc(had, func(old finding.Fault) bool { return old.Code == f.Code && old.Value == f.Value })
 	}), nil

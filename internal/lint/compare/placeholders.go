@@ -27,7 +27,8 @@ func (s *Side) markPlaceholders() []*Node {
 			if n.Counterpart == nil && before == nil {
 				before, after = new(set.Expansion()), new(set.Counterpart.Expansion())
 			}
-			if uncompared := n.Counterpart != nil || n.markStillGenerated(*before, *after); uncompared && first == nil {
+			uncompared := n.Counterpart != nil || n.markStillGenerated(*before, *after)
+			if uncompared && first == nil {
 				first = n
 			}
 		}

@@ -167,7 +167,12 @@ func (n *Node) otherApplier() *Node {
 }
 
 // IsRoot reports whether no other resource of the repository applies a resource.
-func (n *Node) IsRoot() bool { return !n.Implied && (n.Owner == nil || n.Owner.renderedSelf() == n) }
+func (n *Node) IsRoot() bool {
+	if n.Implied {
+		return false
+	}
+	return n.Owner == nil || n.Owner.renderedSelf() == n
+}
 
 // Source returns the resource that spec.sourceRef of a Kustomization names, or nil.
 func (n *Node) Source() *Node { return n.source("sourceRef") }

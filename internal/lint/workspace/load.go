@@ -144,7 +144,8 @@ func (w *Workspace) repositories(location repo.Location) *remote.Resolver {
 	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_REF_NAME", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "CI_COMMIT_BRANCH", "CI_DEFAULT_BRANCH", "PORTCULLIS_BRANCH"} {
 		if branch, set := w.Lookup(name); set {
 			out.Own.Branches = append(out.Own.Branches, queuedFor(branch))
-			if isOwnBranch := name == "GITHUB_REF_NAME" || name == "CI_COMMIT_BRANCH"; !isOwnBranch && branch != "" {
+			isOwnBranch := name == "GITHUB_REF_NAME" || name == "CI_COMMIT_BRANCH"
+			if !isOwnBranch && branch != "" {
 				out.Own.Targets = append(out.Own.Targets, branch)
 			}
 		}

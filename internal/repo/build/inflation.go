@@ -25,7 +25,7 @@ type Inflation struct {
 	// Separate says that the build has several charts that cannot change each other. Apply then builds each by itself, so that an edit
 	// of one does not repeat the checks of all, and only BuildWhole tells whether Kustomize accepts them together.
 	Separate bool
-	// Incomplete says that the build lacks a part, so that an error of Apply is not certain.
+	// Incomplete says that a part of the build is missing, so that an error of Apply is not certain.
 	Incomplete bool
 	// IsDeferred says that the caller only collects the charts, for Options.Charts.
 	IsDeferred bool
@@ -57,7 +57,7 @@ type ChartError struct {
 	Elsewhere bool
 	// Patch names the patch that fails, for PositionOfPatch. It is empty if none is to blame.
 	Patch string
-	// Incomplete says that the build lacks a part.
+	// Incomplete says that a part of the build is missing.
 	Incomplete bool
 }
 
