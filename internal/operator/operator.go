@@ -83,6 +83,8 @@ type Options struct {
 	Harbor HarborOptions
 	// InTest says that the manager is part of a test program, which it cannot start again to render and which may run several managers.
 	InTest bool
+	// WrapManager, if set, returns the manager that the controllers are added to. Tests turn off the periodic reconcile with it.
+	WrapManager func(manager.Manager) manager.Manager
 	// Now is the clock of everything in the manager.
 	Now func() time.Time
 }
@@ -148,6 +150,9 @@ func Run(ctx context.Context, config *rest.Config, options Options) error {
 	mgr, err := ctrl.NewManager(config, managerOptions(scheme, options, gate, bridge.cached()))
 	if err != nil {
 		return fmt.Errorf("build the manager: %w", err)
+	}
+	if options.WrapManager != nil {
+		mgr = options.WrapManager(mgr)
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return fmt.Errorf("add the health check: %w", err)

@@ -15,10 +15,8 @@ import (
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/operator"
+	"github.com/portcullis-operator/portcullis/test/polling"
 )
-
-// beforePoll tells a watch from the periodic reconcile after 30 seconds, which the assembled operator cannot turn off.
-const beforePoll = 20 * time.Second
 
 var _ = Describe("The operator as it is put together", func() {
 	It("makes the Secrets of a GitLabSecrets and sees a deleted one, whatever labels it had", func(ctx context.Context) {
@@ -30,6 +28,7 @@ var _ = Describe("The operator as it is put together", func() {
 			ended <- operator.Run(running, server.Config, operator.Options{
 				Bridge: true, Charts: fstest.MapFS{}, Namespaces: []string{i.namespace}, Concurrency: 1, Namespace: i.namespace,
 				HealthAddress: "0", MetricsAddress: "0", Now: time.Now, RenderCommand: []string{os.Args[0], "-test.run=^$"},
+				WrapManager: polling.Disable,
 			})
 		}()
 		DeferCleanup(func() {
@@ -39,7 +38,7 @@ var _ = Describe("The operator as it is put together", func() {
 		i.becomes(ctx, name, metav1.ConditionTrue, v2alpha1.ReasonSecretsReady)
 		for _, secret := range []string{"token", "found"} {
 			i.remove(ctx, secret)
-			Eventually(func() *corev1.Secret { return i.secret(ctx, secret) }, beforePoll, 50*time.Millisecond).ShouldNot(BeNil())
+			Eventually(func() *corev1.Secret { return i.secret(ctx, secret) }, woken, 50*time.Millisecond).ShouldNot(BeNil())
 		}
 	})
 })

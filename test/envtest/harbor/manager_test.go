@@ -19,6 +19,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/fakeharbor"
 	"github.com/portcullis-operator/portcullis/internal/testing/servers"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
+	"github.com/portcullis-operator/portcullis/test/polling"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -59,7 +60,7 @@ func TestAManagerTakesUpDefinitionsThatComeLater(t *testing.T) {
 	g.Eventually(reason).WithTimeout(time.Minute).Should(Equal(v1alpha1.ReasonDependencyNotReady), "it uses the one connection, whose Secret is missing")
 
 	g.Expect(s.Live.Patch(ctx, company, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"credentials":{"passwordSecretRef":{"name":"harbor"}}}}`)))).To(Succeed())
-	g.Eventually(reason).WithTimeout(20*time.Second).Should(Equal(v1alpha1.ReasonReconciled), "a change of the connection wakes it before its next look")
+	g.Eventually(reason).WithTimeout(time.Minute).Should(Equal(v1alpha1.ReasonReconciled), "a change of the connection wakes it")
 
 	followsChanges(t, s, harbor, project)
 
@@ -88,7 +89,7 @@ func manage(t *testing.T, s *world.Server) {
 			Harbor: manager.HarborOptions{
 				Connection: "company", CreationPolicy: v1alpha1.CreationCreate, RequestTimeout: time.Minute, Jitter: func() float64 { return 0 },
 			},
-			Now: time.Now,
+			Now: time.Now, WrapManager: polling.Disable,
 		})
 	}()
 	t.Cleanup(func() {

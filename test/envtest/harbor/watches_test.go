@@ -15,7 +15,7 @@ import (
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-// followsChanges checks the watches of a running manager at default settings, where no interval would wake a resource in time.
+// followsChanges checks the watches of a running manager whose periodic reconcile is off.
 func followsChanges(t *testing.T, s *world.Server, harbor *fakeharbor.Harbor, project *v1alpha1.Project) {
 	t.Helper()
 	g, ctx := NewWithT(t), t.Context()

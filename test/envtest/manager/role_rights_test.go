@@ -4,7 +4,6 @@ package manager_test
 
 import (
 	"context"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -19,13 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/expect"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
-
-// atOnce is how soon a watch must have had its effect: before the 30 seconds after which a resource is looked at anyway.
-const atOnce = 20 * time.Second
 
 // unhindered ends a wait once something was forbidden: there is nothing to wait for.
 func unhindered() {
@@ -139,7 +136,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		before := core(ctx).Status.EffectiveValuesDigest
 		more.StringData = map[string]string{"values.yaml": "gitlab: {gitlab-shell: {enabled: false}}\n"}
 		Expect(live.Update(ctx, more)).To(Succeed())
-		Eventually(func() string { return core(ctx).Status.EffectiveValuesDigest }, atOnce, poll).ShouldNot(Equal(before))
+		Eventually(func() string { return core(ctx).Status.EffectiveValuesDigest }, patience, poll).ShouldNot(Equal(before))
 		readies(ctx, newCore())
 		Eventually(countEvents(ctx, v2alpha1.KindGitLabCore, v2alpha1.EventPruned), patience, poll).ShouldNot(BeZero())
 		err := live.Get(ctx, named(shell), &appsv1.Deployment{})
@@ -147,7 +144,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 
 		versions.Data["chart"] = "10.4.1"
 		Expect(live.Update(ctx, versions)).To(Succeed())
-		Eventually(core, atOnce, poll).WithArguments(ctx).Should(
+		Eventually(core, patience, poll).WithArguments(ctx).Should(
 			expect.HaveCondition(v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonDowngradeRefused))
 		Eventually(countEvents(ctx, v2alpha1.KindGitLabCore, v2alpha1.EventDowngradeRefused), patience, poll).Should(Equal(1))
 		versions, more = sources()
@@ -164,10 +161,28 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 	It("puts back at once what somebody deletes, and tells of it", func(ctx context.Context) {
 		d := &appsv1.Deployment{ObjectMeta: meta(shell)}
 		Expect(live.Delete(ctx, d)).To(Succeed())
-		Eventually(reads(ctx, d), atOnce, poll).Should(Succeed())
+		Eventually(reads(ctx, d), patience, poll).Should(Succeed())
 		Eventually(countEvents(ctx, v2alpha1.KindGitLabCore, v2alpha1.EventDriftCorrected), patience, poll).ShouldNot(BeZero())
 		readies(ctx, newCore())
 	})
+
+	DescribeTable("is woken by a change by hand, and undoes it", func(ctx context.Context, change func(*appsv1.Deployment)) {
+		applied := &appsv1.Deployment{}
+		Expect(live.Get(ctx, named(shell), applied)).To(Succeed())
+		changed := applied.DeepCopy()
+		change(changed)
+		Expect(live.Patch(ctx, changed, client.MergeFrom(applied))).To(Succeed())
+		Eventually(func(g Gomega) {
+			d := &appsv1.Deployment{}
+			g.Expect(live.Get(ctx, named(shell), d)).To(Succeed())
+			g.Expect(d.Labels).To(Equal(applied.Labels))
+			g.Expect(d.Spec.Template).To(Equal(applied.Spec.Template))
+		}, patience, poll).Should(Succeed())
+		readies(ctx, newCore())
+	},
+		Entry("another image", func(d *appsv1.Deployment) { d.Spec.Template.Spec.Containers[0].Image = "edited.example.com/by:hand" }),
+		Entry("no label of the release", func(d *appsv1.Deployment) { delete(d.Labels, object.LabelReleaseName) }),
+	)
 
 	It("brings up a Siphon and an Orbit, with the tables of the one and the connection of the other", func(ctx context.Context) {
 		s, o := newSiphon(), newOrbit()

@@ -15,7 +15,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/portcullis-operator/portcullis/internal/operator"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
+	"github.com/portcullis-operator/portcullis/test/polling"
 )
 
 const (
@@ -32,7 +34,7 @@ func TestRole(t *testing.T) {
 	if !world.InOwnProcess(t) {
 		return
 	}
-	installed := world.Install(t, world.StandIns(t), nil)
+	installed := world.Install(t, world.StandIns(t), func(o *operator.Options) { o.WrapManager = polling.Disable })
 	live, denied = installed.Live, installed.Denied
 	BeforeSuite(func(ctx SpecContext) {
 		Expect(live.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: place}})).To(Succeed())
