@@ -59,7 +59,15 @@ func (r *Releases) Reviewer(c client.Client) *admit.Reviewer {
 
 // Engine performs plans through the given client, with a memory of its own: that of a manager that has just started.
 func (r *Releases) Engine(c client.Client, manager string, recorder events.EventRecorder) *release.Engine {
-	return &release.Engine{Client: c, Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: c, Events: recorder}
+	return &release.Engine{Client: c, Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: recorder}
+}
+
+// filledCache reads from the API server in place of a cache that is filled. Such a cache answers at once, so the caller's time limit
+// never ends a read. On a busy machine it would end a request, and the reconciler would apply everything again.
+type filledCache struct{ client.Reader }
+
+func (c filledCache) Get(ctx context.Context, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+	return c.Reader.Get(context.WithoutCancel(ctx), key, o, options...)
 }
 
 // Facts are what webhooks know of the cluster, read through the given reader. What the server serves is read again after so long.
