@@ -15,7 +15,8 @@ newest() {
   "$work/retrieve-charts" -versions "$work/old" -newest-patches | tail -n +2
 }
 
-# The first line is the default of other scripts, and no part of a release.
+# The first line is the default of other scripts. It has no pin, and follows the pinned chart to its newest patch.
+default=$(head -n1 CHART_VERSIONS | newest)
 tail -n +2 CHART_VERSIONS | newest >"$work/current"
 if (($# > 0)); then
   # Besides the new line: the charts that have a pin, which an add-on builds on, and the patches that took the place of one.
@@ -28,7 +29,7 @@ fi
 bash scripts/check_bundle.sh "$work/charts"
 
 # A second pin of one version must agree with the first, which the list checks when it is read.
-{ head -n1 CHART_VERSIONS && cat "$work/current" && { grep -vxFf "$work/current" "$work/pins" || true; }; } >"$work/pinned"
+{ echo "$default" && cat "$work/current" && { grep -vxFf "$work/current" "$work/pins" || true; }; } >"$work/pinned"
 "$work/retrieve-charts" -versions "$work/pinned" -pinned -to "$work/charts"
 cp "$work/pinned" CHART_VERSIONS
 echo "== added to CHART_VERSIONS"
