@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 module=$(go list -m)
 
-# readers_of NAME prints the packages whose tests have a path with that file or folder of the repository's root.
+# readers_of NAME prints the packages whose tests have a path with that file or folder, named from the repository's root.
 readers_of() {
   { git grep -lF -e "/$1" -e "\"$1" -- '*_test.go' ':!*/testdata/*' || true; } | sed "s|/[^/]*\$||; s|^|test $module/|"
 }
@@ -23,6 +23,8 @@ changed_packages() {
       readers_of "${file%%/*}"
       continue
     fi
+    # Tests also read the files of a package that they do not import, such as the pages in docs.
+    [[ $file == *.go || $file == */testdata/* ]] || readers_of "$folder"
     case $file in
     test/cluster/* | test/releases/*) echo "module ./$(cut -d/ -f1,2 <<<"$file")" ;;
     *_test.go | */testdata/*) echo "test $module/$folder" ;;

@@ -19,6 +19,11 @@ func TestQuickSelectsThePackagesThatAChangeCanBreak(t *testing.T) {
 			selected:    []string{"./internal/lint/compare", "./internal/cli", "./test/changes", "./test/cases"},
 			notSelected: []string{"./internal/values", "./internal/harbor/plan"},
 		},
+		"docs/operator/configure.md": {
+			selected:    []string{"./docs", "./cmd/manager", "./test/manual", "./test/monitoring"},
+			notSelected: []string{"./internal/memo"},
+		},
+		"test/applicationsets/cases/a/b":    {selected: []string{"./internal/repo/applicationset"}, notSelected: []string{"./internal/cli"}},
 		"internal/values/any_test.go":       {selected: []string{"./internal/values"}, notSelected: []string{"./internal/cli", "./test/cases"}},
 		"internal/render/testdata/a/b.yaml": {selected: []string{"./internal/render"}, notSelected: []string{"./internal/cli"}},
 		"examples/gitlab.yaml":              {selected: []string{"./test/manual", "./test/envtest/manager"}, notSelected: []string{"./internal/memo"}},
