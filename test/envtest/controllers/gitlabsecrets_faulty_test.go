@@ -184,7 +184,7 @@ func (r *record) judge(ctx context.Context, p *play) {
 			if before != nil && !p.theirs[secret.ResourceVersion] {
 				Expect(replaced(before, secret)).To(BeEmpty(), "interleaving %d, Secret %s", p.seed, secret.Name)
 			}
-		case <-time.After(20 * time.Second):
+		case <-time.After(woken):
 			Fail("the watch does not come to the end of the play")
 		}
 	}

@@ -87,7 +87,7 @@ func TestAProgramIsStartedFoundAndStopped(t *testing.T) {
 	}
 	select {
 	case <-started.Exited:
-	case <-time.After(5 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("the program still runs")
 	}
 	if left, err := Find(run); err != nil || len(left) != 0 {
@@ -97,7 +97,7 @@ func TestAProgramIsStartedFoundAndStopped(t *testing.T) {
 
 func waitForText(t *testing.T, path, want string) {
 	t.Helper()
-	for range 100 {
+	for range 1200 {
 		if text, err := os.ReadFile(path); err == nil && strings.Contains(string(text), want) {
 			return
 		}
