@@ -83,6 +83,9 @@ unit() {
 untagged() {
   echo "== the programs without the GitLab kinds"
   bash "$record" untagged -tags bridge -run "$untagged_test" ./cmd/portcullis
+  bash "$record" stubs -run TestBuildWithoutTheGitLabKindsRefusesThem ./internal/cli
+  # This compiles the other tests without the tag, as a plain go test ./... does, and links none of them.
+  go list -test -export ./... >/dev/null
 }
 
 quick() {
@@ -149,6 +152,12 @@ slow() {
   with_api_server slow "${suites[@]}" -run '^Test(GitLabCore|Tenants|AnotherModuleUsesTheWebhooks|Harbor|Controllers)$' -ginkgo.label-filter=slow
 }
 
+# kwok has a module of its own, which is compiled for nothing else.
+kwok_stages() {
+  echo "== the stages of simulated pods"
+  cd test/cluster/kwok && bash "$record" kwok ./...
+}
+
 core() { bash scripts/e2e.sh core demo; }
 flux() { bash scripts/e2e.sh flux; }
 e2e() { bash scripts/e2e.sh; }
@@ -170,13 +179,17 @@ race() {
   [[ -z ${ALL_TRIALS:-} ]] || with_race test -timeout 60m ./internal/lint/... ./test/changes
 }
 
+summary() {
+  echo "== tests that were skipped or failed, and why"
+  bash "$record" summary || true
+}
+
 # recorded COMMAND ... runs stages on newly built programs, and then names the tests that were skipped or failed.
 recorded() {
   rm -rf "$results" && mkdir -p "$results"
   programs
   "$@"
-  echo "== tests that were skipped or failed, and why"
-  bash "$record" summary || true
+  summary
 }
 
 # left_out WHAT COMMAND prints one line of the list that a run ends with.
@@ -210,13 +223,18 @@ case ${1:-} in
 all)
   unset KUBEBUILDER_ASSETS
   export TEST_CLUSTER_PINNED=1
-  recorded run unit envtest untagged e2e demo race
+  recorded run unit envtest untagged kwok_stages e2e demo race
   echo "== left out"
   ((EUID == 0)) && unshare --mount true 2>/dev/null || left_out "the operator's pods from the release image" "the same command as root"
   left_to_you
   ;;
 unit | envtest | slow) recorded run "$1" ;;
-core | flux | e2e | demo | race | untagged) run "$1" ;;
+core | flux | e2e | demo)
+  rm -rf "$results"
+  run "$1"
+  summary
+  ;;
+race | untagged) run "$1" ;;
 quick)
   quick "${@:2}"
   exit

@@ -56,12 +56,6 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// answer is what one run gave.
-type answer struct {
-	stdout, stderr string
-	code           int
-}
-
 func runIn(t *testing.T, dir, shelf string, args []string) answer {
 	t.Helper()
 	var stdout, stderr bytes.Buffer

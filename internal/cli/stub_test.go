@@ -21,7 +21,7 @@ func TestBuildWithoutTheGitLabKindsRefusesThem(t *testing.T) {
 		code := cli.Run(t.Context(), cli.Env{
 			Name: "portcullis", Stdout: &stdout, Stderr: &stderr,
 			Stdin: strings.NewReader("apiVersion: apps.gitlab.com/v2alpha1\nkind: " + kind + "\nmetadata:\n  name: gitlab\n"),
-			DirFS: os.DirFS,
+			DirFS: os.DirFS, Lookup: func(string) (string, bool) { return "", false },
 		}, strings.Fields(args))
 		if code != cli.ExitFaults {
 			t.Errorf("%s exits with %d, want %d", args, code, cli.ExitFaults)

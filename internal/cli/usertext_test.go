@@ -45,6 +45,12 @@ func userTextRepository() tree {
 	return files
 }
 
+// answer is what one run gave.
+type answer struct {
+	stdout, stderr string
+	code           int
+}
+
 func (files tree) run(t *testing.T, line string) answer {
 	t.Helper()
 	var stdout, stderr bytes.Buffer

@@ -39,21 +39,17 @@ func TestManager(t *testing.T) {
 var cluster client.Client
 
 var _ = BeforeSuite(func(ctx context.Context) {
-	config, err := ctrl.GetConfig()
-	if err != nil {
-		Skip("kubectl points at no cluster: " + err.Error())
-	}
 	if os.Getenv("MANAGER") == "" || os.Getenv("HELM_CHARTS") == "" {
 		Skip("MANAGER names the manager's binary and HELM_CHARTS the charts (task test:e2e)")
 	}
+	config, err := ctrl.GetConfig()
+	Expect(err).NotTo(HaveOccurred(), "kubectl points at no cluster")
 	scheme := runtime.NewScheme()
 	Expect(clientgoscheme.AddToScheme(scheme)).To(Succeed())
 	Expect(v2alpha1.AddToScheme(scheme)).To(Succeed())
 	cluster, err = client.New(config, client.Options{Scheme: scheme})
 	Expect(err).NotTo(HaveOccurred())
-	if err := cluster.List(ctx, &v2alpha1.GitLabCoreList{}); err != nil {
-		Skip("the definitions are not installed (task install_v2alpha1_crds): " + err.Error())
-	}
+	Expect(cluster.List(ctx, &v2alpha1.GitLabCoreList{})).To(Succeed(), "the definitions are not installed (task install_v2alpha1_crds)")
 })
 
 // manager starts the manager without webhooks, and with settings over those of the environment. It is killed, not asked to stop.

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/portcullis-operator/portcullis/internal/gitlab/secretgen/recipe"
+	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 )
 
 // program finds a program the values are checked with. Without it the test is skipped by the program's name; where CI is
@@ -74,8 +75,8 @@ func TestOpenSSLAcceptsAnRSAKey(t *testing.T) {
 }
 
 func TestOpenSSLAcceptsTheLargestRSAKey(t *testing.T) {
-	if testing.Short() || os.Getenv("SLOW_TESTS") == "" {
-		t.Skip("SLOW_TESTS is not set; a key of 8192 bits takes a minute or two")
+	if !spec.AllTrials() {
+		t.Skip("ALL_TRIALS is not set; a key of 8192 bits takes a minute or two")
 	}
 	program(t, "openssl")
 	checkKey(t, must(recipe.RSAKey(rand.Reader, 8192))(t), 8192)
