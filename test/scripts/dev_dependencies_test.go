@@ -39,13 +39,17 @@ done
 echo "$*" >>"$PLAYED/calls"
 `
 
+// defaultChart has a stand-in, which the first line of the real CHART_VERSIONS need not have.
+const defaultChart = "10.3.0"
+
 // setup runs the script in a copy of the checkout and returns what kubectl was given, and the file that was written.
 func setup(t *testing.T) (played, written string) {
 	t.Helper()
 	checkout, played := t.TempDir(), t.TempDir()
-	for _, file := range []string{"scripts/dev_dependencies.sh", "scripts/dev_dependencies.yaml", "CHART_VERSIONS"} {
+	for _, file := range []string{"scripts/dev_dependencies.sh", "scripts/dev_dependencies.yaml"} {
 		write(t, filepath.Join(checkout, file), testfile.Text(t, filepath.Join(root, file)))
 	}
+	write(t, filepath.Join(checkout, "CHART_VERSIONS"), defaultChart+"\n")
 	write(t, filepath.Join(played, "kubectl"), kubectl)
 	script := exec.CommandContext(t.Context(), "bash", filepath.Join(checkout, "scripts/dev_dependencies.sh"), "setup")
 	script.Env = append(os.Environ(), "PATH="+played+":"+os.Getenv("PATH"), "PLAYED="+played)
@@ -75,8 +79,7 @@ func TestTheResourceOfTheDevelopmentServersIsValid(t *testing.T) {
 	played, written := setup(t)
 	nameCertificate(t, written)
 	shelf := t.TempDir()
-	version, _, _ := strings.Cut(testfile.Text(t, root+"/CHART_VERSIONS"), "\n")
-	if err := charts.GitLab().WriteArchives(shelf, version); err != nil {
+	if err := charts.GitLab().WriteArchives(shelf, defaultChart); err != nil {
 		t.Fatal(err)
 	}
 	var stdout, stderr bytes.Buffer

@@ -4,6 +4,7 @@ package manager_test
 
 import (
 	"context"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -16,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -29,6 +31,30 @@ func unhindered() {
 	if asked := denied.All(); len(asked) > 0 {
 		StopTrying("the manager asked for what it may not").Attach("asked", asked).Now()
 	}
+}
+
+// awaitIdle waits until no reconcile has run for a second, so that only a watch can start the next one.
+func awaitIdle() {
+	GinkgoHelper()
+	before := -1.0
+	Eventually(func() bool {
+		families, err := metrics.Registry.Gather()
+		Expect(err).NotTo(HaveOccurred())
+		var running, ended float64
+		for _, family := range families {
+			for _, m := range family.GetMetric() {
+				switch family.GetName() {
+				case "controller_runtime_active_workers":
+					running += m.GetGauge().GetValue()
+				case "controller_runtime_reconcile_total":
+					ended += m.GetCounter().GetValue()
+				}
+			}
+		}
+		idle := running == 0 && ended == before
+		before = ended
+		return idle
+	}, patience, time.Second).Should(BeTrue())
 }
 
 // played plays the controllers of Jobs and workloads once.
@@ -131,7 +157,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		goes(ctx, o)
 	})
 
-	It("hears at once of a change of the values and of the version, and prunes", func(ctx context.Context) {
+	It("hears of a change of the values and of the version, and prunes", func(ctx context.Context) {
 		versions, more := sources()
 		before := core(ctx).Status.EffectiveValuesDigest
 		more.StringData = map[string]string{"values.yaml": "gitlab: {gitlab-shell: {enabled: false}}\n"}
@@ -158,8 +184,9 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		readies(ctx, newCore())
 	})
 
-	It("puts back at once what somebody deletes, and tells of it", func(ctx context.Context) {
+	It("puts back what somebody deletes, and tells of it", func(ctx context.Context) {
 		d := &appsv1.Deployment{ObjectMeta: meta(shell)}
+		awaitIdle()
 		Expect(live.Delete(ctx, d)).To(Succeed())
 		Eventually(reads(ctx, d), patience, poll).Should(Succeed())
 		Eventually(countEvents(ctx, v2alpha1.KindGitLabCore, v2alpha1.EventDriftCorrected), patience, poll).ShouldNot(BeZero())
@@ -167,6 +194,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 	})
 
 	DescribeTable("is woken by a change by hand, and undoes it", func(ctx context.Context, change func(*appsv1.Deployment)) {
+		awaitIdle()
 		applied := &appsv1.Deployment{}
 		Expect(live.Get(ctx, named(shell), applied)).To(Succeed())
 		changed := applied.DeepCopy()
