@@ -45,10 +45,13 @@ func (o *options) addClusterFlags(cmd *cobra.Command) {
 // outputFormats is the annotation of --output that lists the formats of a command.
 const outputFormats = "formats"
 
-func (o *options) addOutputFlag(cmd *cobra.Command, formats ...string) {
-	cmd.Flags().StringVarP(&o.output, "output", "o", o.output, "`FORMAT` of the output: "+joinWords(formats))
+func (c *command) addOutputFlag(cmd *cobra.Command, formats ...string) {
+	cmd.Flags().StringVarP(&c.output, "output", "o", c.output, "`FORMAT` of the output: "+joinWords(formats))
 	_ = cmd.Flags().SetAnnotation("output", outputFormats, formats)
-	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp))
+	// Cobra keeps a flag with a completion in a global map, and with it all that the run has read. Only a shell's request needs one.
+	if slices.Contains(c.args, cobra.ShellCompRequestCmd) || slices.Contains(c.args, cobra.ShellCompNoDescRequestCmd) {
+		_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp))
+	}
 }
 
 // joinWords lists alternatives: text, json or sarif.
