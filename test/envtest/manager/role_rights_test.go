@@ -51,7 +51,7 @@ func awaitIdle() {
 				}
 			}
 		}
-		idle := running == 0 && ended == before
+		idle := running == 0 && ended > 0 && ended == before
 		before = ended
 		return idle
 	}, patience, time.Second).Should(BeTrue())
@@ -161,6 +161,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		versions, more := sources()
 		before := core(ctx).Status.EffectiveValuesDigest
 		more.StringData = map[string]string{"values.yaml": "gitlab: {gitlab-shell: {enabled: false}}\n"}
+		awaitIdle()
 		Expect(live.Update(ctx, more)).To(Succeed())
 		Eventually(func() string { return core(ctx).Status.EffectiveValuesDigest }, patience, poll).ShouldNot(Equal(before))
 		readies(ctx, newCore())
@@ -169,6 +170,7 @@ var _ = Describe("The manager with the rights of config/rbac and no others", Ord
 		Expect(apierrors.IsNotFound(err)).To(BeTrue(), "%v", err)
 
 		versions.Data["chart"] = "10.4.1"
+		awaitIdle()
 		Expect(live.Update(ctx, versions)).To(Succeed())
 		Eventually(core, patience, poll).WithArguments(ctx).Should(
 			expect.HaveCondition(v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonDowngradeRefused))
