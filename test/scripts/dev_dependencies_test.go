@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/Masterminds/semver/v3"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -39,8 +40,16 @@ done
 echo "$*" >>"$PLAYED/calls"
 `
 
-// defaultChart has a stand-in, which the first line of the real CHART_VERSIONS need not have.
-const defaultChart = "10.3.0"
+// defaultChart returns the first line of CHART_VERSIONS at patch 0, because later patches have no stand-in.
+func defaultChart(t *testing.T) string {
+	t.Helper()
+	line, _, _ := strings.Cut(testfile.Text(t, root+"/CHART_VERSIONS"), "\n")
+	version, err := semver.StrictNewVersion(line)
+	if err != nil {
+		t.Fatalf("the first line of CHART_VERSIONS: %v", err)
+	}
+	return semver.New(version.Major(), version.Minor(), 0, "", "").String()
+}
 
 // setup runs the script in a copy of the checkout and returns what kubectl was given, and the file that was written.
 func setup(t *testing.T) (played, written string) {
@@ -49,7 +58,7 @@ func setup(t *testing.T) (played, written string) {
 	for _, file := range []string{"scripts/dev_dependencies.sh", "scripts/dev_dependencies.yaml"} {
 		write(t, filepath.Join(checkout, file), testfile.Text(t, filepath.Join(root, file)))
 	}
-	write(t, filepath.Join(checkout, "CHART_VERSIONS"), defaultChart+"\n")
+	write(t, filepath.Join(checkout, "CHART_VERSIONS"), defaultChart(t)+"\n")
 	write(t, filepath.Join(played, "kubectl"), kubectl)
 	script := exec.CommandContext(t.Context(), "bash", filepath.Join(checkout, "scripts/dev_dependencies.sh"), "setup")
 	script.Env = append(os.Environ(), "PATH="+played+":"+os.Getenv("PATH"), "PLAYED="+played)
@@ -79,7 +88,7 @@ func TestTheResourceOfTheDevelopmentServersIsValid(t *testing.T) {
 	played, written := setup(t)
 	nameCertificate(t, written)
 	shelf := t.TempDir()
-	if err := charts.GitLab().WriteArchives(shelf, defaultChart); err != nil {
+	if err := charts.GitLab().WriteArchives(shelf, defaultChart(t)); err != nil {
 		t.Fatal(err)
 	}
 	var stdout, stderr bytes.Buffer
