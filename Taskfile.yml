@@ -89,7 +89,7 @@ tasks:
     cmd: '{{.GINKGO}} --tags bridge {{.TEST_PKGS}}'
 
   e2e-tests:
-    desc: End-to-end specs of TEST_PKGS against the cluster kubectl points at. They skip without the CRDs.
+    desc: End-to-end specs of TEST_PKGS against the cluster kubectl points at. Without the CRDs they skip, but test/e2e fails if MANAGER and HELM_CHARTS are set.
     cmd: '{{.GINKGO}} --tags bridge,e2e --timeout 30m {{.TEST_PKGS}}'
 
   check:
