@@ -5,7 +5,7 @@ repo_url: https://github.com/portcullis-operator/portcullis
 edit_uri: edit/main/docs/
 site_dir: .cache/site
 strict: true
-hooks: [scripts/site_links.py, scripts/site_lists.py]
+hooks: [scripts/site_callouts.py, scripts/site_links.py, scripts/site_lists.py]
 
 validation:
   omitted_files: warn
