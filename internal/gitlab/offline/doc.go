@@ -1,3 +1,3 @@
 // Package offline runs the admission logic of the GitLab kinds over files, and plans Secrets and upgrades from them.
-// It needs the build tag bridge.
+// It also turns a Helm release into a GitLabCore. It needs the build tag bridge.
 package offline

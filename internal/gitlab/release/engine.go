@@ -1,8 +1,8 @@
-// Package release performs plans: it runs the hooks, applies what was rendered, prunes what no longer is, judges the
-// workloads, and knows when there is nothing to do.
+// Package release carries out the plan of a GitLabCore, Siphon or Orbit: it runs the hooks, applies and prunes objects, and checks
+// the workloads. It also adopts Helm releases, corrects drift, restarts pods after a Secret changes, and finalizes a release.
 //
-// It puts the effects of the floors below together for any chart-backed kind and knows none of
-// them. Each stage returns its value and an outcome, so that a reconciler is a straight list of stages.
+// Package decision says when hooks, drift correction and restarts are due. Each stage returns its value and an outcome, so that a
+// reconciler is a straight list of stages.
 package release
 
 import (

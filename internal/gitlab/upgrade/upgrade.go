@@ -2,8 +2,8 @@
 // are, and what its objects look like in each.
 //
 // The old pods serve while the migrations run that the new ones need; the new ones start although the rest is left; then
-// the rest runs, and the pods start once more, now with the check of the database schema. What the cluster is asked and told is up to the
-// reconciler.
+// the rest runs, and the pods start once more, now with the check of the database schema. The package also builds the Jobs of the
+// preflight and the backup, and parses their reports. Package decision says when each step runs.
 package upgrade
 
 import (

@@ -1,6 +1,6 @@
 // Package version turns spec.version into the chart version a resource converges to.
 //
-// It knows the union and how a referenced value reads; where the value comes from is the caller's fact.
+// It also computes the upgrade path and the maintenance window, and parses the version record. The caller reads the cluster.
 package version
 
 import (

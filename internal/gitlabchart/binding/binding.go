@@ -1,4 +1,4 @@
-// Package binding finds what ties a GitLab instance to its stored data, and says what a change of it would lose.
+// Package binding finds what ties a GitLab instance to its stored data, what a change of it would lose, and what its pods need.
 //
 // It reads rendered objects, not values, so that every way of writing a value counts and a rewrite that renders the same does not.
 package binding

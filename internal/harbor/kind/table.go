@@ -1,7 +1,7 @@
-// Package kind has one file for each kind of Harbor resource: an adapter, which speaks with Harbor about one sort of object, and its row in
-// the table.
+// Package kind has an adapter for each kind of Harbor resource, which maps its spec to Harbor's API, and the table of those kinds.
+// The files of a kind begin with its name: retention_*.go also forecast and limit the deletions of a retention run.
 //
-// A file uses packages lifecycle and harborclient, and nothing of another kind's file but its types.
+// Package lifecycle decides when an adapter creates, adopts, updates or deletes an object.
 package kind
 
 import (

@@ -1,5 +1,5 @@
-// Package rules checks resources of the Harbor kinds at every door: against their definition, and by the few rules that a definition cannot
-// say.
+// Package rules checks resources of the Harbor kinds for the webhook, the reconcilers and the command: against their CRD, for values that
+// Harbor refuses or misreads, and for changes that delete objects or artifacts.
 //
 // What depends on the state of a Harbor is left to the conditions.
 package rules
