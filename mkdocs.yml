@@ -36,9 +36,7 @@ markdown_extensions:
   - tables
   - toc: {permalink: true}
   - pymdownx.highlight: {pygments_lang_class: true}
-  - pymdownx.superfences:
-      custom_fences:
-        - {name: mermaid, class: mermaid, format: !!python/name:pymdownx.superfences.fence_code_format ""}
+  - pymdownx.superfences
 
 nav:
   - Start:

@@ -80,3 +80,20 @@ func TestEveryPageIsInTheNavigation(t *testing.T) {
 		}
 	}
 }
+
+// GitHub prints MkDocs' admonitions and indented call-outs raw, and the site would download a script to draw Mermaid.
+func TestPagesRenderOnGitHubAndWithoutANetwork(t *testing.T) {
+	unportable := regexp.MustCompile("(?m)^(?: *!!! | +> \\[!| *```mermaid).*")
+	err := filepath.WalkDir(".", func(page string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(page) != ".md" {
+			return err
+		}
+		for _, line := range unportable.FindAllString(testfile.Text(t, page), -1) {
+			t.Errorf("%s has %q; write a call-out as \"> [!NOTE]\" outside any list, and a diagram as an SVG file", page, line)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+}
