@@ -59,6 +59,7 @@ nav:
   - GitLab:
       - gitlab/run.md
       - gitlab/verify.md
+      - gitlab/configure.md
       - gitlab/data.md
       - gitlab/status.md
       - gitlab/upgrade.md

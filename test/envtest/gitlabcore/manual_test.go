@@ -82,7 +82,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 	It("finds no command that no test runs", func() {
 		elsewhere := map[string]string{
 			"run.md": "test/install", "bundled.md": "test/install", "verify.md": "test/install", "from-helm.md": "test/e2e", "addons.md": "test/e2e",
-			"back-to-helm.md": "test/e2e",
+			"back-to-helm.md": "test/e2e", "configure.md": "test/manual",
 		}
 		specs := testfile.Text(GinkgoTB(), "manual_test.go") + testfile.Text(GinkgoTB(), "manual_keys_test.go")
 		pages, err := filepath.Glob("../../../docs/gitlab/*.md")
