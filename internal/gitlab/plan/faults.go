@@ -32,6 +32,9 @@ func shadowFaults(effective values.Effective) []finding.Fault {
 	out := make([]finding.Fault, 0, len(shadows))
 	for _, s := range shadows {
 		problem, remedy := s.Explain()
+		if s.Kind == values.OverrideReplaced && s.Path.Within(values.Path{"gitlab-runner"}) {
+			remedy += ", and install the Runner from its own chart (docs/gitlab/configure.md#add-a-runner)"
+		}
 		out = append(out, chartcheck.Fault(finding.Warning, shadowCode(s.Kind), "", problem).Advise(remedy).At(s.Origin()))
 	}
 	return out
