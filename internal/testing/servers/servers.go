@@ -60,14 +60,15 @@ func StartPostgreSQL(tb testing.TB, major, port int) *PostgreSQL {
 	return s
 }
 
-// StartEmptyPostgreSQL starts a server that has only the superuser postgres, and no database of GitLab.
-func StartEmptyPostgreSQL(tb testing.TB, major, port int) *PostgreSQL {
+// StartManagedPostgreSQL starts a server as providers do: it has no database of GitLab, and its administrator postgres is no superuser.
+// Each setting is NAME=VALUE. Exec acts as the provider.
+func StartManagedPostgreSQL(tb testing.TB, major, port int, settings ...string) *PostgreSQL {
 	tb.Helper()
-	return startPostgreSQL(tb, major, port, "postgres", "SELECT 1")
+	return startPostgreSQL(tb, major, port, "provider", "CREATE ROLE postgres LOGIN CREATEDB CREATEROLE NOSUPERUSER PASSWORD '"+Password+"'", settings...)
 }
 
 // startPostgreSQL returns once a first statement has succeeded.
-func startPostgreSQL(tb testing.TB, major, port int, superuser, first string) *PostgreSQL {
+func startPostgreSQL(tb testing.TB, major, port int, superuser, first string, settings ...string) *PostgreSQL {
 	tb.Helper()
 	s := &PostgreSQL{Port: port, tb: tb, bin: programs(major), superuser: superuser}
 	dir, err := os.MkdirTemp("", "postgresql") // Another user cannot enter the directory of a test.
@@ -88,7 +89,11 @@ func startPostgreSQL(tb testing.TB, major, port int, superuser, first string) *P
 	if out, err := command("initdb", "--no-sync", "--no-locale", "--auth=scram-sha-256", "--username="+superuser, "--pwfile=password").CombinedOutput(); err != nil {
 		tb.Fatalf("initdb: %v\n%s", err, out)
 	}
-	s.Stop = serve(tb, command("postgres", "-F", "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "", "-c", "shared_buffers=16MB"), func() bool {
+	args := []string{"-F", "-h", "127.0.0.1", "-p", strconv.Itoa(port), "-k", "", "-c", "shared_buffers=16MB"}
+	for _, setting := range settings {
+		args = append(args, "-c", setting)
+	}
+	s.Stop = serve(tb, command("postgres", args...), func() bool {
 		return s.psql("postgres", first).Run() == nil
 	})
 	return s

@@ -31,7 +31,7 @@ import (
 var pageBlock = regexp.MustCompile("(?s)(?:Save this as `([^`]+)`(?:[^`]|`[^`]+`[^`])*?)?\n```(sh|yaml|ini)\n(.*?)```")
 
 // TestCreateAnInstanceWorksAsWritten runs the commands of that section against PostgreSQL, Redis, an API server and the built manager.
-// Played are the object storage, helm pull, and the controllers of workloads and Jobs.
+// Played are the object storage, helm show, and the controllers of workloads and Jobs.
 func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 	if _, err := exec.LookPath("s3cmd"); err != nil || servers.Missing() != "" {
 		t.Skip("needs s3cmd, Redis and PostgreSQL: ", err, servers.Missing())
@@ -41,7 +41,6 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 	server := world.Start(t, world.Own(t), world.Routing(t))
 	archives := build.Archives(t, charts.GitLab(), "10.3.0")
 	server.RunProgram(t, program.Manager(t), archives)
-	must(t, os.CopyFS(filepath.Join(dir, "repository"), archives))
 	var buckets sync.Map
 	storage := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPut {
@@ -49,19 +48,25 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 		}
 	}))
 	defer storage.Close()
-	postgresql := servers.StartEmptyPostgreSQL(t, 17, servers.FreePort(t))
+	_, section, _ := strings.Cut(testfile.Text(t, "../../../docs/gitlab/run.md"), "\n## Create an instance\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	_, settings, _ := strings.Cut(section, "```properties\n")
+	settings, _, _ = strings.Cut(settings, "```")
+	postgresql := servers.StartManagedPostgreSQL(t, 17, servers.FreePort(t), strings.Fields(strings.ReplaceAll(settings, " = ", "="))...)
 	local := strings.NewReplacer(
 		"-h postgresql.example.com", "-h 127.0.0.1 -p "+strconv.Itoa(postgresql.Port),
 		"-h redis.example.com", "-h 127.0.0.1 -p "+strconv.Itoa(servers.StartRedis(t)),
 		"host_base = s3.example.com", "use_https = False\nhost_base = "+storage.Listener.Addr().String(),
 		"host_bucket = s3.example.com", "host_bucket = "+storage.Listener.Addr().String(),
+		// Only the stand-in has this Role. test/pods requires that the published chart renders none for the example.
+		"        toolbox:\n", "        webservice: {rbac: {create: false}}\n        toolbox:\n",
 	)
 	run := func(script string) (string, error) {
-		const prelude = `helm() { cp "repository/gitlab-${*: -1}.tgz" .; }; portcullis() { "$PORTCULLIS" "$@"; }` + "\n"
+		const prelude = `helm() { echo "version: 10.3.0"; }` + "\n"
 		cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", prelude+local.Replace(script))
 		cmd.Dir, cmd.Env = dir, []string{
 			"PATH=" + strings.Join([]string{os.Getenv("KUBEBUILDER_ASSETS"), os.Getenv("POSTGRESQL_17"), os.Getenv("PATH")}, ":"), "HOME=" + dir,
-			"KUBECONFIG=" + server.Kubeconfig(t), "PORTCULLIS=" + program.Command(t), "PGPASSWORD=" + servers.Password,
+			"KUBECONFIG=" + server.Kubeconfig(t), "PGPASSWORD=" + servers.Password,
 			"POSTGRESQL_PASSWORD=another " + servers.Password, "REDIS_PASSWORD=" + servers.Password, "SMTP_PASSWORD=" + servers.Password,
 		}
 		out, err := cmd.CombinedOutput()
@@ -75,8 +80,6 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 	example.SetNamespace("default")
 	g.Eventually(func() error { return server.Live.Create(ctx, example.DeepCopy(), client.DryRunAll) }, patience, poll).Should(Succeed())
 
-	_, section, _ := strings.Cut(testfile.Text(t, "../../../docs/gitlab/run.md"), "\n## Create an instance\n")
-	section, _, _ = strings.Cut(section, "\n## ")
 	var transcript strings.Builder
 	for _, block := range pageBlock.FindAllStringSubmatch(section, -1) {
 		file, language, content := block[1], block[2], block[3]
@@ -87,6 +90,20 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 		}
 		if strings.Contains(content, "--for=condition=Ready") {
 			playControllers(t, server)
+		}
+		if strings.Contains(content, "CREATE USER") {
+			out, err := run(content) // The page says that it can be run again.
+			g.Expect(err).NotTo(HaveOccurred(), out)
+		}
+		if strings.Contains(content, "EXISTS amcheck") {
+			out, _ := run(content)
+			g.Expect(out).To(ContainSubstring("permission denied"))
+			postgresql.Exec("ALTER ROLE postgres SUPERUSER") // In place of the provider's role, which plain PostgreSQL lacks.
+		}
+		if strings.Contains(content, "current_setting") {
+			untuned := servers.StartPostgreSQL(t, 16, servers.FreePort(t))
+			out, err := run("POSTGRESQL_PASSWORD=$PGPASSWORD\n" + strings.Replace(content, "postgresql.example.com", "127.0.0.1 -p "+strconv.Itoa(untuned.Port), 1))
+			g.Expect(out, err).To(And(ContainSubstring("|f"), Not(ContainSubstring("|t"))))
 		}
 		out, err := run(content)
 		g.Expect(err).NotTo(HaveOccurred(), "%s\n%s", content, out)
@@ -99,7 +116,7 @@ func TestCreateAnInstanceWorksAsWritten(t *testing.T) {
 			g.Expect(transcript.String()).To(ContainSubstring(start))
 		}
 	}
-	g.Expect(strings.Count(transcript.String(), "Warning: ")).To(Equal(1), transcript.String())
+	g.Expect(transcript.String()).NotTo(ContainSubstring("Warning: "))
 	out, err = run(`kubectl -n gitlab get gitlabcore gitlab -o jsonpath='{range .status.conditions[*]}{.type}={.status} {end}'`)
 	g.Expect(out, err).To(And(ContainSubstring("ReferencesResolved=True"), Not(ContainSubstring("Warning"))))
 	for _, named := range regexp.MustCompile(`[bB]ucket: ([\w-]+)`).FindAllStringSubmatch(section, -1) {
