@@ -55,7 +55,12 @@ const (
 	ArgoCD    Applier = "Argo CD"
 	Kustomize Applier = "Kustomize"
 	Helm      Applier = "Helm"
+	// HelmCommand is a "helm upgrade" whose arguments are all known.
+	HelmCommand Applier = "helm upgrade"
 )
+
+// RunsHelm reports whether the applier installs and upgrades a Helm release, with Helm's hooks, lookups and release Secret.
+func (a Applier) RunsHelm() bool { return a == Flux || a == HelmCommand }
 
 // Fields are where faults stand that no single value is behind.
 type Fields struct {

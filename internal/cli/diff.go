@@ -8,6 +8,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/diffreport"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
 func (c *command) diffCommand() *cobra.Command {
@@ -30,20 +31,20 @@ func (c *command) diffCommand() *cobra.Command {
 		if len(paths) == 0 {
 			paths = []string{"."}
 		}
-		return c.diff(ctx, paths, *exitCode)
+		return c.diff(ctx, c.work.Paths(paths), *exitCode)
 	})
 	return cmd
 }
 
-func (c *command) diff(ctx context.Context, paths []string, exitCode bool) (int, error) {
+func (c *command) diff(ctx context.Context, subject workspace.Subject, exitCode bool) (int, error) {
 	if err := c.checkMaxBytes(); err != nil {
 		return 0, err
 	}
-	result, found, err := c.work.Review(ctx, paths)
+	result, found, err := subject.Review(ctx)
 	if err != nil {
 		return 0, err
 	}
-	options, err := c.reportOptions(ctx, paths)
+	options, err := c.reportOptions(ctx, subject)
 	if err == nil {
 		err = c.writeReports(result, found, options)
 	}

@@ -32,6 +32,8 @@ type Env struct {
 	Root func(dir string) (fs.FS, error)
 	// Puller returns what downloads charts; it is nil in a program that has no network.
 	Puller func(PullOptions) replay.Puller
+	// Helm returns what downloads for the helm commands; it is nil in a program that has no network.
+	Helm func(context.Context, HelmDownload) workspace.HelmClient
 	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
 	Clones func(ctx context.Context, pull, plainHTTP bool) remote.Git
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work; nil without Git.

@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/diffreport"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
 // diffPrefix marks the formats of --report that are those of the diff command.
@@ -50,32 +51,32 @@ func (c *command) checkMaxBytes() error {
 	return nil
 }
 
-// findings checks the paths, and describes the change if a report needs that.
-func (c *command) findings(ctx context.Context, paths []string) (*lint.Result, *compare.Diff, error) {
+// findings checks the subject, and describes the change if a report needs that.
+func (c *command) findings(ctx context.Context, subject workspace.Subject) (*lint.Result, *compare.Diff, error) {
 	for _, r := range c.reports {
 		if _, err := fs.Stat(c.DirFS(filepath.Dir(r.name)), filepath.Base(r.name)); err == nil {
 			return nil, nil, fmt.Errorf("--report: %q already exists", r.name)
 		}
 	}
 	if !slices.ContainsFunc(c.reports, reportFile.isDiff) {
-		result, err := c.work.Validate(ctx, paths)
+		result, err := subject.Validate(ctx)
 		return result, nil, err
 	}
-	if c.Base == "" {
+	if !subject.HasBase() {
 		return nil, nil, errors.New("--report: the formats of a diff need --base")
 	}
 	if err := c.checkMaxBytes(); err != nil {
 		return nil, nil, err
 	}
-	return c.work.Review(ctx, paths)
+	return subject.Review(ctx)
 }
 
-// reportOptions checks the paths once more without the base if a format must list the old findings too.
-func (c *command) reportOptions(ctx context.Context, paths []string) (options report.Options, err error) {
+// reportOptions checks the subject once more without the base if a format must list the old findings too.
+func (c *command) reportOptions(ctx context.Context, subject workspace.Subject) (options report.Options, err error) {
 	options = report.Options{FailOnWarning: c.failOnWarning, Version: c.Build.Version}
 	needs := func(r reportFile) bool { return report.NeedsOldFindings(r.format) }
-	if c.Base != "" && (report.NeedsOldFindings(c.output) || slices.ContainsFunc(c.reports, needs)) {
-		options.WithoutBase, err = c.work.WithoutBase(ctx, paths)
+	if subject.HasBase() && (report.NeedsOldFindings(c.output) || slices.ContainsFunc(c.reports, needs)) {
+		options.WithoutBase, err = subject.WithoutBase(ctx)
 	}
 	return options, err
 }

@@ -68,7 +68,7 @@ func (c *command) root() *cobra.Command {
 		Use:         "portcullis",
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: c.Name},
 		Short:       "Check Helm releases without a cluster",
-		Long: "Check the Helm releases in a Flux, Argo CD or Kustomize repository, without a cluster.\nAlso checks GitLab and Harbor resources, and shows the status of running GitLab instances.\n\n" +
+		Long: "Check a Helm release, or all those in a Flux, Argo CD or Kustomize repository, without a cluster.\nAlso checks GitLab and Harbor resources, and shows the status of running GitLab instances.\n\n" +
 			"Exit codes: 0 no errors, 1 at least one error, 2 the command failed or something was not checked.",
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -83,14 +83,28 @@ func (c *command) root() *cobra.Command {
 	root.PersistentFlags().StringVar(&c.ConfigFile, "config", "", "configuration `FILE` (default: the nearest .portcullis.yaml in the repository)")
 	root.SetOut(c.Stdout)
 	root.SetErr(c.Stderr)
-	root.AddCommand(c.validateCommand(), c.diffCommand(), c.buildCommand(), c.imagesCommand(), c.valuesCommand(), c.renderCommand(),
+	addTask(root, "Check a release, a repository or a change:",
+		c.group("helm", "Check a plain Helm release, with the arguments of helm upgrade", c.helmValidateCommand(), c.helmDiffCommand()),
+		c.validateCommand(), c.diffCommand(), c.explainCommand())
+	addTask(root, "Print what a repository deploys:", c.buildCommand(), c.imagesCommand(), c.valuesCommand(), c.renderCommand())
+	addTask(root, "Run GitLab and Harbor with the operator:", c.statusCommand(),
 		c.group("secrets", "Plan the Secrets that a GitLabSecrets declares", c.secretsPlanCommand()),
 		c.group("upgrade", "Plan the upgrade of a GitLabCore", c.upgradePlanCommand()),
-		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()),
 		c.group("plan", "Show what the operator would do in a running system", c.planHarborCommand()),
-		c.group("import", "Write resources for an existing installation", c.importHarborCommand(), c.importGitLabCommand()),
-		c.statusCommand(), c.initCommand(), c.explainCommand(), c.schemaCommand(), c.versionCommand())
+		c.group("import", "Write resources for an existing installation", c.importHarborCommand(), c.importGitLabCommand()))
+	addTask(root, "Set up the checks:", c.initCommand(), c.schemaCommand(),
+		c.group("policy", "Test the policies of a cluster", c.policyTestCommand()))
+	root.AddCommand(c.versionCommand())
 	return root
+}
+
+// addTask adds commands that the help lists under one title.
+func addTask(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, cmd := range commands {
+		cmd.GroupID = title
+	}
+	root.AddCommand(commands...)
 }
 
 // group returns a command that only has others below it.

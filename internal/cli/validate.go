@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
 )
 
 func (c *command) validateCommand() *cobra.Command {
@@ -40,22 +41,22 @@ func (c *command) validateCommand() *cobra.Command {
 // validate prints the findings of every resource in the given paths.
 func (c *command) validate(ctx context.Context, paths []string) (int, error) {
 	c.work.AllWarnings = c.AllWarnings || c.failOnWarning // A warning that fails the run is never left out.
-	run := func(out io.Writer) (int, error) { return c.printFindings(ctx, paths, out) }
+	run := func(out io.Writer) (int, error) { return c.printFindings(ctx, c.work.Paths(paths), out) }
 	if readsStdin := slices.ContainsFunc(c.args, func(arg string) bool { return strings.HasSuffix(arg, "-") }); readsStdin || len(c.reports) > 0 {
 		return run(c.Stdout)
 	}
 	return c.work.Replay(ctx, fmt.Appendf(nil, "%q %q %q %t %t", c.Name, c.WorkingDir, c.args, c.StdoutTerminal, c.colour()), c.Stdout, run)
 }
 
-func (c *command) printFindings(ctx context.Context, paths []string, out io.Writer) (int, error) {
+func (c *command) printFindings(ctx context.Context, subject workspace.Subject, out io.Writer) (int, error) {
 	progress := &report.Progress{Terminal: c.Stderr, Ticks: time.Tick(2 * time.Second)}
 	if c.StderrTerminal {
 		c.Stderr, c.work.Progress = progress, progress.Step
 	}
-	result, change, err := c.findings(ctx, paths)
+	result, change, err := c.findings(ctx, subject)
 	var options report.Options
 	if err == nil {
-		options, err = c.reportOptions(ctx, paths)
+		options, err = c.reportOptions(ctx, subject)
 	}
 	printf(progress, "")
 	if err != nil {

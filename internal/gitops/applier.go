@@ -6,6 +6,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 )
 
@@ -21,6 +22,8 @@ func targetUnder(version flux.Version, u *unstructured.Unstructured) objectcheck
 		target := helmTarget(version, u)
 		target.NoPlugins = true
 		return target
+	case helm.KindRelease:
+		return commandTarget(helm.CommandOf(u))
 	case flux.KindKustomization, flux.KindResourceSet:
 		return objectcheck.Target{Method: objectcheck.ServerSide, Normalizes: true, NoPlugins: true}
 	default:

@@ -8,6 +8,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -63,6 +64,9 @@ func (r Release) Check(ctx context.Context, req Request) (Checked, error) {
 	if r.Applier == chartcheck.Flux {
 		release.SkippedHooks = flux.HelmRelease{Resource: r.Resource}.SkippedHooks()
 	}
+	if r.Applier == chartcheck.HelmCommand {
+		release.SkippedHooks = helm.CommandOf(r.Resource).SkippedHooks()
+	}
 	release.Target.KubeVersion, release.Target.VersionAssumed = req.Capabilities.KubeVersion, req.KubeVersionAssumed
 	if undecided(r.Key.Name, true) {
 		release.Key.Name = defaultReleaseName
@@ -109,7 +113,7 @@ func (r Release) capabilities(cluster render.Capabilities) render.Capabilities {
 
 // judge asks the schemas of the chart, and its templates where those certainly refuse nothing.
 func (r Release) judge(ctx context.Context, req Request, release chartcheck.Release, known Values) (attempt, error) {
-	unknown := unknownValues(release.Effective, values.Placeholders{Variables: true, Marks: r.Application != "", NoPlugins: release.Target.NoPlugins})
+	unknown := unknownValues(release.Effective, values.Placeholders{Variables: !release.Target.Literal, Marks: r.Application != "", NoPlugins: release.Target.NoPlugins})
 	found, usable, err := r.checkValues(ctx, req, release, unknown)
 	if len(known.Concealed) > 0 {
 		found = Provisional(found, known.Missing)

@@ -20,6 +20,8 @@ type Location struct {
 	Root, WorkingDir string
 	// FullPaths makes the output name files by their whole path instead of relative to WorkingDir.
 	FullPaths bool
+	// IncludesOutside gives a name to every path, for a snapshot of single files that may lie anywhere.
+	IncludesOutside bool
 }
 
 // Find returns the repository that the first of the paths lies in. Outside of any, the working directory counts as one.
@@ -55,6 +57,9 @@ func (l Location) absolute(p string) string {
 // Inside returns a path of the command line or the output as a name in the repository, and false for one outside of it.
 func (l Location) Inside(p string) (string, bool) {
 	relative, err := filepath.Rel(l.Root, l.absolute(p))
+	if l.IncludesOutside && !filepath.IsLocal(relative) {
+		return outsideName(l.absolute(p)), true
+	}
 	return filepath.ToSlash(relative), err == nil && filepath.IsLocal(relative)
 }
 
@@ -64,6 +69,11 @@ func (l Location) Display(file string) string {
 		return finding.WithoutCredentials(file)
 	}
 	full := filepath.Join(l.Root, filepath.FromSlash(file))
+	if l.IncludesOutside {
+		if absolute, outside := outsidePath(file); outside {
+			return l.displayOutside(absolute)
+		}
+	}
 	if relative, err := filepath.Rel(l.WorkingDir, full); !l.FullPaths && l.WorkingDir != "" && err == nil {
 		full = relative
 	}

@@ -95,6 +95,10 @@ func InFile(reference, file, path string) Origin {
 
 func referenced(label string, in Source) Origin {
 	o := Origin{Kind: Reference, Field: in.Reference, Source: label, In: in}
+	if in.Reference == "" && in.Kind == "" { // No resource names the file, and the position of a finding does.
+		o.Field = in.Path
+		return o
+	}
 	if inside := slices.DeleteFunc([]string{label, in.Path}, func(part string) bool { return part == "" }); len(inside) > 0 {
 		o.Field += " (" + strings.Join(inside, ", ") + ")"
 	}

@@ -36,6 +36,8 @@ func (i Installed) Of(owner *unstructured.Unstructured) deploy.Tool {
 		return argocd.Application{Resource: owner, Settings: i.ArgoCD}
 	case argocd.KindApplicationSet:
 		return argocd.ApplicationSet{Resource: owner}
+	case helm.KindRelease:
+		return helm.CommandOf(owner)
 	default:
 		return helm.Release{}
 	}
@@ -52,8 +54,10 @@ func APIServerOf(owner *unstructured.Unstructured) string {
 	return Of(owner).Destination().APIServer
 }
 
-// IsOwner reports whether a kind is one of Flux or Argo CD that applies objects.
-func IsOwner(kind deploy.Kind) bool { return flux.IsOwner(kind) || argocd.IsOwner(kind) }
+// IsOwner reports whether a kind is one of Flux, Argo CD or Helm that applies objects.
+func IsOwner(kind deploy.Kind) bool {
+	return flux.IsOwner(kind) || argocd.IsOwner(kind) || kind == helm.KindRelease
+}
 
 // IsResource reports whether an object is a resource of Flux or Argo CD, without those of the Flux operator.
 func IsResource(u *unstructured.Unstructured) bool {

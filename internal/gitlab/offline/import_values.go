@@ -22,7 +22,6 @@ import (
 const valuesField = "spec.chart.values"
 
 const (
-	helmHeading = `(?m)^(USER-SUPPLIED|COMPUTED) VALUES:`
 	// Under these keys the GitLab chart and Kubernetes expect a name, not a credential.
 	referenceKey = `^(secret|key|topologyKey|.*[sS]ecretName|existing\w*Secret\w*|.*[pP]ullSecrets)$`
 )
@@ -61,10 +60,9 @@ func (i *Import) read() error {
 	return i.decode(text)
 }
 
-// decode reads the values. The heading of Helm's default format becomes a comment, which keeps the line numbers.
+// decode reads the values.
 func (i *Import) decode(text []byte) (err error) {
-	i.computed = bytes.HasPrefix(regexp.MustCompile(helmHeading).Find(text), []byte("COMPUTED"))
-	i.text = regexp.MustCompile(helmHeading).ReplaceAll(text, []byte("#"))
+	i.text, i.computed = values.WithoutHelmHeading(text)
 	if i.values, err = values.Decode(i.text); err != nil {
 		return fmt.Errorf("%s %w", i.from.File, err)
 	}

@@ -24,7 +24,8 @@ type Context struct {
 	// Before and After are the values of the two renders. Before is empty where only its places are known.
 	Before, After values.Effective
 	// Accepted is the value of AnnotationAccept.
-	Accepted string
+	Accepted   string
+	AcceptedBy AcceptedBy
 	// Field is where a finding stands that no written value is found for.
 	Field string
 	// Hidden says that the reader may not see all values, so that no name and no place is told.
@@ -124,7 +125,7 @@ func (c Context) fault(changes []Change, acceptance string) finding.Fault {
 	case first.Refused && c.NoDigest:
 		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s; the status then shows the full value to use", AnnotationAccept, first.Kind)
 	case first.Refused:
-		f.Remedy += fmt.Sprintf(" and add the annotation %s: %s", AnnotationAccept, acceptance)
+		f.Remedy += " and " + c.AcceptedBy.advice(acceptance)
 	}
 	if first.Refused {
 		f.Severity = finding.Error

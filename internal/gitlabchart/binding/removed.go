@@ -16,7 +16,8 @@ const acceptServer = "server."
 
 // Removal is a server that a change removes while GitLab needs it.
 type Removal struct {
-	Service string
+	AcceptedBy AcceptedBy
+	Service    string
 	// Host is its name in the configuration of the Clients, which are still told to use it.
 	Host    string
 	Clients []string
@@ -85,7 +86,7 @@ func (r Removal) Accepted(annotation string) bool {
 
 // Fault returns the finding without its field. It names the Service and components, and no value.
 func (r Removal) Fault() finding.Fault {
-	accept := "add the annotation " + AnnotationAccept + ": " + acceptServer + r.Service
+	accept := r.AcceptedBy.advice(acceptServer + r.Service)
 	f := finding.Fault{Code: finding.ServerRemoved, Transition: true}
 	if r.Data != "" {
 		f.Message = "the upgrade removes the server behind Service " + r.Service + ", which the running release uses as " + r.Data

@@ -38,10 +38,13 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 	}
 	if skipped := skippedCRDs(u.After); len(skipped) > 0 {
 		which := "which upgrades do not keep up to date"
-		if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
+		remedy := "set spec.upgrade.crds: CreateReplace"
+		if byHelmCommand(u.After) {
+			remedy = `first apply the output of "helm show crds" with "kubectl apply --server-side --force-conflicts"`
+		} else if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
 			which += " before Flux 2.8"
 		}
-		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), "set spec.upgrade.crds: CreateReplace")
+		warn(finding.CRDNotUpgraded, "CRDs change in the chart's crds folder, "+which+": "+listed(skipped), remedy)
 	}
 	if !u.ChartChanged() {
 		return out
@@ -78,7 +81,8 @@ func skippedCRDs(r *compare.ReleaseNode) (names []string) {
 	resource := r.Resource
 	managedElsewhere := resource.Text("spec", "upgrade", "crds") == "Skip" || resource.Text("spec", "install", "crds") == "Skip" ||
 		resource.Enabled("spec", "install", "skipCRDs")
-	if r.Applier != chartcheck.Flux || managedElsewhere || resource.HelmRelease().UpgradesCRDs() == flux.Yes {
+	upgraded := r.Applier == chartcheck.Flux && resource.HelmRelease().UpgradesCRDs() == flux.Yes
+	if !r.Applier.RunsHelm() || managedElsewhere || upgraded {
 		return nil
 	}
 	for _, n := range r.Objects {

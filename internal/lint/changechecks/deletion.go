@@ -57,7 +57,7 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 	if d.Trigger.AppliesItself() {
 		f.Remedy = keepRoot(d.Trigger, n)
 	}
-	if d.Trigger.Stage == compare.InstallOnly {
+	if d.Trigger.Stage == compare.InstallOnly || byHelmCommand(d.Trigger.Release) {
 		f.Remedy = "to keep it, " + annotateByHand(d.Trigger)
 	}
 	if h, moves := compare.HandoverOf(d.Trigger); moves {

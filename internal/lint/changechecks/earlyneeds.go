@@ -8,7 +8,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
-	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -29,7 +28,7 @@ func earlyNeeds(ctx context.Context, c *compare.Comparison) []Finding {
 		if n == nil || n.Owner == nil || n.Owner.Counterpart == nil {
 			continue
 		}
-		if n.OwnedBy(flux.KindHelmRelease) || n.OwnedBy(argocd.KindApplication) {
+		if n.OfHelmRelease() || n.OwnedBy(argocd.KindApplication) {
 			if changes[n.Owner] = append(changes[n.Owner], ch); len(changes[n.Owner]) == 1 {
 				owners = append(owners, n.Owner)
 			}

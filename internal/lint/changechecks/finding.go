@@ -84,7 +84,8 @@ func entryFor(n *compare.Node) *lint.Entry {
 
 // acceptance names the ignore for a finding about an object.
 func acceptance(code finding.Code, n *compare.Node, at compare.Edit) string {
-	if !at.Cause.Removed && !at.InChart {
+	hasLine := !byHelmCommand(n.Release) || isEditedFile(n.Side, at.Position.File)
+	if hasLine && !at.Cause.Removed && !at.InChart {
 		return fmt.Sprintf(`add "# portcullis:ignore %s REASON" to this line`, code)
 	}
 	return fmt.Sprintf(`add {code: %s, resource: %q, reason: REASON} to "ignores" in .portcullis.yaml`, code, n)

@@ -16,15 +16,19 @@ func forcedUpgrades(_ context.Context, c *compare.Comparison) []Finding {
 		if r.Upgrade == nil {
 			continue
 		}
+		setting := "spec.upgrade.force"
+		if byHelmCommand(r) {
+			setting = "--force-replace"
+		}
 		for _, n := range r.Objects {
-			why, refused := hazard.ReplaceRefusal(n.Unstructured, "spec.upgrade.force")
+			why, refused := hazard.ReplaceRefusal(n.Unstructured, setting)
 			if !refused || n.Role != deploy.Regular || n.Counterpart == nil || !n.Apply().Replace {
 				continue
 			}
-			if why.Remedy = "remove spec.upgrade.force"; n.Apply().ServerSide {
+			if why.Remedy = "remove " + setting; n.Apply().ServerSide {
 				why.Unless = "Flux upgrades the release server-side, which ignores the setting"
 			}
-			out = append(out, harm(n, r.FieldEdit("spec.upgrade.force"), refusal(n, why), cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
+			out = append(out, harm(n, r.FieldEdit(setting), refusal(n, why), cmp.Or(why.Unless, doubt(c, n, nil))).covering(n))
 		}
 	}
 	return out

@@ -27,7 +27,7 @@ func detachedData(_ context.Context, c *compare.Comparison) []Finding {
 		changes := binding.Compare(before, after)
 		faults := binding.Faults(changes, binding.Context{
 			Before: u.Before.Effective, After: u.After.Effective, Hidden: hasSecretValues(u.Before) || hasSecretValues(u.After),
-			Accepted: r.GitOps.Resource.GetAnnotations()[binding.AnnotationAccept], Field: r.GitOps.Fields.Spec,
+			Accepted: r.GitOps.Resource.GetAnnotations()[binding.AnnotationAccept], Field: r.GitOps.Fields.Spec, AcceptedBy: acceptedBy(r),
 		})
 		faults = append(faults, removedServers(u, changes)...)
 		unless := doubtOfPlaces(u, changes)
@@ -63,6 +63,7 @@ func removedServers(u *compare.Upgrade, changes []binding.Change) []finding.Faul
 		if cause := r.Cause(u.After.Effective); cause != nil {
 			origin = u.After.Effective.Origin(cause)
 		}
+		r.AcceptedBy = acceptedBy(u.After)
 		out = append(out, r.Fault().At(origin))
 	}
 	return out

@@ -34,6 +34,9 @@ func (k keeper) remedy(n *compare.Node, setting, advice string) string {
 		if n.Kind != kindClaim {
 			withdrawal = "keep its name: "
 		}
+		if byHelmCommand(n.Release) {
+			return withdrawal + user.String() + " would start without the data"
+		}
 		return withdrawal + setting + " saves the data, but " + user.String() + " starts without it"
 	}
 	steps := []string{advice}
@@ -71,5 +74,9 @@ func contains(container, n *compare.Node) bool {
 // annotateByHand is the advice for an object that only an install renders. Deploying its annotation is an upgrade, which deletes it.
 func annotateByHand(n *compare.Node) string {
 	annotation := strings.Replace(n.Delete().KeepAnnotation, ": ", "=", 1)
-	return `run "kubectl annotate ` + hazard.Target(n.Unstructured) + " " + annotation + `" before the merge`
+	moment := "merge"
+	if byHelmCommand(n.Release) {
+		moment = "upgrade"
+	}
+	return `run "kubectl annotate ` + hazard.Target(n.Unstructured) + " " + annotation + `" before the ` + moment
 }

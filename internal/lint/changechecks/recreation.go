@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 )
@@ -20,7 +19,7 @@ type recreation struct {
 func upgradeRecreations(_ context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
-		if r.Applier != chartcheck.Flux || !r.Resource.Reconciles() {
+		if !r.Applier.RunsHelm() || !r.Resource.Reconciles() {
 			continue
 		}
 		recreated, at := recreatedByInstall, r.Resource.Whole

@@ -22,7 +22,7 @@ import (
 func upgradeFaults(ctx context.Context, c *compare.Comparison) []Finding {
 	var out []Finding
 	for _, r := range c.Head.Releases {
-		if r.Same || r.Applier != chartcheck.Flux || r.Chart == nil {
+		if r.Same || !r.Applier.RunsHelm() || r.Chart == nil {
 			continue
 		}
 		out = append(out, skippedSchema(ctx, r)...)

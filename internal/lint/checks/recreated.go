@@ -47,7 +47,7 @@ func recreatedObjects(_ context.Context, c *lint.Cluster) error {
 // recreation returns the annotation that has an object deleted whenever its applier runs.
 func recreation(o lint.Object) (objectcheck.Problem, bool) {
 	at := func(annotation string) values.Path { return values.Path{"metadata", "annotations", annotation} }
-	if o.Rendered && o.Entry.Release.Applier == chartcheck.Flux {
+	if o.Rendered && o.Entry.Release.Applier.RunsHelm() {
 		h := helm.HookOf(o.Unstructured, o.Entry.Release.Check.SkippedHooks)
 		return objectcheck.Problem{
 			Path: at(h.Annotation), Rule: "makes Helm delete the object in every upgrade", Remedy: "remove pre-upgrade and post-upgrade from it",

@@ -15,7 +15,6 @@ import (
 	fastgzip "github.com/klauspost/compress/gzip"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
-	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
@@ -28,10 +27,10 @@ const (
 	farBeyond = maxSecret * 120 / 100
 )
 
-// releaseSize reports the Flux releases that do not fit into Helm's release Secret.
+// releaseSize reports the Helm releases that do not fit into Helm's release Secret.
 func releaseSize(ctx context.Context, c *lint.Cluster) error {
 	return c.EachRendered(ctx, func(e *lint.Entry) {
-		if r := e.Release; r.Applier == chartcheck.Flux {
+		if r := e.Release; r.Applier.RunsHelm() {
 			e.AddRendered(remembered(ctx, c, r, []any{"release size"}, func() ([]finding.Fault, error) { return tooLarge(c.Cache, r), nil })...)
 		}
 	})

@@ -99,7 +99,7 @@ func (n *Node) pruning(next *Node) *Deletion {
 			return nil
 		}
 		d.Race = h.Race()
-	} else if heir != nil && !n.OwnedBy(flux.KindHelmRelease) {
+	} else if heir != nil && !n.OfHelmRelease() {
 		if heir.Owner == next {
 			return nil
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -195,5 +196,6 @@ func (r *ReleaseNode) chartFault() finding.Fault { return finding.Fault{Field: r
 func (n *Node) Placeholder(value any) bool {
 	text, d := fmt.Sprint(value), n.Entry.Document
 	substituted := d.Built != nil && d.Built.Substituted
-	return values.Placeholders{Variables: substituted || d.AppliedBy() == nil, Marks: true}.In(text)
+	applierUnknown := d.AppliedBy() == nil && deploy.KindIn(d.Object) != helm.KindRelease
+	return values.Placeholders{Variables: substituted || applierUnknown, Marks: true}.In(text)
 }

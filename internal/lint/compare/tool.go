@@ -123,8 +123,13 @@ func (n *Node) Hook() deploy.HookRun {
 	switch {
 	case n.SyncedByArgo():
 		return argocd.HookOf(n.Unstructured)
-	case n.Release != nil && n.Release.Applier == chartcheck.Flux:
+	case n.Release != nil && n.Release.Applier.RunsHelm():
 		return helm.HookOf(n.Unstructured, n.Release.Check.SkippedHooks)
 	}
 	return deploy.HookRun{}
+}
+
+// OfHelmRelease reports whether Helm applies the object, for Flux or for a person.
+func (n *Node) OfHelmRelease() bool {
+	return n.OwnedBy(flux.KindHelmRelease) || n.OwnedBy(helm.KindRelease)
 }

@@ -68,13 +68,16 @@ func renderChanged(ctx context.Context, base, head *Side) {
 }
 
 func (s *Side) changedFluxReleases() []*ReleaseNode {
-	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Same || r.Applier != chartcheck.Flux })
+	return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Same || !r.Applier.RunsHelm() })
 }
 
 // upgradedByFlux reports whether helm-controller runs an upgrade. Other changes of a HelmRelease, such as its interval, start none.
 func upgradedByFlux(before, after *ReleaseNode) bool {
 	if before.Chart == nil || after.Chart == nil || after.Resource.Enabled("spec", "suspend") || before.ReinstalledFor() != "" {
 		return false
+	}
+	if after.Applier == chartcheck.HelmCommand { // It upgrades whether or not anything differs.
+		return true
 	}
 	return before.Chart.Digest != after.Chart.Digest || changedSetting(before, after) != "" ||
 		!reflect.DeepEqual(before.Effective.Values(), after.Effective.Values())

@@ -44,6 +44,11 @@ func (k GitOps) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, er
 	if len(releases) == 0 {
 		return []lint.Outcome{{Faults: own}}, nil
 	}
+	return k.resolve(ctx, req, charts, releases, own), nil
+}
+
+// resolve gives each release its chart and values. Own are the findings of their resource.
+func (k GitOps) resolve(ctx context.Context, req lint.Request, charts gitops.Charts, releases []gitops.Release, own []finding.Fault) []lint.Outcome {
 	request := gitops.Request{
 		Tools: k.Tools, Capabilities: req.Capabilities, Assumed: req.Assumed, KubeVersionAssumed: req.KubeVersionAssumed, NoRender: req.NoRender,
 		Flux: req.Flux, ForOwner: true,
@@ -66,7 +71,7 @@ func (k GitOps) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, er
 		}
 		out[i] = lint.Outcome{Release: releaseOf(found[i]), Faults: slices.Clone(own), Render: render}
 	}
-	return out, nil
+	return out
 }
 
 // valuesMayRepair reports whether a release is not rendered although its templates parse.

@@ -47,7 +47,7 @@ func (p *Puller) open(address string) (*pull.Repository, error) {
 			settings = r
 		}
 	}
-	transport, err := settings.transport(p.options.Transport)
+	transport, err := settings.Transport(p.options.Transport)
 	if err != nil {
 		return nil, fmt.Errorf("use the TLS settings of Helm repository %q: %w", settings.Name, err)
 	}
@@ -58,7 +58,8 @@ func (p *Puller) open(address string) (*pull.Repository, error) {
 	return repository, err
 }
 
-func (r Repository) transport(base http.RoundTripper) (http.RoundTripper, error) {
+// Transport returns a transport with the TLS settings of the repository.
+func (r Repository) Transport(base http.RoundTripper) (http.RoundTripper, error) {
 	standard, ok := base.(*http.Transport)
 	if !ok || r.CAFile == "" && r.CertFile == "" && !r.SkipTLSVerify {
 		return base, nil

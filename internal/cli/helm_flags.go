@@ -1,0 +1,93 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/portcullis-operator/portcullis/internal/gitlabchart/binding"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
+)
+
+// HelmDownload holds the flags of Helm that say how a chart is downloaded.
+type HelmDownload struct {
+	Repo, Username, Password                          string
+	CAFile, CertFile, KeyFile, Keyring                string
+	RepositoryConfig, RepositoryCache, RegistryConfig string
+	InsecureSkipTLSVerify, PlainHTTP                  bool
+	PassCredentials, Verify                           bool
+}
+
+// helmFlags are the flags of helm validate and helm diff.
+type helmFlags struct {
+	workspace.HelmUpgrade
+	download         HelmDownload
+	wait             string
+	rollsBack, devel bool
+}
+
+func (c *command) addHelmFlags(cmd *cobra.Command) *helmFlags {
+	f := &helmFlags{}
+	flags := cmd.Flags()
+	flags.StringVarP(&f.Namespace, "namespace", "n", "", "`NAMESPACE` of the release (default: $HELM_NAMESPACE, then default)")
+	flags.StringVar(&f.Version, "version", "", "`VERSION` of the chart, or a range (default: the newest)")
+	flags.StringVar(&f.download.Repo, "repo", "", "`URL` of the chart's repository")
+	flags.StringSliceVarP(&f.ValuesFiles, "values", "f", nil, "values `FILE` or URL; - reads standard input; repeatable")
+	flags.StringArrayVar(&f.Set.Plain, "set", nil, "set `KEY=VALUE`; also --set-string, --set-file, --set-json and --set-literal")
+	flags.StringVar(&c.Base, "base", "", "compare with the same files at the merge base of the Git revision `REV`")
+	flags.StringVar(&f.BaseValues, "base-values", "", "compare with `FILE`, the output of helm get values; - reads standard input")
+	flags.StringVar(&f.BaseVersion, "base-version", "", "chart `VERSION` of the running release (default: the same chart)")
+	flags.StringVar(&f.BaseChart, "base-chart", "", "`CHART` of the running release, such as another archive")
+	flags.StringSliceVar(&f.Accepted, binding.FlagAccept, nil, "accept the change to GitLab's data for which an error gave this `VALUE`")
+	shared := c.validateCommand().Flags()
+	for _, name := range []string{"kube-version", "api-versions", "crds", "allow-unchecked", "fail-on-warning", "report", "max-bytes"} {
+		flags.AddFlag(shared.Lookup(name))
+	}
+	f.addUnlistedFlags(cmd)
+	return f
+}
+
+// addUnlistedFlags adds the other flags of "helm upgrade", so that a command line can be pasted. Helm's own help describes them.
+func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	hide := func(name string) { flags.Lookup(name).Hidden = true }
+	for name, list := range map[string]*[]string{
+		"set-string": &f.Set.String, "set-file": &f.Set.File, "set-json": &f.Set.JSON, "set-literal": &f.Set.Literal,
+	} {
+		flags.StringArrayVar(list, name, nil, "")
+		hide(name)
+	}
+	d := &f.download
+	ignoredText := new(string)
+	for name, text := range map[string]*string{
+		"username": &d.Username, "password": &d.Password, "ca-file": &d.CAFile, "cert-file": &d.CertFile, "key-file": &d.KeyFile,
+		"keyring": &d.Keyring, "repository-config": &d.RepositoryConfig, "repository-cache": &d.RepositoryCache, "registry-config": &d.RegistryConfig,
+
+		"timeout": ignoredText, "history-max": ignoredText, "description": ignoredText, "dry-run": ignoredText,
+		"kube-context": ignoredText, "kubeconfig": ignoredText, "burst-limit": ignoredText, "qps": ignoredText,
+	} {
+		flags.StringVar(text, name, "", "")
+		hide(name)
+	}
+	ignored := new(bool)
+	for name, on := range map[string]*bool{
+		"insecure-skip-tls-verify": &d.InsecureSkipTLSVerify, "plain-http": &d.PlainHTTP, "pass-credentials": &d.PassCredentials, "verify": &d.Verify,
+		"devel": &f.devel, "dependency-update": &f.DependencyUpdate, "skip-schema-validation": &f.SkipSchemaValidation,
+		"reuse-values": &f.ReuseValues, "reset-then-reuse-values": &f.ResetThenReuseValues, "reset-values": &f.ResetValues,
+		"no-hooks": &f.NoHooks, "skip-crds": &f.SkipCRDs, "wait-for-jobs": &f.WaitForJobs, "force": &f.ForceReplace, "force-replace": &f.ForceReplace,
+		"atomic": &f.rollsBack, "rollback-on-failure": &f.rollsBack,
+
+		"create-namespace": ignored, "cleanup-on-fail": ignored, "force-conflicts": ignored, "take-ownership": ignored, "debug": ignored,
+		"disable-openapi-validation": ignored, "hide-notes": ignored, "hide-secret": ignored, "render-subchart-notes": ignored,
+	} {
+		flags.BoolVar(on, name, false, "")
+		hide(name)
+	}
+	flags.BoolVarP(ignored, "install", "i", false, "")
+	flags.StringVarP(ignoredText, "labels", "l", "", "")
+	flags.StringVar(&f.ServerSide, "server-side", "auto", "")
+	flags.StringVar(&f.wait, "wait", "hookOnly", "")
+	for _, name := range []string{"install", "labels", "server-side", "wait"} {
+		hide(name)
+	}
+	flags.Lookup("wait").NoOptDefVal = "watcher"
+	flags.Lookup("dry-run").NoOptDefVal = "client"
+}

@@ -1,0 +1,154 @@
+package gitops
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"helm.sh/helm/v4/pkg/strvals"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
+	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
+	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// HelmCommand is a "helm upgrade" whose files have been read.
+type HelmCommand struct {
+	// Resource is of helm.KindRelease.
+	Resource *unstructured.Unstructured
+	Chart    Source
+	// Files are the values files, the lowest first.
+	Files []chart.File
+	Set   SetFlags
+	// ReadFile returns the content of a file that --set-file names.
+	ReadFile func(name string) ([]byte, error)
+	// Reused are the values files of the running release, if the upgrade keeps its values below the new ones.
+	Reused      []chart.File
+	SkipsSchema bool
+}
+
+// SetFlags are the arguments of --set-json, --set, --set-string, --set-file and --set-literal. Helm applies them in this order.
+type SetFlags struct{ JSON, Plain, String, File, Literal []string }
+
+// IsEmpty reports whether no flag was given.
+func (s SetFlags) IsEmpty() bool {
+	return len(s.JSON)+len(s.Plain)+len(s.String)+len(s.File)+len(s.Literal) == 0
+}
+
+// Release returns the release that the command installs. The error is about an argument that Helm cannot parse.
+func (c HelmCommand) Release() (Release, error) {
+	var own, reused layers
+	own.addValuesFiles(c.Files)
+	if err := c.addSetFlags(&own); err != nil {
+		return Release{}, err
+	}
+	reused.addValuesFiles(c.Reused) // The check of the running release reports a file that cannot be read.
+	old := values.Merge(reused.list...)
+	for _, leaf := range values.Merge(own.list...).Leaves() {
+		if leaf.Value == nil && old.SetAnywhere(leaf.Path) { // Helm then keeps the old value or takes the default, depending on the flag.
+			return Release{}, fmt.Errorf("%s: a null that removes a reused value cannot be checked; pass all values instead of reusing them", leaf.Path)
+		}
+	}
+	return Release{
+		Key:         object.ReleaseKey{Name: c.Resource.GetName(), Namespace: c.Resource.GetNamespace()},
+		Chart:       c.Chart,
+		Applier:     chartcheck.HelmCommand,
+		SkipsSchema: c.SkipsSchema,
+		Fields:      chartcheck.Fields{Spec: "values", Chart: "chart"},
+		Resource:    c.Resource,
+		written:     sync.OnceValue(c.Chart.written),
+		layers: func(*chart.Chart, *Cache) layers {
+			out := own
+			out.list = slices.Concat(reused.list, own.list)
+			out.faults = slices.Clone(own.faults)
+			return out
+		},
+	}, nil
+}
+
+func (l *layers) addValuesFiles(files []chart.File) {
+	for _, file := range files {
+		tree, err := values.DecodeFile(file.Data)
+		if err != nil {
+			invalid := chartcheck.Fault(finding.Error, finding.ValuesReferenceInvalid, "", "the file "+problemOf(err))
+			l.faults = append(l.faults, invalid.At(values.InFile("", file.Name, "")))
+			l.lacks("the invalid file")
+			continue
+		}
+		l.add(values.ReferenceTree("", file.Name, false, tree))
+	}
+}
+
+// addSetFlags adds a layer for each argument, so that a finding can name its flag.
+func (c HelmCommand) addSetFlags(out *layers) error {
+	var unread error
+	setFile := func(assignment string, into map[string]any) error {
+		return strvals.ParseIntoFile(assignment, into, func(name []rune) (any, error) {
+			text, err := c.ReadFile(string(name))
+			if err != nil {
+				unread = err
+			}
+			return string(text), err
+		})
+	}
+	asText := values.Typing{FromText: "use --set"}
+	for _, flag := range []struct {
+		name      string
+		arguments []string
+		set       func(string, map[string]any) error
+		typing    values.Typing
+	}{
+		{"--set-json", c.Set.JSON, setJSON, values.Typing{}},
+		{"--set", c.Set.Plain, strvals.ParseInto, values.Typing{ToText: "use --set-string", FromText: "use --set-json"}},
+		{"--set-string", c.Set.String, strvals.ParseIntoString, asText},
+		{"--set-file", c.Set.File, setFile, asText},
+		{"--set-literal", c.Set.Literal, strvals.ParseLiteralInto, asText},
+	} {
+		for i, argument := range flag.arguments {
+			layer, err := out.assigned(flag.name, "", false, argument, flag.set)
+			switch {
+			case unread != nil:
+				return fmt.Errorf("%s: %w", flag.name, unread)
+			case errors.Is(err, errItems):
+				return fmt.Errorf("%s %w", flag.name, err)
+			case err != nil: // Helm's message can quote a password.
+				return fmt.Errorf(`%s number %d is not valid for Helm; write KEY=VALUE, a comma in a value as "\,", and no key below a single value`, flag.name, i+1)
+			}
+			out.add(layer.Typed(flag.typing))
+		}
+	}
+	return nil
+}
+
+// setJSON takes KEY=JSON, or a whole JSON object.
+func setJSON(assignment string, into map[string]any) error {
+	var err error
+	if strings.HasPrefix(strings.TrimSpace(assignment), "{") {
+		err = json.Unmarshal([]byte(assignment), &into)
+	} else {
+		err = strvals.ParseJSON(assignment, into)
+	}
+	if err != nil {
+		return fmt.Errorf("parse JSON: %w", err)
+	}
+	return nil
+}
+
+// commandTarget says how "helm upgrade" applies objects. Nothing replaces a variable in them.
+func commandTarget(command helm.Command) objectcheck.Target {
+	target := objectcheck.Target{Method: objectcheck.Undetermined, Literal: true, NoPlugins: true}
+	if command.NeverServerSide {
+		target.Method = objectcheck.Direct
+	} else if command.AlwaysServerSide {
+		target.Method = objectcheck.ServerSide
+	}
+	return target
+}
