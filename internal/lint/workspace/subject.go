@@ -30,11 +30,15 @@ type namedPaths struct {
 func (p namedPaths) HasBase() bool { return p.w.Base != "" }
 
 func (p namedPaths) Validate(ctx context.Context) (*lint.Result, error) {
-	return p.w.Validate(ctx, p.names)
+	result, err := p.w.Validate(ctx, p.names)
+	p.noteIfNothingChecked(result)
+	return result, err
 }
 
 func (p namedPaths) Review(ctx context.Context) (*lint.Result, *compare.Diff, error) {
-	return p.w.Review(ctx, p.names)
+	result, found, err := p.w.Review(ctx, p.names)
+	p.noteIfNothingChecked(result)
+	return result, found, err
 }
 
 func (p namedPaths) WithoutBase(ctx context.Context) (*lint.Result, error) {
