@@ -3,7 +3,9 @@ package definition
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -191,9 +193,14 @@ func notA(want string, value any) string {
 	if want != "string" {
 		return text
 	}
-	switch value.(type) {
+	switch value := value.(type) {
 	case bool, int64, float64, int, json.Number:
 		return text + ": write it in quotes"
+	case map[string]any:
+		hasValues := slices.ContainsFunc(slices.Collect(maps.Values(value)), func(v any) bool { return v != nil })
+		if len(value) > 0 && !hasValues { // YAML reads {a,b} as a map.
+			return text + ": write it in quotes"
+		}
 	}
 	return text
 }

@@ -40,6 +40,9 @@ func (s *Set) Unknown(u *unstructured.Unstructured) []finding.Fault {
 		structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}))
 	faults := make([]finding.Fault, 0, len(paths))
 	for _, path := range paths {
+		if k.isBelowScalar(u.Object, path) {
+			continue // The wrong type is the one mistake.
+		}
 		value, _ := values.LookupField(u.Object, path)
 		text, suggestion := k.notAField(path)
 		f := fault(finding.FieldUnknown, path, text, value)
@@ -63,6 +66,17 @@ func (s *Set) HasFieldNamed(gvk schema.GroupVersionKind, name string) bool {
 		visitor.Visit(k.structural)
 	}
 	return found
+}
+
+// isBelowScalar reports whether a field is a key of a map that stands in place of a single value.
+func (k *kind) isBelowScalar(object map[string]any, field string) bool {
+	path := values.PathOf(object, field)
+	for end := range path {
+		if s := schemaAt(k.structural, path[:end+1].String()); s != nil && slices.Contains([]string{"string", "integer", "number", "boolean"}, s.Type) {
+			return true
+		}
+	}
+	return false
 }
 
 func (k *kind) notAField(path string) (text, suggestion string) {
