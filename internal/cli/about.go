@@ -3,37 +3,58 @@ package cli
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/portcullis-operator/portcullis/docs"
+	"github.com/portcullis-operator/portcullis/internal/chart/schema"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/config"
 )
 
 func (c *command) explainCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "explain [CODE]", Args: cobra.MaximumNArgs(1), ValidArgs: docs.Codes(),
-		Short:   "Print the rule, an example and the fix of a finding code, or list all codes",
-		Example: "  portcullis explain SchemaViolation",
+		Use: "explain [CODE|REASON]", Args: cobra.MaximumNArgs(1), ValidArgs: docs.Codes(),
+		Short:   "Explain a finding code or the reason of a condition, or list all codes",
+		Example: "  portcullis explain SchemaViolation\n  portcullis explain SecretLost",
 		RunE:    c.run(c.explain),
 	}
 }
 
 func (c *command) explain(_ context.Context, args []string) (int, error) {
-	for _, code := range docs.Codes() {
-		if len(args) == 0 {
+	if len(args) == 0 {
+		for _, code := range docs.Codes() {
 			printf(c.Stdout, "%-24s %s\n", code, docs.Summary(code))
-		} else if strings.EqualFold(code, strings.Trim(args[0], "[]")) {
-			printf(c.Stdout, "%s\n\n%s\n", code, docs.Entry(code))
-			return ExitOK, nil
+		}
+		return ExitOK, nil
+	}
+	word := strings.Trim(args[0], "[]")
+	var name string
+	var parts []string
+	known := docs.Codes()
+	for _, code := range known {
+		if strings.EqualFold(code, word) {
+			name = code
+			parts = append(parts, docs.Entry(code))
 		}
 	}
-	if len(args) > 0 {
-		return 0, errors.New(config.UnknownCode(args[0]))
+	for _, reason := range docs.Reasons() { // Some names are both.
+		known = append(known, reason.Name)
+		if strings.EqualFold(reason.Name, word) {
+			name = reason.Name
+			parts = append(parts, reason.Text)
+		}
 	}
-	return ExitOK, nil
+	if name != "" {
+		printf(c.Stdout, "%s\n\n%s\n", name, strings.Join(parts, "\n\n"))
+		return ExitOK, nil
+	}
+	if near := schema.Nearest(word, known); near != "" {
+		return 0, fmt.Errorf("unknown code %q; did you mean %q?", args[0], near)
+	}
+	return 0, errors.New(config.UnknownCode(args[0]))
 }
 
 func (c *command) versionCommand() *cobra.Command {
