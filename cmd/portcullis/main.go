@@ -52,7 +52,7 @@ func environment() cli.Env {
 		StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
 		Branches: gitfs.Branches, Ignored: gitfs.Ignored, MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
-		Helm: newHelmClient,
+		Helm: newHelmClient, GitLabCharts: gitLabCharts,
 	}
 }
 

@@ -2,8 +2,10 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"os"
 	"path/filepath"
+	"strconv"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
@@ -11,13 +13,26 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/pull"
 	"github.com/portcullis-operator/portcullis/internal/chart/pull/once"
 	"github.com/portcullis-operator/portcullis/internal/cli"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 )
 
-// puller downloads charts with the settings that Helm has, and keeps them in the cache directory of the user.
-func puller(options cli.PullOptions) replay.Puller {
+func puller(options cli.PullOptions) replay.Puller { return newPuller(options, options.Logf) }
+
+// gitLabCharts reads the manager's variables of the same names.
+func gitLabCharts(ctx context.Context, options cli.PullOptions) chart.Publisher {
+	verify, invalid := strconv.ParseBool(os.Getenv("DYNAMIC_CHART_VERIFY"))
+	return newPuller(options, func(string, ...any) {}).GitLab(ctx, once.GitLabSource{
+		Repository: cmp.Or(os.Getenv("DYNAMIC_CHART_REPOSITORY"), "https://charts.gitlab.io"),
+		Keyring:    os.Getenv("DYNAMIC_CHART_KEYRING"), Unverified: invalid == nil && !verify,
+		Keyserver: cmp.Or(os.Getenv("CHART_KEYSERVER"), "https://keys.openpgp.org"), Fingerprint: pull.GitLabFingerprint,
+	})
+}
+
+// newPuller downloads charts with the settings that Helm has, and keeps them in the cache directory of the user.
+func newPuller(options cli.PullOptions, warnOfSettings func(format string, args ...any)) *once.Puller {
 	folder := ""
 	if cache, err := os.UserCacheDir(); err == nil {
 		folder = filepath.Join(cache, "portcullis")
@@ -25,7 +40,7 @@ func puller(options cli.PullOptions) replay.Puller {
 	var settings struct{ Repositories []once.Repository }
 	file := helmFile("HELM_REPOSITORY_CONFIG", "repositories.yaml")
 	if text, err := os.ReadFile(file); err == nil && yaml.Unmarshal(text, &settings) != nil && !options.Offline {
-		options.Logf("warning: skipped %s: it is not a valid list of Helm repositories", file) // The parser's error may quote a password.
+		warnOfSettings("warning: skipped %s: it is not a valid list of Helm repositories", file) // The parser's error may quote a password.
 	}
 	return once.New(once.Options{
 		Folder: folder, Offline: options.Offline, AllowHTTP: options.PlainHTTP, Logf: options.Logf, Limits: chart.DefaultLimits(),

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"time"
 
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/replay"
 	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
@@ -32,6 +33,8 @@ type Env struct {
 	Root func(dir string) (fs.FS, error)
 	// Puller returns what downloads charts; it is nil in a program that has no network.
 	Puller func(PullOptions) replay.Puller
+	// GitLabCharts returns what downloads and verifies the chart of a GitLabCore; nil without a network.
+	GitLabCharts func(context.Context, PullOptions) chart.Publisher
 	// Helm returns what downloads for the helm commands; it is nil in a program that has no network.
 	Helm func(context.Context, HelmDownload) workspace.HelmClient
 	// Clones returns what reads pinned revisions and other Git repositories; nil to read only work trees.
@@ -70,6 +73,9 @@ func (c *command) system(ctx context.Context, useCache bool) workspace.System {
 	s := workspace.System{Stdin: c.Stdin, WorkingDir: c.WorkingDir, DirFS: c.DirFS, Root: c.Root, Lookup: c.Lookup, MergeBase: c.MergeBase, Logf: c.logf}
 	if c.Puller != nil { // It logs through the workspace, so that a replayed run repeats its warnings.
 		s.Puller = c.Puller(PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: func(format string, args ...any) { c.work.Logf(format, args...) }})
+	}
+	if c.GitLabCharts != nil {
+		s.Publisher = c.GitLabCharts(ctx, PullOptions{Offline: !c.Pull, PlainHTTP: c.plainHTTP, Logf: c.logf})
 	}
 	if c.Clones != nil {
 		s.Git = c.Clones(ctx, c.Pull, c.plainHTTP)

@@ -130,7 +130,7 @@ func (o *options) addBaseFlag(cmd *cobra.Command) {
 func (o *options) addChartsFlag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.Charts, "charts", "", "`DIR` with the charts, as archives or unpacked (default: HELM_CHARTS, then ./charts)")
 	_ = cmd.MarkFlagDirname("charts") // fails for an undefined flag only, as the calls below do
-	cmd.Flags().BoolVar(&o.Pull, "pull", false, "get missing charts of Flux, Argo CD and Kustomize from their repositories")
+	cmd.Flags().BoolVar(&o.Pull, "pull", false, "get missing charts from their repositories")
 	cmd.Flags().BoolVar(&o.plainHTTP, "plain-http", false, "let --pull use repositories and registries without TLS")
 }
 

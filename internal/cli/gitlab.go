@@ -5,7 +5,6 @@ package cli
 import (
 	"context"
 
-	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/offline"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
@@ -16,13 +15,10 @@ import (
 func gitlabCheckers(w *workspace.Workspace) lint.Checkers { return lint.Checkers{gitlab(w)} }
 
 func gitlab(w *workspace.Workspace) *offline.Checker {
-	return offline.New(func() (*chart.Catalogue, error) {
-		catalogue, err := w.Catalogue()
-		if err == nil && len(catalogue.Names()) == 0 && w.Charts == "" {
-			w.Logf("warning: no charts found; name a directory with --charts or HELM_CHARTS")
-		}
-		return catalogue, err
-	}, w.Variable("GITLAB_MANAGER_SERVICE_ACCOUNT", "gitlab-manager")) // The manager has the same variable and default.
+	// The manager has the same variable and default.
+	checker := offline.New(w.Catalogue, w.Variable("GITLAB_MANAGER_SERVICE_ACCOUNT", "gitlab-manager"))
+	checker.Published = w.GitLabCharts
+	return checker
 }
 
 func (c *command) planSecrets(ctx context.Context, _ []string) (int, error) {

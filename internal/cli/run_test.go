@@ -23,7 +23,7 @@ func TestCommandLines(t *testing.T) {
 		stdout string
 		stderr string
 	}{
-		"no command prints the usage and fails": {args: "", code: cli.ExitFailure, stderr: "Available Commands:\n"},
+		"no command prints the usage and fails": {args: "", code: cli.ExitFailure, stderr: "Check a release, a repository or a change:\n  diff "},
 		"help prints the usage":                 {args: "help", code: cli.ExitOK, stdout: "Exit codes: 0 no errors, 1 at least one error, 2 the command failed or"},
 		"help of a command lists its flags":     {args: "validate --help", code: cli.ExitOK, stdout: "--fail-on-warning"},
 		"an unknown command":                    {args: "check", code: cli.ExitFailure, stderr: `portcullis: unknown command "check" for "portcullis"`},
@@ -147,13 +147,13 @@ func TestSecretsAreShownOnlyOnDemand(t *testing.T) {
 	}
 }
 
-func TestMissingDefaultChartsAreAWarning(t *testing.T) {
+func TestMissingDefaultChartsAreNotChecked(t *testing.T) {
 	got := runIn(t, filepath.Join("testdata", "good"), filepath.Join(t.TempDir(), "none"), []string{"validate", "in"})
-	if want := "portcullis: warning: no charts found; name a directory with --charts or HELM_CHARTS\n"; got.stderr != want {
-		t.Errorf("want %q on standard error, got %q", want, got.stderr)
+	if want := "; use --pull or --charts DIR\n"; !strings.Contains(got.stdout, want) {
+		t.Errorf("want %q on standard output, got %q", want, got.stdout)
 	}
-	if got.code != cli.ExitFaults {
-		t.Errorf("exits with %d, want %d", got.code, cli.ExitFaults)
+	if got.code != cli.ExitFailure {
+		t.Errorf("exits with %d, want %d", got.code, cli.ExitFailure)
 	}
 }
 

@@ -31,6 +31,8 @@ import (
 type Checker struct {
 	// FieldsOnly checks a resource against its CRD alone.
 	FieldsOnly bool
+	// Published returns the repository of GitLab's chart. It and its result may be nil.
+	Published func() chart.Publisher
 
 	definitions func() (*definition.Set, error)
 	charts      func() (*chart.Catalogue, error)
@@ -62,13 +64,14 @@ func (*Checker) Kinds() []schema.GroupVersionKind {
 // Namespaced is true for all of them.
 func (*Checker) Namespaced(string) bool { return true }
 
-func (k *Checker) reviewer(req lint.Request) (*admit.Reviewer, error) {
+// reviewer returns that of a request. It also has the charts of some other versions.
+func (k *Checker) reviewer(req lint.Request, others ...v2alpha1.VersionSpec) (*admit.Reviewer, error) {
 	definitions, err := k.definitions()
 	if err != nil || req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
 		return &admit.Reviewer{Definitions: definitions}, err
 	}
-	catalogue, err := k.charts()
-	return &admit.Reviewer{Definitions: definitions, Tools: k.tools, Facts: &fileFacts{catalogue, req, &k.instances}, Settings: k.settings}, err
+	charts, err := k.chartsFor(req.Object, others)
+	return &admit.Reviewer{Definitions: definitions, Tools: k.tools, Facts: &fileFacts{charts, req, &k.instances}, Settings: k.settings}, err
 }
 
 // Check reviews a resource as the webhook does.
@@ -88,6 +91,13 @@ func (k *Checker) Check(ctx context.Context, req lint.Request) ([]lint.Outcome, 
 	}})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
+	}
+	review.Verdict.Faults, err = withoutConsequences(ctx, reviewer, req, review.Verdict.Faults)
+	if err != nil {
+		return nil, err
+	}
+	if facts, ok := reviewer.Facts.(*fileFacts); ok && req.Object.GetKind() == v2alpha1.KindGitLabCore {
+		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target)
 	}
 	if req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
 		return []lint.Outcome{{Faults: review.Verdict.Faults}}, nil

@@ -5,7 +5,6 @@ package offline
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -14,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
-	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/kinds"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -27,7 +25,7 @@ import (
 // fileFacts reads what a plan refers to from the files of the run. Anything else may be in the cluster, so it is unknown, not
 // missing.
 type fileFacts struct {
-	catalogue *chart.Catalogue
+	chartSource
 	request   lint.Request
 	instances *sync.Map
 }
@@ -44,18 +42,6 @@ var (
 
 // Audience says that the reader of the output has the files.
 func (f *fileFacts) Audience() plan.Audience { return plan.FileOwner }
-
-// Chart opens a chart.
-func (f *fileFacts) Chart(ref chart.Ref) (*chart.Chart, error) {
-	opened, err := f.catalogue.Open(ref)
-	if err != nil {
-		return nil, fmt.Errorf("open the chart: %w", err)
-	}
-	return opened, nil
-}
-
-// Versions returns the versions there are of a chart.
-func (f *fileFacts) Versions(chart string) ([]string, error) { return f.catalogue.Versions(chart) }
 
 // ConfigMap returns a ConfigMap of the run.
 func (f *fileFacts) ConfigMap(_ context.Context, namespace, name string) (plan.Content, error) {

@@ -28,7 +28,7 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	if err != nil || ran.Target == "" {
 		return nil, err
 	}
-	reviewer, err := k.reviewer(after)
+	reviewer, err := k.reviewer(after, versionOf(before.Object))
 	if err != nil {
 		return nil, err
 	}
@@ -42,6 +42,9 @@ func (k *Checker) CheckUpdate(ctx context.Context, before, after lint.Request) (
 	review, err := reviewer.Review(ctx, admit.Request{New: next, Baseline: baseline})
 	if err != nil {
 		return nil, fmt.Errorf("internal error: %w", err)
+	}
+	if facts, ok := reviewer.Facts.(*fileFacts); ok {
+		facts.markUnchecked(review.Verdict.Faults, review.Plan.Target)
 	}
 	faults := slices.DeleteFunc(review.Verdict.Faults, func(f finding.Fault) bool {
 		// The comparison of the two revisions reports a refused update itself, for objects of any kind.

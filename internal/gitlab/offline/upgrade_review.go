@@ -21,11 +21,11 @@ import (
 // upgrade reviews a GitLabCore with each chart on its way, as the reconciler does when it gets there. An empty from stands for what
 // runs, an empty to for what the spec asks for.
 func (k *Checker) upgrade(ctx context.Context, req lint.Request, from, to string) (*upgrade, error) {
-	reviewer, err := k.reviewer(req)
+	core, err := upgrading(req.Object, from, to)
 	if err != nil {
 		return nil, err
 	}
-	core, err := upgrading(req.Object, from, to)
+	reviewer, err := k.reviewer(req, core.Spec.Version, v2alpha1.VersionSpec{Type: v2alpha1.VersionStatic, Version: core.Status.Version})
 	if err != nil {
 		return nil, err
 	}

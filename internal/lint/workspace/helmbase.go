@@ -128,30 +128,32 @@ func (r *HelmRun) readerAt(revision fs.FS) func(string) ([]byte, error) {
 
 func (r *HelmRun) runningChart(revision fs.FS) (helmChart, error) {
 	argument := cmp.Or(r.BaseChart, r.Chart)
-	name, committed := r.inRepository(argument)
-	if committed && revision != nil && !r.HasRepo {
+	isNamed := r.BaseChart+r.BaseVersion != ""
+	name, inside := r.inRepository(argument)
+	committed := false
+	if inside && revision != nil && r.isPath(argument) {
 		_, err := fs.Stat(revision, name)
-		committed = err == nil && (r.BaseChart != "" || r.isPath(argument))
-	} else {
-		committed = false
+		committed = err == nil
 	}
-	var found helmChart
+	found := r.next.chart
 	var err error
-	switch {
-	case committed:
+	if committed {
 		found, err = chartIn(revision, name, argument)
-	case r.BaseChart+r.BaseVersion == "":
+	} else if isNamed {
+		found, err = r.openChart(argument, r.BaseVersion)
+	}
+	if err != nil {
+		return found, err
+	}
+	if isFolder := found.source.Files != nil; !isNamed && (!committed || !isFolder) {
 		flag := "--base-version"
 		if r.isPath(argument) {
 			flag = "--base-chart"
 		}
-		r.notef("the running release is assumed to have chart %s too; name another with %s", r.next.chart.opened.Ref, flag)
-		return r.next.chart, nil
-	default:
-		found, err = r.openChart(argument, r.BaseVersion)
+		r.notef("the running release is assumed to have chart %s; name another with %s", found.opened.Ref, flag)
 	}
-	if err != nil || r.BaseVersion == "" {
-		return found, err
+	if r.BaseVersion == "" {
+		return found, nil
 	}
 	if _, fits := chart.NewestOf([]string{found.opened.Ref.Version}, r.BaseVersion); !fits {
 		return found, fmt.Errorf("%q is chart %s, not version %s; name that chart with --base-chart", shownAs(argument), found.opened.Ref, r.BaseVersion)

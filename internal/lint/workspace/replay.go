@@ -45,7 +45,7 @@ func (w *Workspace) Replay(ctx context.Context, key []byte, out io.Writer, run f
 		next.Log = append(next.Log, finding.WithoutCredentials(fmt.Sprintf(format, args...)))
 	}
 	w.readThrough(recorder)
-	if code, err = run(io.MultiWriter(out, &stdout)); err != nil || ctx.Err() != nil || !w.repeatable || w.releases.TimedOut.Load() {
+	if code, err = run(io.MultiWriter(out, &stdout)); err != nil || ctx.Err() != nil || !w.repeatable || w.unrecorded.Load() || w.releases.TimedOut.Load() {
 		return code, err
 	}
 	if answers, ok := recorder.Answers(ctx); ok {

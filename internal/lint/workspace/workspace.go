@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -31,6 +32,8 @@ type System struct {
 	Lookup func(name string) (string, bool)
 	Puller replay.Puller
 	Git    remote.Git
+	// Publisher has the charts of GitLabCores. It may be nil, and is read through Workspace.GitLabCharts.
+	Publisher chart.Publisher
 	// MergeBase opens the merge base of a revision and HEAD in the checkout at dir, whose files are work.
 	MergeBase func(ctx context.Context, dir, revision string, work fs.FS) (Revision, error)
 	// Branches asks Git for the current and the default branch of the checkout at dir. It may be nil.
@@ -86,11 +89,13 @@ type Workspace struct {
 	releases *gitops.Cache
 	// repeatable says that another run with the same inputs gives the same result.
 	repeatable bool
+	// unrecorded says that the run has read something that a replay would not notice.
+	unrecorded *atomic.Bool
 }
 
 // New returns a workspace that has read nothing yet. Operators returns the checkers of further kinds, for it or for its base revision.
 func New(system System, options Options, operators func(*Workspace) lint.Checkers) *Workspace {
-	w := &Workspace{System: system, Options: options, operators: operators}
+	w := &Workspace{System: system, Options: options, operators: operators, unrecorded: &atomic.Bool{}}
 	w.cache = memo.New(system.Store, system.WorkingDir)
 	w.builds = &build.Cache{Memo: w.cache}
 	if system.Store != nil || options.Base != "" {
