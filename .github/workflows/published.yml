@@ -36,6 +36,8 @@ jobs:
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 -timeout 60m ./test/routes ./test/pods
       - name: Repeat the refusals of the README and the demo
         run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./test/manual -run Refusals
+      - name: Check the examples of Configure GitLab
+        run: PUBLISHED_CHARTS=$RUNNER_TEMP/charts go test -tags bridge -count=1 ./test/manual -run Configure
       - name: Render the manual's values for the bundled components
         run: |
           go tool -modfile=tools/helm/go.mod helm pull ingress-nginx --repo https://kubernetes.github.io/ingress-nginx --version 4.15.1 --destination "$RUNNER_TEMP"

@@ -1,0 +1,208 @@
+package manual_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/portcullis-operator/portcullis/internal/testing/manual"
+	"github.com/portcullis-operator/portcullis/internal/testing/program"
+)
+
+const (
+	configurePage = "docs/gitlab/configure.md"
+	runPage       = "docs/gitlab/run.md"
+)
+
+var (
+	createdSecret = regexp.MustCompile(`kubectl -n (\S+) create secret generic (\S+)(.*)`)
+	createdKey    = regexp.MustCompile(`--from-(?:file|literal)=([^=\s]+)=?(\S*)`)
+	namedWorkload = regexp.MustCompile(`\b(deployment|cronjob)/(\S+)`)
+)
+
+// configureEffects has, for each section with a part of a spec, texts that the chart renders only with that part.
+var configureEffects = map[string][]string{
+	"Sign in through OIDC":         {"omniauth/gitlab-oidc/provider", "openid_connect"},
+	"Sign in through LDAP":         {"ldap.example.com", "ldap/main/password"},
+	"Scale webservice and Sidekiq": {"minReplicas: 3", "maxReplicas: 12", "minReplicas: 4", "maxReplicas: 8"},
+	"Trust a private CA":           {"custom-ca-certificates"},
+	"Use a proxy":                  {"name: https_proxy", "name: no_proxy"},
+	"Enter the licence key":        {"Gitlab.gitlab-license"},
+	"Back up every night":          {"--maximum-backups", "concurrencyPolicy: Forbid", "storage: 100Gi"},
+}
+
+// configureExample is a section of the page with the part of a spec that it shows.
+type configureExample struct{ title, text, spec string }
+
+func configureExamples(t *testing.T) []configureExample {
+	t.Helper()
+	var examples []configureExample
+	for section := range strings.SplitSeq(read(t, configurePage), "\n## ") {
+		title, _, _ := strings.Cut(section, "\n")
+		for _, block := range fenced.FindAllStringSubmatch(section, -1) {
+			if strings.HasPrefix(block[3], "spec:") {
+				examples = append(examples, configureExample{title: title, text: section, spec: block[3]})
+			}
+		}
+	}
+	return examples
+}
+
+func TestConfigureGitLabHasNoExampleWithoutAnExpectedEffect(t *testing.T) {
+	examples := configureExamples(t)
+	if len(examples) != len(configureEffects) {
+		t.Errorf("the page has %d examples, want %d", len(examples), len(configureEffects))
+	}
+	for _, example := range examples {
+		if len(configureEffects[example.title]) == 0 {
+			t.Errorf("configureEffects does not have %q", example.title)
+		}
+	}
+}
+
+// TestConfigureGitLabOnThePublishedCharts merges each example into the GitLabCore of "Run GitLab", beside the Secrets that its
+// commands create. It must get no finding, and must reach the rendered objects.
+func TestConfigureGitLabOnThePublishedCharts(t *testing.T) {
+	published := os.Getenv("PUBLISHED_CHARTS")
+	if published == "" {
+		t.Skip("PUBLISHED_CHARTS is not set")
+	}
+	command := program.Command(t)
+	secrets := createdSecrets(t, manual.Script(t, filepath.Join(root, runPage), "kubectl -n gitlab create secret generic gitlab-postgresql"))
+	for _, version := range []string{"9.11.4", "10.0.2", "10.1.2", "10.2.4", publishedVersion} {
+		t.Run(version, func(t *testing.T) {
+			archive := "gitlab-" + version + ".tgz"
+			content, err := os.ReadFile(filepath.Join(published, archive))
+			must(t, err)
+			charts := t.TempDir()
+			must(t, os.WriteFile(filepath.Join(charts, archive), content, 0o600))
+			render := func(t *testing.T, manifests string) string {
+				t.Helper()
+				dir := t.TempDir()
+				must(t, os.WriteFile(filepath.Join(dir, "gitlab.yaml"), []byte(manifests+secrets), 0o600))
+				mustSucceed(t, dir, command, "validate", "--no-cache", "--fail-on-warning", "--charts", charts, "gitlab.yaml")
+				return mustSucceed(t, dir, command, "render", "--charts", charts, "gitlab.yaml")
+			}
+			instance := patched(t, []byte(read(t, "examples/gitlab.yaml")),
+				"{metadata: {namespace: gitlab}, spec: {version: {type: Static, minor: null, version: "+version+"}}}")
+			if strings.HasPrefix(version, "9.") {
+				instance = patched(t, instance, "spec: {chart: {values: {postgresql: {install: false}, redis: {install: false}, global: {minio: {enabled: false}}}}}")
+			}
+			before := render(t, string(instance))
+			for _, example := range configureExamples(t) {
+				t.Run(example.title, func(t *testing.T) {
+					after := render(t, string(patched(t, instance, example.spec))+createdSecrets(t, example.text))
+					for _, effect := range configureEffects[example.title] {
+						if strings.Count(after, effect) <= strings.Count(before, effect) {
+							t.Errorf("the example does not add %q to the rendered objects", effect)
+						}
+					}
+					checkNamesInCommands(t, example.text, after)
+				})
+			}
+			t.Run("Add a Runner", func(t *testing.T) { checkRunnerExample(t, command, filepath.Join(charts, archive)) })
+		})
+	}
+}
+
+// checkRunnerExample renders the Runner's values with the copy of its chart that GitLab's archive bundles.
+func checkRunnerExample(t *testing.T, command, archive string) {
+	t.Helper()
+	dir := t.TempDir()
+	page := filepath.Join(root, configurePage)
+	script := manual.Script(t, page, "kubectl create namespace gitlab-runner")
+	mustSucceed(t, dir, "tar", "-xzf", archive, "--strip-components=1", "gitlab/charts/gitlab-runner")
+	for name, text := range map[string]string{
+		"runner.yaml": manual.Example(t, page, "runner.yaml"),
+		"secret.yaml": createdSecrets(t, script),
+		"kustomization.yaml": "resources: [secret.yaml]\n" +
+			"helmCharts: [{name: gitlab-runner, releaseName: gitlab-runner, namespace: gitlab-runner, valuesFile: runner.yaml}]\n",
+	} {
+		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
+	}
+	mustSucceed(t, dir, command, "validate", "--no-cache", "--fail-on-warning", "kustomization.yaml")
+	rendered := mustSucceed(t, dir, command, "render", "kustomization.yaml")
+	checkNamesInCommands(t, script, rendered)
+	for _, want := range []string{"https://gitlab.example.com", "kind: RoleBinding", "serviceAccountName: gitlab-runner"} {
+		if !strings.Contains(rendered, want) {
+			t.Errorf("the Runner's objects do not have %q", want)
+		}
+	}
+}
+
+// checkNamesInCommands requires that the rendered objects use each Secret that a section creates, and have each workload that it names.
+func checkNamesInCommands(t *testing.T, section, rendered string) {
+	t.Helper()
+	for _, secret := range createdSecret.FindAllStringSubmatch(section, -1) {
+		if !strings.Contains(rendered, " name: "+secret[2]+"\n") {
+			t.Errorf("no object uses the Secret %s", secret[2])
+		}
+	}
+	objects := map[string]bool{}
+	for document := range strings.SplitSeq(rendered, "\n---\n") {
+		var object metav1.PartialObjectMetadata
+		must(t, yaml.Unmarshal([]byte(document), &object))
+		objects[strings.ToLower(object.Kind)+"/"+object.Name] = true
+	}
+	for _, workload := range namedWorkload.FindAllString(section, -1) {
+		if !objects[workload] {
+			t.Errorf("the chart does not render %s", workload)
+		}
+	}
+}
+
+// createdSecrets returns the manifests of the Secrets that the commands of a section create.
+func createdSecrets(t *testing.T, section string) string {
+	t.Helper()
+	var manifests strings.Builder
+	for _, command := range createdSecret.FindAllStringSubmatch(section, -1) {
+		secret := corev1.Secret{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: command[1], Name: command[2]},
+			StringData: map[string]string{},
+		}
+		for _, key := range createdKey.FindAllStringSubmatch(command[3], -1) {
+			secret.StringData[key[1]] = secretContent(t, key[2])
+		}
+		text, err := yaml.Marshal(secret)
+		must(t, err)
+		fmt.Fprintf(&manifests, "---\n%s", text)
+	}
+	return manifests.String()
+}
+
+// secretContent returns the file of that name that the manual shows. Passwords and other files are the reader's own.
+func secretContent(t *testing.T, source string) string {
+	t.Helper()
+	if source == "oidc.yaml" {
+		return manual.Example(t, filepath.Join(root, configurePage), source)
+	}
+	for _, block := range blocks(t, runPage, "yaml") {
+		if source == "connection.yaml" && strings.HasPrefix(block, "provider:") {
+			return block
+		}
+	}
+	return "content-from-the-reader"
+}
+
+// mustSucceed returns the standard output of a program.
+func mustSucceed(t *testing.T, dir, name string, args ...string) string {
+	t.Helper()
+	var stderr strings.Builder
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Dir = dir
+	cmd.Stderr = &stderr
+	output, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s%s", strings.Join(args, " "), err, output, &stderr)
+	}
+	return string(output)
+}
