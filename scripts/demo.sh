@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A tour of the operator in six scenes. It shows each command with its real output, and fails if a command ends otherwise than
+# A tour of the operator in seven scenes. It shows each command with its real output, and fails if a command ends otherwise than
 # it should. test/demo/scenes.sh has the scenes that are only tests.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=demo_lib.sh
@@ -27,16 +27,16 @@ TEXT
 }
 
 # test/manual repeats each refusal of this file on the published chart. It finds them by the word "refused".
-wrong_values() {
-  title "1. The webhook refuses wrong values, and nothing is stored"
-  echo "It checks the values against the chart's schema:"
-  refused SchemaViolation kubectl apply -f scripts/demo/wrong-value.yaml
-  echo
-  echo "It also renders the chart and checks each object. Helm would stop at this Deployment in the middle of the install:"
-  refused ObjectInvalid kubectl apply -f scripts/demo/wrong-unit.yaml
-  echo
-  echo "The command makes the same check without a cluster:"
-  refused ObjectInvalid portcullis validate scripts/demo/wrong-unit.yaml
+helm_values() {
+  title "1. A valid Helm value that would cost data is refused, without a cluster"
+  echo "With Helm, a new name for the Rails Secret gives GitLab new encryption keys."
+  cp examples/helm/values.yaml "$state/running.yaml"
+  cp "${charts:?}/gitlab-10.3.0.tgz" "$state"
+  sed s/gitlab-rails-secret/gitlab-keys/ examples/helm/values.yaml >"$state/values.yaml"
+  (
+    cd "$state"
+    refused DataDetached portcullis helm validate gitlab gitlab-10.3.0.tgz -f values.yaml --base-values running.yaml --base-version 10.3.0
+  )
 }
 
 install() {
@@ -47,13 +47,21 @@ install() {
 }
 
 rails_secret() {
-  title "3. A valid value that would cost data is refused"
-  echo "With Helm, a new name for the Rails Secret gives GitLab new encryption keys."
+  title "3. The webhook refuses the renamed Secret too"
   refused DataDetached kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {chart: {values: {global: {railsSecrets: {secret: gitlab-keys}}}}}'
 }
 
+wrong_values() {
+  title "4. It also refuses wrong values, and nothing is stored"
+  echo "It checks the values against the chart's schema:"
+  refused SchemaViolation kubectl apply -f scripts/demo/wrong-value.yaml
+  echo
+  echo "It also renders the chart and checks each object. Helm would stop at this Deployment in the middle of the install:"
+  refused ObjectInvalid kubectl apply -f scripts/demo/wrong-unit.yaml
+}
+
 upgrade() {
-  title "4. A downgrade is refused, and an upgrade runs step by step"
+  title "5. A downgrade is refused, and an upgrade runs step by step"
   refused VersionDowngrade kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {version: {version: 10.2.1}}'
   echo
   show kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {version: {version: 10.6.0}}'
@@ -61,7 +69,7 @@ upgrade() {
 }
 
 drift() {
-  title "5. A deleted object comes back"
+  title "6. A deleted object comes back"
   kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m >/dev/null
   show kubectl -n gitlab delete deployment gitlab-webservice-default
   wait_until 60 "the Deployment to come back" kubectl -n gitlab get deployment gitlab-webservice-default
@@ -69,7 +77,7 @@ drift() {
 }
 
 registry() {
-  title "6. Harbor gets a project and a robot account, and a retention rule that would delete every image is refused"
+  title "7. Harbor gets a project and a robot account, and a retention rule that would delete every image is refused"
   reset_harbor
   show kubectl -n registry apply -f scripts/demo/harbor.yaml
   kubectl -n registry wait --for=condition=Ready harbor --all --timeout=2m >/dev/null
@@ -84,18 +92,22 @@ tour() {
   clean_up_on_exit
   say_what_is_simulated
   echo
+  build_command
+  helm_values
+  title "The other scenes need a cluster"
   start_cluster
   start_operator
   reset_gitlab
-  wrong_values
   install
   rails_secret
+  wrong_values
   upgrade
   drift
   registry
   title "What to try next. The cluster and the operator still run"
   cat <<'TEXT'
 Use this cluster:           eval "$(go run -C test/cluster . env)"; bin/portcullis status gitlab -n gitlab
+Check your own values:      bin/portcullis helm validate RELEASE CHART -f values.yaml
 Check a Flux repository:    bash scripts/demo.sh offline
 Follow a tutorial:          docs/start/gitlab.md, docs/start/harbor.md
 Stop the cluster:           bash scripts/demo.sh down
@@ -104,11 +116,12 @@ TEXT
 
 offline() {
   build_command
+  helm_values
 
-  title "1. A GitLabCore is checked without a cluster. Its chart is a stand-in; the published chart 10.3.0 refuses the same"
+  title "2. A GitLabCore is checked without a cluster. Its chart is a stand-in; the published chart 10.3.0 refuses the same"
   refused SchemaViolation portcullis validate scripts/demo/wrong-value.yaml
 
-  title "2. So is any Helm release of Flux or Argo CD, here in a repository with two clusters"
+  title "3. So is any Helm release of Flux or Argo CD, here in a repository with two clusters"
   rm -rf "$state/fleet"
   cp -r scripts/demo/fleet "$state/fleet"
   git init --quiet "$state/fleet"
@@ -117,7 +130,7 @@ offline() {
     refused SchemaViolation portcullis validate apps clusters
   )
 
-  title "3. A valid line that would delete a volume is caught before the merge"
+  title "4. A valid line that would delete a volume is caught before the merge"
   rm -rf "$state/shop"
   cp -r examples/shop "$state/shop"
   (

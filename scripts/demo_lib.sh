@@ -86,7 +86,7 @@ start_cluster() {
   quiet_build -C test/cluster -o "$root/bin/cluster" .
   bin/cluster fetch --name "$cluster_name" &
   fetch_pid=$!
-  echo "compiling Portcullis, which takes about 6 minutes on two cores the first time ..."
+  echo "compiling the operator and the cluster, which takes some minutes the first time ..."
   build_programs ./cmd/portcullis ./cmd/manager ./test/charts/generate ./test/harbor
   write_charts
   bin/generate -versions 10.6.0 -o "$charts"
@@ -152,10 +152,15 @@ YAML
 watch_upgrade() {
   local format='jsonpath={.status.version} {.status.upgrade.step}{"\n"}'
   printf "%s$ kubectl -n gitlab get gitlabcore %s --watch -o '%s' | uniq%s\n" "$cyan" "$1" "$format" "$plain"
-  command kubectl --kubeconfig "${cluster_config:?}" -n gitlab get gitlabcore "$1" --watch -o "$format" > >(uniq) &
+  rm -f "$state/steps"
+  mkfifo "$state/steps"
+  # In a log, uniq prints only when its input ends, so the next scene waits for that.
+  uniq <"$state/steps" &
+  local printing=$!
+  (exec kubectl --kubeconfig "${cluster_config:?}" -n gitlab get gitlabcore "$1" --watch -o "$format") >"$state/steps" &
   local watching=$! status=0
   kubectl -n gitlab wait "gitlabcore/$1" --for=jsonpath='{.status.version}'="$2" --timeout=240s >/dev/null || status=1
   kill "$watching" 2>/dev/null
-  wait "$watching" 2>/dev/null || true
+  wait "$watching" "$printing" 2>/dev/null || true
   return "$status"
 }
