@@ -76,6 +76,7 @@ nav:
       - harbor/retention.md
       - harbor/import.md
   - Command:
+      - command/helm.md
       - command/check.md
       - command/review.md
       - command/remedies.md

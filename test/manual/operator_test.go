@@ -24,10 +24,10 @@ func TestOperatorTutorials(t *testing.T) {
 	picture(t, "docs/images/gitlab.svg", find(t, gitlab, "NGINX"), find(t, gitlab, "apply -f external"), find(t, gitlab, "--for=condition=Ready"), find(t, gitlab, "get ingress"))
 }
 
-// followREADMERefusal runs the README's first command on the tutorial's instance. The README has the answer for the published chart.
+// followREADMERefusal runs the README's kubectl command on the tutorial's instance. The README has the answer for the published chart.
 func followREADMERefusal(t *testing.T, s *session) {
 	t.Helper()
-	shown := steps(t, "README.md", "shellsession")[0]
+	shown := find(t, steps(t, "README.md", "shellsession"), "kubectl patch")
 	output, code := s.run(t, shown.command+" -n tutorial")
 	if want := unwrapped(shown.want); code != 1 || !strings.Contains(strings.ReplaceAll(output, standInNote, ""), want) {
 		t.Errorf("%s: exit code %d; output:\n%s\nthe README shows:\n%s", shown.command, code, output, want)

@@ -72,7 +72,7 @@ func TestCIRunsTheScriptsOfTheREADME(t *testing.T) {
 		t.Fatal("the README names no script")
 	}
 	for line := range strings.Lines(scripts) {
-		if command, _, _ := strings.Cut(line, "#"); !steps[strings.TrimSpace(command)] {
+		if command, _, _ := strings.Cut(line, "#"); !steps[strings.TrimSpace(command)] && !strings.HasPrefix(command, "git clone ") {
 			t.Errorf("CI does not run %s", command)
 		}
 	}

@@ -1,6 +1,7 @@
 package manual_test
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -36,10 +37,11 @@ func TestTheShownRefusalsHoldOnThePublishedChart(t *testing.T) {
 	command := program.Command(t)
 	standIns := t.TempDir()
 	must(t, charts.GitLab().Marked().WriteArchives(standIns, charts.Published()...))
-	readme := steps(t, "README.md", "shellsession")[0]
+	t.Run("Helm values", func(t *testing.T) { followHelmRefusal(t, command, cmp.Or(os.Getenv("PUBLISHED_CHARTS"), standIns)) })
+	readme := find(t, steps(t, "README.md", "shellsession"), "kubectl patch")
 	shown := map[string]string{readme.command: "DataDetached"}
 	for _, match := range refusedLine.FindAllStringSubmatch(read(t, "scripts/demo.sh"), -1) {
-		if !withoutStandIn.MatchString(match[2]) {
+		if !withoutStandIn.MatchString(match[2]) && !strings.HasPrefix(match[2], "portcullis helm ") {
 			shown[match[2]] = match[1]
 		}
 	}
@@ -72,6 +74,24 @@ func TestTheShownRefusalsHoldOnThePublishedChart(t *testing.T) {
 				t.Errorf("the README shows\n%s\nand the published chart gives\n%s", quoted, text)
 			}
 		})
+	}
+}
+
+// followHelmRefusal runs the first command of the README on the edit that it describes, which is also the demo's first scene.
+func followHelmRefusal(t *testing.T, command, folder string) {
+	t.Helper()
+	shown := steps(t, "README.md", "shellsession")[0]
+	archive := filepath.Join(folder, "gitlab-"+publishedVersion+".tgz")
+	s := newSession(t)
+	s.follow(t, []step{{command: `example=$PWD/examples/helm/values.yaml && cd '` + t.TempDir() + `' && cp "$example" . &&
+		git init -q && git add . && git commit -qm deploy && sed s/gitlab-rails-secret/gitlab-keys/ "$example" >values.yaml`}})
+	output, code := s.run(t, strings.NewReplacer("portcullis", "NO_COLOR=1 '"+command+"'", "gitlab/gitlab", "'"+archive+"'").Replace(shown.command))
+	want := shown.want + "\n"
+	if strings.Contains(output, standInNote) { // Its summary has a note.
+		want, _, _ = strings.Cut(want, "\n\n")
+	}
+	if code != 1 || !strings.HasPrefix(strings.ReplaceAll(output, standInNote, ""), want) {
+		t.Errorf("exit code %d; output:\n%s\nthe README shows:\n%s", code, output, shown.want)
 	}
 }
 
