@@ -99,14 +99,18 @@ func TestProblems(t *testing.T) {
 	}
 	// The first string is a part of the only problem, and empty for none.
 	for name, c := range map[string][]string{
-		"merely absent":         {"", needing("db")},
-		"misspelled":            {`did you mean "db-login"?`, needing("db-lgoin"), secret("db-login")},
-		"one of a series":       {"", web("", "", "envFrom: [{secretRef: {name: login-1}}, {secretRef: {name: login-2}}]"), secret("login-1")},
-		"an added word":         {"", claim("storageClassName: longhorn"), object("storage.k8s.io/v1/StorageClass", "longhorn-1", "provisioner: a")},
-		"other namespace":       {`there is one in namespace "other"`, needing("db"), secret("db, namespace: other")},
-		"other kind":            {`did you mean ConfigMap "db"?`, needing("db"), object("v1/ConfigMap", "db", "data: {}")},
-		"hash":                  {"disableNameSuffixHash", needing("db"), secret("db-6ct58987ht")},
-		"variable":              {"", needing("'${APP}-login'"), secret("db-login")},
+		"merely absent":   {"", needing("db")},
+		"misspelled":      {`did you mean "db-login"?`, needing("db-lgoin"), secret("db-login")},
+		"one of a series": {"", web("", "", "envFrom: [{secretRef: {name: login-1}}, {secretRef: {name: login-2}}]"), secret("login-1")},
+		"an added word":   {"", claim("storageClassName: longhorn"), object("storage.k8s.io/v1/StorageClass", "longhorn-1", "provisioner: a")},
+		"other namespace": {`there is one in namespace "other"`, needing("db"), secret("db, namespace: other")},
+		"other kind":      {`did you mean ConfigMap "db"?`, needing("db"), object("v1/ConfigMap", "db", "data: {}")},
+		"hash":            {"disableNameSuffixHash", needing("db"), secret("db-6ct58987ht")},
+		"variable":        {"", needing("'${APP}-login'"), secret("db-login")},
+		"made by a Job's script": {
+			"", needing("db-tls"), secret("db-login"), object("v1/ConfigMap", "script", "data: {run: kubectl create secret tls db-tls}"),
+			object("batch/v1/Job", "j", "spec: {template: {spec: {containers: [{volumeMounts: [{name: s}]}], volumes: [{name: s, configMap: {name: script}}]}}}"),
+		},
 		"made by a Job":         {"", needing("db-tls"), secret("db-login"), object("batch/v1/Job", "j", "spec: {template: {spec: {containers: [{args: [--secret=db-tls]}]}}}")},
 		"unknown operator":      {"", needing("db-auth"), secret("db-login"), object("example.com/v1/Database", "db", "spec: {}")},
 		"chart not available":   {"", needing("db-auth"), secret("db-login"), "unrendered db"},

@@ -114,7 +114,13 @@ func (a absence) mayBeBeside() bool {
 
 // mayBeMade reports whether a Job or an operator's resource spells out the name.
 func (a absence) mayBeMade() bool {
-	return a.need.Namespace != "" && a.need.Kind != "Gateway" && a.in(a.need.Namespace).promised()[a.need.Name]
+	if a.need.Namespace == "" || a.need.Kind == "Gateway" {
+		return false
+	}
+	promised := a.in(a.need.Namespace).promised()
+	// A script that makes a certificate stores its CA as "${name}-ca", as GitLab's does.
+	certificate, isCA := strings.CutSuffix(a.need.Name, "-tls-ca")
+	return promised[a.need.Name] || isCA && a.need.Kind == "Secret" && promised[certificate+"-tls"]
 }
 
 // namedAfterOperated reports whether the name is derived from that of an unknown operator's resource.

@@ -3,6 +3,7 @@ package crosscheck
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -36,6 +37,7 @@ func (s *space) findPromised(table *references.Table) references.Mentions {
 	}
 	for _, n := range slices.Concat(s.byKind["Job.batch"], s.byKind["CronJob.batch"]) {
 		addArguments(words, n.pod)
+		s.addScripts(words, n)
 	}
 	for _, role := range s.byKind["Role.rbac.authorization.k8s.io"] {
 		for _, rule := range role.items("rules") {
@@ -45,6 +47,20 @@ func (s *space) findPromised(table *references.Table) references.Mentions {
 		}
 	}
 	return words
+}
+
+// addScripts adds the words of the scripts that a Job mounts from ConfigMaps, if they create Secrets.
+func (s *space) addScripts(words references.Mentions, job *node) {
+	for _, need := range job.needs {
+		if need.Kind != "ConfigMap" {
+			continue
+		}
+		for _, n := range s.byKind["ConfigMap"] {
+			if n.id == need.ID && values.AnyString(n.at("data"), func(text string) bool { return strings.Contains(text, "create secret") }) {
+				words.Add(n.at("data"))
+			}
+		}
+	}
 }
 
 func addArguments(words references.Mentions, pod references.Pod) {
