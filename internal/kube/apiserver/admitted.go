@@ -4,12 +4,17 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
+
+	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // Admitted is Default followed by the server's round trip through its internal version, which for example moves the
 // stringData of a Secret into its data.
 func Admitted(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 	gvk := u.GroupVersionKind()
+	if gvk.Kind == "CustomResourceDefinition" {
+		return defaultCRD(u)
+	}
 	typed, malformed := decode(u)
 	if typed == nil || !onlyUnknown(malformed) || !legacyscheme.Scheme.Recognizes(gvk) {
 		return Default(u)
@@ -26,4 +31,21 @@ func Admitted(u *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
 		return u, false
 	}
 	return &unstructured.Unstructured{Object: content}, true
+}
+
+// defaultCRD is Default without decoding the schemas, which get no defaults and can have megabytes.
+func defaultCRD(crd *unstructured.Unstructured) (*unstructured.Unstructured, bool) {
+	defaulted, known := Default(WithoutSchemas(crd))
+	written, versions := values.MapsAt(crd.Object, "spec", "versions"), values.MapsAt(defaulted.Object, "spec", "versions")
+	if !known || len(written) != len(versions) {
+		return Default(crd)
+	}
+	for i, version := range written {
+		for _, field := range []string{"schema", "selectableFields"} {
+			if version[field] != nil {
+				versions[i][field] = version[field]
+			}
+		}
+	}
+	return defaulted, true
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -81,7 +82,11 @@ func (c *CRD) compile(content map[string]any) (set *Set, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile the CRD of %s: %w", c.Kind, err)
 	}
-	k.rules() // A panic over a rule has to come here, where it is recovered.
+	if len(structuralschema.ValidateStructural(nil, k.structural)) == 0 {
+		k.partial = &partialRules{fields: map[string]bool{}}
+	} else {
+		k.rules() // A panic over an invalid schema has to come here, where it is recovered.
+	}
 	k.namespaced = c.Namespaced
 	return &Set{kinds: map[schema.GroupVersionKind]*kind{k.gvk: k}}, nil
 }

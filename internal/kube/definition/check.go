@@ -95,7 +95,7 @@ func (k *kind) onCreate(ctx context.Context, t *teller, now map[string]any) []fi
 	errs := validation.ValidateCustomResource(nil, now, k.schema)
 	errs = append(errs, objectmeta.Validate(ctx, nil, now, k.structural, false)...)
 	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, k.structural, now)...)
-	broken, _ := k.rules().Validate(ctx, nil, k.structural, now, nil, celconfig.RuntimeCELCostBudget)
+	broken, _ := k.rulesFor(now).Validate(ctx, nil, k.structural, now, nil, celconfig.RuntimeCELCostBudget)
 	return append(t.structural(errs), t.rules(broken, len(errs) > 0)...)
 }
 
@@ -107,7 +107,7 @@ func (k *kind) onUpdate(ctx context.Context, t *teller, now, before map[string]a
 	if len(listtype.ValidateListSetsAndMaps(nil, k.structural, before)) == 0 {
 		errs = append(errs, listtype.ValidateListSetsAndMaps(nil, k.structural, now)...)
 	}
-	broken, _ := k.rules().Validate(ctx, nil, k.structural, now, before, celconfig.RuntimeCELCostBudget, cel.WithRatcheting(same))
+	broken, _ := k.rulesFor(now).Validate(ctx, nil, k.structural, now, before, celconfig.RuntimeCELCostBudget, cel.WithRatcheting(same))
 	return append(t.structural(errs), t.rules(broken, len(errs) > 0)...)
 }
 

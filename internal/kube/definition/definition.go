@@ -44,6 +44,8 @@ type kind struct {
 	lists      *lists
 	// rules compiles the CEL rules on first use. That is most of the work, and a run meets few of the built-in kinds.
 	rules func() *cel.Validator
+	// partial is nil if all rules are compiled at once.
+	partial *partialRules
 }
 
 // New compiles definitions of apiextensions.k8s.io/v1, each given as one YAML document. It fails on a definition that
