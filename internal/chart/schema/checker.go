@@ -179,8 +179,13 @@ func (k *Checker) build(c *chart.Chart) (*plan, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the schema of chart %s: %w", c.Ref, err)
 	}
-	p := &plan{ref: c.Ref, variants: chart.NewSelections[*variant](loaded, maxVariants), schemas: map[string]*compiled{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
-	p.root = outlineOf(loaded, k.Helm4, func(key string, text []byte) { p.schemas[key] = k.schema(key, text) })
+	p := &plan{ref: c.Ref, variants: chart.NewSelections[*variant](loaded, maxVariants), schemas: compiledSchemas{}, dropsNulls: k.Helm4, fetchAdvice: k.FetchAdvice}
+	p.root = outlineOf(loaded, k.Helm4, func(key string, text []byte) {
+		p.schemas[key] = sync.OnceValue(func() *compiled { return k.schema(key, text) })
+		if k.Fetch == nil { // Otherwise a disabled subchart would cause a download that Helm does not make.
+			p.schemas[key]()
+		}
+	})
 	p.projection = project(p.root)
 	if k.KeepsCharts {
 		p.loaded = loaded

@@ -44,6 +44,17 @@ type compiled struct {
 	dynamic   bool     // whether what a reference means may depend on the way to it
 }
 
+// compiledSchemas are those of a chart and its subcharts, by their keys.
+type compiledSchemas map[string]func() *compiled
+
+// get returns nil for a chart without a schema.
+func (s compiledSchemas) get(key string) *compiled {
+	if s[key] == nil {
+		return nil
+	}
+	return s[key]()
+}
+
 // compile never fails: what cannot be used becomes a gap.
 func compile(text []byte, fetch func(address string) ([]byte, error)) *compiled {
 	if len(text) > maxSchemaBytes {

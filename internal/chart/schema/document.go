@@ -74,14 +74,14 @@ func suggestions(value any) any {
 
 // documentWriter puts the schemas of a chart and its subcharts into one document.
 type documentWriter struct {
-	schemas     map[string]*compiled
+	schemas     compiledSchemas
 	definitions map[string]any
 }
 
 // chart returns the schema of a chart, and one with those of its subcharts.
 func (w *documentWriter) chart(o *outline, name string) []any {
 	var parts []any
-	if found := w.schemas[o.schema]; found != nil && found.schema != nil {
+	if found := w.schemas.get(o.schema); found != nil && found.schema != nil {
 		t := translator{documentWriter: w, name: name, roots: map[string]any{}, names: map[string]string{}}
 		for address, document := range found.documents {
 			if base, err := url.Parse(address); err == nil {

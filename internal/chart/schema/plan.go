@@ -18,11 +18,11 @@ type plan struct {
 	ref         chart.Ref
 	root        *outline
 	projection  projection
-	schemas     map[string]*compiled // shared with other charts
-	dropsNulls  bool                 // as Checker.Helm4 says
-	fetchAdvice string               // that of the Checker
-	known       func() *known        // built when an unknown key is first looked for
-	reads       func() *reads.Tree   // likewise, where the defaults do not have the key
+	schemas     compiledSchemas    // shared with other charts
+	dropsNulls  bool               // as Checker.Helm4 says
+	fetchAdvice string             // that of the Checker
+	known       func() *known      // built when an unknown key is first looked for
+	reads       func() *reads.Tree // likewise, where the defaults do not have the key
 
 	defaults func() map[string]any // built when they are first asked for
 
@@ -155,7 +155,7 @@ func remove(written map[string]any, place []string) {
 
 // nodeOf takes over a processed chart.
 func (p *plan) nodeOf(c *helmchart.Chart) *node {
-	n := &node{name: c.Metadata.Name, values: c.Values, schema: p.schemas[string(c.Schema)], dropsNulls: p.dropsNulls}
+	n := &node{name: c.Metadata.Name, values: c.Values, schema: p.schemas.get(string(c.Schema)), dropsNulls: p.dropsNulls}
 	for _, dep := range c.Dependencies() {
 		n.subcharts = append(n.subcharts, p.nodeOf(dep))
 	}

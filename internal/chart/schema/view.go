@@ -28,7 +28,7 @@ func (s *unknownFinder) schemasAt(at []string) []map[string]any {
 }
 
 func (s *unknownFinder) view(key string) any {
-	c := s.plan.schemas[key]
+	c := s.plan.schemas.get(key)
 	if c == nil || c.schema == nil {
 		return nil
 	}

@@ -18,6 +18,8 @@ import (
 // helmChart is the chart that an argument of Helm names.
 type helmChart struct {
 	opened *chart.Chart
+	// loaded keeps the parsed chart in memory for the whole run. It is nil if the chart does not load, which its check reports.
+	loaded *helmchart.Chart
 	source gitops.Source
 	// folder has the files of an unpacked chart in the repository, by their names there.
 	folder []chart.File
@@ -55,7 +57,11 @@ func (r *HelmRun) openChart(argument, version string) (helmChart, error) {
 }
 
 func packedChart(opened *chart.Chart) helmChart {
-	return helmChart{opened: opened, source: gitops.Source{Name: opened.Ref.Name, Version: opened.Ref.Version}}
+	if unpacked, err := chart.FromFiles(opened.Files(), chart.DefaultLimits()); err == nil { // Several checks read its files.
+		opened = unpacked
+	}
+	loaded, _ := opened.Shared()
+	return helmChart{opened: opened, loaded: loaded, source: gitops.Source{Name: opened.Ref.Name, Version: opened.Ref.Version}}
 }
 
 // chartIn opens a folder or an archive, which messages call by its argument.
@@ -75,17 +81,15 @@ func chartIn(files fs.FS, name, argument string) (helmChart, error) {
 	for i, file := range folder {
 		folder[i].Name = path.Join(name, file.Name)
 	}
-	return helmChart{opened: opened, source: gitops.Source{Name: opened.Ref.Name, Files: files, Path: name}, folder: folder}, nil
+	loaded, _ := opened.Shared()
+	return helmChart{opened: opened, loaded: loaded, source: gitops.Source{Name: opened.Ref.Name, Files: files, Path: name}, folder: folder}, nil
 }
 
-// checkDependencies refuses a chart folder that does not hold its dependencies, as Helm does.
+// checkDependencies refuses a chart that does not hold its dependencies, as Helm does.
 func (r *HelmRun) checkDependencies() error {
-	if r.DependencyUpdate || r.next.chart.source.Files == nil {
+	loaded := r.next.chart.loaded
+	if loaded == nil || r.DependencyUpdate && r.next.chart.source.Files != nil {
 		return nil
-	}
-	loaded, err := r.next.chart.opened.Shared()
-	if err != nil {
-		return nil //nolint:nilerr // the check of the release reports it
 	}
 	for _, wanted := range loaded.Metadata.Dependencies {
 		if !slices.ContainsFunc(loaded.Dependencies(), func(held *helmchart.Chart) bool { return held.Name() == wanted.Name }) {

@@ -72,6 +72,9 @@ func union[T comparable](a, b []T, compare func(a, b T) int) []T {
 	if len(a) == 0 || slices.Equal(a, b) {
 		return b
 	}
+	if includes(a, b) {
+		return a
+	}
 	out := make([]T, 0, len(a)+len(b))
 	for len(a) > 0 && len(b) > 0 {
 		switch order := compare(a[0], b[0]); {
@@ -84,6 +87,16 @@ func union[T comparable](a, b []T, compare func(a, b T) int) []T {
 		}
 	}
 	return append(append(out, a...), b...)
+}
+
+// includes reports whether a sorted list has all items of another.
+func includes[T comparable](all, some []T) bool {
+	for _, item := range all {
+		if len(some) > 0 && item == some[0] {
+			some = some[1:]
+		}
+	}
+	return len(some) == 0
 }
 
 func (v value) equal(other value) bool {

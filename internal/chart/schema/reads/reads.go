@@ -1,6 +1,7 @@
 package reads
 
 import (
+	"bytes"
 	"maps"
 	"path"
 	"slices"
@@ -196,7 +197,7 @@ func (r *reader) chart(c *helmchart.Chart, fullName string, at, globals *place) 
 		}
 	}
 	for _, file := range c.Files {
-		if strings.HasPrefix(file.Name, "crds/") && !strings.Contains(string(file.Data), ".Values") {
+		if strings.HasPrefix(file.Name, "crds/") && !bytes.Contains(file.Data, []byte(".Values")) {
 			continue
 		}
 		s.texts = append(s.texts, r.text(path.Join(fullName, file.Name), string(file.Data))...)
