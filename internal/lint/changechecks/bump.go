@@ -40,7 +40,7 @@ func chartBump(ctx context.Context, c *compare.Comparison, u *compare.Upgrade) (
 		which := "which upgrades do not keep up to date"
 		remedy := "set spec.upgrade.crds: CreateReplace"
 		if byHelmCommand(u.After) {
-			remedy = `first apply the output of "helm show crds" with "kubectl apply --server-side --force-conflicts"`
+			remedy = `apply these CRDs before the upgrade; "helm show crds" prints them`
 		} else if u.After.Resource.HelmRelease().UpgradesCRDs() == flux.Unknown {
 			which += " before Flux 2.8"
 		}
@@ -86,7 +86,11 @@ func skippedCRDs(r *compare.ReleaseNode) (names []string) {
 		return nil
 	}
 	for _, n := range r.Objects {
-		if n.Role == deploy.CRDFolder && n.Counterpart != nil && n.SpecChanged() {
+		if n.Role != deploy.CRDFolder {
+			continue
+		}
+		notCreated := n.Counterpart == nil && byHelmCommand(r) // Flux creates a new one, and Helm does not.
+		if notCreated || n.Counterpart != nil && n.SpecChanged() {
 			names = append(names, n.ID.Name)
 		}
 	}

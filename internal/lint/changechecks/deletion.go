@@ -9,6 +9,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -68,6 +69,10 @@ func deletion(ctx context.Context, c *compare.Comparison, k keeper, n *compare.N
 	}
 	if !d.Trigger.AppliesItself() { // Keeping that resource keeps everything.
 		f.Remedy = k.remedy(n, d.Keep, f.Remedy+syncOfHeir(n, d))
+	}
+	if hook := n.Heir(); hook != nil && d.Trigger == n && hook.OfHelmRelease() && hook.Hook().DeletedOnUpdate() { // No annotation keeps a hook.
+		at = causeAt(ctx, c, &compare.Change{Before: n, After: hook, Fields: diff.Fields(n.Object, hook.Object)})
+		f = loss(n, "it becomes a hook, which Helm deletes in every upgrade", revert)
 	}
 	if unless := neverApplied(c, n, d); unless != "" {
 		unapplied := harm(n, at, f, unless)
