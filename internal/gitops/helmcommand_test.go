@@ -35,7 +35,7 @@ func TestHelmCommandMergesAsHelm(t *testing.T) {
 			return out
 		}
 		set := gitops.SetFlags{
-			JSON: some("1", `{"z":2}`, "{}", "[1]", "null"), Plain: some("1000000", "true", "null", "{x,y}", "x,g=007", "", "x,y"),
+			JSON: some("1", `{"z":2}`, "{}", "[1]", "null"), Plain: some("1000000", "true", "null", "{x,9007199254740993}", "x,g=007", "", "x,y"),
 			String: some("1", "null"), File: some(files[0].Name), Literal: some("x,y"),
 		}
 		if random.IntN(5) == 0 {
@@ -56,7 +56,11 @@ func TestHelmCommandMergesAsHelm(t *testing.T) {
 		if err != nil {
 			continue
 		}
-		if got := release.Values(nil).Effective.Values(); !reflect.DeepEqual(got, want) {
+		got := release.Values(nil).Effective.Values()
+		for _, integer := range set.Integers() {
+			integer.RestoreIn(got)
+		}
+		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("seed %d: %+v:\ngot  %#v\nwant %#v", seed, flags, got, want)
 		}
 	}

@@ -18,6 +18,9 @@ func isolate(req Request) Request {
 		req.Limits.Size = 256 << 20 // The default protects the operator, and charts full of CRDs exceed it.
 	}
 	req.Values, req.Found, req.Limits = values.DeepCopy(req.Values), found, req.Limits.withDefaults()
+	for _, integer := range req.Integers {
+		integer.RestoreIn(req.Values)
+	}
 	return req
 }
 

@@ -19,6 +19,8 @@ type Request struct {
 	// Values are the effective values above the chart's own defaults. Numbers reach the templates as float64, as Helm
 	// reads them from a file, whatever type they have here.
 	Values map[string]any
+	// Integers are the Values that stay integers. The operator's render processes do not get them.
+	Integers []Integer
 	// Capabilities are what the cluster serves; they replace Helm's own defaults.
 	Capabilities Capabilities
 	// Found holds the live objects that lookup may return, as a client decodes them. A lookup of anything else finds

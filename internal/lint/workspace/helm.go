@@ -59,6 +59,8 @@ type HelmRun struct {
 	// texts has each file by its argument. A pipe can be read only once.
 	texts map[string][]byte
 	next  helmInputs
+	// checker keeps the parsed chart for both revisions.
+	checker *fleet.GitOps
 	// notes say what is assumed about the running release.
 	notes []string
 }
@@ -212,7 +214,11 @@ func (r *HelmRun) load(ctx context.Context, in helmInputs, former []chart.File) 
 	if err != nil {
 		return compare.Revision{}, err
 	}
-	checker := fleet.HelmCommand{GitOps: r.w.gitopsChecker(ctx), Release: release}
+	if r.checker == nil {
+		r.checker = new(r.w.gitopsChecker(ctx))
+		r.checker.Tools.Renderer = r.Set.Renderer() // "helm get values" does not tell integers, so the running release gets the same.
+	}
+	checker := fleet.HelmCommand{GitOps: *r.checker, Release: release}
 	checker.Charts = func() (gitops.Charts, error) { return r.charts(in.chart), nil }
 	options.Checkers = append(lint.Checkers{checker}, options.Checkers...)
 	options.Roots = nil
