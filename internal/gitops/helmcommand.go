@@ -122,16 +122,35 @@ func (c HelmCommand) addSetFlags(out *layers) error {
 			case err != nil: // Helm's message can quote a password.
 				return fmt.Errorf(`%s number %d is not valid for Helm; write KEY=VALUE, a comma in a value as "\,", and no key below a single value`, flag.name, i+1)
 			}
+			if flag.name == "--set-json" && !isJSONObject(argument) {
+				out.clearReplaced(flag.name, argument)
+			}
 			out.add(layer.Typed(flag.typing))
 		}
 	}
 	return nil
 }
 
+func isJSONObject(argument string) bool { return strings.HasPrefix(strings.TrimSpace(argument), "{") }
+
+// clearReplaced empties the maps that KEY=JSON replaces. Its layer alone would be merged into them.
+func (l *layers) clearReplaced(field, assignment string) {
+	before := values.Merge(l.list...)
+	after := before.Values()
+	_ = strvals.ParseJSON(assignment, after) // It has been parsed before.
+	nulls := map[string]any{}
+	for _, leaf := range before.Leaves() {
+		if _, depth := values.Nearest(after, leaf.Path); depth > 0 && depth < len(leaf.Path) {
+			_ = unstructured.SetNestedField(nulls, nil, leaf.Path[:depth]...) // It fails below a map that is cleared already.
+		}
+	}
+	l.add(values.ReferenceTree(field, "", false, nulls))
+}
+
 // setJSON takes KEY=JSON, or a whole JSON object.
 func setJSON(assignment string, into map[string]any) error {
 	var err error
-	if strings.HasPrefix(strings.TrimSpace(assignment), "{") {
+	if isJSONObject(assignment) {
 		err = json.Unmarshal([]byte(assignment), &into)
 	} else {
 		err = strvals.ParseJSON(assignment, into)

@@ -35,7 +35,7 @@ func TestHelmCommandMergesAsHelm(t *testing.T) {
 			return out
 		}
 		set := gitops.SetFlags{
-			JSON: some("1", `{"z":2}`, "{}", "[1]", "null"), Plain: some("1000000", "true", "null", "{x,9007199254740993}", "x,g=007", "", "x,y"),
+			JSON: some("1", `{"z":2}`, `{"b":{}}`, "{}", "[1]", "null"), Plain: some("1000000", "true", "null", "{x,9007199254740993}", "x,g=007", "", "x,y"),
 			String: some("1", "null"), File: some(files[0].Name), Literal: some("x,y"),
 		}
 		if random.IntN(5) == 0 {
