@@ -76,9 +76,19 @@ func (f Fault) withRemedy() string {
 // NeedsMoreValues reports whether values that are not known yet could resolve the finding by adding a key.
 func (f Fault) NeedsMoreValues() bool { return f.Value == Absent || f.Lacking }
 
-// WithoutCredentials removes the user information from the URLs in a text. A user name alone may be a token.
+var urlInText = regexp.MustCompile(`\w+:/\S*[^\s:,.)]`)
+
+// WithoutCredentials removes the user information from the URLs in a text, and masks the tokens in their paths and queries.
 func WithoutCredentials(text string) string {
-	if !strings.Contains(text, ":/") || !strings.Contains(text, "@") {
+	if !strings.Contains(text, ":/") {
+		return text
+	}
+	return urlInText.ReplaceAllStringFunc(withoutUsers(text), values.WithoutCertainCredentials)
+}
+
+// withoutUsers removes the user information from URLs. A user name alone may be a token.
+func withoutUsers(text string) string {
+	if !strings.Contains(text, "@") {
 		return text
 	}
 	// A URL that was cleaned like a path has one slash. The first form after it is a password with an unescaped slash, which a port

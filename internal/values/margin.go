@@ -28,6 +28,11 @@ func Concealed(p Path, value any) any {
 // and its relatives, and the token of an Authorization header.
 func WithoutCredentials(text string) string { return maskSpans(text, inMessage(text)) }
 
+// WithoutCertainCredentials is WithoutCredentials without the margin.
+func WithoutCertainCredentials(text string) string {
+	return maskSpans(text, onlyCertain(inProse(text, false)))
+}
+
 func inMessage(text string) []span {
 	return append(onlyCertain(inProse(text, false)), assignments(text, marginsOfMessages)...)
 }

@@ -2,6 +2,7 @@ package values
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -144,6 +145,9 @@ func (r *textSet) known(text string) int {
 func (r *textSet) shortened(text string) int {
 	start, _, cut := strings.Cut(text[:min(len(text), 5*maxPrinted)], "…")
 	if !cut {
+		start, _, cut = strings.Cut(start, "...`") // As YAML's parser does.
+	}
+	if !cut {
 		return 0
 	}
 	if at, _ := slices.BinarySearch(r.texts, start); at < len(r.texts) && strings.HasPrefix(r.texts[at], start) {
@@ -151,6 +155,9 @@ func (r *textSet) shortened(text string) int {
 	}
 	return 0
 }
+
+// leadingAlias matches the part of a secret that YAML's parser quotes as an unknown anchor, if a template prints it without quotes.
+var leadingAlias = regexp.MustCompile(`^[\[{]*\*([\w-]+)`)
 
 // addForms adds a secret, and some of its lines, since a message may quote one. What else becomes of it in a text is undone
 // by the views of that text.
@@ -162,6 +169,9 @@ func addForms(texts map[string]bool, secret string, lines []string) {
 	}
 	if number, err := strconv.ParseFloat(secret, 64); err == nil && len(secret) >= minSecret {
 		forms = append(forms, strconv.FormatFloat(number, 'g', -1, 64))
+	}
+	if alias := leadingAlias.FindStringSubmatch(secret); alias != nil {
+		texts["'"+alias[1]+"' referenced"] = true
 	}
 	for _, form := range forms {
 		if form = strings.TrimSpace(form); len(form) < minSecret {

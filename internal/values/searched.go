@@ -19,7 +19,7 @@ func (r Redactor) With(sources ...*Credentials) Redactor {
 	texts := map[string]bool{}
 	for _, c := range sources {
 		for text, e := range c.found {
-			if r.searches(text, e) {
+			if r.searches(strings.TrimSpace(text), e) { // A value is often encoded with its line end.
 				addForms(texts, text, r.secretLines(text, e))
 			}
 		}
@@ -35,7 +35,13 @@ func (r Redactor) secretLines(text string, e evidence) []string {
 	if e == doubtful && strings.Contains(text, " ") {
 		return nil
 	}
-	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return e == fromSecret && r.isName(strings.TrimSpace(line)) })
+	return slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool {
+		line = strings.TrimSpace(line)
+		if e == fromSecret {
+			return r.isName(line)
+		}
+		return isMadeOfWords(line) && slices.ContainsFunc(r.open, func(o openTexts) bool { return o.source.identifiers[line] })
+	})
 }
 
 // openTexts has all of a source's names and words in one string, and its identifiers in another.
