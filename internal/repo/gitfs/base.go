@@ -8,6 +8,7 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // OpenBase reads the merge base of a revision and HEAD as it would look in the checkout at dir, whose files are work. Line endings that Git
@@ -34,6 +35,10 @@ func OpenBase(ctx context.Context, dir, revision string, work fs.FS) (*FS, error
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
+	f.checkout = checkout{files: work, filtered: filtered, staged: sync.OnceValue(func() map[string]string {
+		objects, _ := asStaged(ctx, dir, work, ":(exclude)*.yaml", ":(exclude)*.yml") // Without it, the files are read.
+		return objects
+	})}
 	for name, n := range f.nodes {
 		if object, found := filtered[name]; found && object == n.object {
 			n.read = func() ([]byte, error) { return fs.ReadFile(work, name) }

@@ -14,7 +14,12 @@ var indexEntry = regexp.MustCompile(`100\d{3} ([0-9a-f]+) 0\t([^\x00]+)\x00[^\x0
 // unchangedFiltered returns the staged object of each file that passes through a filter, such as git-crypt's, and that the work tree has
 // as it was staged. No filter is run, so that goes by size and time, as in "git status".
 func unchangedFiltered(ctx context.Context, dir string, work fs.FS) (map[string]string, error) {
-	listing, err := output(ctx, dir, "ls-files", "-z", "--stage", "--debug", "--", ".", ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)")
+	return asStaged(ctx, dir, work, ":(exclude,attr:!filter)", ":(exclude,attr:filter=lfs)")
+}
+
+// asStaged is unchangedFiltered for all files but those that some pathspecs exclude.
+func asStaged(ctx context.Context, dir string, work fs.FS, excluded ...string) (map[string]string, error) {
+	listing, err := output(ctx, dir, append([]string{"ls-files", "-z", "--stage", "--debug", "--", "."}, excluded...)...)
 	objects := map[string]string{}
 	for _, entry := range indexEntry.FindAllStringSubmatch(listing, -1) {
 		object, name := entry[1], entry[2]

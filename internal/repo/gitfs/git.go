@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -17,7 +18,16 @@ import (
 // ErrUnknownRevision reports a branch, tag or commit that the clone does not have.
 var ErrUnknownRevision = errors.New("unknown revision")
 
-const unshallow = `run "git fetch --unshallow", or clone with fetch-depth: 0 (GitHub Actions) or GIT_DEPTH: 0 (GitLab CI)`
+const (
+	cloneWhole = "clone with fetch-depth: 0 (GitHub Actions) or GIT_DEPTH: 0 (GitLab CI)"
+	unshallow  = `run "git fetch --unshallow", or ` + cloneWhole
+)
+
+var (
+	// plainBranch needs no quotes in a shell.
+	plainBranch = regexp.MustCompile(`^\w[\w./-]*$`)
+	notBranch   = regexp.MustCompile(`^([0-9a-f]{7,}|refs/.*|(.*/)?HEAD)$`)
+)
 
 // Resolve returns the commit that a revision names in the repository at dir.
 func Resolve(ctx context.Context, dir, revision string) (string, error) {
@@ -81,10 +91,33 @@ func fetchAdvice(ctx context.Context, dir, revision string) string {
 	if _, err := Resolve(ctx, dir, "origin/"+revision); err == nil {
 		return fmt.Sprintf("did you mean %q?", "origin/"+revision)
 	}
-	if isShallow(ctx, dir) {
-		return "this is a shallow clone: fetch that branch and " + unshallow
+	fetch := fetchOfBranch(ctx, dir, revision)
+	switch shallow := isShallow(ctx, dir); {
+	case shallow && fetch != "":
+		return fmt.Sprintf(`this is a shallow clone: run "git fetch --unshallow %s", or %s`, fetch, cloneWhole)
+	case shallow:
+		return "this is a shallow clone: " + unshallow
+	case fetch != "":
+		return fmt.Sprintf(`check the name, or run "git fetch %s"`, fetch)
 	}
 	return `check the name, or run "git fetch"`
+}
+
+// fetchOfBranch returns the arguments with which git fetch makes a branch known, or nothing for another revision. A single-branch
+// clone stores another branch only if the command says where.
+func fetchOfBranch(ctx context.Context, dir, revision string) string {
+	listed, _ := output(ctx, dir, "remote") // Without remotes there is nothing to fetch.
+	remotes := strings.Fields(listed)
+	remote, branch, _ := strings.Cut(revision, "/")
+	switch {
+	case !plainBranch.MatchString(revision) || notBranch.MatchString(revision):
+		return ""
+	case branch != "" && slices.Contains(remotes, remote):
+		return fmt.Sprintf("%s %s:refs/remotes/%s", remote, branch, revision)
+	case slices.Contains(remotes, "origin"):
+		return fmt.Sprintf("origin %[1]s:%[1]s", revision)
+	}
+	return ""
 }
 
 func isShallow(ctx context.Context, dir string) bool {

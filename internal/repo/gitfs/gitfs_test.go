@@ -2,10 +2,12 @@ package gitfs_test
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -125,5 +127,35 @@ func TestRepositoryStartsNoProgram(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(dir, "ran")); !errors.Is(err, fs.ErrNotExist) {
 		t.Error("a program from the configuration ran")
+	}
+}
+
+func TestTheAdviceForASingleBranchCloneWorks(t *testing.T) {
+	for _, depth := range []string{"--depth=1", ""} {
+		for _, revision := range []string{"main", "origin/main"} {
+			dir := filepath.Join(checkout(t, `echo 1 > f; commit; git switch -qc topic; echo 2 > f; commit
+				git clone -q --single-branch `+depth+` "file://$PWD" clone`), "clone")
+			_, err := gitfs.MergeBase(t.Context(), dir, revision)
+			advice := regexp.MustCompile(`run "git ([^"]+)"`).FindStringSubmatch(fmt.Sprint(err))
+			if advice == nil {
+				t.Fatalf("%s %s: no command in %v", depth, revision, err)
+			}
+			checkout(t, "git -C "+dir+" "+advice[1])
+			if _, err := gitfs.MergeBase(t.Context(), dir, revision); err != nil {
+				t.Errorf("%s %s, after %s: %v", depth, revision, advice[0], err)
+			}
+		}
+	}
+}
+
+func TestUnchangedGoesByContent(t *testing.T) {
+	dir := checkout(t, `for f in same touched crlf edited committed; do echo 1 > $f; echo 1 > $f.yaml; done; commit
+		for x in "" .yaml; do echo 2 > committed$x; done; commit
+		for x in "" .yaml; do printf '1\r\n' > crlf$x; echo 2 > edited$x; touch -t 200101010000 touched$x edited$x; done`)
+	files := base(t, dir, "HEAD~1")
+	for name, want := range map[string]bool{"same": true, "touched": true, "crlf": true, "edited": false, "committed": false} {
+		if files.Unchanged(name) != want || files.Unchanged(name+".yaml") != want {
+			t.Errorf("%s: want %v", name, want)
+		}
 	}
 }

@@ -30,6 +30,7 @@ type FS struct {
 	branch   string
 	gaps     []uncloned.Gap
 	pointers sync.Map
+	checkout checkout
 }
 
 // Open reads a revision of the repository at dir, which may be bare. A submodule has its files if its checkout has the recorded commit,
