@@ -22,6 +22,9 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 )
 
+// CauseOCI groups the sources that are not checked because they are artifacts and no charts.
+const CauseOCI finding.Cause = "OCI artifact with manifests"
+
 // application is what the sources of an Application have in common.
 type application struct {
 	resource *unstructured.Unstructured
@@ -116,7 +119,7 @@ func (a application) unchecked(source argosource.Source, field string) []finding
 	case source.Tool == argosource.Plugin:
 		f.Field, f.Message, f.Unchecked, f.Remedy = field+".plugin", "a config management plugin generates its manifests", "plugin source", accept
 	case source.IsOCI():
-		f.Field, f.Message, f.Unchecked = field+".repoURL", "only charts are read from OCI artifacts", "OCI artifact with manifests"
+		f.Field, f.Message, f.Unchecked = field+".repoURL", "only charts are read from OCI artifacts", CauseOCI
 	case source.Dir == "":
 		return nil
 	case source.Err == nil && a.hasMark(source.Dir): // The overlays and manifests that it may stand for are checked by themselves.
@@ -199,6 +202,7 @@ func (a application) release(source argosource.Source, field string, from Source
 		Applier:     chartcheck.ArgoCD,
 		Resource:    a.resource,
 		KeepsLast:   true,
+		SkipsCRDs:   helm.is("skipCrds"),
 		SkipsSchema: helm.is("skipSchemaValidation"),
 		KubeVersion: helm.text("kubeVersion"),
 		APIVersions: helm.texts("apiVersions"),

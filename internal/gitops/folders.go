@@ -1,7 +1,9 @@
 package gitops
 
 import (
+	"bytes"
 	"io/fs"
+	"path"
 	"reflect"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -25,4 +27,15 @@ func (f *Folders) once(from Source, open func() (*chart.Chart, error)) (*chart.C
 		return open()
 	}
 	return f.opened.Get(folderKey{from.Files, from.Path, from.Flux, from.standalone, len(from.ValuesFiles) > 0}, open)
+}
+
+// TemplatesReadingFiles returns the text of the templates that use .Files. What they read is a part of the chart.
+func TemplatesReadingFiles(files fs.FS, folder string) (all []byte) {
+	_ = fs.WalkDir(files, path.Join(folder, "templates"), func(name string, _ fs.DirEntry, _ error) error {
+		if text, _ := fs.ReadFile(files, name); bytes.Contains(text, []byte(".Files")) {
+			all = append(all, text...)
+		}
+		return nil
+	})
+	return all
 }

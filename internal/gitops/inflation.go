@@ -2,6 +2,7 @@ package gitops
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"path"
 	"regexp"
@@ -27,6 +28,8 @@ type Inflated struct {
 	// partial and conditional are those of build.ChartOutput.
 	partial     bool
 	conditional func(rendered render.Result) []string
+	// series has the builds of one check.
+	series *build.ChartSeries
 }
 
 // with returns the settings for one check.
@@ -36,6 +39,7 @@ func (in *Inflated) with(req Request, known Values) *Inflated {
 	}
 	out := *in
 	out.partial = len(known.Missing) > 0
+	out.series = &build.ChartSeries{}
 	if req.Assumed {
 		out.conditional = func(rendered render.Result) []string { return conditionalKinds(req.Chart, rendered) }
 	}
@@ -88,7 +92,7 @@ func (in *Inflated) apply(rendered render.Result) (render.Result, *finding.Fault
 	if in.IsDeferred {
 		return rendered, nil
 	}
-	objects, err := in.Apply(in.chart(rendered))
+	objects, err := cmp.Or(in.series, &build.ChartSeries{}).Apply(in.Inflation, in.chart(rendered))
 	if err != nil {
 		return rendered, new(in.Fault(err))
 	}
@@ -110,6 +114,9 @@ func (in *Inflated) apply(rendered render.Result) (render.Result, *finding.Fault
 func (in *Inflated) Fault(err error) finding.Fault {
 	f := finding.Fault{Code: finding.PostRenderFailed, Field: in.Field, Message: "the Kustomize build fails with what the chart renders: " + err.Error()}
 	refused, ok := errors.AsType[*build.ChartError](err)
+	if ok && refused.TooLarge {
+		return finding.Fault{Severity: finding.Warning, Code: finding.RenderSkipped, Field: in.Field, Message: "not checked: " + err.Error(), Unchecked: build.CauseTooLarge}
+	}
 	if ok && refused.Elsewhere {
 		return finding.Fault{Severity: finding.Warning, Code: finding.RenderSkipped, Field: in.Field, Message: "not checked: its Kustomize build fails"}
 	}

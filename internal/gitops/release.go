@@ -34,6 +34,8 @@ type Release struct {
 	Helm3 bool
 	// SkipsSchema says that the controller does not check the values against the schema of the chart.
 	SkipsSchema bool
+	// SkipsCRDs says that the source of an Application leaves out the crds folders.
+	SkipsCRDs bool
 	// KeepsLast says that the controller applies the last of several objects with the same name, and warns.
 	KeepsLast bool
 	// KubeVersion and APIVersions replace those of the cluster, where they are set.
@@ -250,4 +252,13 @@ func releasesOfKind(u *unstructured.Unstructured, facts Facts) ([]Release, []fin
 		return kustomizationReleases(u, facts), misspelled(u)
 	}
 	return []Release{helmRelease(u, facts)}, nil
+}
+
+// OverrideFiles returns the files that change the source of the release's Application.
+func (r Release) OverrideFiles() []string {
+	names := make([]string, len(r.overrides))
+	for i, override := range r.overrides {
+		names[i] = override.File
+	}
+	return names
 }

@@ -90,8 +90,7 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 		used[[2]string{scope, namespace}] = written().Controller(scope, namespace)
 		return used[[2]string{scope, namespace}]
 	}
-	kustomize4 := sync.OnceValue(func() bool { return r.hasKustomize4(files()) })
-	built, err := r.buildOverlays(ctx, paths, kustomize4)
+	built, err := r.buildOverlays(ctx, paths, files)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +101,7 @@ func (r *Snapshot) buildWithArgoCD(ctx context.Context, paths []string) (*build.
 	}
 	for key, controller := range used {
 		if !reflect.DeepEqual(controller, r.controller(key[0], key[1])) {
-			return r.buildOverlays(ctx, paths, kustomize4)
+			return r.buildOverlays(ctx, paths, files)
 		}
 	}
 	return built, nil

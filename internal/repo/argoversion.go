@@ -1,6 +1,7 @@
 package repo
 
 import (
+	"context"
 	"path"
 	"strings"
 	"sync"
@@ -132,4 +133,28 @@ func (c *Cluster) ArgoCDHasHelm3() bool {
 // ArgoCDIsAmbiguous reports whether the files have releases of Argo CD with either Helm, and do not say which one the cluster runs.
 func (c *Cluster) ArgoCDIsAmbiguous() bool {
 	return c.snapshot.helms().of(c.name) == argoinstall.Helm3|argoinstall.Helm4
+}
+
+// kustomize returns that of the declared Argo CD, or else those of all that the files install.
+func (r *Snapshot) kustomize(files func() []argoFile) argoinstall.Kustomize {
+	found := argoinstall.KustomizeOfRelease(r.options.ArgoCD.Version)
+	if found != 0 {
+		return found
+	}
+	for _, file := range files() {
+		for _, object := range file.objects {
+			found |= argoinstall.KustomizeOf(object)
+		}
+	}
+	return found
+}
+
+// WithKustomize57 returns the snapshot as it is if that version builds the overlays in some folders. It has no charts yet.
+func (r *Snapshot) WithKustomize57(ctx context.Context, roots []string) (*Snapshot, error) {
+	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, kustomize57: roots})
+	if err != nil {
+		return nil, err
+	}
+	out.followed = r.followed
+	return out, nil
 }

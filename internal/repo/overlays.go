@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/kustomize/api/konfig"
@@ -22,7 +23,7 @@ import (
 
 // buildOverlays builds the Kustomize overlays and the Flux Kustomizations below the paths that are directories. Of a path that is a
 // kustomization file, it returns what has its charts.
-func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, kustomize4 func() bool) (*build.Result, error) {
+func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, files func() []argoFile) (*build.Result, error) {
 	var dirs, single []string
 	for _, p := range paths {
 		name, ok := r.Inside(p)
@@ -35,7 +36,11 @@ func (r *Snapshot) buildOverlays(ctx context.Context, paths []string, kustomize4
 		}
 	}
 	r.dirs = dirs
-	kustomize57 := argoinstall.HasKustomize57(r.options.ArgoCD.Version)
+	kustomize4 := sync.OnceValue(func() bool { return r.hasKustomize4(files()) })
+	installed := sync.OnceValue(func() argoinstall.Kustomize { return r.kustomize(files) })
+	kustomize57 := func(root string) (chosen, possible bool) {
+		return installed() == argoinstall.Kustomize57 || slices.Contains(r.options.kustomize57, root), installed() != argoinstall.Kustomize58
+	}
 	built, err := build.Build(ctx, r.Files, dirs, build.Options{
 		Repositories: r.options.Repositories, Fetch: r.options.Fetch, Clusters: r.options.Clusters, Exclude: r.options.Exclude, Files: single,
 		Cache: r.options.Cache, ArgoCD: r.controller, Rendered: r.options.rendered, FormerRoots: r.options.formerRoots, Charts: r.options.charts,

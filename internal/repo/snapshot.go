@@ -50,6 +50,8 @@ type Options struct {
 	// formerRoots are those that the base revision has and this one no longer shows.
 	formerRoots []*build.Resource
 	charts      []*build.Chart
+	// kustomize57 are the overlays that are built with that version, although the files do not say so.
+	kustomize57 []string
 }
 
 // Snapshot is what some paths of a repository hold. It is safe for concurrent reads.
@@ -98,6 +100,7 @@ func Load(ctx context.Context, files fs.FS, paths []string, options Options) (*S
 		again := options
 		again.Stdin, again.Logf = bytes.NewReader(input.Bytes()), nil
 		again.rendered, again.formerRoots, again.charts = next.rendered, next.formerRoots, next.charts
+		again.kustomize57 = next.kustomize57
 		return Load(ctx, files, paths, again)
 	}
 	r.sources = sync.OnceValue(func() []*Document { return r.findGroup(flux.GroupSource) })
@@ -144,7 +147,7 @@ func (r *Snapshot) WithRendered(ctx context.Context, rendered []build.Rendered) 
 
 // WithCharts returns the snapshot as it is if the objects of some charts are built together with those around them.
 func (r *Snapshot) WithCharts(ctx context.Context, charts []*build.Chart) (*Snapshot, error) {
-	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, charts: charts})
+	out, err := r.reload(ctx, Options{rendered: r.options.rendered, formerRoots: r.options.formerRoots, charts: charts, kustomize57: r.options.kustomize57})
 	if err != nil {
 		return nil, err
 	}

@@ -34,6 +34,10 @@ type Expansion struct {
 	Assumed []bool
 	// Partial says for each Application that its patch may set more, by a condition that only Argo CD can decide.
 	Partial []bool
+	// Unbound has, for each Application that only the name of a file suggests, its form with the marks, and nil for the others.
+	Unbound []map[string]any
+	// Files are those of the checked repository that Git generators have read.
+	Files []string
 	// Unknown are the fields of the generators that gave placeholders.
 	Unknown []string
 	// Problems keep the controller from generating some or all of them.
@@ -71,6 +75,8 @@ type expansion struct {
 	// listings are the folders or files of each repository, which a matrix asks for many times.
 	listings map[listing][]string
 	noted    map[Problem]bool
+	// ownFiles says that the repository that was opened last is the checked one.
+	ownFiles bool
 	// localFails says that the set needs metadata of Argo CD's own cluster, and hideLocal that placeholders stand for it.
 	localFails, hideLocal bool
 }
@@ -127,6 +133,10 @@ func (e *expansion) failed(field string, err error, p parameters) {
 		e.note(Problem{Field: field, Passes: true, Limit: true, Message: fmt.Sprintf("its Applications are not checked: the templates produce more than %d MiB", maxOutput>>20)})
 		return
 	}
+	if len(p.inferred.marks) > 0 {
+		e.inferredFails(field, err)
+		return
+	}
 	p.local = p.local && (strings.Contains(err.Error(), "metadata") || strings.Contains(err.Error(), "nil"))
 	e.localFails = e.localFails || p.local
 	message := err.Error()
@@ -178,6 +188,15 @@ func (e *expansion) add(set, template map[string]any, p parameters) {
 	}
 	metadata["namespace"] = table(set["metadata"])["namespace"]
 	application["metadata"], application["apiVersion"], application["kind"] = metadata, set["apiVersion"], argocd.KindApplication.Name()
+	var unbound map[string]any
+	if len(p.inferred.marks) > 0 {
+		unbound = application
+		application = p.inferred.apply(unbound, identifyingFields)
+	}
+	if application == nil {
+		return
+	}
+	e.out.Unbound = append(e.out.Unbound, unbound)
 	e.out.Applications = append(e.out.Applications, application)
 	e.out.Assumed, e.out.Partial = append(e.out.Assumed, p.assumed), append(e.out.Partial, e.partial)
 }

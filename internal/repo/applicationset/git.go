@@ -35,8 +35,11 @@ func (e *expansion) git(field string, of map[string]any) []parameters {
 		from.ref = ""
 	}
 	files := e.open(field, from)
-	if files == nil || HasMark(fmt.Sprint(of["directories"], of["files"])) {
+	if files == nil {
 		return []parameters{anyParameters()}
+	}
+	if HasMark(fmt.Sprint(of["directories"], of["files"])) {
+		return e.inferFromPaths(field, of, from, files)
 	}
 	var out []parameters
 	if from.folders {
@@ -68,6 +71,7 @@ func (e *expansion) open(field string, from listing) fs.FS {
 	if err != nil {
 		e.note(Problem{Field: field + ".repoURL", Passes: true, Message: "its Applications are not checked: " + err.Error(), Remedy: remote.Remedy(err)})
 	}
+	e.ownFiles = tree.Key == ""
 	return tree.Files
 }
 
@@ -191,6 +195,9 @@ var errContent = errors.New("must hold a map or a list of maps")
 
 // fileParameters are the content of a file; each item of a list gives parameters of its own.
 func (e *expansion) fileParameters(files fs.FS, name, prefix string) ([]parameters, error) {
+	if e.ownFiles {
+		e.out.Files = append(e.out.Files, name)
+	}
 	data, err := fs.ReadFile(files, name)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)

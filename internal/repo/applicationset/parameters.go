@@ -25,6 +25,8 @@ type parameters struct {
 	assumed bool
 	// local says that they include Argo CD's own cluster, for which a Secret may exist outside the repository.
 	local bool
+	// inferred has the values that the name of a file gives to marks.
+	inferred binding
 }
 
 // anyParameters stand for whatever a generator gives.
@@ -107,6 +109,7 @@ func joined(first, second parameters) (out parameters, err error) {
 	out = parameters{
 		values: table(copied(second.values)), hidden: slices.Concat(first.hidden, second.hidden),
 		open: first.open || second.open, assumed: first.assumed || second.assumed, local: first.local || second.local,
+		inferred: binding{slices.Concat(first.inferred.marks, second.inferred.marks), slices.Concat(first.inferred.values, second.inferred.values)},
 	}
 	for _, hidden := range first.hidden {
 		delete(out.values, strings.Join(hidden, "."))

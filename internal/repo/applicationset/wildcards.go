@@ -15,7 +15,7 @@ var (
 	qualifiers = regexp.MustCompile(qualifier + "[^" + markEnd + "]*" + markEnd)
 	// withoutSlash matches the marks of the parameters that are a name, a label, a number or a commit.
 	withoutSlash = regexp.MustCompile("^" + markStart +
-		`(name|project|number|repository|organization|author|metadata\.labels\..*|normalized .*|\w+Normalized|\w+_slug|\w*sha(_7)?)` + markEnd + "$")
+		`(name|project|number|repository|author|metadata\.labels\..*|normalized .*|\w+Normalized|\w+_slug|\w*sha(_7)?)` + markEnd + "$")
 )
 
 // Pattern returns a path.Match pattern of the names that a text may have if no mark stands for a slash.
@@ -86,10 +86,19 @@ func (w Wildcard) BindApart(application map[string]any, name string) map[string]
 }
 
 func (w Wildcard) bind(application map[string]any, name string, qualified func(map[string]any) []mapEntry) map[string]any {
-	found, names := w.valuesIn(name), marks.FindAllString(w.text, -1)
+	found := w.valuesIn(name)
 	if found == nil {
 		return nil
 	}
+	return binding{marks.FindAllString(w.text, -1), found}.apply(application, qualified)
+}
+
+// binding has a value for each of some marks.
+type binding struct{ marks, values []string }
+
+// apply returns nil if a mark has two values.
+func (b binding) apply(application map[string]any, qualified func(map[string]any) []mapEntry) map[string]any {
+	names, found := b.marks, b.values
 	pairs := make([]string, 0, 4*len(found))
 	for i, one := range names {
 		if found[slices.Index(names, one)] != found[i] {

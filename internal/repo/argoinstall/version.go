@@ -24,6 +24,9 @@ const (
 	// lastChartWithHelm3 is the last version of the chart argo-cd that is known to install an earlier one.
 	lastChartWithHelm3 = "10.1.1"
 
+	// lastChartWithKustomize57 is the last one that installs a release before firstWithKustomize58.
+	lastChartWithKustomize57 = "9.3.7"
+
 	chartName = "argo-cd"
 )
 
@@ -38,11 +41,6 @@ func versionKeywords() []string { return []string{chartName, "argoproj/argocd", 
 func IsVersion(text string) bool {
 	_, err := semver.NewVersion(text)
 	return err == nil && strings.Contains(text, ".")
-}
-
-// HasKustomize57 reports whether a text names a release of Argo CD whose Kustomize is 5.7 or earlier.
-func HasKustomize57(version string) bool {
-	return IsVersion(version) && semver.MustParse(version).LessThan(semver.MustParse(firstWithKustomize58))
 }
 
 // HasKustomize4 reports whether a text names a release of Argo CD whose Kustomize is 4 or earlier.
@@ -73,91 +71,128 @@ type Helm int
 
 // The versions that Argo CD renders with.
 const (
-	Helm3 Helm = 1 << iota
-	Helm4
+	Helm3 = Helm(before)
+	Helm4 = Helm(since)
 )
 
 // HelmOfRelease returns the Helm of a release of Argo CD, and none for another text.
-func HelmOfRelease(version string) Helm {
+func HelmOfRelease(version string) Helm { return Helm(helmBoundary().ofRelease(version)) }
+
+// HelmOf returns the Helm of the Argo CD that an object installs.
+func HelmOf(object map[string]any) Helm { return Helm(helmBoundary().of(object)) }
+
+// Kustomize is a set of versions of Kustomize that build charts differently.
+type Kustomize int
+
+// Kustomize57 stands for earlier versions too, and Kustomize58 for later ones.
+const (
+	Kustomize57 = Kustomize(before)
+	Kustomize58 = Kustomize(since)
+)
+
+// KustomizeOfRelease returns the Kustomize of a release of Argo CD, and none for another text.
+func KustomizeOfRelease(version string) Kustomize {
+	return Kustomize(kustomizeBoundary().ofRelease(version))
+}
+
+// KustomizeOf returns the Kustomize of the Argo CD that an object installs.
+func KustomizeOf(object map[string]any) Kustomize { return Kustomize(kustomizeBoundary().of(object)) }
+
+// boundary is the first release of Argo CD with a new version of a tool, and the last chart that installs an earlier one.
+type boundary struct{ firstRelease, lastChart string }
+
+func helmBoundary() boundary      { return boundary{firstWithHelm4, lastChartWithHelm3} }
+func kustomizeBoundary() boundary { return boundary{firstWithKustomize58, lastChartWithKustomize57} }
+
+// sides is a set of the sides of a boundary.
+type sides int
+
+const (
+	before sides = 1 << iota
+	since
+)
+
+// ofRelease returns the side of a release of Argo CD, and none for another text.
+func (b boundary) ofRelease(version string) sides {
 	switch {
 	case !IsVersion(version):
 		return 0
-	case semver.MustParse(version).LessThan(semver.MustParse(firstWithHelm4)):
-		return Helm3
+	case semver.MustParse(version).LessThan(semver.MustParse(b.firstRelease)):
+		return before
 	}
-	return Helm4
+	return since
 }
 
-// HelmOf returns the Helm of the Argo CD that an object installs: as a workload, in a kustomization file, as a chart, or as the
+// of returns the side of the Argo CD that an object installs: as a workload, in a kustomization file, as a chart, or as the
 // resource of its operator.
-func HelmOf(object map[string]any) (found Helm) {
+func (b boundary) of(object map[string]any) (found sides) {
 	switch kind := object["kind"]; kind {
 	case "ArgoCD":
-		return HelmOfRelease(values.StringAt(object, "spec", "version"))
+		return b.ofRelease(values.StringAt(object, "spec", "version"))
 	case "Deployment":
 		if strings.HasSuffix(values.StringAt(object, "metadata", "name"), "repo-server") {
 			for _, container := range values.MapsAt(object, "spec", "template", "spec", "containers") {
-				found |= helmInText(image, values.StringAt(container, "image"))
+				found |= b.inText(image, values.StringAt(container, "image"))
 			}
 		}
 	case flux.KindHelmRelease.Name():
 		if spec := values.At(object, "spec", "chart", "spec"); values.StringAt(spec, "chart") == chartName {
-			return helmOfChart(values.StringAt(spec, "version"), values.At(object, "spec", "values"))
+			return b.ofChart(values.StringAt(spec, "version"), values.At(object, "spec", "values"))
 		}
 	case argocd.KindApplication.Name():
 		source, _ := values.At(object, "spec", "source").(map[string]any)
 		for _, source := range append(values.MapsAt(object, "spec", "sources"), source) {
 			if source["chart"] == chartName {
-				found |= helmOfChart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
+				found |= b.ofChart(values.StringAt(source, "targetRevision"), values.At(source, "helm", "valuesObject"))
 			}
 		}
 	case nil, types.KustomizationKind, types.ComponentKind:
-		return helmOfFile(object)
+		return b.ofFile(object)
 	}
 	return found
 }
 
-// helmOfFile reads a kustomization file, a Chart.yaml or a values file.
-func helmOfFile(file map[string]any) (found Helm) {
+// ofFile reads a kustomization file, a Chart.yaml or a values file.
+func (b boundary) ofFile(file map[string]any) (found sides) {
 	for _, field := range []string{"resources", "bases"} {
 		for _, address := range values.All[string](file[field], nil) {
-			found |= helmInText(manifests, address)
+			found |= b.inText(manifests, address)
 		}
 	}
 	for _, entry := range values.MapsAt(file, "images") {
 		if strings.HasSuffix(values.StringAt(entry, "name"), "argoproj/argocd") {
-			found |= HelmOfRelease(values.StringAt(entry, "newTag"))
+			found |= b.ofRelease(values.StringAt(entry, "newTag"))
 		}
 	}
 	for _, chart := range append(values.MapsAt(file, "helmCharts"), values.MapsAt(file, "dependencies")...) {
 		if path.Base(values.StringAt(chart, "name")) == chartName {
-			found |= helmOfChart(values.StringAt(chart, "version"), chart["valuesInline"])
+			found |= b.ofChart(values.StringAt(chart, "version"), chart["valuesInline"])
 		}
 	}
-	return found | HelmOfRelease(values.StringAt(file, chartName, "global", "image", "tag"))
+	return found | b.ofRelease(values.StringAt(file, chartName, "global", "image", "tag"))
 }
 
-func helmInText(pattern *regexp.Regexp, text string) Helm {
+func (b boundary) inText(pattern *regexp.Regexp, text string) sides {
 	if found := pattern.FindStringSubmatch(text); found != nil {
-		return HelmOfRelease(strings.Join(found[1:], ""))
+		return b.ofRelease(strings.Join(found[1:], ""))
 	}
 	return 0
 }
 
-// helmOfChart reads a version or a range of the chart argo-cd, unless its values choose the image.
-func helmOfChart(version string, set any) Helm {
+// ofChart reads a version or a range of the chart argo-cd, unless its values choose the image.
+func (b boundary) ofChart(version string, set any) sides {
 	if tag := values.StringAt(set, "global", "image", "tag"); IsVersion(tag) {
-		return HelmOfRelease(tag)
+		return b.ofRelease(tag)
 	}
-	last := semver.MustParse(lastChartWithHelm3)
+	last := semver.MustParse(b.lastChart)
 	early := staysBelow(version, last.Major())
 	if v, err := semver.NewVersion(version); err == nil {
 		early = !v.GreaterThan(last)
 	}
 	if early {
-		return Helm3
+		return before
 	}
-	return Helm4
+	return since
 }
 
 var leadingNumber = regexp.MustCompile(`^[~^]?v?\d+`)

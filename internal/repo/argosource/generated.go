@@ -34,7 +34,7 @@ func GeneratedBy(expanded applicationset.Expansion, open Open) []Generated {
 		known[nameOf(object)] = true
 	}
 	for i, object := range expanded.Applications {
-		written := Generated{Object: object, Assumed: expanded.Assumed[i], Partial: expanded.Partial[i]}
+		written := Generated{Object: object, Assumed: expanded.Assumed[i], Partial: expanded.Partial[i], Inferred: expanded.Unbound[i] != nil}
 		spec := table(object["spec"])
 		if !(values.Placeholders{Marks: true}).In([]any{nameOf(object), spec["source"], spec["sources"], spec["sourceHydrator"]}) {
 			out = append(out, written)

@@ -27,6 +27,7 @@ func (r *run) buildApplicationSet(set *Resource) {
 		controller = r.options.ArgoCD(set.Cluster, values.StringAt(set.Object, "metadata", "namespace"))
 	}
 	expanded := r.repository.cache.Expansions.Expand(set.Object, r.options.Repositories.Open, controller)
+	r.result.GeneratorFiles = append(r.result.GeneratorFiles, expanded.Files...)
 	for _, object := range expanded.Applications {
 		r.noteTemplatedPaths(object)
 	}

@@ -8,7 +8,10 @@ import (
 // byNamespace returns the folders of a build, the root first, with a copy of a folder for each further namespace that its charts
 // inherit: Kustomize runs Helm again on every way to a folder. The result has the namespace of each folder's charts too.
 func (p *planner) byNamespace(folders []*folder) ([]*folder, map[string]string) {
-	if p.kustomize57 || !hasCharts(folders) { // Before 5.8, Helm gets only the namespace of the chart's own entry.
+	if !hasCharts(folders) {
+		return folders, nil
+	}
+	if chosen, _ := p.kustomize57(folders[0].dir); chosen { // Before 5.8, Helm gets only the namespace of the chart's own entry.
 		return folders, nil
 	}
 	u := unfolding{written: map[string]*folder{}, inherits: map[string]bool{}, entered: map[string]bool{}, copies: map[[2]string]string{}}

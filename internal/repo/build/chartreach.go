@@ -12,8 +12,8 @@ import (
 )
 
 // entangles reports whether a build makes one object depend on another, or fails if an object is missing.
-func (p *planner) entangles(folders []*folder) bool {
-	movesCharts := p.kustomize57 && slices.ContainsFunc(folders, func(f *folder) bool { return f.kustomization.Namespace != "" })
+func (i *Inflation) entangles(folders []*folder) bool {
+	movesCharts := i.Kustomize57 && slices.ContainsFunc(folders, func(f *folder) bool { return f.kustomization.Namespace != "" })
 	return slices.ContainsFunc(folders, func(f *folder) bool {
 		k := f.kustomization
 		merges := slices.ContainsFunc(k.ConfigMapGenerator, func(g types.ConfigMapArgs) bool { return g.Behavior != "" }) ||
@@ -40,10 +40,10 @@ func (f *folder) hasPlaceholder() bool {
 }
 
 // transforms reports whether a folder may change the objects of a chart. From Kustomize 5.8 on, its namespace only reaches Helm.
-func (p *planner) transforms(f *folder) bool {
+func (i *Inflation) transforms(f *folder) bool {
 	k := f.kustomization
 	k.Resources, k.Components, k.MetaData, k.BuildMetadata = nil, nil, nil, nil
-	if !p.kustomize57 {
+	if !i.Kustomize57 {
 		k.Namespace = ""
 	}
 	return k.CheckEmpty() == nil

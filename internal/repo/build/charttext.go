@@ -2,8 +2,10 @@ package build
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -59,6 +61,8 @@ type markedChart struct {
 	text []byte
 	// sources has one for each mark, by its number.
 	sources []chartSource
+	// tooLarge says which limit of a file a document exceeds. There is no text then.
+	tooLarge string
 }
 
 // chartSource is an object in a ChartDocument.
@@ -82,6 +86,9 @@ func (c *Chart) mark(kustomize57 bool) markedChart {
 	var out markedChart
 	var text bytes.Buffer
 	for i, document := range c.output.Documents {
+		if err := checkLimits(document.Text); err != nil {
+			return markedChart{tooLarge: fmt.Sprintf("the output of %s %v", document.Template, err)}
+		}
 		found, err := readOutput(document.Text)
 		if err != nil {
 			text.WriteString("---\n" + document.Text)
@@ -100,6 +107,24 @@ func (c *Chart) mark(kustomize57 bool) markedChart {
 	out.text = text.Bytes()
 	return out
 }
+
+// checkLimits applies the limits of a file to a document of a chart.
+func checkLimits(text string) error {
+	if len(text) > maxFileSize {
+		return fmt.Errorf("%w: it exceeds the limit of %d MiB", errTooLarge, maxFileSize>>20)
+	}
+	mayBeWide := strings.Count(text, "\n")+strings.Count(text, ",") >= maxKeys
+	mayBeDeep := strings.Count(text, "[")+strings.Count(text, "{") >= maxDepth/2 || strings.Contains(text, strings.Repeat(" ", maxDepth/2))
+	if !mayBeWide && !mayBeDeep && !anchor.MatchString(text) { // To parse every document once more would slow each build.
+		return nil
+	}
+	if _, err := parse([]byte(text)); errors.Is(err, errTooLarge) {
+		return err
+	}
+	return nil
+}
+
+var anchor = regexp.MustCompile(`&[\w-]+\s`)
 
 // readOutput is Kustomize's reader, which may panic on hostile input.
 func readOutput(text string) (found []*kyaml.RNode, err error) {
@@ -185,7 +210,7 @@ func (c *Chart) addTo(folders []*folder) []*folder {
 		f.charts = slices.Clone(f.charts)
 		for j := range f.charts {
 			if f.charts[j].field == c.field {
-				f.charts[j].known = !c.output.Partial
+				f.charts[j].known = !c.output.Partial && c.marked().tooLarge == ""
 			}
 		}
 		out[i] = f

@@ -84,7 +84,7 @@ func (r *run) decryptedByFlux(b kustomized, k *fluxKustomization) kustomized {
 // pluginMayDecrypt reports whether Argo CD may build a source with more than plain Kustomize, as it does with KSOPS.
 func (r *run) pluginMayDecrypt(b kustomized) bool {
 	return r.objects.sopsPlugin || slices.ContainsFunc(b.folders, func(f *folder) bool {
-		return slices.ContainsFunc(f.skipped, func(s Skipped) bool { return s.Cause == causePlugin })
+		return len(f.ksops) > 0 || slices.ContainsFunc(f.skipped, func(s Skipped) bool { return s.Cause == causePlugin })
 	})
 }
 

@@ -71,6 +71,9 @@ type folder struct {
 	// unread is the content that only its skipped parts read, and secretPlugins are the parts that make nothing but Secrets.
 	unread        []any
 	secretPlugins []string
+	// ksops are its generators of that kind, as parts that Flux does not build. Opaque are the reads of which SOPS hides what they hold.
+	ksops  []Skipped
+	opaque []string
 	// charts are those that Kustomize would install from here.
 	charts []chartEntry
 	// conditional is that of the ChartOutput that it holds.
@@ -103,7 +106,7 @@ type planner struct {
 	ignores   map[location]*remote.Ignore
 	// charts and kustomize57 are those of the Options.
 	charts      []*Chart
-	kustomize57 bool
+	kustomize57 func(root string) (chosen, possible bool)
 	// kustomize4 is that of the Options, and nil where Flux may build.
 	kustomize4 func() bool
 	// lock guards all of it once the builds are done and positions are asked for.

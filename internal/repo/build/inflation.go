@@ -29,8 +29,11 @@ type Inflation struct {
 	Incomplete bool
 	// IsDeferred says that the caller only collects the charts, for Options.Charts.
 	IsDeferred bool
-	// Kustomize57 is Options.Kustomize57.
+	// Kustomize57 says that it is built as by that version.
 	Kustomize57 bool
+	// MayBe57 says that the cluster may have that version, and that this can change the result. Root is the folder of the overlay.
+	MayBe57 bool   `json:"-"`
+	Root    string `json:"-"`
 
 	// dir has the kustomization file. Folders are the whole build, and applied are those that Apply builds. Neither has a chart.
 	dir              string
@@ -59,6 +62,8 @@ type ChartError struct {
 	Patch string
 	// Incomplete says that a part of the build is missing.
 	Incomplete bool
+	// TooLarge says that the output of the chart exceeds a limit, and was not given to Kustomize.
+	TooLarge bool
 }
 
 // Error returns the reason.
@@ -71,6 +76,9 @@ func (i *Inflation) Deferred() *Inflation {
 
 // Apply returns what the build makes of a chart. The error is a *ChartError.
 func (i *Inflation) Apply(chart *Chart) ([]ChartObject, error) {
+	if reason := chart.marked().tooLarge; reason != "" {
+		return nil, &ChartError{Reason: reason, TooLarge: true}
+	}
 	charts := sortedCharts(append(slices.DeleteFunc(slices.Clone(i.others), func(c *Chart) bool { return c.name() == chart.name() }), chart))
 	isLoaded := slices.ContainsFunc(i.others, func(c *Chart) bool {
 		return c.name() == chart.name() && slices.Equal(c.output.Documents, chart.output.Documents)
@@ -165,8 +173,12 @@ func (i *Inflation) PositionOfPatch(name string) (Position, bool) {
 
 // inflation returns the build around the charts of one of some folders, the root first. Assumed says that its settings are a guess.
 func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflation {
-	out := &Inflation{dir: dir, Build: copyDigest(folders[0], folders, asWritten), Kustomize57: p.kustomize57, repository: p.repository}
-	out.Entangled, out.others = p.entangles(folders), p.chartsOf(folders)
+	out := &Inflation{dir: dir, Build: copyDigest(folders[0], folders, asWritten), repository: p.repository}
+	chosen, possible := p.kustomize57(folders[0].dir)
+	setsNamespace := slices.ContainsFunc(folders, func(f *folder) bool { return f.kustomization.Namespace != "" })
+	out.Root, out.Kustomize57 = folders[0].dir, chosen
+	out.MayBe57 = possible && setsNamespace
+	out.Entangled, out.others = out.entangles(folders), p.chartsOf(folders)
 	root, count := folders[0].clone(), 0
 	if root.kustomization.Kind == types.ComponentKind { // Nothing is known to include it.
 		root.kustomization.TypeMeta, root.unknown = types.TypeMeta{}, "the overlay that includes it"
@@ -187,7 +199,7 @@ func (p *planner) inflation(folders []*folder, dir string, assumed bool) *Inflat
 	} else if reaching = withoutManifests(out.folders); count > 1 {
 		out.Separate, out.applied = true, withoutUnrelated(reaching, dir)
 	}
-	if out.Entangled || slices.ContainsFunc(reaching, p.transforms) {
+	if out.Entangled || slices.ContainsFunc(reaching, out.transforms) {
 		out.ID = copyDigest(reaching[0], reaching, asWritten)
 	}
 	out.Inputs = memo.Sum(out.ID, dir, copyDigest(out.applied[0], out.applied, asWritten))

@@ -39,9 +39,9 @@ type Options struct {
 	Rendered []Rendered
 	// Charts are those of entangled builds. The other objects are built together with them, and Result leaves theirs out.
 	Charts []*Chart
-	// Kustomize57 builds charts as Kustomize does before 5.8: the namespace of an overlay replaces that of their objects, and does
-	// not reach Helm.
-	Kustomize57 bool
+	// Kustomize57 says whether the overlay in a folder builds its charts as Kustomize does before 5.8, and whether the cluster may do so:
+	// its namespace then replaces that of their objects, and does not reach Helm. It may be nil.
+	Kustomize57 func(root string) (chosen, possible bool)
 	// Kustomize4 reports whether Argo CD builds with Kustomize 4. It may be nil, and is only asked for a file that needs that version.
 	Kustomize4 func() bool
 	// FormerRoots read their folders whatever those hold.
@@ -73,6 +73,10 @@ type Result struct {
 	Files map[string]Resource
 	// NotIncluded holds the files that directory.include leaves out, with their Application. Another one may apply them.
 	NotIncluded map[string]*Resource
+	// GeneratorFiles are those that the Git generators of ApplicationSets read.
+	GeneratorFiles []string
+	// Opaque are those among Consumed whose objects SOPS hides.
+	Opaque []string
 	// Refused are the files that fail a directory source of Argo CD.
 	Refused []RefusedFile
 	// Skipped is what was not built, in the order of files and lines.

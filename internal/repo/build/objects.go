@@ -131,6 +131,7 @@ func (o *objects) variables(cluster string, k *fluxKustomization) variables {
 		for _, field := range []string{"data", "stringData"} {
 			data, _ := values.At(source, field).(map[string]any)
 			for name, value := range data {
+				v.open = v.open || name == values.UnknownText
 				text, _ := value.(string)
 				v.set(name, text, reference.Kind == "Secret" && field == "data")
 				if known := v.known[name]; known != "" && reference.Kind == "Secret" {

@@ -83,6 +83,7 @@ func (w *rewriter) patch(patch types.Patch, field ...string) {
 	}
 	if patch.Target == nil && slices.ContainsFunc(source.roots(), hidesTarget) {
 		w.folder.reads, w.folder.skipped = append(w.folder.reads, full), append(w.folder.skipped, encryptedFile(full))
+		w.folder.opaque = append(slices.Clip(w.folder.opaque), full)
 		w.folder.encryptedPatches = append(slices.Clip(w.folder.encryptedPatches), encryptedPatch{source, field[0]})
 		return
 	}

@@ -31,9 +31,13 @@ func (w *rewriter) harmless(field string, entries []string) []string {
 		if field == "generators" && w.inflates(i, entry, read, roots) {
 			continue
 		}
+		skipped := Skipped{Name: name, Reason: "only built-in transformers without files of their own are run", Cause: causePlugin}
+		if field == "generators" && w.readsKSOPS(i, skipped, read, roots) {
+			continue
+		}
 		if err != nil || !areHarmless(roots) {
 			w.notePlugin(name, text, roots)
-			w.skip(Skipped{Name: name, Reason: "only built-in transformers without files of their own are run", Cause: causePlugin}, field, index(i))
+			w.skip(skipped, field, index(i))
 			continue
 		}
 		// Kustomize takes a text that it cannot read as a plugin for the address of a base.

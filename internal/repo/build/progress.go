@@ -27,6 +27,7 @@ func (r *run) consume(b kustomized) {
 			read[name] = true
 			r.reach(name)
 		}
+		r.result.Opaque = append(r.result.Opaque, f.opaque...)
 		for _, name := range f.ignored {
 			r.ignored[name] = true
 		}

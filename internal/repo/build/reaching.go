@@ -132,7 +132,7 @@ func (w *rewriter) notePlugin(name string, settings []byte, roots []*nodes.Node)
 			}
 		}
 	}
-	if len(roots) > 0 && every(roots, func(root *nodes.Node) bool { return text(root, "kind") == "ksops" }) {
+	if areKSOPS(roots) {
 		f.secretPlugins = append(f.secretPlugins, name)
 	}
 }

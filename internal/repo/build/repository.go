@@ -29,6 +29,9 @@ const (
 	maxKeys = 10_000
 )
 
+// CauseTooLarge is the cause of what is not checked because of these limits.
+const CauseTooLarge = "file exceeds a limit"
+
 // errTooLarge says that a file is larger than a manifest can be, as it is or with its aliases expanded.
 var errTooLarge = errors.New("is too large")
 

@@ -120,7 +120,7 @@ func (w *rewriter) unparsed(name string, err error, field ...string) {
 	if syntax, ok := errors.AsType[*values.SyntaxError](err); ok {
 		w.folder.problems = append(w.folder.problems, Problem{File: name, Line: max(syntax.Line, 1), Name: w.folder.dir, Message: err.Error()})
 	} else if errors.Is(err, errTooLarge) {
-		w.folder.skipped = append(w.folder.skipped, Skipped{File: name, Line: 1, Name: name, Reason: err.Error(), Cause: "file exceeds a limit"})
+		w.folder.skipped = append(w.folder.skipped, Skipped{File: name, Line: 1, Name: name, Reason: err.Error(), Cause: CauseTooLarge})
 	} else {
 		w.problem(err.Error(), field...)
 	}

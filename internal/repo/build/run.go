@@ -69,6 +69,9 @@ func newRun(files fs.FS, options Options) *run {
 	if options.Exclude == nil {
 		options.Exclude = func(string) bool { return false }
 	}
+	if options.Kustomize57 == nil {
+		options.Kustomize57 = func(string) (bool, bool) { return false, false }
+	}
 	if options.Cache == nil {
 		options.Cache = &Cache{Memo: memo.New(nil, "")}
 	}

@@ -42,6 +42,7 @@ func (r *run) refuseUnbuildable(b kustomized, from location, k *fluxKustomizatio
 		return
 	}
 	r.refuseCharts(b, k)
+	r.skipKSOPS(b)
 	if k.Spec.SourceRef.Kind != "GitRepository" { // What another source holds is not known.
 		return
 	}

@@ -16,6 +16,7 @@ func IgnoredByGit(files fs.FS, name string) bool {
 	parts := strings.Split(name, "/")
 	for i := range parts {
 		text := readText(files, path.Join(path.Join(parts[:i]...), ".gitignore"))
+		text = strings.TrimPrefix(text, "\ufeff") // Git skips a byte-order mark.
 		patterns = append(patterns, sourceignore.ReadPatterns(strings.NewReader(text), parts[:i])...)
 		isFolder := i+1 < len(parts) || path.Ext(name) == ""
 		// Git does not look into a folder that it ignores, so no later pattern takes a file back.

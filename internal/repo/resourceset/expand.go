@@ -118,6 +118,7 @@ func (e *expansion) add(text string, inputs []input, field values.Path) {
 		key := [4]string{u.GroupVersionKind().Group, u.GetKind(), u.GetNamespace(), u.GetName()}
 		if !e.seen[key] && u.GetAnnotations()["fluxcd.controlplane.io/reconcile"] != "disabled" {
 			e.seen[key] = true
+			markCopiedData(&u)
 			e.Objects = append(e.Objects, Object{Content: object, Field: field})
 		}
 	}
