@@ -14,7 +14,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
-	"github.com/portcullis-operator/portcullis/internal/object"
 )
 
 // Applied is an object in the form in which its applier sends it to the API server.
@@ -66,7 +65,7 @@ func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 			out = append(out, Applied{Source: o, Sent: namespace, By: by, Destination: destination, Implied: true})
 		}
 		a := Applied{Source: o, By: by, Destination: destination, installed: installed, written: o.Deployed()}
-		if tool.Role(a.written) == deploy.Hook {
+		if o.Role() == deploy.Hook {
 			a.Hook = describeHook(o.Unstructured, by)
 		}
 		out = append(out, c.AppliedInstead(a, o.Unstructured, at))
@@ -77,8 +76,9 @@ func (c *Cluster) AppliedAt(at *APIServer) []Applied {
 
 // AppliedInstead returns what the applier of an object would send for another one, such as that of a render with other values.
 func (c *Cluster) AppliedInstead(a Applied, u *unstructured.Unstructured, at *APIServer) Applied {
-	a.Source.Unstructured, a.Sent = u, withOwnMetadata(u)
-	c.setNamespace(a.Sent, a.Source, a.By, at)
+	a.Source.Unstructured = u
+	placed := a.Source.Place(func(u *unstructured.Unstructured) (bool, bool) { return c.Namespaced(u, at) })
+	a.Sent = withOwnMetadata(placed.Unstructured)
 	a.written.Unstructured = a.Sent
 	if byOperator := a.Source.Rendered && a.Source.Entry.Release.Applier == chartcheck.Operator; !byOperator {
 		marks := a.installed.Of(a.By).Marks(a.written)
@@ -142,20 +142,6 @@ func withOwnMetadata(u *unstructured.Unstructured) *unstructured.Unstructured {
 		content["metadata"] = maps.Clone(metadata)
 	}
 	return &unstructured.Unstructured{Object: content}
-}
-
-// setNamespace gives an object the default namespace of its applier. A Flux Kustomization has none.
-func (c *Cluster) setNamespace(sent *unstructured.Unstructured, o Object, by *unstructured.Unstructured, at *APIServer) {
-	namespaced, known := c.Namespaced(sent, at)
-	switch {
-	case !namespaced:
-		sent.SetNamespace("")
-	case sent.GetNamespace() != "", !known && object.LooksClusterScoped(sent):
-	case o.Rendered && o.Entry.Release.Applier != chartcheck.Kustomize && !isApplication(by):
-		sent.SetNamespace(o.Entry.Release.Key.Namespace)
-	default:
-		sent.SetNamespace(tools.Of(by).Destination().Namespace)
-	}
 }
 
 // Built is everything that some clusters get.

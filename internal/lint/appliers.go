@@ -3,7 +3,6 @@ package lint
 import (
 	"cmp"
 	"path"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -38,30 +37,22 @@ func (e *Entry) Literal() bool {
 
 // InstalledCRDs returns the content of the crds folders, unless the release skips them.
 func (e *Entry) InstalledCRDs() []*unstructured.Unstructured {
-	spec, _ := e.Installer().Object["spec"].(map[string]any)
-	skipped := values.StringAt(spec, "install", "crds") == "Skip" || values.At(spec, "install", "skipCRDs") == true ||
-		values.At(spec, "source", "helm", "skipCrds") == true ||
-		slices.ContainsFunc(values.MapsAt(spec, "sources"), func(source map[string]any) bool { return values.At(source, "helm", "skipCrds") == true })
-	if skipped || e.Release.Applier == chartcheck.Operator {
+	if e.skipsCRDs() {
 		return nil
 	}
 	return e.Release.Rendered.Definitions
 }
 
-// documentServer names the API server of an entry's resource, and releaseServer that of the objects which it renders.
-func documentServer(e *Entry) string {
-	if e.Parent != nil {
-		return releaseServer(e.Parent)
-	}
-	return e.apiServer(e.Document.AppliedBy().APIServer())
+func (e *Entry) skipsCRDs() bool {
+	install := values.At(e.Installer().Object, "spec", "install")
+	skipped := values.StringAt(install, "crds") == "Skip" || values.At(install, "skipCRDs") == true
+	return skipped || e.Release.Applier == chartcheck.Operator || e.Release.GitOps.SkipsCRDs
 }
 
-func releaseServer(e *Entry) string {
-	if written := remote(e.Installer()); written != "" {
-		return e.apiServer(written)
-	}
-	return documentServer(e)
-}
+// documentServer names the API server of an entry's resource, and releaseServer that of the objects which it renders.
+func documentServer(e *Entry) string { return Object{Entry: e}.server() }
+
+func releaseServer(e *Entry) string { return e.apiServer(e.ReleaseServer()) }
 
 func (e *Entry) apiServer(written string) string {
 	if written == "" {

@@ -63,6 +63,8 @@ type Object struct {
 	Rendered bool
 	// Owner is the Kustomization, HelmRelease, ResourceSet or Application that applies it; nil if the repository does not say.
 	Owner *unstructured.Unstructured
+
+	inCRDFolder bool
 }
 
 // Report adds a finding at the written line that a problem of the object comes from.
@@ -83,12 +85,7 @@ func (o Object) AppliedNamespace() string {
 	return NamespaceOf(o.Unstructured, argocd.DestinationOf(o.Entry.Applier()).Namespace)
 }
 
-func (o Object) server() string {
-	if o.Rendered {
-		return releaseServer(o.Entry)
-	}
-	return documentServer(o.Entry)
-}
+func (o Object) server() string { return o.Entry.apiServer(o.writtenServer()) }
 
 // objectsOf yields the documents of some entries that are applied, and what their releases render.
 func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
@@ -97,15 +94,15 @@ func objectsOf(entries []*Entry, layout Layout) iter.Seq[Object] {
 		for _, e := range entries {
 			if !seen[e.Document] && layout.Applies(e) {
 				seen[e.Document] = true
-				if !yield(Object{&e.Document.Unstructured, e, false, e.Applier()}) {
+				if !yield(e.Written()) {
 					return
 				}
 			}
 			if e.Release == nil || e.Release.Rendered == nil {
 				continue
 			}
-			for _, u := range slices.Concat(e.InstalledCRDs(), e.Release.Check.Applied(*e.Release.Rendered)) {
-				if !yield(Object{u, e, true, e.Installer()}) {
+			for _, o := range e.Sends(e.Release.Rendered, false) {
+				if !yield(o) {
 					return
 				}
 			}

@@ -56,3 +56,6 @@ func (f Finding) OfUnknownRoot() bool {
 	saysNothingElse := f.Code == finding.RenderSkipped || f.Code == finding.ValuesFileUnused
 	return saysNothingElse && f.Unchecked == RootValuesUnknown
 }
+
+// Blocks reports whether the finding is an error, or says that something was not checked.
+func (f Finding) Blocks() bool { return f.Severity == finding.Error || f.Unchecked != "" }

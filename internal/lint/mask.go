@@ -52,9 +52,22 @@ func newMasker(entries, subjects []*Entry) *Masker {
 
 // MaskWith adds the secrets of a comparison to those of each entry.
 func (r *Result) MaskWith(change *Masker) {
+	r.change = change
 	for _, e := range r.Entries {
 		e.change = change
 	}
+}
+
+// MaskLike gives the result the secrets of the comparison that another one comes from.
+func (r *Result) MaskLike(other *Result) { r.MaskWith(other.change) }
+
+// Masker returns the one for the texts that belong to no entry.
+func (r *Result) Masker() Masker {
+	checked := slices.DeleteFunc(slices.Clone(r.Entries), func(e *Entry) bool { return e.Release != nil && e.State == Unchanged })
+	if len(checked) == 0 && r.change != nil {
+		return *r.change
+	}
+	return NewMasker(checked...)
 }
 
 // IsCompared reports whether the entry is reported in a comparison, whose secrets its Masker has.
@@ -63,7 +76,7 @@ func (e *Entry) IsCompared() bool { return e.change != nil }
 // Redactor returns all that the Masker knows, to mask objects and files.
 func (m Masker) Redactor() values.Redactor { return m.secrets() }
 
-// Text returns a message or a name without the known secrets, and without the user information of URLs.
+// Text returns a message or a name without the known secrets, and without the credentials of URLs.
 func (m Masker) Text(text string) string {
 	if m.hasSuspect(text) {
 		text = m.secrets().Clean(text)

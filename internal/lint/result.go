@@ -28,6 +28,11 @@ type Result struct {
 	Ignored int
 	// Unread are the charts with values files that no release reads.
 	Unread []UnreadValues
+	// Paths are those that differ from the base revision. It is nil without one.
+	Paths *ChangedPaths
+
+	// change knows the secrets of the comparison that it comes from, if any.
+	change *Masker
 }
 
 // Entry is the result for one release of one resource in one cluster, or for a document without a release.

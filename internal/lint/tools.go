@@ -1,10 +1,9 @@
 package lint
 
 import (
-	"slices"
-
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
@@ -25,10 +24,15 @@ func (o Object) Deployed() deploy.Object {
 	out := deploy.Object{Unstructured: o.Unstructured}
 	if r := o.Entry.Release; o.Rendered {
 		out.Release = types.NamespacedName{Namespace: r.Key.Namespace, Name: r.Key.Name}
-		out.InCRDFolder = r.Rendered != nil && slices.Contains(r.Rendered.Definitions, o.Unstructured)
+		out.InCRDFolder = o.inCRDFolder
 	}
 	return out
 }
 
 // Role says how the tool of the object's owner applies it.
-func (o Object) Role() deploy.Role { return tools.Of(applierOf(o)).Role(o.Deployed()) }
+func (o Object) Role() deploy.Role {
+	if o.Rendered && o.Entry.Release.Applier == chartcheck.Kustomize { // Flux does not build such a chart.
+		return argocd.RoleOf(o.Unstructured)
+	}
+	return tools.Of(o.Owner).Role(o.Deployed())
+}

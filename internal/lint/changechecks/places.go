@@ -83,7 +83,7 @@ func changedPlaces(ctx context.Context, c *compare.Comparison) []*placeChange {
 func addRevisions(ctx context.Context, c *compare.Comparison, places map[compare.APIServer]*placeChange) {
 	old, next, unrendered := nodesAt(c.Base, places), nodesAt(c.Head, places), map[compare.APIServer]references.Gaps{}
 	for _, r := range c.Head.Releases {
-		at := (&compare.Node{Entry: r.Entry, Side: c.Head, Owner: r.Resource}).APIServer()
+		at := r.APIServer()
 		switch p := places[at]; {
 		case p == nil || r.Rendered != nil:
 		case !r.Same:

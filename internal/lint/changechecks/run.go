@@ -23,6 +23,7 @@ func Run(ctx context.Context, base, head compare.Revision, history History, char
 	if err := compareWithHistory(ctx, c, head, repaired, history); err != nil {
 		return nil, err
 	}
+	lint.Guard(c.Result.Entries, func() { reportHidden(c) })
 	return c, compare.Interrupted(ctx)
 }
 

@@ -2,10 +2,12 @@ package changechecks
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
@@ -83,4 +85,23 @@ func notCompared(g compare.Gap, verb string) string {
 		return "the change is not compared, because neither revision " + verb + "s: " + g.Problem.Message
 	}
 	return "the change is not compared, because the base revision does not " + verb + ": " + g.Problem.Message
+}
+
+// reportHidden keeps a change from passing while a gap hides whether it deletes an object, and no other finding says so.
+func reportHidden(c *compare.Comparison) {
+	blocks := func(e *lint.Entry) bool { return slices.ContainsFunc(e.Findings, lint.Finding.Blocks) }
+	if slices.ContainsFunc(c.Result.Entries, blocks) {
+		return
+	}
+	reported := map[*compare.Node]bool{}
+	for _, n := range c.Hidden() {
+		if !n.Side.IsBase || n.Owner == nil || reported[n.Owner] || !isApplied(n) {
+			continue
+		}
+		reported[n.Owner] = true
+		add(c, atEdit(n.Entry, n.Whole(), finding.Fault{
+			Severity: finding.Warning, Code: finding.NotCompared, Unchecked: finding.PartNotBuilt, Remedy: reviewByHand,
+			Message: fmt.Sprintf("whether the change deletes %s is not known, because a part of %s is not built or rendered", n, n.Owner),
+		}))
+	}
 }

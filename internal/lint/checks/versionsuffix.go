@@ -59,7 +59,7 @@ func brokenBySuffix(ctx context.Context, r *lint.Release, byCommit bool) ([]find
 
 // withSuffix returns the chart with Flux's version, or nil if every use of the version replaces the plus sign.
 func withSuffix(c *chart.Chart) *chart.Chart {
-	if !slices.ContainsFunc(c.Files(), func(f chart.File) bool {
+	if !slices.ContainsFunc(c.AllFiles(), func(f chart.File) bool {
 		return !strings.HasSuffix(f.Name, "NOTES.txt") && slices.ContainsFunc(bytes.Split(f.Data, []byte("\n")), func(line []byte) bool {
 			return bytes.Contains(line, []byte(".Chart.Version")) && !bytes.Contains(line, []byte(`replace "+"`))
 		})

@@ -27,8 +27,12 @@ type Revision struct {
 	CRDs []*unstructured.Unstructured
 	// Checkout returns what Git and the pipeline say about the branches. It is set for the new revision of a change.
 	Checkout func() remote.Checkout
+	// Unchanged reports whether the new revision has a regular file as this one does. If it is nil, both are read.
+	Unchanged func(name string) bool
 
-	fleet      Fleet
+	fleet Fleet
+	// scopes are those of the revision and of the other one. A step takes them over, since it has only a part of its cluster.
+	scopes     []*lint.Scopes
 	signatures *memo.Map[*lint.Entry, signature]
 	targets    *memo.Map[string, memo.Digest]
 }
@@ -61,6 +65,8 @@ type Comparison struct {
 	Masker *lint.Masker
 
 	unbumped unbumped
+	// readByUnbuilt are the changed files that a part which is not built may read.
+	readByUnbuilt []string
 	// old says for each finding of an entry whether HideExisting removes it.
 	old func() map[*lint.Entry][]bool
 }
@@ -104,6 +110,9 @@ func runDeployed(ctx context.Context, base, head Revision) (*Comparison, error) 
 		return nil, err
 	}
 	c.unbumped = stale
+	for _, e := range c.Head.Entries { // Later, an ignore may have removed the finding that tells.
+		c.readByUnbuilt = append(c.readByUnbuilt, c.Head.files.readByUnbuilt(e)...)
+	}
 	return c, nil
 }
 
@@ -149,10 +158,12 @@ func check(ctx context.Context, base, head Revision, reached map[string]bool) (*
 			return nil, err
 		}
 	}
-	after := head.fleet.Result()
-	c := &Comparison{Result: after, Base: newSide(base, base.fleet.Result().Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
+	before, after := base.fleet.Result(), head.fleet.Result()
+	old, next := lint.NewScopes(before.Entries, base.Options), lint.NewScopes(after.Entries, head.Options)
+	base.scopes, head.scopes = append(slices.Clip(base.scopes), old, next), append(slices.Clip(head.scopes), next, old)
+	c := &Comparison{Result: after, Base: newSide(base, before.Entries), Head: newSide(head, after.Entries), Upgrades: map[*ReleaseNode]*Upgrade{}}
 	c.Base.IsBase, c.Base.Other, c.Head.Other = true, c.Head, c.Base
-	c.Base.files = &fileChanges{base: base.Snapshot.Files, head: head.Snapshot.Files}
+	c.Base.files = newFileChanges(base, head)
 	c.Head.files = c.Base.files
 	c.old = sync.OnceValue(c.findOld)
 	alignClusters(c.Base, c.Head)

@@ -20,7 +20,7 @@ import (
 
 // Diff describes the change. Its hazards are the findings that Result has when it is called, so ignores can be applied first.
 func (c *Comparison) Diff(ctx context.Context) (*Diff, error) {
-	out := &Diff{Hazards: c.hazards()}
+	out := &Diff{Hazards: c.hazards(), Paths: c.Result.Paths}
 	for _, r := range c.Head.Releases {
 		if r.Same {
 			out.Unchanged++
@@ -134,6 +134,7 @@ func causesOf(edits []Edit) []Cause {
 	out := make([]Cause, len(edits))
 	for i, e := range edits {
 		out[i] = e.Cause
+		out[i].File = finding.WithoutCredentials(e.Cause.File) // It may be the URL of a remote file.
 	}
 	return out
 }
@@ -252,7 +253,7 @@ func (c *Comparison) hazards() []Hazard {
 			mask := masker.For(f)
 			f.Fault = values.MaskAll(f.Fault, mask)
 			h := Hazard{
-				Severity: f.Severity.String(), Code: string(f.Code), File: f.File, Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Message, ": "),
+				Severity: f.Severity.String(), Code: string(f.Code), File: finding.WithoutCredentials(f.File), Line: f.Position.Line, Message: strings.TrimPrefix(f.Field+": "+f.Message, ": "),
 				Remedy: f.Remedy, WarningReason: f.WarningReason(), Incomplete: f.Unchecked != "" || f.Code == finding.CheckFailed,
 			}
 			if f.StandIn {

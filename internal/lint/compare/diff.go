@@ -2,6 +2,8 @@ package compare
 
 import (
 	"strconv"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // Diff is what a change does to the clusters. It holds no secret. Its JSON form is the output of "portcullis diff -o json".
@@ -14,6 +16,8 @@ type Diff struct {
 	Unchanged int `json:"unchanged"`
 	// Folded counts hidden changes: chart and version labels, checksums, random output and ignored differences.
 	Folded int `json:"folded"`
+	// Paths are the files that differ, by what the comparison has made of them.
+	Paths *lint.ChangedPaths `json:"changedPaths,omitempty"`
 }
 
 // Hazard is a finding that the base does not have.

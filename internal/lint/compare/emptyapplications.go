@@ -7,6 +7,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // attach makes a node known by its name and its owner.
@@ -39,18 +40,20 @@ func (s *Side) pairEmptyApplications() {
 		if generated[set] == nil {
 			generated[set] = map[string]map[string]any{}
 			for _, application := range set.OwnEntry().Applications() {
-				generated[set][identify(application.Object).Name] = application.Object
+				generated[set][lint.Identify(application.Object).Name] = application.Object
 			}
 		}
 		content := generated[set][n.ID.Name]
 		if content == nil || slices.ContainsFunc(set.Children(), func(other *Node) bool { return other.ID.Name == n.ID.Name }) {
 			continue
 		}
-		n.Counterpart = newNode(&unstructured.Unstructured{Object: content}, set.OwnEntry(), set.ID.Namespace)
+		n.Counterpart = &Node{Placed: set.OwnEntry().PlaceGenerated(&unstructured.Unstructured{Object: content}, set.ID.Namespace), Entry: set.OwnEntry()}
 		n.Counterpart.Counterpart, n.Counterpart.Owner, n.Counterpart.Implied = n, set, true
 		s.Other.attach(n.Counterpart)
 		for _, child := range n.Children() {
-			child.unknown = child.unknown || set.hasUnknownSource()
+			if !child.unknown && set.hasUnknownSource() {
+				child.unknown, s.hidden = true, append(s.hidden, child)
+			}
 		}
 	}
 }

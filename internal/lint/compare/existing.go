@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -131,6 +131,9 @@ func (c *Comparison) findOld() map[*lint.Entry][]bool {
 			mayHaveBeenLate := isLate && mayBeOld(e, f)
 			inBase := existed[of][i] || wasLate || mayHaveBeenLate
 			hidesChange := f.Unchecked != "" && cmp.Or(changed[e], c.Head.editsUnchecked(e, f))
+			if f.Unchecked == gitops.CauseOCI {
+				hidesChange = !slices.ContainsFunc(c.Head.Nodes, func(n *Node) bool { return slices.Contains(n.Checks, e) && !n.editsOCISources() })
+			}
 			out[e] = append(out[e], inBase && !hidesChange && e.Failure == nil)
 		}
 		existed[of] = existed[of][len(e.Findings):]
@@ -163,8 +166,6 @@ func (s *Side) editsUnchecked(e *lint.Entry, f lint.Finding) bool {
 		return s.editsBuild(e.Document)
 	case f.Code == finding.ValuesFileUnused:
 		return s.files.changedUnread(s.Snapshot, f)
-	case e.Resource == nil:
-		return f.Unchecked == repo.OtherTool && len(s.EditedLines(f.File)) > 0
 	}
 	return f.Code == finding.NotBuilt && s.files.reachUnbuilt(e)
 }

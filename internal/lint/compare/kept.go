@@ -5,6 +5,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // keptWithOtherFiles reports whether a resource of the base would go on with files that the change edits, if a setting kept it in
@@ -34,7 +35,7 @@ func (n *Node) stillBuiltBy(next *Node) bool {
 	return slices.ContainsFunc(n.Side.Other.Named[n.ID], func(other *Node) bool {
 		by := other.Entry.Document.AppliedBy()
 		written := by != nil && other.Release == nil && other.Role == deploy.Regular
-		return written && identify(by.Object) == next.ID && other.Cluster() == n.Cluster()
+		return written && lint.Identify(by.Object) == next.ID && other.Cluster() == n.Cluster()
 	})
 }
 

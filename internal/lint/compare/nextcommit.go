@@ -3,7 +3,6 @@ package compare
 import (
 	"bytes"
 	"context"
-	"path"
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/internal/chart"
@@ -30,8 +29,7 @@ func (r *ReleaseNode) WithCommitInVersion(ctx context.Context) []*Node {
 
 // TryUpgrade returns why a release that renders as an install does not render as an upgrade with the same inputs, or nil.
 func (r *ReleaseNode) TryUpgrade(ctx context.Context) error {
-	packsSubchart := slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool { return path.Ext(f.Name) == ".tgz" })
-	if !packsSubchart && !r.chartMentions("IsUpgrade", "IsInstall", "Release.Revision") {
+	if !r.chartMentions("IsUpgrade", "IsInstall", "Release.Revision") {
 		return nil
 	}
 	next := *r.Release // The entry keeps its own.
@@ -40,9 +38,9 @@ func (r *ReleaseNode) TryUpgrade(ctx context.Context) error {
 	return err
 }
 
-// chartMentions reports whether a file of the chart has one of some texts.
+// chartMentions reports whether a file of the chart or of a packed subchart has one of some texts.
 func (r *ReleaseNode) chartMentions(texts ...string) bool {
-	return slices.ContainsFunc(r.Chart.Files(), func(f chart.File) bool {
+	return slices.ContainsFunc(r.Chart.AllFiles(), func(f chart.File) bool {
 		return slices.ContainsFunc(texts, func(text string) bool { return bytes.Contains(f.Data, []byte(text)) })
 	})
 }

@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -14,25 +13,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
 // maxOwners bounds a chain of resources that apply each other.
 const maxOwners = 32
 
-// identify names an object as it is written. One without a name goes by its generateName.
-func identify(content map[string]any) object.ID {
-	u := unstructured.Unstructured{Object: content}
-	return object.ID{GroupKind: u.GroupVersionKind().GroupKind(), Namespace: u.GetNamespace(), Name: cmp.Or(u.GetName(), u.GetGenerateName())}
-}
-
 // Node is an object that one revision applies.
 type Node struct {
-	*unstructured.Unstructured
-	ID   object.ID
-	Kind deploy.Kind
-	Role deploy.Role
+	lint.Placed
 	Side *Side
 	// Entry is that of its document, or of the release that renders it.
 	Entry *lint.Entry
@@ -135,12 +124,11 @@ func (n *Node) Scope() string {
 type APIServer struct{ cluster, name string }
 
 // APIServer returns where the object is applied.
-func (n *Node) APIServer() APIServer {
-	at := APIServer{cluster: n.Scope()}
-	for owner := range n.Owner.Chain() {
-		at.name = cmp.Or(at.name, owner.Target())
-	}
-	return at
+func (n *Node) APIServer() APIServer { return APIServer{n.Scope(), n.sharedName(n.Server)} }
+
+// APIServer returns where the objects of the release are applied.
+func (r *ReleaseNode) APIServer() APIServer {
+	return (&Node{Placed: lint.Placed{Server: r.Entry.ReleaseServer()}, Entry: r.Entry, Side: r.Resource.Side, Owner: r.Resource}).APIServer()
 }
 
 // Beside reports whether two objects, of either revision, go to one API server.
@@ -161,7 +149,11 @@ func (n *Node) Destination() string {
 
 // Target is the API server that a resource deploys to, or empty for its own.
 func (n *Node) Target() string {
-	name := tools.APIServerOf(n.Unstructured)
+	return n.sharedName(tools.APIServerOf(n.Unstructured))
+}
+
+// sharedName returns the same name for an API server in both revisions.
+func (n *Node) sharedName(name string) string {
 	if name == "" {
 		return ""
 	}

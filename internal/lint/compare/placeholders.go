@@ -102,7 +102,11 @@ func indexOfName(in applicationset.Expansion, name string) int {
 func (n *Node) InferredApplication() *Node {
 	for at := range n.Chain() {
 		isGenerated := at.OwnedBy(argocd.KindApplicationSet) && len(at.Owner.Checks) > 0
-		if isGenerated && indexOfName(at.Owner.Expansion(), at.ID.Name) < 0 {
+		if !isGenerated {
+			continue
+		}
+		expanded := at.Owner.Expansion()
+		if i := indexOfName(expanded, at.ID.Name); i < 0 || expanded.Unbound[i] != nil {
 			return at
 		}
 	}

@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"context"
 	"io/fs"
-	"path"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -25,7 +23,7 @@ func reachedClusters(ctx context.Context, base, head Revision) (map[string]bool,
 	if err != nil {
 		return nil, err
 	}
-	files, reached := &fileChanges{base: base.Snapshot.Files, head: head.Snapshot.Files}, map[string]bool{}
+	files, reached := newFileChanges(base, head), map[string]bool{}
 	for name := range before {
 		reached[name] = true
 	}
@@ -69,12 +67,6 @@ func sameRelease(base, head Revision, a, b *lint.Entry) bool {
 	return a.Release.Inputs == b.Release.Inputs && base.signature(a) == head.signature(b)
 }
 
-// fileChanges compares texts. An edit that leaves every value as it was can still matter: 1.10 for 1.1, or an anchor that loses its use.
-type fileChanges struct {
-	base, head fs.FS
-	differs    memo.Map[string, bool]
-}
-
 // reach reports whether a build or a release of a cluster reads a changed file.
 func (f *fileChanges) reach(c *lint.Cluster) bool {
 	var last []string
@@ -90,32 +82,6 @@ func (f *fileChanges) reach(c *lint.Cluster) bool {
 		}
 	}
 	return false
-}
-
-func (f *fileChanges) changed(name string) bool {
-	return f.differs.Get(name, func() bool {
-		before, _ := fs.ReadFile(f.base, name) // One of another repository is missing from both.
-		after, _ := fs.ReadFile(f.head, name)
-		return !bytes.Equal(before, after)
-	})
-}
-
-// changedIn is false for the root of the repository, which every change edits.
-func (f *fileChanges) changedIn(folder string) bool {
-	folder = path.Join(".", folder)
-	return folder != "." && f.differs.Get(folder+"/", func() bool {
-		return !reflect.DeepEqual(folderContents(f.base, folder), folderContents(f.head, folder))
-	})
-}
-
-// changedAnywhere reports whether the repository has changed, apart from the files of Git, our own and the Markdown at its top.
-func (f *fileChanges) changedAnywhere() bool {
-	before, _ := fs.Glob(f.base, "*") // The pattern is valid.
-	after, _ := fs.Glob(f.head, "*")
-	return slices.ContainsFunc(slices.Concat(before, after), func(name string) bool {
-		isHarmless := path.Ext(name) == ".md" || strings.HasPrefix(name, ".git") || strings.HasPrefix(name, ".portcullis.")
-		return !isHarmless && f.changedIn(name)
-	})
 }
 
 // target returns a digest of what is known about the API server of a cluster.

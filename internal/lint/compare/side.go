@@ -3,7 +3,6 @@ package compare
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"sync"
 
@@ -11,7 +10,6 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
@@ -46,6 +44,8 @@ type Side struct {
 	below   func() map[*Node][]*Node
 	// unrendered are the releases that differ from the other revision and are not rendered. It is valid once they are paired.
 	unrendered func() []*ReleaseNode
+	// hidden are the nodes that are unknown because of a gap in the other revision.
+	hidden []*Node
 	// builders are the buildersOf the nodes.
 	builders func() []builder
 	// holdData has the answers of HoldsData, which reads the whole spec of a custom resource.
@@ -61,7 +61,7 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 	})
 	s.builders = sync.OnceValue(func() []builder { return buildersOf(s.Nodes) })
 	s.unrendered = sync.OnceValue(func() []*ReleaseNode {
-		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Rendered != nil || r.Same })
+		return slices.DeleteFunc(slices.Clone(s.Releases), func(r *ReleaseNode) bool { return r.Rendered != nil || !r.mayDiffer() })
 	})
 	s.below = sync.OnceValue(func() map[*Node][]*Node {
 		out := map[*Node][]*Node{}
@@ -82,7 +82,7 @@ func newSide(revision Revision, entries []*lint.Entry) *Side {
 		if parent := releases[e.Parent]; e.Parent != nil && (parent == nil || parent.Rendered == nil) {
 			continue // The controller does not get as far as the check did.
 		} else if parent != nil {
-			resource = s.child(parent.Resource, e.Object, e, parent.Key.Namespace)
+			resource = s.child(parent.Resource, e.Object, e, lint.Object{Unstructured: e.Object, Entry: e.Parent, Rendered: true, Owner: e.Parent.Installer()}.DefaultNamespace())
 		}
 		if resource.Checks = append(resource.Checks, e); e.Release != nil {
 			releases[e] = s.addRelease(e, resource)
@@ -126,10 +126,9 @@ func (s *Side) Find(kind deploy.Kind, namespace, name string) []*Node {
 }
 
 func (s *Side) addDocument(e *lint.Entry) *Node {
-	tool := tools.Of(e.Applier())
-	n := newNode(&e.Document.Unstructured, e, tool.Destination().Namespace)
+	n := &Node{Placed: e.Written().Place(s.scopeIn(e.Cluster)), Entry: e}
 	n.Implied = e.Document.ChartFolder != "" || n.ID.Name == "" || n.ID.Group == "kustomize.config.k8s.io"
-	if n.Role = tool.Role(n.Deployed()); n.GetName() == "" {
+	if n.GetName() == "" { // It is never updated, only created again.
 		n.Role = deploy.Hook
 	}
 	s.register(n, s.owners.DeclaredBy(e))
@@ -163,7 +162,7 @@ func (s *Side) addRelease(e *lint.Entry, resource *Node) *ReleaseNode {
 
 // child returns the node of a resource that another one renders or generates.
 func (s *Side) child(owner *Node, u *unstructured.Unstructured, e *lint.Entry, namespace string) *Node {
-	n := newNode(u, e, namespace)
+	n := &Node{Placed: e.PlaceGenerated(u, namespace), Entry: e}
 	for _, id := range []object.ID{n.ID, {GroupKind: n.ID.GroupKind, Namespace: namespace, Name: n.ID.Name}} {
 		if i := slices.IndexFunc(s.Named[id], func(other *Node) bool { return other.Owner == owner }); i >= 0 {
 			return s.Named[id][i]
@@ -179,8 +178,7 @@ func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 		return
 	}
 	if s.byOwner[owner] == nil {
-		implied := s.add(newNode(owner.Object.Unstructured, n.Entry, ""))
-		implied.Implied = true
+		implied := s.add(&Node{Placed: owner.Place(), Entry: n.Entry, Implied: true})
 		s.register(implied, owner)
 		s.setOwner(implied, owner.Parent)
 	}
@@ -189,41 +187,32 @@ func (s *Side) setOwner(n *Node, owner *lint.Owner) {
 	}
 }
 
-// nodesOf returns the objects of a render of the release.
+// nodesOf returns the objects of a render of the release: its CRDs, its hooks, and then the others.
 func (r *ReleaseNode) nodesOf(rendered *render.Result) []*Node {
-	var tool deploy.Tool = helm.Release{}
-	if r.Applier == chartcheck.ArgoCD || r.Applier == chartcheck.Kustomize {
-		tool = argocd.Application{}
+	scope := r.Resource.Side.scopeIn(r.Entry.Cluster)
+	var first, rest []*Node
+	for _, o := range r.Entry.Sends(rendered, true) {
+		n := &Node{Placed: o.Place(scope), Entry: r.Entry, Release: r, Owner: r.applier()}
+		if o.Deployed().InCRDFolder || helm.IsHook(o.Unstructured) {
+			first = append(first, n)
+		} else {
+			rest = append(rest, n)
+		}
 	}
-	objects := slices.Clone(rendered.Definitions)
-	for _, h := range rendered.Hooks {
-		objects = append(objects, h.Object)
-	}
-	objects = append(objects, rendered.Objects...)
-	namespace := r.Key.Namespace
-	if r.Applier == chartcheck.Kustomize { // Helm's namespace reaches only the templates that write it.
-		namespace = tools.Of(r.Entry.Applier()).Destination().Namespace
-	}
-	out := make([]*Node, len(objects))
-	for i, u := range objects {
-		n := newNode(u, r.Entry, namespace)
-		n.Role = tool.Role(deploy.Object{Unstructured: u, InCRDFolder: i < len(rendered.Definitions)})
-		n.Release, n.Owner, out[i] = r, r.applier(), n
-	}
-	return out
+	return append(first, rest...)
 }
 
-// newNode gives an object the namespace that it has in the cluster, so that spelling out the default changes nothing.
-func newNode(u *unstructured.Unstructured, e *lint.Entry, namespace string) *Node {
-	if namespace = cmp.Or(u.GetNamespace(), namespace); object.LooksClusterScoped(u) {
-		namespace = ""
+// scopeIn asks the CRDs of a cluster in this revision first. One that only the other revision has does not make other objects of a kind.
+func (s *Side) scopeIn(cluster string) lint.Scope {
+	return func(u *unstructured.Unstructured) (namespaced, known bool) {
+		for _, scopes := range s.scopes {
+			namespaced, known = scopes.Namespaced(cluster, u)
+			if known {
+				break
+			}
+		}
+		return namespaced, known
 	}
-	if metadata, ok := u.Object["metadata"].(map[string]any); ok && namespace != u.GetNamespace() {
-		u = &unstructured.Unstructured{Object: maps.Clone(u.Object)}
-		u.Object["metadata"] = maps.Clone(metadata)
-		u.SetNamespace(namespace)
-	}
-	return &Node{Unstructured: u, ID: identify(u.Object), Kind: deploy.KindOf(u), Entry: e}
 }
 
 // Request returns what a lint.Checker gets for an entry.

@@ -61,7 +61,7 @@ func ownInputs(e *lint.Entry) memo.Digest {
 		inputs = append(inputs, at.Resource, at.Release.Key)
 	}
 	for by := e.Document.AppliedBy(); by != nil; by = by.AppliedBy {
-		inputs = append(inputs, fmt.Sprint(identify(by.Object)))
+		inputs = append(inputs, fmt.Sprint(lint.Identify(by.Object)))
 	}
 	if release.Chart != nil {
 		inputs = append(inputs, release.Chart.Digest)
@@ -141,7 +141,7 @@ func chartAndValues(files fs.FS, names ...string) (contents []any) {
 			contents = append(contents, name, text)
 		case noChart != nil:
 		case name == ".": // The repository holds more than the chart.
-			for _, part := range []string{"Chart.yaml", "Chart.lock", "values.yaml", "values.schema.json", "templates", "charts", "crds", "files"} {
+			for _, part := range append(chartParts(), "files") {
 				contents = append(contents, folderContents(files, part)...)
 			}
 		default:

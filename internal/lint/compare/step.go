@@ -81,7 +81,7 @@ func (n *Node) reapplied(ctx context.Context, files *Side, held []*Node, withChe
 	if snapshot, err = files.Assembler.FollowRendered(ctx, snapshot, options); err != nil {
 		return Revision{}, fmt.Errorf("build the step of %s: %w", n, err)
 	}
-	return Revision{Snapshot: snapshot, Options: options, Assembler: files.Assembler, CRDs: files.CRDs}.opened(), nil
+	return Revision{Snapshot: snapshot, Options: options, Assembler: files.Assembler, CRDs: files.CRDs, scopes: files.scopes}.opened(), nil
 }
 
 // asResource returns an applier as its build knew it, which has its cluster and the positions of its fields.

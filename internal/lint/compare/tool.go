@@ -12,6 +12,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy/flux"
 	"github.com/portcullis-operator/portcullis/internal/deploy/helm"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
+	"github.com/portcullis-operator/portcullis/internal/lint"
 )
 
 // toolOf returns the tool with which an owner, which may be nil or of the other revision, applies the object.
@@ -50,7 +51,7 @@ func (n *Node) AppliesItself() bool {
 	if by == nil || n.Implied || n.Release != nil || !tools.IsOwner(n.Kind) {
 		return false
 	}
-	id := identify(by.Object)
+	id := lint.Identify(by.Object)
 	id.Namespace = cmp.Or(id.Namespace, n.ID.Namespace)
 	return id == n.ID
 }

@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/kustomize/api/konfig"
 
 	"github.com/portcullis-operator/portcullis/internal/deploy"
-	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/repo/build"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -160,7 +160,7 @@ func (s *Side) dropsSkippedPart(skipped *repo.Document) bool {
 		if use.Owner == nil {
 			return s.Other.Has(use.File)
 		}
-		return slices.ContainsFunc(s.Named[identify(use.Owner.Object)], (*Node).staysOrIsDeleted)
+		return slices.ContainsFunc(s.Named[lint.Identify(use.Owner.Object)], (*Node).staysOrIsDeleted)
 	})
 }
 
@@ -189,50 +189,33 @@ func (n *Node) sourceChanged() bool {
 	otherSource := source != nil && source.Counterpart != nil && source.relevantSpecChanged()
 	variables := slices.Concat(n.referenced("spec", "postBuild", "substituteFrom"), n.Counterpart.referenced("spec", "postBuild", "substituteFrom"))
 	otherVariables := slices.ContainsFunc(variables, func(source *Node) bool { return !source.Unchanged() })
-	return n.relevantSpecChanged() || otherVariables || otherSource || n.Side.files.changedFor(n.Entry, sourceFolders(n.Object))
+	return n.relevantSpecChanged() || otherVariables || otherSource || len(n.Side.files.changedFor(n.Entry, sourceFolders(n.Object))) > 0
 }
 
 func (n *Node) relevantSpecChanged() bool {
 	return !reflect.DeepEqual(deploy.RelevantSpec(n.Object), deploy.RelevantSpec(n.Counterpart.Object))
 }
 
-// sourceFolders returns the folders that a Kustomization or an Application reads.
+// sourceFolders returns the folders of Git repositories that a Kustomization or an Application reads.
 func sourceFolders(resource map[string]any) []string {
-	sources := values.MapsAt(resource, "spec", "sources")
-	folders := make([]string, 0, len(sources)+2)
-	for _, source := range sources {
-		folders = append(folders, values.StringAt(source, "path"))
-	}
-	return append(folders, values.StringAt(resource, "spec", "path"), values.StringAt(resource, "spec", "source", "path"))
-}
-
-// reachUnbuilt reports whether a resource has a source that is not built, such as that of a plugin, and one with changed files.
-func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool {
-	if e.Resource == nil || !slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt }) {
-		return false
-	}
-	folders := sourceFolders(e.Object.Object)
-	if deploy.KindOf(e.Object) == argocd.KindApplicationSet {
-		for _, application := range e.Applications() {
-			folders = append(folders, sourceFolders(application.Object)...)
+	var folders []string
+	for _, source := range sourcesOf(resource) {
+		if !source.IsOCI() {
+			folders = append(folders, values.StringAt(source.Spec, "path"))
 		}
 	}
-	if slices.ContainsFunc(e.Findings, func(f lint.Finding) bool { return f.Code == finding.NotBuilt && f.Unchecked == remote.Cause }) {
-		return f.changedFor(e, append(folders, e.UnavailablePaths()...))
+	return append(folders, values.StringAt(resource, "spec", "path"))
+}
+
+// sourcesOf returns those of an Application as they are written.
+func sourcesOf(resource map[string]any) []argosource.Source {
+	single, _ := values.At(resource, "spec", "source").(map[string]any)
+	specs := append(values.MapsAt(resource, "spec", "sources"), single)
+	out := make([]argosource.Source, len(specs))
+	for i, spec := range specs {
+		out[i].Spec = spec
 	}
-	isRoot := func(folder string) bool { return folder != "" && path.Clean(folder) == "." }
-	readsAll := argocd.IsOwner(deploy.KindOf(e.Object)) && slices.ContainsFunc(folders, isRoot) // As a plugin does.
-	return f.changedBelow(folders) || readsAll && f.changedAnywhere()
-}
-
-// changedFor is changedBelow without the folders that an entry looks for in another repository.
-func (f *fileChanges) changedFor(e *lint.Entry, folders []string) bool {
-	return slices.ContainsFunc(folders, func(folder string) bool { return f.changedBelow([]string{folder}) && !e.ReadElsewhere(folder) })
-}
-
-// changedBelow reports whether some folders have changed, or what they include.
-func (f *fileChanges) changedBelow(folders []string) bool {
-	return slices.ContainsFunc(withBases(f.head, folders), f.changedIn)
+	return out
 }
 
 // withBases returns some folders, and all that their kustomization files and the dependencies of their charts name outside of them.

@@ -9,6 +9,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/deploy"
 	"github.com/portcullis-operator/portcullis/internal/deploy/tools"
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
@@ -18,6 +19,7 @@ func (s *Side) markUnknown() {
 	builds, inputs := s.Other.builds()
 	failed := s.Other.failedOwners(problems)
 	for _, n := range s.Nodes {
+		adopted := false
 		lostOwner := n.Owner != nil && n.Counterpart != nil && n.Counterpart.Owner == nil
 		switch {
 		case s.IsBase && n.Owner != nil && failed[n.Owner.Counterpart] && !n.staysWith(n.Owner.Counterpart):
@@ -28,8 +30,11 @@ func (s *Side) markUnknown() {
 		case n.Owner != nil && n.Owner.Counterpart != nil && n.Owner.Counterpart.unresolved() && !n.Owner.uninstalled():
 			n.unknown = true
 		case n.Release == nil:
-			adopted := n.Owner == nil && (n.adopted(builds, inputs) || n.startsBeingApplied())
+			adopted = n.Owner == nil && (n.adopted(builds, inputs) || n.startsBeingApplied())
 			n.unknown = adopted || slices.ContainsFunc(problems, n.hiddenBy)
+		}
+		if n.unknown && !adopted {
+			s.hidden = append(s.hidden, n)
 		}
 	}
 }
@@ -49,6 +54,9 @@ func (n *Node) unresolved() bool {
 	}
 	for _, e := range n.Checks {
 		for _, f := range e.Findings {
+			if f.Unchecked == gitops.CauseOCI && !n.editsOCISources() {
+				continue
+			}
 			appliesNothing := f.Severity == finding.Error && len(n.Children()) == 0
 			incomplete := appliesNothing || f.Unchecked != ""
 			ofResource := incomplete && e.Release == nil
@@ -147,4 +155,18 @@ func (n *Node) adopted(builds, inputs map[string]bool) bool {
 func (s *Side) Has(name string) bool {
 	_, err := fs.Stat(s.Snapshot.Files, name)
 	return err == nil
+}
+
+// mayDiffer reports whether a release that is not rendered may have other objects than in the other revision. What it shares with its
+// cluster, such as the labels of its Namespace, does not make it take over an object.
+func (r *ReleaseNode) mayDiffer() bool {
+	return !r.Same && (r.Edited || r.Counterpart.Rendered != nil || r.Entry.Refused())
+}
+
+// Hidden returns the objects that only one revision shows, because the other one has a gap where they may be.
+func (c *Comparison) Hidden() []*Node {
+	return slices.DeleteFunc(slices.Concat(c.Base.hidden, c.Head.hidden), func(n *Node) bool {
+		comparedEarlier := slices.ContainsFunc(c.Earlier, func(earlier Earlier) bool { return earlier.Gap.Covers(n) })
+		return n.Implied || n.ofDroppedCopy || n.Unchanged() || comparedEarlier
+	})
 }

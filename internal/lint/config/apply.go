@@ -11,6 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
@@ -33,9 +34,9 @@ type rule struct {
 	matches       func(*lint.Entry, lint.Finding) bool
 }
 
-// hasCodeOf also accepts the code that a check gave a finding, before it became a RenderSkipped.
+// hasCodeOf also accepts the code that a check gave a finding, before it became a RenderSkipped, and those of earlier releases.
 func (r *rule) hasCodeOf(f lint.Finding) bool {
-	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code
+	return r.code == "" || r.code == f.Code || r.code == f.Reported().Code || slices.Contains(formerCodes(f), r.code)
 }
 
 // levelOf returns the severity that is set for a finding, by the code that its check gave it or else by the later one.
@@ -83,7 +84,7 @@ func (c *Config) Apply(result *lint.Result, snapshot *repo.Snapshot, scope Scope
 func (c *Config) filter(e *lint.Entry, rules []*rule, byLine map[repo.Position][]*rule) int {
 	before := len(e.Findings)
 	removed := e.Hide(lint.Ignored, func(_ int, f lint.Finding) bool {
-		ignored := c.levelOf(f) == Off
+		ignored := c.levelOf(f) == Off || c.levelOf(f) == "" && slices.ContainsFunc(formerCodes(f), c.isOff)
 		for _, r := range slices.Concat(rules, byLine[repo.Position{File: path.Clean(f.File), Line: f.Position.Line}]) {
 			if r.hasCodeOf(f) && (r.matches == nil || r.matches(e, f)) {
 				ignored, r.used = true, true
@@ -113,7 +114,7 @@ func (c *Config) rules(at repo.Location, scope Scope) []*rule {
 	out := make([]*rule, len(c.Ignores))
 	for i, ignore := range c.Ignores {
 		file, cluster, key := filePattern(c.path(ignore.File)), textPattern(ignore.Cluster, `$`), textPattern(ignore.Key, `($|[.\[])`)
-		resource := textPattern(strings.Join(strings.Fields(ignore.Resource), "/"), `$`)
+		resource := textPattern(strings.Join(strings.Fields(applicationset.Pattern(ignore.Resource)), "/"), `$`)
 		out[i] = &rule{
 			at: repo.Position{File: c.file, Line: c.lines[item("ignores", i)], Column: 1}, code: ignore.Code,
 			covered: lint.Below(c.path(ignore.File), scope.Paths...),
@@ -134,10 +135,10 @@ func (c *Config) NamesCluster(name string) bool {
 		slices.ContainsFunc(c.Ignores, func(one Ignore) bool { return one.Cluster != "" && textPattern(one.Cluster, `$`).MatchString(name) })
 }
 
-// textPattern compiles a pattern in which * matches any text, as does the mask in a name that is copied from a finding. The empty
+// textPattern compiles a pattern in which * matches any text, as does a mask or a placeholder in a name that is copied from a finding. The empty
 // pattern matches everything.
 func textPattern(pattern, end string) *regexp.Regexp {
-	pattern = strings.ReplaceAll(pattern, values.Mask, "*")
+	pattern = applicationset.Pattern(strings.ReplaceAll(pattern, values.Mask, "*"))
 	return regexp.MustCompile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(cmp.Or(pattern, "*")), `\*`, `.*`) + end)
 }
 
@@ -163,6 +164,9 @@ func resourceNames(e *lint.Entry, f lint.Finding) []string {
 		}
 	}
 	add(f.Object.Kind, f.Object.Namespace, f.Object.Name)
+	for _, former := range formerNames(e, f.Object) {
+		add(former.Kind, former.Namespace, former.Name)
+	}
 	addRendered(e, f.Object.Kind, f.Object.Namespace, f.Object.Name)
 	for ; e != nil && e.Resource != nil; e = e.Parent {
 		addRendered(e.Parent, e.Resource.Kind, e.Resource.Namespace, e.Resource.Name)

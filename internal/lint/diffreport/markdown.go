@@ -55,6 +55,7 @@ func (p *page) add(heading string, blocks []block) int {
 func markdown(d *compare.Diff, maxBytes int) string {
 	p := page{budget: maxBytes - reserved}
 	p.WriteString("### Portcullis\n\n" + summary(d) + ".\n")
+	p.addUnread(d)
 	omitted := p.add("Hazards", blocksOf(hazards(d), hazardBlock))
 	if !p.shortened {
 		p.add("Not checked", blocksOf(notChecked(d), gapBlock))
@@ -74,6 +75,19 @@ func markdown(d *compare.Diff, maxBytes int) string {
 		p.WriteString("\nShortened to fit. `portcullis diff -o html` shows everything.\n")
 	}
 	return p.String()
+}
+
+// addUnread only counts the files if their names would take the room of the hazards.
+func (p *page) addUnread(d *compare.Diff) {
+	label, names := d.Paths.UnreadLine()
+	if names == "" {
+		return
+	}
+	names = code(names)
+	if len(names) > p.budget/8 {
+		names = count(len(d.Paths.Unreported), "file")
+	}
+	p.WriteString("\n" + label + names + "\n")
 }
 
 func blocksOf[T any](items []T, forms func(T) block) []block {

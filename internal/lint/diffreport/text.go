@@ -46,6 +46,9 @@ func text(d *compare.Diff, colour bool) string {
 		}
 		t.WriteString("\n")
 	}
+	if line := unread(d); line != "" {
+		t.line(0, "", line)
+	}
 	t.line(0, "", summary(d))
 	return t.String()
 }

@@ -201,6 +201,7 @@ func (c *member) dropRenders() {
 	for _, e := range c.Entries {
 		if e.Release != nil {
 			e.Release.Chart, e.Release.Rendered, e.Release.Check = nil, nil, chartcheck.Release{}
+			e.Release.Tools.Renderer = nil // That of a chart in an overlay holds its first build.
 		}
 	}
 }

@@ -47,7 +47,7 @@ func environments(files fs.FS, folder string) map[string]string {
 	if len(out) == 0 {
 		return out
 	}
-	reading := templatesReadingFiles(files, folder)
+	reading := gitops.TemplatesReadingFiles(files, folder)
 	maps.DeleteFunc(out, func(_, name string) bool {
 		first, _, nested := strings.Cut(strings.TrimPrefix(name, folder+"/"), "/")
 		if nested {
@@ -56,17 +56,6 @@ func environments(files fs.FS, folder string) map[string]string {
 		return bytes.Contains(reading, []byte(`"`+first))
 	})
 	return out
-}
-
-// templatesReadingFiles returns the text of the templates that use .Files. What they read is a part of the chart.
-func templatesReadingFiles(files fs.FS, folder string) (all []byte) {
-	_ = fs.WalkDir(files, path.Join(folder, "templates"), func(name string, _ fs.DirEntry, _ error) error {
-		if text, _ := fs.ReadFile(files, name); bytes.Contains(text, []byte(".Files")) {
-			all = append(all, text...)
-		}
-		return nil
-	})
-	return all
 }
 
 // nameUnread adds to the entry of a chart a finding for each values file that no release has read, and reports whether it did.

@@ -1,10 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -77,23 +77,20 @@ func writeJUnit(r *report, w io.Writer) error {
 }
 
 func (v verdict) junit() junitCase {
-	at := v.Document.Position("")
-	test := junitCase{Name: "(not readable)", Class: at.File, File: at.File, Line: at.Line}
-	if v.Resource != nil {
-		test.Name = v.maskers.fullName(v.Entry)
-	}
+	at := v.at()
+	test := junitCase{Name: cmp.Or(v.fullName, "(not readable)"), Class: at.File, File: at.File, Line: at.Line}
 	var lines strings.Builder
 	WriteLines(&lines, v.results, false)
 	switch {
-	case v.Failure != nil:
-		test.Error = &junitProblem{v.maskers.of(v.Entry).Quotation(v.Failure.Error()), string(finding.CheckFailed), lines.String()}
+	case v.failure != "":
+		test.Error = &junitProblem{v.failure, string(finding.CheckFailed), lines.String()}
 	case v.failed:
 		first := v.causes()[0]
 		first.Resource = nil // The test case names it.
 		test.Failure = &junitProblem{first.text(), string(first.Code), lines.String()}
-	case v.State != lint.Checked:
+	case v.state != lint.Checked:
 		test.Skipped = &struct{}{}
-	case slices.ContainsFunc(v.Findings, func(f lint.Finding) bool { return f.Unchecked != "" }):
+	case v.unchecked:
 		test.Skipped, test.Output = &struct{}{}, lines.String()
 	default:
 		test.Output = lines.String()

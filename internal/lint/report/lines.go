@@ -164,7 +164,7 @@ func (g *group) countPositions() {
 func (g *group) line(releases int, m maskers) Line {
 	first := g.entries[0]
 	out := values.MaskAll(Line{
-		File: g.File, Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
+		File: finding.WithoutCredentials(g.File), Line: g.Position.Line, Column: g.Column, Resource: first.Root().Shown(), Severity: g.Severity.String(),
 		Field: g.field(), Message: g.Text(), Code: g.Code, Remedy: g.Remedy, Object: g.Object, Fingerprint: g.Fingerprint,
 		WarningReason: g.WarningReason(),
 	}, m.of(first).For(g.Finding))

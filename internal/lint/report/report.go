@@ -38,11 +38,10 @@ func Write(w io.Writer, format string, found *lint.Result, options Options) (Sum
 	if !ok {
 		return Summary{}, fmt.Errorf("unknown output format %q", format)
 	}
-	m := maskers{}
-	r := &report{options, m, found.Entries, m.lines(found.Entries, false), m.summarize(found, options)}
-	if options.WithoutBase != nil && NeedsOldFindings(format) {
-		r.results = withOld(r.results, Lines(options.WithoutBase.Entries...))
+	if !NeedsOldFindings(format) {
+		options.WithoutBase = nil
 	}
+	r := masked(found, options)
 	return r.summary, write(r, w)
 }
 
@@ -66,30 +65,6 @@ func withOld(ofChange, all []Line) []Line {
 	return all
 }
 
-type report struct {
-	Options
-	maskers maskers
-	entries []*lint.Entry
-	results []Line
-	summary Summary
-}
-
-// verdict is an entry for the formats that list every one.
-type verdict struct {
-	*lint.Entry
-	maskers maskers
-	results []Line
-	failed  bool
-}
-
-func (r *report) verdicts() []verdict {
-	out := make([]verdict, len(r.entries))
-	for i, e := range r.entries {
-		out[i] = verdict{e, r.maskers, r.maskers.lines([]*lint.Entry{e}, false), r.fails(e)}
-	}
-	return out
-}
-
 // causes are the results that a resource fails by: its errors, or the warnings if they count as failures.
 func (v verdict) causes() []Line {
 	var errors, warnings []Line
@@ -111,7 +86,7 @@ func writeResults(r *report, w io.Writer) error {
 	return WriteJSON(w, struct {
 		Results []Line  `json:"results"`
 		Summary Summary `json:"summary"`
-	}{withRepeats(r.maskers.lines(r.entries, true)), r.summary})
+	}{withRepeats(r.perResource()), r.summary})
 }
 
 // printf ignores errors: standard output is buffered and checked when it is flushed, and a lost standard error has

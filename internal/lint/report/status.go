@@ -18,7 +18,7 @@ func writeStatus(r *report, w io.Writer) error {
 		Items           []metav1.Status `json:"items"`
 	}{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"}, Items: []metav1.Status{}}
 	for _, v := range r.verdicts() {
-		if v.State != lint.Skipped || v.failed {
+		if v.state != lint.Skipped || v.failed {
 			list.Items = append(list.Items, v.status())
 		}
 	}
@@ -26,10 +26,7 @@ func writeStatus(r *report, w io.Writer) error {
 }
 
 func (v verdict) status() metav1.Status {
-	kind, name := v.Object.GroupVersionKind().GroupKind(), ""
-	if resource := v.Resource; resource != nil {
-		name = v.maskers.of(v.Entry).Text(resource.Name)
-	}
+	kind, name := v.kind, v.name
 	status := &metav1.Status{Status: metav1.StatusSuccess, Details: &metav1.StatusDetails{Group: kind.Group, Kind: kind.Kind, Name: name}}
 	if v.failed {
 		causes := v.causes()

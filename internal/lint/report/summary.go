@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
@@ -22,6 +23,8 @@ type Summary struct {
 	Existing   int      `json:"existing,omitempty"`
 	Ignored    int      `json:"ignored,omitempty"`
 	Notes      []string `json:"notes,omitempty"`
+	// Paths are those that differ from the base revision, if there is one.
+	Paths *lint.ChangedPaths `json:"changedPaths,omitempty" mask:"-"`
 	// Hidden counts the findings that are not reported, by reason, once for each release and cluster that has them.
 	Hidden map[lint.Hidden]int `json:"hidden,omitempty"`
 	// Rendered counts the Flux, Argo CD and Kustomize releases that were rendered, and NotRendered the others that have their chart.
@@ -46,8 +49,11 @@ func Summarize(found *lint.Result, options Options) Summary {
 }
 
 func (m maskers) summarize(found *lint.Result, options Options) Summary {
-	checked := slices.DeleteFunc(slices.Clone(found.Entries), func(e *lint.Entry) bool { return e.Release != nil && e.State == lint.Unchanged })
-	s := values.MaskAll(Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes}, lint.NewMasker(checked...).Text)
+	s := Summary{Existing: found.Existing, Ignored: found.Ignored, Notes: found.Notes, GapNotes: found.GapNotes, Paths: found.Paths}
+	if label, names := found.Paths.UnreadLine(); names != "" {
+		s.Notes = append(slices.Clip(s.Notes), strings.ToLower(label)+names)
+	}
+	s = values.MaskAll(s, found.Masker().Text)
 	for _, e := range found.Entries {
 		s.addHidden(e)
 		s.Incomplete = s.Incomplete || e.Failure != nil
@@ -142,7 +148,7 @@ func (m maskers) name(e *lint.Entry) string {
 	case e.Resource != nil:
 		return values.MaskAll(e.Shown(), m.of(e).Text).String()
 	}
-	return e.Document.FileLine()
+	return finding.WithoutCredentials(e.Document.FileLine())
 }
 
 func (m maskers) fullName(e *lint.Entry) string {

@@ -31,7 +31,6 @@ var (
 
 // writeTerminal prints each result as a compiler does: its position, the source line, the cause and the fix.
 func writeTerminal(r *report, w io.Writer) {
-	sources := newSources(r.entries)
 	for _, f := range withoutRepeatedCharts(byCause(r.results)) {
 		severity, subject := f.Severity, ""
 		if r.Colour {
@@ -41,7 +40,7 @@ func writeTerminal(r *report, w io.Writer) {
 			subject = oneLine(f.Resource.String()) + " "
 		}
 		printf(w, "%s: %s: %s[%s]\n", r.styled(bold, fmt.Sprintf("%s:%d:%d", oneLine(f.File), f.Line, f.Column)), severity, subject, f.Code)
-		if line, ok := sources.line(f); ok {
+		if line, ok := r.source(f); ok {
 			r.writeSource(w, f, line)
 		}
 		cause, fix := f.causeAndFix()

@@ -14,7 +14,6 @@ import (
 	"sync"
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
-	"github.com/portcullis-operator/portcullis/internal/lint/changechecks"
 	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -109,11 +108,9 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	if err := w.keepFormerRoots(ctx, &head, base); err != nil {
 		return err
 	}
-	base.Snapshot.ComesBefore(head.Snapshot)
-	base.Snapshot.ShareSecrets(head.Snapshot)
 	earlier := history{w: w, base: revision, location: head.Snapshot.Location, paths: paths}
 	defer func() { err = errors.Join(err, earlier.close()) }()
-	comparison, err := changechecks.Run(ctx, base, head, earlier.revisions(ctx), earlier.charts(ctx))
+	comparison, err := compareWithEitherKustomize(ctx, base, head, &earlier)
 	if err != nil {
 		return err
 	}
@@ -122,6 +119,7 @@ func (w *Workspace) withComparison(ctx context.Context, paths []string, use func
 	}
 	doubtInferred(comparison.Result, true)
 	w.applyConfig(comparison.Result, head.Snapshot, false)
+	comparison.JudgePaths(w.pathScope(head.Snapshot, revision))
 	comparison.MaskResult()
 	return use(comparison)
 }
@@ -189,6 +187,9 @@ func (w *Workspace) loadBase(ctx context.Context, files fs.FS, location repo.Loc
 		return name, inside && err == nil
 	}
 	out.Assembler = assembler{}
+	if commit, ok := files.(interface{ Unchanged(name string) bool }); ok {
+		out.Unchanged = commit.Unchanged
+	}
 	base := *w
 	base.Logf = func(string, ...any) {}
 	if name, ok := inBase(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); ok {

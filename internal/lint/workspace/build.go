@@ -5,6 +5,7 @@ import (
 
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/fleet"
+	"github.com/portcullis-operator/portcullis/internal/repo"
 )
 
 // Build returns everything that the named clusters get from the paths, or that all of them get if none is named.
@@ -18,7 +19,14 @@ func (w *Workspace) Build(ctx context.Context, paths, clusters []string) (*lint.
 	if err != nil {
 		return nil, err
 	}
-	built, err := fleet.Build(ctx, snapshot, options, clusters)
+	var built *lint.Built
+	_, err = withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
+		built, err = fleet.Build(ctx, snapshot, options, clusters)
+		if err != nil {
+			return nil, err
+		}
+		return built.Result, nil
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -1,8 +1,13 @@
 package workspace
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/lint/compare"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/uncloned"
 )
@@ -36,4 +41,29 @@ func doubtLosses(result *lint.Result, unread string) {
 			}
 		}
 	}
+}
+
+// pathScope returns what the verdicts of the changed files need. The base is nil for a directory.
+func (w *Workspace) pathScope(head *repo.Snapshot, base Revision) compare.PathScope {
+	scope := compare.PathScope{Asked: w.loaded}
+	if name, inside := head.Inside(cmp.Or(w.Charts, w.Variable(envCharts, defaultCharts))); inside {
+		scope.Charts = name
+	}
+	// A pipeline has to keep these in the work tree.
+	foreign := append(slices.Collect(maps.Values(w.checkouts)), w.Variable("XDG_CACHE_HOME", ""))
+	if base == nil {
+		foreign = append(foreign, w.Base)
+	} else {
+		for _, gap := range base.Gaps() {
+			if !head.Excluded(gap.Path) {
+				scope.Uncloned = append(scope.Uncloned, gap.Path)
+			}
+		}
+	}
+	for _, dir := range foreign {
+		if name, inside := head.Inside(dir); dir != "" && inside && name != "." {
+			scope.Foreign = append(scope.Foreign, name)
+		}
+	}
+	return scope
 }

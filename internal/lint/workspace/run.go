@@ -33,7 +33,9 @@ func (w *Workspace) Validate(ctx context.Context, paths []string) (*lint.Result,
 		options.Progress = func() { w.Progress(len(snapshot.Documents)) }
 	}
 	options.Overview = w.isOverview()
-	result, err := fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
+	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
+		return fleet.New(snapshot, options).CheckPart(ctx, w.Shard, focus)
+	})
 	if err == nil {
 		w.repeatable = result.Repeatable()
 		doubtInferred(result, !w.isOverview())
@@ -51,8 +53,9 @@ func (w *Workspace) Releases(ctx context.Context, paths []string) (*lint.Result,
 	if err != nil {
 		return nil, err
 	}
-	result, err := fleet.Run(ctx, snapshot, lint.Options{
-		Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded),
+	options := lint.Options{Checkers: w.Checkers(ctx), Cluster: w.targets(snapshot), NoRender: w.NoRender, Keep: true, Roots: w.config.Roots(w.loaded)}
+	result, err := withEitherKustomize(ctx, snapshot, options, func(snapshot *repo.Snapshot) (*lint.Result, error) {
+		return fleet.Run(ctx, snapshot, options)
 	})
 	if err == nil {
 		w.applyConfig(result, snapshot, false)

@@ -1,0 +1,159 @@
+package compare
+
+import (
+	"path"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/portcullis-operator/portcullis/internal/deploy"
+	"github.com/portcullis-operator/portcullis/internal/deploy/argocd"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitops"
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo"
+	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// reachUnbuilt reports whether an entry has a part that is not built, and that may read a changed file.
+func (f *fileChanges) reachUnbuilt(e *lint.Entry) bool { return len(f.readByUnbuilt(e)) > 0 }
+
+// readByUnbuilt returns the changed files that a plugin, another tool or another source of an entry that is not built may read.
+func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
+	if e.Document.OtherRelease != nil {
+		return f.readByOtherTool(e.Document)
+	}
+	causes := unbuiltCauses(e)
+	if e.Resource == nil || len(causes) == 0 {
+		return nil
+	}
+	var folders, named []string
+	for _, resource := range withGenerated(e) {
+		folders = append(folders, sourceFolders(resource)...)
+		for _, source := range sourcesOf(resource) {
+			for _, setting := range values.All[string](source.Spec["plugin"], nil) {
+				named = append(named, namedPaths(setting, values.StringAt(source.Spec, "path"), ".")...)
+			}
+		}
+	}
+	if slices.Contains(causes, remote.Cause) {
+		return append(f.changedFor(e, append(folders, e.UnavailablePaths()...)), f.matching(named)...)
+	}
+	isRoot := func(folder string) bool { return folder != "" && path.Clean(folder) == "." }
+	if argocd.IsOwner(deploy.KindOf(e.Object)) && slices.ContainsFunc(folders, isRoot) {
+		named = append(named, "*") // As a plugin does, it may read all.
+	}
+	return append(f.changedBelow(folders), f.matching(named)...)
+}
+
+// unbuiltCauses says why sources of an entry are not built. It leaves out OCI artifacts, which read no file of the repository.
+func unbuiltCauses(e *lint.Entry) []finding.Cause {
+	var out []finding.Cause
+	for _, f := range e.Findings {
+		if f.Code == finding.NotBuilt && f.Unchecked != gitops.CauseOCI {
+			out = append(out, f.Unchecked)
+		}
+	}
+	return out
+}
+
+// withGenerated returns the resource of an entry and, for an ApplicationSet, its Applications.
+func withGenerated(e *lint.Entry) []map[string]any {
+	out := []map[string]any{e.Object.Object}
+	if deploy.KindOf(e.Object) == argocd.KindApplicationSet {
+		for _, application := range e.Applications() {
+			out = append(out, application.Object)
+		}
+	}
+	return out
+}
+
+// editsOCISources reports whether the change alters which artifacts a resource applies, with which options, or where.
+func (n *Node) editsOCISources() bool {
+	inputs := func(of *Node) (out []any) {
+		for _, resource := range withGenerated(of.OwnEntry()) {
+			for _, source := range sourcesOf(resource) {
+				if source.IsOCI() {
+					out = append(out, lint.Identify(resource), source.Spec, values.At(resource, "spec", "destination"))
+				}
+			}
+		}
+		return out
+	}
+	return n.Counterpart == nil || !reflect.DeepEqual(inputs(n), inputs(n.Counterpart))
+}
+
+// readByOtherTool returns the changed files that a helmfile or a fleet.yaml is or names.
+func (f *fileChanges) readByOtherTool(d *repo.Document) []string {
+	name, _ := f.head.Inside(d.File)
+	return f.ofOtherTools.Get(name, func() []string {
+		_, text := f.texts(name)
+		out := slices.DeleteFunc(f.matching(namedPaths(string(text), path.Dir(name))), f.differsOnlyInComments)
+		if f.changed(name) {
+			out = append(out, name)
+		}
+		return out
+	})
+}
+
+var (
+	comment    = regexp.MustCompile(`(?m)(^|\s)#.*`)
+	expression = regexp.MustCompile(`\{\{.*?\}\}|\$\{[^}]*\}|\$\w+`)
+	pathLike   = regexp.MustCompile(`[\pL\d_*@+-]*[./][\pL\d_*@+./-]*`)
+)
+
+// namedPaths returns a pattern for each word of a text that may be a path from one of some folders. A variable is a wildcard.
+func namedPaths(text string, folders ...string) []string {
+	text = applicationset.Pattern(expression.ReplaceAllString(comment.ReplaceAllString(text, ""), "*"))
+	var out []string
+	for _, word := range pathLike.FindAllString(text, -1) {
+		if strings.Trim(word, "./*") == "" {
+			continue
+		}
+		for _, folder := range folders {
+			out = append(out, path.Join(".", applicationset.Pattern(folder), word))
+		}
+	}
+	return out
+}
+
+// matching returns the changed files at or below the paths that some patterns match, unless they are harmless or excluded.
+func (f *fileChanges) matching(patterns []string) []string {
+	if len(patterns) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(f.below(".").names), func(name string) bool {
+		matches := slices.ContainsFunc(patterns, func(pattern string) bool {
+			return doublestar.MatchUnvalidated(pattern, name) || doublestar.MatchUnvalidated(pattern+"/**", name)
+		})
+		return !matches || convention.IsHarmless(name) || f.head.Excluded(name)
+	})
+}
+
+// changedFor is changedBelow without the folders that an entry looks for in another repository.
+func (f *fileChanges) changedFor(e *lint.Entry, folders []string) []string {
+	var out []string
+	for _, folder := range folders {
+		if names := f.changedBelow([]string{folder}); len(names) > 0 && !e.ReadElsewhere(folder) {
+			out = append(out, names...)
+		}
+	}
+	return out
+}
+
+// changedBelow returns the changed files of some folders and of what they include, unless they are harmless. The root has none.
+func (f *fileChanges) changedBelow(folders []string) []string {
+	var out []string
+	for _, folder := range withBases(f.head.Files, folders) {
+		if f.changedIn(folder) {
+			out = append(out, f.below(path.Join(".", folder)).names...)
+		}
+	}
+	return slices.DeleteFunc(out, convention.IsHarmless)
+}

@@ -1,0 +1,67 @@
+package compare
+
+import (
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/portcullis-operator/portcullis/internal/lint"
+	"github.com/portcullis-operator/portcullis/internal/repo/convention"
+)
+
+// PathScope is what the caller knows about the changed paths. All are names in the repository.
+type PathScope struct {
+	// Asked are the paths that the run is about, and Foreign those below them that are no part of the change.
+	Asked, Foreign []string
+	// Charts is the folder of --charts, or empty.
+	Charts string
+	// Uncloned have changed, and the clone does not have their files.
+	Uncloned []string
+}
+
+// JudgePaths gives each changed file its verdict in Result.Paths. A file is unread unless something shows that it is compared or
+// harmless. Call it once the Result has its final findings.
+func (c *Comparison) JudgePaths(scope PathScope) {
+	change := c.Head.files.below(".")
+	names := slices.DeleteFunc(slices.Concat(change.names, scope.Uncloned), func(name string) bool { return lint.Below(name, scope.Foreign...) })
+	slices.Sort(names)
+	uses := c.fileUses(scope)
+	reported := map[string]bool{}
+	for _, e := range c.Result.Entries {
+		for _, f := range e.Findings {
+			reported[path.Clean(f.File)] = reported[path.Clean(f.File)] || f.Blocks()
+		}
+	}
+	out := &lint.ChangedPaths{Compared: []string{}, Harmless: []string{}, Unread: []string{}}
+	for _, name := range slices.Compact(names) {
+		shown, found := c.Head.Snapshot.Display(name), uses.of(name)
+		for link, target := range change.links {
+			if lint.Below(name, target) {
+				found = max(found, uses.of(link+strings.TrimPrefix(name, target)))
+			}
+		}
+		switch {
+		case found == useCompared:
+			out.Compared = append(out.Compared, shown)
+		case found == useNone && !lint.Below(name, scope.Asked...), !slices.Contains(scope.Uncloned, name) && c.isHarmless(name):
+			out.Harmless = append(out.Harmless, shown)
+		case reported[path.Clean(shown)]:
+			out.Unread = append(out.Unread, shown)
+		default:
+			out.Unread, out.Unreported = append(out.Unread, shown), append(out.Unreported, shown)
+			out.Hidden = out.Hidden || found == useHidden
+		}
+	}
+	c.Result.Paths = out
+}
+
+func (c *Comparison) isHarmless(name string) bool {
+	if convention.IsHarmless(name) || c.Head.Snapshot.Excluded(name) {
+		return true
+	}
+	// A shell creates the file for our own output before the run.
+	info, err := fs.Stat(c.Head.Snapshot.Files, name)
+	isNewAndEmpty := err == nil && info.Mode().IsRegular() && info.Size() == 0 && !c.Base.Has(name)
+	return isNewAndEmpty || c.Head.files.differsOnlyInComments(name)
+}
