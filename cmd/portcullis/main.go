@@ -49,7 +49,7 @@ func environment() cli.Env {
 		Name: programName(os.Args[0]), Build: build(),
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
 		StdoutTerminal: isTerminal(os.Stdout) || os.Getenv("PORTCULLIS_FORCE_TTY") != "",
-		StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, Cache: resultCache,
+		StderrTerminal: isTerminal(os.Stderr), CreateFile: createFile, RemoveFile: os.Remove, Cache: resultCache,
 		WorkingDir: workingDir, DirFS: os.DirFS, Root: openRoot, Lookup: os.LookupEnv, Puller: puller, MergeBase: mergeBase, Clones: clones,
 		Branches: gitfs.Branches, Ignored: gitfs.Ignored, MakeDir: os.MkdirAll, Connect: connect, Now: time.Now,
 		Helm: newHelmClient, GitLabCharts: gitLabCharts,

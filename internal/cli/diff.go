@@ -40,6 +40,9 @@ func (c *command) diff(ctx context.Context, subject workspace.Subject, exitCode 
 	if err := c.checkMaxBytes(); err != nil {
 		return 0, err
 	}
+	if err := c.removeOldReports(); err != nil {
+		return 0, err
+	}
 	result, found, err := subject.Review(ctx)
 	if err != nil {
 		return 0, err

@@ -49,6 +49,8 @@ type Env struct {
 	Cache func() memo.Store
 	// CreateFile writes a file that does not exist yet.
 	CreateFile func(name string, content []byte) error
+	// RemoveFile deletes a file; nil to delete none.
+	RemoveFile func(name string) error
 	// MakeDir creates a directory with its parents, as os.MkdirAll does.
 	MakeDir func(name string, mode fs.FileMode) error
 	// Lookup reads an environment variable, as os.LookupEnv does.

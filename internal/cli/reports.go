@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -53,10 +51,8 @@ func (c *command) checkMaxBytes() error {
 
 // findings checks the subject, and describes the change if a report needs that.
 func (c *command) findings(ctx context.Context, subject workspace.Subject) (*lint.Result, *compare.Diff, error) {
-	for _, r := range c.reports {
-		if _, err := fs.Stat(c.DirFS(filepath.Dir(r.name)), filepath.Base(r.name)); err == nil {
-			return nil, nil, fmt.Errorf("--report: %q already exists", r.name)
-		}
+	if err := c.removeOldReports(); err != nil {
+		return nil, nil, err
 	}
 	if !slices.ContainsFunc(c.reports, reportFile.isDiff) {
 		result, err := subject.Validate(ctx)
