@@ -66,10 +66,7 @@ func checkout(t *testing.T, path, work string) testCase {
 		must(t, os.MkdirAll(filepath.Dir(link), 0o755))
 		must(t, os.Symlink(target, link))
 	}
-	run(t, work, "git", "init", "-q", "-b", "main")
-	if c.Origin != "" {
-		run(t, work, "git", "remote", "add", "origin", c.Origin)
-	}
+	c.initRevision(t, work)
 	return c
 }
 
