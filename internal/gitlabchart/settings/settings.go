@@ -31,7 +31,9 @@ type rule struct {
 }
 
 func rules() []rule {
-	return slices.Concat(timeZoneRules(), ldapRules(), omniAuthRules(), mailRules(), cronRules(), sidekiqRules(), pagesRules())
+	return slices.Concat(
+		timeZoneRules(), ldapRules(), omniAuthRules(), mailRules(), cronRules(), sidekiqRules(), pagesRules(), bucketRules(), proxyRules(), autoscalerRules(),
+	)
 }
 
 // Release is the values of one release of the GitLab chart.

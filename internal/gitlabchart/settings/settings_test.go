@@ -19,13 +19,17 @@ global:
   time_zone: UTC
   psql: {}
   hosts: {domain: example.com}
-  pages: {enabled: false, objectStore: {enabled: true}}
+  pages: {enabled: false, objectStore: {enabled: true, bucket: gitlab-pages}}
   smtp: {enabled: false, address: smtp.mailgun.org, port: 2525, user_name: "", authentication: plain, starttls_auto: false, openssl_verify_mode: peer}
   appConfig:
     omniauth: {enabled: false, providers: []}
     incomingEmail: {enabled: false, port: 993, ssl: true}
     serviceDeskEmail: {enabled: false, port: 993, ssl: true}
     object_store: {enabled: false}
+    artifacts: {bucket: gitlab-artifacts}
+    lfs: {bucket: git-lfs}
+    terraformState: {enabled: false, bucket: gitlab-terraform-state}
+    backups: {bucket: gitlab-backups, tmpBucket: tmp}
 gitlab:
   webservice: {enabled: true}
   sidekiq: {enabled: true, pods: [{name: all-in-1}]}
@@ -73,7 +77,20 @@ func examples() []example {
 	mail, jobs := in("global: {smtp: {enabled: true, user_name: u, %s}}"), in("global: {appConfig: {cron_jobs: {%s}}}")
 	sidekiq, routed := in("gitlab: {sidekiq: {%s}}"), "global: {appConfig: {sidekiq: {routingRules: [[urgency=high, urgent], ['*', default]]}}}\n"
 	store := "global: {appConfig: {object_store: {enabled: true, connection: {secret: s}}}}\n"
+	const renamed = "artifacts: {bucket: a}, lfs: {bucket: b}"
+	named, state := in("global: {appConfig: {"+renamed+", %s}}"), "terraformState: {enabled: true}"
 	return []example{
+		named(state, "warning bucket", "terraformState: {enabled: true, bucket: gitlab-terraform-state}"),
+		app(renamed+", "+state, "warning bucket", "artifacts: {bucket: gitlab-artifacts}, lfs: {bucket: b}, "+state),
+		in("global: {%s, appConfig: {"+renamed+"}}")("pages: {enabled: true}", "warning bucket", "pages: {enabled: true}, minio: {enabled: true}"),
+		in("{gitlab: {toolbox: {backups: {cron: {enabled: true}}}}, global: {appConfig: {"+renamed+", backups: {%s}}}}")("bucket: c", "warning tmpBucket", "bucket: c, tmpBucket: d"),
+		named("backups: {bucket: a/backups}", "warning bucket", "backups: {bucket: a-backups}"),
+		named("backups: {tmpBucket: b}", "warning tmpBucket", "backups: {bucket: c, tmpBucket: c}"),
+		global("extraEnv: {HTTPS_PROXY: p}", "warning extraEnv", "extraEnv: {HTTPS_PROXY: p}, extraEnvFrom: {NO_PROXY: {configMapKeyRef: {name: a}}}"),
+		sidekiq("extraEnv: {http_proxy: p, no_proxy: ''}", "warning extraEnv", "extraEnv: {http_proxy: p, no_proxy: .svc}"),
+		in("gitlab: {gitaly: {extraEnv: {%s}}}")("http_proxy: p", "warning extraEnv", "https_proxy: p"),
+		sidekiq("hpa: {maxReplicas: 2}", "warning maxReplicas", "hpa: {maxReplicas: 2}, keda: {enabled: true}"),
+		sidekiq("pods: [{name: a, hpa: {minReplicas: 2}}]", "warning minReplicas", "minReplicas: 2, pods: [{name: a, hpa: {minReplicas: 2}}]"),
 		global("time_zone: Shanghai", "error time_zone", "time_zone: Beijing"),
 		global("time_zone: Local", "error time_zone", "time_zone: Eastern Time (US & Canada)"),
 		global("time_zone: 8", "error time_zone", "time_zone: '${ZONE}'"),
