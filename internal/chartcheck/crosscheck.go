@@ -80,7 +80,8 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		if p.Idle && unasked {
 			continue
 		}
-		if cause == nil && inherent()[i] {
+		byDefault := cause == nil && inherent()[i]
+		if byDefault && !isRefusedByOther(p, rendered) {
 			continue
 		}
 		if p.Unproven {
@@ -93,6 +94,8 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		origin, key := values.Origin{Field: r.Fields.Spec}, fmt.Sprint(p.Code, p.Subject, p.Rule)
 		if cause != nil {
 			origin, key = r.Effective.Origin(cause), fmt.Sprint(p.Code, cause)
+		} else if byDefault {
+			origin, key = r.nearestTo(p.Other), fmt.Sprint(p.Code, object.RefOf(p.Other))
 		}
 		if first, repeated := seen[key]; repeated {
 			others[first]++
@@ -107,6 +110,25 @@ func (r Release) CrossCheck(ctx context.Context, tools Tools, rendered render.Re
 		out[i] = out[i].AndOthers(n)
 	}
 	return append(out, r.printedCollections(ctx, rendered)...)
+}
+
+// isRefusedByOther reports whether an object beside the release, such as a Gateway or a quota, does not take a rendered one. The chart's
+// defaults excuse only a problem within the chart, or something missing that its hooks may create.
+func isRefusedByOther(p crosscheck.Problem, rendered render.Result) bool {
+	return p.Other != nil && p.Missing.Name == "" && p.Key == "" && !slices.ContainsFunc(rendered.WithHooks(), func(u *unstructured.Unstructured) bool {
+		return u.GetKind() == p.Other.GetKind() && u.GetName() == p.Other.GetName()
+	})
+}
+
+// nearestTo returns the field that names an object, or else the release as a whole.
+func (r Release) nearestTo(other *unstructured.Unstructured) values.Origin {
+	for _, leaf := range r.Effective.Leaves() {
+		isAboutKind := strings.Contains(strings.ToLower(leaf.Origin.Field), strings.ToLower(other.GetKind()))
+		if isAboutKind && leaf.Value == any(other.GetName()) {
+			return leaf.Origin
+		}
+	}
+	return values.Origin{Field: r.Fields.Spec}
 }
 
 // inherent reports which symptoms the operator's own chart has without any free-form value. Those are not the user's mistake, unless a
@@ -138,6 +160,9 @@ func (r Release) misfits(ctx context.Context, rendered render.Result, cluster *c
 			break
 		}
 		for _, p := range cluster.Check(u) {
+			if p.Code == finding.RouteNotAccepted && slices.Contains(r.UnusedRoutes, u.GetKind()) {
+				continue
+			}
 			if !p.Unproven || r.mayBeSwitchedOff(p.Missing) {
 				out = append(out, p)
 			}

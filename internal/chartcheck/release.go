@@ -39,6 +39,8 @@ type Release struct {
 	Target objectcheck.Target
 	// SkippedHooks are the events whose hooks the applier does not run, such as pre-install.
 	SkippedHooks []string
+	// UnusedRoutes are the kinds of route that the user does without, so that no Gateway has to accept them.
+	UnusedRoutes []string
 	// AsApplied returns a rendered object as the applier sends it to the API server. It is nil if the applier changes nothing.
 	AsApplied func(*unstructured.Unstructured) *unstructured.Unstructured `json:"-"`
 	// Moment is zero for an install.

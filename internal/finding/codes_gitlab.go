@@ -8,6 +8,12 @@ const (
 	RouteRemoved Code = "RouteRemoved"
 	// NewerPatch is a fixed chart version whose minor has a newer patch.
 	NewerPatch Code = "NewerPatch"
+	// MinorUnmaintained is a chart version whose minor GitLab no longer patches.
+	MinorUnmaintained Code = "MinorUnmaintained"
+	// ImagesHeldBack is a value that keeps the chart's patches from GitLab's images.
+	ImagesHeldBack Code = "ImagesHeldBack"
+	// RouteTimeout is a route to the hostname that ends long transfers.
+	RouteTimeout Code = "RouteTimeout"
 	// BundledServer is an external server beside the one that the chart still installs.
 	BundledServer Code = "BundledServer"
 )

@@ -54,7 +54,7 @@ func followRepositoryTutorial(t *testing.T) {
 }
 
 func TestPagesShowTheExampleFilesAsTheyAre(t *testing.T) {
-	for page, file := range map[string]string{"docs/gitlab/run.md": "examples/gitlab.yaml", "docs/start/harbor.md": "examples/retention.yaml"} {
+	for page, file := range map[string]string{"README.md": "examples/gitlab.yaml", "docs/gitlab/run.md": "examples/gitlab.yaml", "docs/start/harbor.md": "examples/retention.yaml"} {
 		if !slices.Contains(blocks(t, page, "yaml"), read(t, file)) {
 			t.Errorf("%s does not show %s", page, file)
 		}

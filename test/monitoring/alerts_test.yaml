@@ -212,6 +212,19 @@ tests:
             exp_annotations:
               summary: 'GitLabCore a/fixed stays on a fixed version, and chart 10.3.7 is a newer patch'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabnewerpatch
+  - name: an instance without patches is told after an hour
+    interval: 5m
+    input_series:
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="old", type="PatchesStopped", status="True", reason="MinorUnmaintained"}', values: 1x15}
+    alert_rule_test:
+      - {alertname: GitLabPatchesStopped, eval_time: 30m}
+      - alertname: GitLabPatchesStopped
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: GitLabCore, namespace: a, name: old, reason: MinorUnmaintained}
+            exp_annotations:
+              summary: 'GitLabCore a/old gets no more security patches: MinorUnmaintained'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabpatchesstopped
   - name: a suspension counts from its start, also across a gap in the metrics
     interval: 5m
     input_series:

@@ -37,6 +37,7 @@ func remedies() []remedy {
 		{words: "give the Gateway the listeners that the routes name", creates: "Gateway"},
 		{words: "name your certificate in global.ingress.tls.secretName", values: `{global: {ingress: {tls: {secretName: gitlab-tls}}}}`},
 		{words: "set global.ingress.configureCertmanager: true and certmanager-issuer.email", values: `{global: {ingress: {configureCertmanager: true}}}`},
+		{words: "if you provide this certificate, set global.ingress.configureCertmanager: false", values: `{global: {ingress: {configureCertmanager: false}}}`},
 		{words: "set registry.enabled to true", values: `{registry: {enabled: true}}`},
 		{words: "set global.gatewayApi.enabled to true", values: `{global: {gatewayApi: {enabled: true}}}`},
 		{words: "remove shared-secrets.rbac and shared-secrets.serviceAccount", values: `{shared-secrets: null}`},
@@ -164,7 +165,7 @@ func follow(t *testing.T, running *followed, at followed) {
 func (f followed) waysOut(t *testing.T, text string) []followed {
 	t.Helper()
 	var out []followed
-	for _, r := range remedies() {
+	for _, r := range append(remedies(), remedy{words: "explain RouteTimeout", values: f.withoutTimeout(t)}) {
 		if !strings.Contains(text, r.words) {
 			continue
 		}

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
@@ -90,10 +89,9 @@ func gatewayOfTheManual(t *testing.T, kinds ...string) []*unstructured.Unstructu
 }
 
 func TestTheCompleteExampleWorksWithAnIngressAndWithAGateway(t *testing.T) {
-	const withoutIngress = `{global: {ingress: null, hosts: null}, gitlab: {gitlab-shell: null}}`
 	onEachChart(t, func(t *testing.T, tr trial) {
 		t.Helper()
-		throughGateway := tr.instance(t, manual, withoutIngress)
+		throughGateway := tr.instance(t, manual, withoutIngress, tr.withoutTimeout(t))
 		must(t, unstructured.SetNestedField(throughGateway.Object, "gitlab", "spec", "networking", "gateway", "name"))
 		for name, c := range map[string]struct {
 			core    *unstructured.Unstructured
@@ -112,12 +110,7 @@ func TestTheCompleteExampleWorksWithAnIngressAndWithAGateway(t *testing.T) {
 				}
 				continue
 			}
-			review, err := tr.reviewer().Review(t.Context(), admit.Request{New: c.core})
-			must(t, err)
-			others := slices.DeleteFunc(review.Verdict.Faults, func(f finding.Fault) bool { return f.Code == finding.ObjectSkipped })
-			if !got.clean() || len(others) > 0 {
-				t.Errorf("%s: %s\nfindings: %v", name, got, others)
-			}
+			got.requireQuiet(t)
 		}
 	})
 }

@@ -44,6 +44,8 @@ type trial struct {
 	judge     *startup.Judge
 	// created are the objects that the user has put beside the release.
 	created []*unstructured.Unstructured
+	// buckets are those that the user has created, nil for any.
+	buckets []string
 }
 
 // onEachChart runs a test on the stand-ins, and on the published charts where PUBLISHED_CHARTS has them.
@@ -70,6 +72,9 @@ type verdicts struct {
 	// findings say that something is missing.
 	findings []string
 	failures []startup.Failure
+	// others are the other warnings, and objects what was rendered.
+	others  []string
+	objects []*unstructured.Unstructured
 }
 
 func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
@@ -94,10 +99,12 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 	}
 	var out verdicts
 	for _, f := range review.Verdict.Faults {
-		if f.Code == finding.NotProvided || f.Code == finding.NoRoute {
+		if f.Code == finding.NotProvided || f.Code == finding.NoRoute || f.Code == finding.RouteNotAccepted || f.Code == finding.RouteTimeout {
 			out.findings = append(out.findings, f.Field+": "+f.Text())
 		} else if f.Severity == finding.Error || f.Code == finding.ObjectInvalid { // It is a warning where its value is not found.
 			out.refusals, out.byChart = append(out.refusals, f.Field+": "+f.Text()), out.byChart || f.Code == finding.ObjectInvalid
+		} else if tr.published || f.Code != finding.ObjectSkipped { // The stand-in always renders a Role.
+			out.others = append(out.others, f.Field+": "+f.Text())
 		}
 	}
 	if len(out.refusals) > 0 {
@@ -109,7 +116,9 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 	release := startup.Release{
 		Namespace: core.GetNamespace(), Objects: review.Plan.Rendered.WithHooks(), Named: []string{"gitlab-manager"}, Created: tr.created,
 		OwnRoutes: strings.Split(core.GetAnnotations()["operator.gitlab.com/external-routes"], ","),
+		Buckets:   tr.buckets, Pooler: "pgbouncer.example.com",
 	}
+	out.objects = release.Objects
 	for _, name := range values.All[string](core.Object["spec"], nil) {
 		release.Named = append(release.Named, name)
 	}
@@ -171,7 +180,11 @@ func TestTheExamplesStart(t *testing.T) {
 		}
 		for _, file := range files {
 			t.Run(filepath.Base(file), func(t *testing.T) {
-				if got := tr.start(t, tr.instance(t, file)); !got.clean() {
+				core := tr.instance(t, file)
+				if values.At(core.Object, "spec", "networking") != nil {
+					core = tr.instance(t, file, tr.withoutTimeout(t))
+				}
+				if got := tr.start(t, core); !got.clean() {
 					t.Error(got)
 				}
 			})
@@ -182,7 +195,7 @@ func TestTheExamplesStart(t *testing.T) {
 func (v verdicts) clean() bool { return len(v.refusals)+len(v.findings)+len(v.failures) == 0 }
 
 func (v verdicts) String() string {
-	return fmt.Sprintf("\nrefused: %q\ngate: %q\njudge: %q", v.refusals, v.findings, v.failures)
+	return fmt.Sprintf("\nrefused: %q\ngate: %q\njudge: %q\nother warnings: %q", v.refusals, v.findings, v.failures, v.others)
 }
 
 // agree reports whether both or neither say that something is missing, and the gate names each Service and Secret that is.

@@ -174,6 +174,13 @@ groups:
         annotations:
           summary: 'GitLabCore {{ $labels.namespace }}/{{ $labels.name }} stays on a fixed version, and chart {{ $labels.version }} is a newer patch'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabnewerpatch
+      - alert: GitLabPatchesStopped
+        expr: max by (kind, namespace, name, reason) (portcullis_resource_condition{type="PatchesStopped", status="True"})
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: 'GitLabCore {{ $labels.namespace }}/{{ $labels.name }} gets no more security patches: {{ $labels.reason }}'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabpatchesstopped
       - alert: PortcullisResourceSuspended
         expr: max by (kind, namespace, name) (time() - portcullis_resource_suspension_start_timestamp_seconds) > 24 * 3600
         labels: {severity: warning}

@@ -27,7 +27,8 @@ func (r *Reconciler) report(ctx context.Context, p *pass, o outcome.Outcome) (ct
 	after.Status.UpgradeHops = p.recordedHistory(after.Status.Upgrade)
 	after.Status.LastBackup, after.Status.LastAppliedDigest = cmp.Or(p.backup, after.Status.LastBackup), p.lastApplied
 	after.Status.NewerPatch = plan.NewerPatch(r.Reviewer.Facts, p.core, p.NewStatus)
-	reported, result, err := r.Engine.Report(ctx, p.Pass, after, o, p.says(o))
+	says := p.withPatches(p.says(o), plan.GitLabReleases(r.Reviewer.Facts))
+	reported, result, err := r.Engine.Report(ctx, p.Pass, after, o, says)
 	if reported {
 		r.sendEvents(p, after)
 		r.sendPreparationEvents(p, after)

@@ -40,6 +40,8 @@ const (
 	definitionCheck = "definition"
 	valuesCheck     = "values"
 	renderCheck     = "render"
+
+	gitLabVersionCheck = "GitLab version"
 )
 
 // checks returns the table. The path comes last, since it may use up the time of a review.
@@ -58,8 +60,9 @@ func checks() []check {
 		{name: "gateway", run: checkGateway, holds: always},
 		{name: "addresses", run: checkAddresses},
 		{name: "database", run: checkDatabase, ratchets: true, holds: always},
-		{name: "GitLab version", run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
+		{name: gitLabVersionCheck, run: checkGitLabVersion, ratchets: true, holds: unlessTolerated},
 		{name: "patch", run: checkPatch},
+		{name: "images", run: checkImages},
 		{name: "rollback", run: checkRollback},
 		{name: "hand-over", run: checkHandOver, holds: always},
 		{name: "external Gitaly", run: checkExternalGitaly},

@@ -41,7 +41,7 @@ func (s *subject) recoverVersion(ctx context.Context, next plan.Object) error {
 func checkPath(ctx context.Context, s *subject) ([]finding.Fault, error) {
 	s.render(ctx)
 	running := sync.OnceValue(func() *plan.Plan { return s.plan.Running(ctx, s.Tools, s.Facts, s.baseline.Plan(ctx)) })
-	backup := s.plan.BackupFaults(running)
+	backup := append(s.plan.BackupFaults(running), s.plan.PoolerFaults()...)
 	if s.plan.Rendered == nil {
 		return backup, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/finding"
@@ -68,7 +69,7 @@ func (r *Reviewer) referencedVersion(core *v2alpha1.GitLabCore, data map[string]
 	if err != nil {
 		return nil, fmt.Errorf("check version %s of GitLabCore %s: %w", target, core.Name, err)
 	}
-	return finding.Soften(append(in.UpgradeFaults(), in.PatchFaults(r.Facts)...), stays, func(f finding.Fault) bool {
+	return finding.Soften(slices.Concat(in.UpgradeFaults(), in.PatchFaults(r.Facts), in.MinorFaults(r.Facts)), stays, func(f finding.Fault) bool {
 		return f.Code != finding.VersionDowngrade
 	}), nil
 }

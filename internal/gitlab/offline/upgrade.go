@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/internal/finding"
+	gitlabplan "github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/kube/diff"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/lint/report"
@@ -98,7 +99,7 @@ func (r *upgradeReport) add(e *lint.Entry, found *upgrade) {
 		}
 		planned.Results = report.Lines(&atHop)
 		if hop.Release.Rendered != nil {
-			planned.GitLab = hop.Release.Rendered.AppVersion
+			planned.GitLab = cmp.Or(gitlabplan.ServedGitLab(hop.Release.Rendered.Objects), hop.Release.Rendered.AppVersion)
 			if before != nil && before.Release.Rendered != nil {
 				planned.ComparedWith, planned.Objects = version, append(planned.Objects, compareReleases(before.Release, hop.Release)...)
 			}
@@ -112,12 +113,12 @@ func (r *upgradeReport) add(e *lint.Entry, found *upgrade) {
 // warningsKnown are the warnings that the chart that runs gives as well, by code and field.
 type warningsKnown map[string]bool
 
-// knownWarnings leaves out the values that have no effect or were not checked: those are worth telling whatever runs.
+// knownWarnings leaves out the values that have no effect, were not checked or hold the images back: those are worth telling whatever runs.
 func knownWarnings(running *lint.Outcome) warningsKnown {
 	known := warningsKnown{}
 	if running != nil {
 		for _, f := range running.Faults {
-			known[string(f.Code)+" "+f.Field] = f.Code != finding.ReferenceMissing && f.Code != finding.UnknownValue
+			known[string(f.Code)+" "+f.Field] = f.Code != finding.ReferenceMissing && f.Code != finding.UnknownValue && f.Code != finding.ImagesHeldBack
 		}
 	}
 	return known

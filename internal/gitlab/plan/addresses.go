@@ -26,13 +26,14 @@ func (p *Plan) AddressFaults(ctx context.Context, facts Objects) []finding.Fault
 		if !p.hasOwnWebRoute(ctx, facts) {
 			return nil // The hostname needs a route first, and that choice decides the rest.
 		}
-		return append(p.sshFaults(ctx, facts, chosen), p.siblingsBesideOwnRoute(ctx, facts, chosen)...)
+		return slices.Concat(p.sshFaults(ctx, facts, chosen), p.siblingsBesideOwnRoute(ctx, facts, chosen), p.portFaults(ctx, facts, chosen))
 	}
 	out := slices.Concat(
 		p.sshFaults(ctx, facts, chosen), p.parentFaults(ctx, facts, chosen), p.listenerFaults(ctx, facts, chosen), p.askedPolicyFaults(ctx, facts, chosen),
+		p.portFaults(ctx, facts, chosen),
 	)
 	if p.needsRoute("http") {
-		out = slices.Concat(out, p.siblingFaults(ctx, facts, chosen), p.certificateFaults(ctx, facts, chosen), p.envoyFaults(ctx, facts, chosen))
+		out = slices.Concat(out, p.siblingFaults(ctx, facts, chosen), p.certificateFaults(ctx, facts, chosen), p.envoyFaults(ctx, facts, chosen), p.timeoutFaults(chosen))
 	}
 	return out
 }
@@ -85,6 +86,9 @@ func (p *Plan) siblingFaults(ctx context.Context, facts Objects, chosen settings
 		// The chart routes all components alike unless one of these values says otherwise.
 		origin, caused := chosen.At(s.key+".ingress.enabled", s.key+".gatewayRoute.enabled",
 			"gitlab.webservice.ingress.enabled", "gitlab.webservice.gatewayRoute.enabled", "gitlab.webservice.service.type")
+		if !caused && p.advertises(s) {
+			origin, caused = values.Origin{Field: "spec.hostname"}, true
+		}
 		services := servicesOf(p.Rendered.Objects, s.app)
 		if !caused || len(services) == 0 || !p.needsRoute(s.name) || p.routesTo(services, chosen) || s.name == "kas" && p.kasIsElsewhere(chosen) {
 			continue
@@ -102,6 +106,13 @@ func (p *Plan) siblingFaults(ctx context.Context, facts Objects, chosen settings
 			setting+"; for a route of your own, "+p.declare(s.name)))
 	}
 	return out
+}
+
+// advertises reports whether Rails gives out the address of a component that runs. KAS may have only an internal one.
+func (p *Plan) advertises(s sibling) bool {
+	return s.toggle != "" || slices.ContainsFunc(p.Rendered.Objects, func(o *unstructured.Unstructured) bool {
+		return strings.Contains(values.StringAt(o.Object, "data", "gitlab.yml.erb"), " external_url:")
+	})
 }
 
 // siblingsBesideOwnRoute warns of a component that the user has turned on and left out of their own routes. KAS is on by default, and
@@ -122,13 +133,20 @@ func (p *Plan) siblingsBesideOwnRoute(ctx context.Context, facts Objects, chosen
 
 // routesTo reports whether a rendered route or load balancer leads to one of the Services.
 func (p *Plan) routesTo(services []string, chosen settings.Choices) bool {
-	return slices.ContainsFunc(p.Rendered.Objects, func(o *unstructured.Unstructured) bool {
-		if o.GetKind() == "Service" {
-			return exposed(o) && slices.Contains(services, o.GetName())
+	return len(p.renderedRoutesTo(services, chosen)) > 0
+}
+
+func (p *Plan) renderedRoutesTo(services []string, chosen settings.Choices) []*unstructured.Unstructured {
+	var out []*unstructured.Unstructured
+	kinds := append(httpRouteKinds(), tcpRouteKinds()...)
+	for _, o := range p.Rendered.Objects {
+		isLoadBalancer := o.GetKind() == "Service" && exposed(o) && slices.Contains(services, o.GetName())
+		isRoute := slices.ContainsFunc(kinds, func(kind schema.GroupKind) bool { return kind.Kind == o.GetKind() })
+		if isLoadBalancer || isRoute && mentions(o.Object["spec"], services) && !p.isUnserved(o, chosen) {
+			out = append(out, o)
 		}
-		isRoute := slices.ContainsFunc(httpRouteKinds(), func(kind schema.GroupKind) bool { return kind.Kind == o.GetKind() })
-		return isRoute && mentions(o.Object["spec"], services) && !p.isUnserved(o, chosen)
-	})
+	}
+	return out
 }
 
 // isUnserved reports whether an object is an Ingress with the class of the bundled NGINX.

@@ -2,6 +2,8 @@ package plan
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/chartcheck"
@@ -32,19 +34,35 @@ func (p *Plan) BackupFaults(running func() *Plan) []finding.Fault {
 	out = append(out, finding.Soften(p.storageFaults(spec, setup, running), p.provisional(), func(finding.Fault) bool {
 		return p.Incomplete() || len(p.Path) > 0 && running().Rendered != nil && running().Incomplete()
 	})...)
-	if p.Incomplete() { // Values that were not read may hold the credentials and the address.
+	if p.Incomplete() { // Values that were not read may hold the credentials.
 		return out
 	}
 	for _, component := range setup.LeftOut {
 		out = append(out, chartcheck.Fault(finding.Warning, finding.BackupIncomplete, fieldBackup, "the backup leaves out the "+component+" database").
 			Advise("set backupUser, restoreUser and password under gitlab.toolbox.backups."+component+".database"))
 	}
-	if !setup.MayDumpDirectly && p.usesPooler() {
-		out = append(out, chartcheck.Fault(finding.Warning, finding.BackupThroughPooler, fieldBackup,
-			"the database seems to be behind PgBouncer, and a backup through PgBouncer breaks the queries of other clients").Advise(upgrade.PoolerRemedy))
-	}
 	return out
 }
+
+// PoolerFaults warns if the backup before an upgrade, or the chart's scheduled one, dumps the database through PgBouncer.
+func (p *Plan) PoolerFaults() []finding.Fault {
+	core, ok := p.Resource.(gitlabCore)
+	if !ok || !p.judgesNeeds() || !p.usesPooler() || upgrade.BackupSetupOf(p.Rendered.Objects, nil).MayDumpDirectly {
+		return nil
+	}
+	const problem = "the database seems to be behind PgBouncer, and a backup through PgBouncer breaks the queries of other clients"
+	if spec := core.Spec.Upgrade; spec != nil && spec.Backup != nil && spec.Backup.Enabled {
+		return []finding.Fault{chartcheck.Fault(finding.Warning, finding.BackupThroughPooler, fieldBackup, problem).Advise(upgrade.PoolerRemedy)}
+	}
+	arguments, _ := p.Effective.Lookup(values.Path{"gitlab", "toolbox", "backups", "cron", "extraArgs"})
+	if !slices.ContainsFunc(p.Rendered.Objects, upgrade.IsBackupCronJob) || values.AnyString(arguments, skipsDatabase.MatchString) {
+		return nil
+	}
+	origin := p.Effective.Origin(values.Path{"gitlab", "toolbox", "backups", "cron", "enabled"})
+	return []finding.Fault{p.gap(finding.BackupThroughPooler, "scheduled backup", origin, problem, upgrade.PoolerRemedy)}
+}
+
+var skipsDatabase = regexp.MustCompile(`--skip\s+db\b`)
 
 // storageFaults refuses a backup with nowhere to go. Values that come with a version do not reach the backup before it.
 func (p *Plan) storageFaults(spec *v2alpha1.BackupBeforeUpgrade, target upgrade.BackupSetup, running func() *Plan) []finding.Fault {

@@ -19,21 +19,20 @@ type servedCertificate struct {
 	secret, listener, host string
 }
 
-// certificateFaults warns of certificates that the user did not name and that nothing issues. Each cause gives one finding.
+// certificateFaults warns of certificates that nothing issues, or that Ingresses compete for. Each cause gives one finding.
 func (p *Plan) certificateFaults(ctx context.Context, facts Objects, chosen settings.Choices) []finding.Fault {
 	if https, _ := p.Effective.Lookup(values.Path{"global", "hosts", "https"}); https == false {
 		return nil
 	}
-	var out []finding.Fault
 	served := p.servedCertificates(chosen)
+	out := p.sharedCertificateFaults(served, chosen)
 	for _, c := range served {
 		if _, named := chosen.Naming(c.secret); named {
 			continue
 		}
 		f, found := p.listenerCertificateFault(c, chosen)
 		if c.listener == "" {
-			shared := slices.ContainsFunc(served, func(other servedCertificate) bool { return other.secret == c.secret && other.host != c.host })
-			f, found = p.ingressCertificateFault(c, shared, chosen)
+			f, found = p.ingressCertificateFault(c, chosen)
 		}
 		if !found || slices.ContainsFunc(out, func(other finding.Fault) bool { return other.Value == f.Value }) {
 			continue
@@ -47,20 +46,47 @@ func (p *Plan) certificateFaults(ctx context.Context, facts Objects, chosen sett
 	return out
 }
 
-// ingressCertificateFault judges a Secret of an Ingress that the user did not name. Shared says that another Ingress has it too.
-func (p *Plan) ingressCertificateFault(c servedCertificate, shared bool, chosen settings.Choices) (finding.Fault, bool) {
+// sharedCertificateFaults warns of a Secret that cert-manager fills for one Ingress, and that an Ingress of another host uses too.
+func (p *Plan) sharedCertificateFaults(served []servedCertificate, chosen settings.Choices) []finding.Fault {
+	for _, c := range served {
+		annotations, _ := values.At(c.by.Object, "metadata", "annotations").(map[string]any)
+		asks := annotations["cert-manager.io/issuer"] != nil || annotations["cert-manager.io/cluster-issuer"] != nil
+		shared := slices.ContainsFunc(served, func(other servedCertificate) bool {
+			return other.listener == "" && other.secret == c.secret && other.host != c.host
+		})
+		if c.listener != "" || !asks || !shared {
+			continue
+		}
+		keys := "gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName"
+		if len(servicesOf(p.Rendered.Objects, "gitlab-pages")) > 0 {
+			keys += ", gitlab.gitlab-pages.ingress.tls.secretName"
+		}
+		// Without tls.enabled, the pods mount a self-signed CA that is no longer generated.
+		remedy := "give each Ingress its own Secret in " + keys + " and registry.ingress.tls.secretName, and set global.ingress.tls.enabled: true"
+		origin, named := chosen.Naming(c.secret)
+		switch {
+		case !named:
+			origin, _ = chosen.At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
+		case p.hasChartsIssuer(c.by, chosen):
+			remedy += "; if you provide this certificate, set global.ingress.configureCertmanager: false instead"
+		default:
+			remedy += "; if you provide this certificate, remove cert-manager's annotation instead"
+		}
+		return []finding.Fault{p.gap(finding.NotProvided, "shared certificate", origin,
+			"several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate", remedy)}
+	}
+	return nil
+}
+
+// ingressCertificateFault judges a Secret of an Ingress that the user did not name.
+func (p *Plan) ingressCertificateFault(c servedCertificate, chosen settings.Choices) (finding.Fault, bool) {
 	routing, _ := chosen.At("global.ingress.enabled", "gitlab.webservice.ingress.enabled", "global.ingress.class")
 	selfSigned := strings.HasSuffix(c.secret, "-wildcard-tls")
-	annotations, _ := values.At(c.by.Object, "metadata", "annotations").(map[string]any)
 	generates, _ := p.Effective.Lookup(values.Path{"shared-secrets", "enabled"})
 	switch pages, hasPages := chosen.At("global.pages.enabled"); {
 	case hasPages && strings.HasSuffix(c.secret, "-pages-tls") && (!isIssued(c.by) || strings.HasPrefix(c.host, "*") && p.hasChartsIssuer(c.by, chosen)):
 		return p.gap(finding.NotProvided, "certificate of Pages", pages, "nothing issues the certificate of Pages, because the chart's issuer cannot get a wildcard",
 			"name your certificate in gitlab.gitlab-pages.ingress.tls.secretName"), true
-	case shared && selfSigned && (annotations["cert-manager.io/issuer"] != nil || annotations["cert-manager.io/cluster-issuer"] != nil):
-		return p.gap(finding.NotProvided, "shared certificate", routing, "several Ingresses ask cert-manager to write the same Secret, so only one Ingress gets its certificate",
-			"give each Ingress its own Secret in gitlab.webservice.ingress.tls.secretName, gitlab.kas.ingress.tls.secretName and registry.ingress.tls.secretName, "+
-				"and set global.ingress.tls.enabled: true"), true // Without that, the pods mount a self-signed CA that is no longer generated.
 	case !selfSigned || isIssued(c.by) || generates == false || p.turnsOff("global.ingress.configureCertmanager", chosen):
 		return finding.Fault{}, false
 	}

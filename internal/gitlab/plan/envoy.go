@@ -20,7 +20,7 @@ const remedyConfigureEnvoy = "set global.gatewayApi.configureEnvoy: true, or con
 // askedPolicy is a policy of Envoy Gateway that the chart renders for a value.
 type askedPolicy struct {
 	value, kind string
-	// mark is a key in the spec of a policy that does the same. Without one, any policy of the kind does.
+	// mark is a dotted path in the spec of a policy that does the same. Without one, any policy of the kind does.
 	mark string
 	// effect is what is lost without it.
 	effect string
@@ -31,7 +31,7 @@ func askedPolicies() []askedPolicy {
 		{"gatewayApiResources.envoy.securityPolicySpec", "SecurityPolicy", "", "these rules protect nothing"},
 		{"gatewayApiResources.envoy.clientTrafficPolicySpec", "ClientTrafficPolicy", "", "these settings have no effect"},
 		{"global.shell.tcp.proxyProtocol", "BackendTrafficPolicy", "proxyProtocol", "Envoy Gateway sends gitlab-shell no PROXY header"},
-		{"global.appConfig.smartcard.enabled", "ClientTrafficPolicy", "tls", "Envoy Gateway asks for no client certificate"},
+		{"global.appConfig.smartcard.enabled", "ClientTrafficPolicy", "tls.clientValidation", "Envoy Gateway asks for no client certificate"},
 		{"global.geo.gatewayApi.additionalHostname", "ClientTrafficPolicy", "path", "Envoy Gateway redirects API paths with %2F on that hostname"},
 	}
 }
@@ -47,7 +47,7 @@ func (p *Plan) askedPolicyFaults(ctx context.Context, facts Objects, chosen sett
 			continue
 		}
 		// Smartcards, Geo and the PROXY protocol also work with other controllers.
-		if !strings.Contains(asked.value, ".envoy.") && !p.isServedByEnvoy(ctx, facts, parents[0]) {
+		if !strings.Contains(asked.value, ".envoy.") && !p.isServedByEnvoy(ctx, facts, p.gatewayOf(ctx, facts, parents[0])) {
 			continue
 		}
 		kind, namespace := schema.GroupKind{Group: groupEnvoy, Kind: asked.kind}, p.Release.Namespace
@@ -56,7 +56,7 @@ func (p *Plan) askedPolicyFaults(ctx context.Context, facts Objects, chosen sett
 		}
 		own, _ := p.neighbours(ctx, facts, namespace, kind)
 		if slices.ContainsFunc(slices.Concat(own, p.Rendered.Objects), func(o *unstructured.Unstructured) bool {
-			return o.GroupVersionKind().GroupKind() == kind && (asked.mark == "" || values.At(o.Object, "spec", asked.mark) != nil)
+			return o.GroupVersionKind().GroupKind() == kind && (asked.mark == "" || values.At(o.Object["spec"], strings.Split(asked.mark, ".")...) != nil)
 		}) {
 			continue
 		}
@@ -69,43 +69,55 @@ func (p *Plan) askedPolicyFaults(ctx context.Context, facts Objects, chosen sett
 	return out
 }
 
-// envoyFaults warns of a route to webservice through Envoy Gateway without the policy that keeps escaped slashes.
+// envoyFaults warns of a route to webservice through Envoy Gateway, unless the policy that applies to it keeps escaped slashes.
 func (p *Plan) envoyFaults(ctx context.Context, facts Objects, chosen settings.Choices) []finding.Fault {
-	policies := schema.GroupKind{Group: groupEnvoy, Kind: "ClientTrafficPolicy"}
-	if slices.ContainsFunc(p.Rendered.Objects, func(o *unstructured.Unstructured) bool { return o.GroupVersionKind().GroupKind() == policies }) {
-		return nil
-	}
-	web := servicesOf(p.Rendered.Objects, "webservice")
-	routes := slices.DeleteFunc(slices.Clone(p.Rendered.Objects), func(o *unstructured.Unstructured) bool {
-		return o.GetKind() != "HTTPRoute" || !mentions(o.Object["spec"], web)
-	})
-	for _, named := range p.parentsOf(routes) {
-		if !p.isServedByEnvoy(ctx, facts, named) {
+	kind := schema.GroupKind{Group: groupEnvoy, Kind: "ClientTrafficPolicy"}
+	rendered := slices.DeleteFunc(slices.Clone(p.Rendered.Objects), func(o *unstructured.Unstructured) bool { return o.GroupVersionKind().GroupKind() != kind })
+	for _, named := range p.parentsOf(p.webRoutes()) {
+		gateway := p.gatewayOf(ctx, facts, named)
+		if !p.isServedByEnvoy(ctx, facts, gateway) {
 			continue
 		}
-		own, known := p.neighbours(ctx, facts, named.namespace, policies)
-		if !known || slices.ContainsFunc(own, func(policy *unstructured.Unstructured) bool { return keepsSlashes(policy, named.name, routes) }) {
+		policies, known := p.neighbours(ctx, facts, named.namespace, kind)
+		if !known {
 			continue
 		}
-		origin := p.gatewayOrigin(chosen)
-		remedy := "create a ClientTrafficPolicy for the Gateway with path.escapedSlashesAction: KeepUnchanged, and the two BackendTrafficPolicies " +
+		remedy := "create a ClientTrafficPolicy for the Gateway with path.escapedSlashesAction: KeepUnchanged, and the other policies " +
 			"that 'portcullis explain NotProvided' links to"
-		if derive.ConfiguresEnvoy(p.Target) && named.namespace == p.Release.Namespace {
-			remedy = remedyConfigureEnvoy
+		if named.namespace == p.Release.Namespace {
+			policies = append(policies, rendered...)
+			if derive.ConfiguresEnvoy(p.Target) && len(rendered) == 0 {
+				remedy = remedyConfigureEnvoy
+			}
 		}
-		return []finding.Fault{p.gap(finding.NotProvided, "Envoy's policies", origin,
-			"the chart's traffic policies are not rendered; without a ClientTrafficPolicy, Envoy Gateway redirects API paths with %2F, and GitLab answers 404", remedy)}
+		for _, listener := range p.webListeners(gateway) {
+			switch winners := winningPolicies(policies, gateway, listener); {
+			case len(winners) == 0:
+				return []finding.Fault{p.gap(finding.NotProvided, "Envoy's policies", p.gatewayOrigin(chosen),
+					"the chart's traffic policies are not rendered; without a ClientTrafficPolicy, Envoy Gateway redirects API paths with %2F, and GitLab answers 404", remedy)}
+			case slices.ContainsFunc(winners, unescapesSlashes):
+				return []finding.Fault{p.gap(finding.NotProvided, "Envoy's policies", p.gatewayOrigin(chosen),
+					"Envoy Gateway applies only one ClientTrafficPolicy to GitLab's listener, and one that can win redirects API paths with %2F, so GitLab answers 404",
+					"set path.escapedSlashesAction: KeepUnchanged in each policy of that listener or, if it has none, in each of the Gateway")}
+			}
+		}
 	}
 	return nil
 }
 
-// isServedByEnvoy goes by the controller of the Gateway's class. Where the class cannot be read, only its usual names tell.
-func (p *Plan) isServedByEnvoy(ctx context.Context, facts Objects, named parent) bool {
+// gatewayOf returns the Gateway that a route names, or nil if it is not known.
+func (p *Plan) gatewayOf(ctx context.Context, facts Objects, named parent) *unstructured.Unstructured {
 	gateway := p.rendered("Gateway", named.name)
 	if gateway == nil || named.namespace != p.Release.Namespace {
-		if gateway = p.neighbour(ctx, facts, "Gateway", named.namespace, named.name); gateway == nil {
-			return false
-		}
+		return p.neighbour(ctx, facts, "Gateway", named.namespace, named.name)
+	}
+	return gateway
+}
+
+// isServedByEnvoy goes by the controller of the Gateway's class. Where the class cannot be read, only its usual names tell.
+func (p *Plan) isServedByEnvoy(ctx context.Context, facts Objects, gateway *unstructured.Unstructured) bool {
+	if gateway == nil {
+		return false
 	}
 	name := values.StringAt(gateway.Object, "spec", "gatewayClassName")
 	class := p.rendered("GatewayClass", name)
@@ -119,25 +131,4 @@ func (p *Plan) isServedByEnvoy(ctx context.Context, facts Objects, named parent)
 		return p.Audience == FileOwner && (bundled || name == "eg" || name == "envoy" || name == "envoy-gateway")
 	}
 	return strings.HasPrefix(values.StringAt(class.Object, "spec", "controllerName"), groupEnvoy+"/")
-}
-
-// keepsSlashes reports whether a ClientTrafficPolicy leaves %2F alone on the listeners that the routes name.
-func keepsSlashes(policy *unstructured.Unstructured, gateway string, routes []*unstructured.Unstructured) bool {
-	if values.StringAt(policy.Object, "spec", "path", "escapedSlashesAction") != "KeepUnchanged" {
-		return false
-	}
-	var sections []string
-	for _, route := range routes {
-		for _, ref := range values.MapsAt(route.Object, "spec", "parentRefs") {
-			sections = append(sections, values.StringAt(ref, "sectionName"))
-		}
-	}
-	single, _ := values.At(policy.Object, "spec", "targetRef").(map[string]any)
-	for _, target := range append(values.MapsAt(policy.Object, "spec", "targetRefs"), single) {
-		section := values.StringAt(target, "sectionName")
-		if values.StringAt(target, "name") == gateway && (section == "" || slices.Contains(sections, section) || slices.Contains(sections, "")) {
-			return true
-		}
-	}
-	return len(values.MapsAt(policy.Object, "spec", "targetSelectors")) > 0
 }

@@ -95,7 +95,11 @@ func (p *Plan) parentFaults(ctx context.Context, facts Objects, chosen settings.
 		}
 		origin, caused := chosen.At("gitlab.gitlab-shell.gatewayRoute.enabled", "gitlab.kas.gatewayRoute.enabled", "registry.gatewayRoute.enabled",
 			"gitlab.gitlab-pages.gatewayRoute.enabled", "gitlab.webservice.gatewayRoute.enabled")
-		if caused {
+		if !caused {
+			origin = p.gatewayOrigin(chosen)
+		}
+		// A Gateway of another namespace may exist unseen.
+		if caused || named.namespace == p.Release.Namespace {
 			return []finding.Fault{p.gap(finding.NoRoute, "default Gateway", origin, "a route names "+p.called("Gateway", named.name)+", which nothing creates", remedyGateway)}
 		}
 	}

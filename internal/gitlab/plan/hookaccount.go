@@ -31,17 +31,17 @@ func (p *Plan) hookAccountFaults(chosen settings.Choices) []finding.Fault {
 	if account == p.Settings.ManagerServiceAccount || named && !boundByHelm {
 		return nil
 	}
+	origin := values.Origin{Field: "spec.chart"}
 	for _, key := range []string{"serviceAccount.name", "serviceAccount.create", "serviceAccount.enabled", "rbac.create"} {
 		path := values.Path(strings.Split("shared-secrets."+key, "."))
-		origin := p.Effective.Origin(path)
-		if _, set := p.Effective.Lookup(path); !set || origin.Field == "" {
-			continue
+		if _, set := p.Effective.Lookup(path); set && p.Effective.Origin(path).Field != "" {
+			origin = p.Effective.Origin(path)
+			break
 		}
-		return []finding.Fault{finding.Fault{
-			Severity: finding.Warning, Code: finding.NotProvided, Value: finding.Digest("Role of the Secrets Job"),
-			Message: "the shared-secrets Job runs as ServiceAccount " + account + ", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
-		}.Advise("remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " + p.Settings.ManagerServiceAccount +
-			" with its Role; or name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false").At(origin)}
 	}
-	return nil
+	return []finding.Fault{finding.Fault{
+		Severity: finding.Warning, Code: finding.NotProvided, Value: finding.Digest("Role of the Secrets Job"),
+		Message: "the shared-secrets Job runs as ServiceAccount " + account + ", but the operator does not create its Role, so the Job cannot create GitLab's Secrets",
+	}.Advise("remove shared-secrets.rbac and shared-secrets.serviceAccount, and create the ServiceAccount " + p.Settings.ManagerServiceAccount +
+		" with its Role; or name a ServiceAccount that has those rights, and set shared-secrets.rbac.create: false").At(origin)}
 }

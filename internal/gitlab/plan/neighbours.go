@@ -67,18 +67,27 @@ func tcpRouteKinds() []schema.GroupKind {
 
 // hasOwnRoute reports whether the user has created a route or a load balancer that leads to a component. Without hosts, any host counts.
 func (p *Plan) hasOwnRoute(ctx context.Context, facts Objects, app string, kinds []schema.GroupKind, hosts []string) bool {
+	return len(p.ownRoutes(ctx, facts, app, kinds, hosts)) > 0
+}
+
+// ownRoutes returns those routes and load balancers.
+func (p *Plan) ownRoutes(ctx context.Context, facts Objects, app string, kinds []schema.GroupKind, hosts []string) []*unstructured.Unstructured {
+	var out []*unstructured.Unstructured
 	services := servicesOf(p.Rendered.Objects, app)
 	for _, kind := range kinds {
 		routes, _ := p.neighbours(ctx, facts, p.Release.Namespace, kind)
 		for _, route := range routes {
 			if mentions(route.Object["spec"], services) && servesHost(route, hosts) {
-				return true
+				out = append(out, route)
 			}
 		}
 	}
 	others, _ := p.neighbours(ctx, facts, p.Release.Namespace, schema.GroupKind{Kind: "Service"})
-	return slices.ContainsFunc(others, func(service *unstructured.Unstructured) bool {
+	for _, service := range others {
 		release := values.StringAt(service.Object, "spec", "selector", "release")
-		return exposed(service) && values.StringAt(service.Object, "spec", "selector", "app") == app && (release == "" || release == p.Release.Name)
-	})
+		if exposed(service) && values.StringAt(service.Object, "spec", "selector", "app") == app && (release == "" || release == p.Release.Name) {
+			out = append(out, service)
+		}
+	}
+	return out
 }

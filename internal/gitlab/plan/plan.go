@@ -105,6 +105,12 @@ func (p *Plan) Check() chartcheck.Release {
 		Fields: chartcheck.Fields{Spec: "spec", Chart: "spec.version"},
 		Target: objectcheck.Target{Literal: p.Audience != FileOwner, VersionAssumed: p.Audience == FileOwner && p.Capabilities.VersionAssumed},
 	}
+	if slices.Contains(p.externalRoutes(), "http") {
+		release.UnusedRoutes = append(release.UnusedRoutes, "HTTPRoute")
+	}
+	if slices.Contains(p.externalRoutes(), "ssh") {
+		release.UnusedRoutes = append(release.UnusedRoutes, "TCPRoute")
+	}
 	if siphon, ok := p.Resource.(siphonResource); ok {
 		release.AsApplied = siphon.withTables
 	}

@@ -113,10 +113,13 @@ func servesHost(route *unstructured.Unstructured, hosts []string) bool {
 			patterns = append(patterns, strings.ToLower(text))
 		}
 	}
-	return !named || len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {
-		suffix, wildcard := strings.CutPrefix(pattern, "*")
-		return slices.ContainsFunc(hosts, func(host string) bool {
-			return strings.EqualFold(host, pattern) || wildcard && strings.HasSuffix(strings.ToLower(host), suffix)
-		})
+	return !named || len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return coversHost(pattern, hosts) })
+}
+
+// coversHost reports whether a name or a wildcard stands for one of the hosts.
+func coversHost(pattern string, hosts []string) bool {
+	suffix, wildcard := strings.CutPrefix(pattern, "*")
+	return slices.ContainsFunc(hosts, func(host string) bool {
+		return strings.EqualFold(host, pattern) || wildcard && strings.HasSuffix(strings.ToLower(host), suffix)
 	})
 }

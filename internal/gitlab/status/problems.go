@@ -29,7 +29,8 @@ func (r *reader) problemsOf(kind string, o metav1.Object, conditions []metav1.Co
 	}
 	for _, c := range summariesLast(conditions) {
 		severity := severityOf(c)
-		if severity == "" {
+		repeatsPatchesStopped := c.Type == v2alpha1.ConditionConfigWarning && c.Reason == v2alpha1.ReasonImagesHeldBack
+		if severity == "" || repeatsPatchesStopped {
 			continue
 		}
 		p := Problem{
@@ -85,7 +86,8 @@ func severityOf(c metav1.Condition) string {
 		abnormal = false
 	case v2alpha1.ConditionStalled:
 		abnormal = holds
-	case v2alpha1.ConditionConfigWarning, v2alpha1.ConditionChangeWarning, v2alpha1.ConditionSuspended, v2alpha1.ConditionRestartRequired:
+	case v2alpha1.ConditionConfigWarning, v2alpha1.ConditionChangeWarning, v2alpha1.ConditionSuspended, v2alpha1.ConditionRestartRequired,
+		v2alpha1.ConditionPatchesStopped:
 		abnormal, severity = holds, severityWarning
 	case v2alpha1.ConditionProgressing:
 		if abnormal = !holds && c.Reason != v2alpha1.ReasonUpgradeComplete; strings.HasPrefix(c.Reason, v2alpha1.ReasonRetryingPrefix) {

@@ -30,6 +30,7 @@ type advice struct{ problem, remedy, at string }
 // the findings that no value causes.
 func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object.ReleaseKey, chosen Choices, field string) []finding.Fault {
 	var out []finding.Fault
+	whole := slices.ContainsFunc(objects, func(u *unstructured.Unstructured) bool { return u.GetKind() == "Service" && appOf(u) == "webservice" })
 	for _, g := range f.reader(objects, release.Namespace).gaps() {
 		id := finding.Digest(string(g.kind) + "/" + g.name)
 		if len(out) == maxGaps || g.isChosen(release.Name, chosen) || slices.ContainsFunc(out, func(f finding.Fault) bool { return f.Value == id }) {
@@ -43,8 +44,10 @@ func (f *Files) NotProvided(objects []*unstructured.Unstructured, release object
 		}
 		if origin, found := chosen.At(strings.Fields(a.at)...); found {
 			f = f.At(origin)
-		} else if g.kind == gapService && a.at != "" || slices.Contains([]string{gitalyOnDisk, gitalyPod, registryTokens}, g.name) {
-			continue // No value has caused it, so this is not a chart that we know.
+		} else if a.at == "postgresql.install" || a.at == "redis.install" {
+			continue // A published chart either has that server by default, or refuses to render without one.
+		} else if !whole && (g.kind == gapService && a.at != "" || slices.Contains([]string{gitalyOnDisk, gitalyPod, registryTokens}, g.name)) {
+			continue // No value has caused it, and this is not a chart that we know.
 		}
 		out = append(out, f)
 	}

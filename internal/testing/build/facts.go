@@ -32,6 +32,8 @@ type Facts struct {
 	Beside []*unstructured.Unstructured
 	// Patches are the newer patches that the index lists, by chart version.
 	Patches map[string]chart.Patch
+	// Released is what is known of the released versions of any chart.
+	Released chart.Releases
 	// Offline makes what is not listed plan.Unknown instead of plan.Missing.
 	Offline bool
 	// Served are API versions of the cluster beside the built-in ones. Without any, the built-in ones are assumed.
@@ -147,6 +149,9 @@ func (f Facts) Neighbours(_ context.Context, namespace string, kind schema.Group
 	}
 	return out, true
 }
+
+// Releases returns Released.
+func (f Facts) Releases(string) chart.Releases { return f.Released }
 
 // NewerPatch returns one of Patches.
 func (f Facts) NewerPatch(version string) (chart.Patch, error) { return f.Patches[version], nil }

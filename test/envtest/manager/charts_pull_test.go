@@ -90,6 +90,14 @@ func TestAnInstanceRunsAChartFromARepository(t *testing.T) {
 		return core.Status.NewerPatch != nil && *core.Status.NewerPatch == v2alpha1.NewerPatch{Version: "10.2.4", GitLabVersion: "19.2.3"}
 	})
 
+	t.Log("beside 10.5, that minor is no longer maintained")
+	if answer := create("10.2.1", build.MinimalValues); !strings.Contains(answer, "no more security patches") {
+		t.Errorf("no warning of the minor: %s", answer)
+	}
+	awaitReady(t, installed, core, func() bool {
+		return apimeta.IsStatusConditionTrue(core.Status.Conditions, v2alpha1.ConditionPatchesStopped)
+	})
+
 	t.Log("a newer release that cannot be pulled does not count against what runs")
 	follow := `{"spec":{"version":{"type":"Patch","minor":"10.2","version":null}}}`
 	must(t, u.Patch(ctx, core, client.RawPatch(types.MergePatchType, []byte(follow))))

@@ -52,6 +52,7 @@ func (n *namespace) check(c *container) {
 			n.checkRegistry(c, tree["storage"])
 		}
 	}
+	n.checkBackup(c)
 	if c.spec.Name == "gitaly" && !c.lasts("/home/git/repositories") {
 		n.fail("store", "repositories", c.pod)
 	}
@@ -106,6 +107,8 @@ func (n *namespace) checkAddresses(c *container, content string) {
 		host, pods, name, port := found[1], found[2], found[3], found[4]
 		service := n.find("Service", name)
 		switch {
+		case c.isProxied(host):
+			n.fail("route", "past the proxy", c.pod)
 		case n.named(host):
 		case service == nil:
 			n.fail("Service", name, c.pod)
@@ -137,6 +140,7 @@ func (n *namespace) checkRails(c *container, settings any) {
 	if at(settings, "registry", "enabled") == false && n.runs("registry") {
 		n.fail("server", "for the registry's tokens", c.pod)
 	}
+	n.checkBuckets(c, settings)
 	n.checkFromOutside(c, settings)
 	if address, err := url.Parse(text(at(settings, "openbao", "url"))); err == nil && address.Host != "" {
 		if !n.named(address.String()) && !n.named(address.Host) && !n.routes(address.Host) && !n.runs("openbao") {

@@ -14,23 +14,25 @@ type address struct {
 	// title names it in a failure, own is its entry among Release.OwnRoutes, and component is a part of the name of its Service.
 	title, own, component string
 	host                  string
+	// grpc says that its clients need HTTP/2.
+	grpc bool
 }
 
 // checkFromOutside follows each address of gitlab.yml as a client would, to the component that the release runs for it.
 func (n *namespace) checkFromOutside(c *container, settings any) {
 	https := at(settings, "gitlab", "https") != false
-	addresses := []address{{"GitLab", "http", "webservice", text(at(settings, "gitlab", "host"))}}
+	addresses := []address{{"GitLab", "http", "webservice", text(at(settings, "gitlab", "host")), false}}
 	if at(settings, "registry", "enabled") == true && n.runs("registry") {
-		addresses = append(addresses, address{"the registry", "registry", "registry", text(at(settings, "registry", "host"))})
+		addresses = append(addresses, address{"the registry", "registry", "registry", text(at(settings, "registry", "host")), false})
 	}
 	if kas, err := url.Parse(text(at(settings, "gitlab_kas", "external_url"))); err == nil && at(settings, "gitlab_kas", "enabled") == true && n.runs("kas") {
-		addresses = append(addresses, address{"KAS", "kas", "kas", kas.Hostname()})
+		addresses = append(addresses, address{"KAS", "kas", "kas", kas.Hostname(), kas.Scheme == "grpcs"})
 	}
 	if host := text(at(settings, "pages", "host")); host != "" && at(settings, "pages", "enabled") == true && n.runs("gitlab-pages") {
 		if at(settings, "pages", "namespace_in_path") != true {
 			host = "group." + host
 		}
-		addresses = append(addresses, address{"Pages", "pages", "gitlab-pages", host})
+		addresses = append(addresses, address{"Pages", "pages", "gitlab-pages", host, false})
 	}
 	for _, a := range addresses {
 		if a.host == "" || slices.Contains(n.OwnRoutes, "http") || slices.Contains(n.OwnRoutes, a.own) {
@@ -59,7 +61,7 @@ func (n *namespace) one(kind, name string) *unstructured.Unstructured {
 	return nil
 }
 
-// follow returns what is missing on the best way to an address: "route", "certificate", "policy" or nothing.
+// follow returns what is missing on the best way to an address: "route", "certificate", "policy", "time" or nothing.
 func (n *namespace) follow(a address, https bool) string {
 	if n.hasLoadBalancer(a.component) {
 		return ""
@@ -72,11 +74,15 @@ func (n *namespace) follow(a address, https bool) string {
 		hosts := list(at(route.Object, "spec", "hostnames"))
 		if n.leadsTo(at(route.Object, "spec", "rules"), a.component) && slices.ContainsFunc(hosts, func(host any) bool { return covers(text(host), a.host) }) {
 			for _, parent := range list(at(route.Object, "spec", "parentRefs")) {
-				ways = append(ways, n.throughGateway(parent, a, https))
+				missing := n.throughGateway(parent, a, https)
+				if missing == "" && a.component == "webservice" && endsTransfers(route) {
+					missing = "time"
+				}
+				ways = append(ways, missing)
 			}
 		}
 	}
-	for _, missing := range []string{"", "policy", "certificate"} {
+	for _, missing := range []string{"", "time", "policy", "certificate"} {
 		if slices.Contains(ways, missing) {
 			return missing
 		}
@@ -123,7 +129,7 @@ func (n *namespace) throughGateway(parent any, a address, https bool) string {
 		switch {
 		case protocol == "HTTPS" && !trusted:
 			return "certificate"
-		case a.component == "webservice" && n.unescapesSlashes(gateway, text(at(listener, "name"))):
+		case n.envoyBreaks(gateway, listener, a):
 			return "policy"
 		}
 		return ""
@@ -157,23 +163,23 @@ func (n *namespace) listenersOf(parent any) (*unstructured.Unstructured, []any) 
 // isTrusted reports whether the user has named a certificate, or cert-manager gets it. The chart's own issuers answer HTTP-01 challenges,
 // which prove no wildcard.
 func (n *namespace) isTrusted(by *unstructured.Unstructured, secret, host string) bool {
-	annotations := at(by.Object, "metadata", "annotations")
-	issuer := cmp.Or(text(at(annotations, "cert-manager.io/issuer")), text(at(annotations, "cert-manager.io/cluster-issuer")))
+	// cert-manager makes one Certificate for a Secret, with the hosts of the first Ingress that asks.
+	for _, first := range n.all("Ingress") {
+		tls := encoded(at(first.Object, "spec", "tls"))
+		if by.GetKind() == "Ingress" && issuerOf(first) != "" && strings.Contains(tls, `"secretName":"`+secret+`"`) {
+			if !strings.Contains(tls, `"`+host+`"`) {
+				return false
+			}
+			break
+		}
+	}
+	issuer := issuerOf(by)
 	return n.named(secret) || n.named(issuer) || issuer != "" && !strings.HasPrefix(host, "*")
 }
 
-// unescapesSlashes reports whether Envoy Gateway serves a listener with its default, which redirects paths with %2F.
-func (n *namespace) unescapesSlashes(gateway *unstructured.Unstructured, listener string) bool {
-	class := n.one("GatewayClass", text(at(gateway.Object, "spec", "gatewayClassName")))
-	if class == nil || !strings.HasPrefix(text(at(class.Object, "spec", "controllerName")), "gateway.envoyproxy.io/") {
-		return false
-	}
-	return !slices.ContainsFunc(n.all("ClientTrafficPolicy"), func(policy *unstructured.Unstructured) bool {
-		targeted := slices.ContainsFunc(list(at(policy.Object, "spec", "targetRefs")), func(target any) bool {
-			return at(target, "name") == gateway.GetName() && cmp.Or(text(at(target, "sectionName")), listener) == listener
-		})
-		return targeted && at(policy.Object, "spec", "path", "escapedSlashesAction") == "KeepUnchanged"
-	})
+func issuerOf(o *unstructured.Unstructured) string {
+	annotations := at(o.Object, "metadata", "annotations")
+	return cmp.Or(text(at(annotations, "cert-manager.io/issuer")), text(at(annotations, "cert-manager.io/cluster-issuer")))
 }
 
 func (n *namespace) reachesShell() bool {
@@ -188,20 +194,6 @@ func (n *namespace) reachesShell() bool {
 		}
 	}
 	return n.hasLoadBalancer("gitlab-shell")
-}
-
-// leadsTo reports whether the rules of a route name a Service of a component that exists.
-func (n *namespace) leadsTo(rules any, component string) bool {
-	return slices.ContainsFunc(n.all("Service"), func(service *unstructured.Unstructured) bool {
-		return strings.Contains(service.GetName(), "-"+component) && strings.Contains(encoded(rules), `"`+service.GetName()+`"`)
-	})
-}
-
-func (n *namespace) hasLoadBalancer(component string) bool {
-	return slices.ContainsFunc(n.all("Service"), func(service *unstructured.Unstructured) bool {
-		kind := at(service.Object, "spec", "type")
-		return strings.Contains(service.GetName(), "-"+component) && (kind == "LoadBalancer" || kind == "NodePort")
-	})
 }
 
 func covers(pattern, host string) bool {

@@ -26,11 +26,15 @@ type Release struct {
 	Created []*unstructured.Unstructured
 	// OwnRoutes are the addresses that the user says they route themselves: http, ssh, registry, kas or pages.
 	OwnRoutes []string
+	// Buckets are those that exist for Rails. If it is nil, all do.
+	Buckets []string
+	// Pooler is the host of a PgBouncer, or empty.
+	Pooler string
 }
 
 // Failure is something that a pod is told to use and that does not exist.
 type Failure struct {
-	// Kind is Service, Secret, ConfigMap, ServiceAccount, file, script, store, database, rights, route, certificate or policy.
+	// Kind is Service, Secret, ConfigMap, ServiceAccount, file, script, store, database, rights, route, certificate, policy or time.
 	Kind string
 	Name string
 	// User is the object that needs it.

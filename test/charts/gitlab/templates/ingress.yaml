@@ -24,7 +24,11 @@ spec:
     - host: {{ include "gitlab.host" (dict "root" . "name" "gitlab") }}
       http:
         paths:
+[%- if before "10.2.0" %]
+          - path: {{ dig "default" "ingress" "path" "/" (.Values.gitlab.webservice.deployments | default dict) }}
+[%- else %]
           - path: /
+[%- end %]
             pathType: Prefix
             backend:
               service:

@@ -35,6 +35,8 @@ spec:
     - group: gateway.networking.k8s.io
       kind: Gateway
       name: {{ $gateway.gatewayRef.name | default (printf "%s-gw" (include "gitlab.release" .)) }}
+  path:
+    escapedSlashesAction: KeepUnchanged
   connection:
     bufferLimit: {{ .Values.gatewayApiResources.envoy.clientTrafficPolicy.connectionBufferLimit | int }}
 {{- end }}

@@ -16,6 +16,11 @@ spec:
     - backendRefs:
         - name: {{ include "gitlab.release" . }}-webservice-default
           port: 8181
+[%- if before "10.2.0" %]
+      {{- $limited := list (dict "timeouts" (dict "request" "15s" "backendRequest" "15s")) }}
+      {{- $rules := dig "default" "gatewayRoute" "rules" $limited (.Values.gitlab.webservice.deployments | default dict) }}
+      timeouts: {{ toJson (first $rules).timeouts }}
+[%- end %]
 {{- if and (eq (include "gitlab.gateway.managed" .) "true") .Values.global.hosts.https .Values.global.gatewayApi.httpToHttpsRedirect }}
 ---
 apiVersion: gateway.networking.k8s.io/v1
