@@ -39,25 +39,25 @@ helm_values() {
   )
 }
 
+wrong_values() {
+  title "2. The webhook refuses wrong values, and nothing is stored"
+  echo "It checks the values against the chart's schema:"
+  refused SchemaViolation kubectl apply -f scripts/demo/wrong-value.yaml
+  echo
+  echo "It also renders the chart and checks each object. Helm would stop at this Deployment in the middle of the install:"
+  refused ObjectInvalid kubectl apply -f scripts/demo/wrong-unit.yaml
+}
+
 install() {
-  title "2. A valid GitLab becomes Ready, with Secrets that the operator generates"
+  title "3. A valid GitLab becomes Ready, with Secrets that the operator generates"
   show kubectl apply -f scripts/demo/gitlab.yaml
   show kubectl -n gitlab wait --for=condition=Ready gitlabcore/gitlab --timeout=5m
   show kubectl -n gitlab get gitlabcore,gitlabsecrets
 }
 
 rails_secret() {
-  title "3. The webhook refuses the renamed Secret too"
+  title "4. The webhook refuses the renamed Secret too"
   refused DataDetached kubectl -n gitlab patch gitlabcore gitlab --type merge -p 'spec: {chart: {values: {global: {railsSecrets: {secret: gitlab-keys}}}}}'
-}
-
-wrong_values() {
-  title "4. It also refuses wrong values, and nothing is stored"
-  echo "It checks the values against the chart's schema:"
-  refused SchemaViolation kubectl apply -f scripts/demo/wrong-value.yaml
-  echo
-  echo "It also renders the chart and checks each object. Helm would stop at this Deployment in the middle of the install:"
-  refused ObjectInvalid kubectl apply -f scripts/demo/wrong-unit.yaml
 }
 
 upgrade() {
@@ -98,9 +98,9 @@ tour() {
   start_cluster
   start_operator
   reset_gitlab
+  wrong_values
   install
   rails_secret
-  wrong_values
   upgrade
   drift
   registry
