@@ -23,7 +23,11 @@ func tuneGC() {
 	}
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(heap)
-	debug.SetGCPercent(growthPercent(float64(heap[0].Value.Uint64()), float64(heap[1].Value.Uint64())))
+	allocated := float64(heap[1].Value.Uint64())
+	if len(os.Args) > 1 && os.Args[1] == "helm" { // One release keeps little alive, so it can have the largest headroom at once.
+		allocated = maxHeadroom * headroomShare
+	}
+	debug.SetGCPercent(growthPercent(float64(heap[0].Value.Uint64()), allocated))
 	runtime.AddCleanup(new(*int), func(struct{}) { tuneGC() }, struct{}{})
 }
 

@@ -123,7 +123,8 @@ func (r *reader) merge(args []value) value {
 	for _, more := range args[min(1, len(args)):] {
 		for _, p := range nth(args, 0).places {
 			if after := p.also.and(more); p.made && !after.equal(p.also) {
-				p.also, r.changed = after, true
+				p.also = after
+				r.noteChange(p)
 			}
 		}
 		out = out.and(more)

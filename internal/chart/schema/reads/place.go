@@ -32,6 +32,8 @@ type place struct {
 	made bool
 	held map[string]value // by key, or under anyKey
 	also value            // maps that were merged into it
+	// readers have looked at held or also since those last changed.
+	readers scopeSet
 }
 
 const anyKey = "*"
@@ -109,6 +111,7 @@ func (r *reader) field(v value, key string) value {
 		return v
 	}
 	return r.follow(v, func(p *place) value {
+		p.readers |= scopeBit(r.scope)
 		if p.made {
 			return p.held[key].and(p.held[anyKey])
 		}
@@ -119,6 +122,7 @@ func (r *reader) field(v value, key string) value {
 // elements returns what the keys of maps and the items of lists lead to.
 func (r *reader) elements(v value) value {
 	return r.follow(v, func(p *place) value {
+		p.readers |= scopeBit(r.scope)
 		var out value
 		if !p.made {
 			out.places = []*place{r.any(p)}
@@ -205,6 +209,17 @@ func (p *place) within(others []*place) bool {
 	return false
 }
 
+// scopeSet has a bit for each scope. Scopes that share a bit are only gone through more often.
+type scopeSet uint64
+
+func scopeBit(scope int) scopeSet { return 1 << (scope % 64) }
+
+// noteChange makes the next pass go through the scopes that saw a place before its change.
+func (r *reader) noteChange(p *place) {
+	r.outdated |= p.readers
+	p.readers = 0
+}
+
 // put adds what a key of a map may hold.
 func (r *reader) put(p *place, key string, v value) {
 	before := p.held[key]
@@ -215,7 +230,8 @@ func (r *reader) put(p *place, key string, v value) {
 	if p.held == nil {
 		p.held = map[string]value{}
 	}
-	p.held[key], r.changed = after, true
+	p.held[key] = after
+	r.noteChange(p)
 }
 
 // use says that a value is used as it is, with all that is in it.
@@ -225,6 +241,7 @@ func (r *reader) use(v value) {
 			continue
 		}
 		p.used = r.pass
+		p.readers |= scopeBit(r.scope)
 		p.whole = p.whole || !p.made
 		for _, held := range p.held {
 			r.use(held)

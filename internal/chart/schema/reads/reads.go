@@ -136,7 +136,7 @@ type reader struct {
 	places    int
 	pass      int
 	steps     int
-	changed   bool
+	outdated  scopeSet
 	frames    map[call]*frame
 	makers    map[maker]*place
 }
@@ -153,9 +153,15 @@ func Of(c *helmchart.Chart) *Tree {
 	r := &reader{templates: map[string][]*parse.Tree{}, files: map[string]parsed{}, words: map[string]bool{}, makers: map[maker]*place{}}
 	root, globals := r.place(0), r.place(1)
 	r.chart(c, c.Name(), root, globals)
+	r.outdated = ^scopeSet(0)
 	for r.pass = 1; r.pass <= maxPasses; r.pass++ {
-		r.changed, r.frames = false, map[call]*frame{}
+		due := r.outdated
+		r.outdated = 0
+		r.frames = map[call]*frame{}
 		for i, s := range r.scopes {
+			if (due|r.outdated)&scopeBit(i) == 0 {
+				continue
+			}
 			r.scope = i
 			for _, file := range s.files {
 				r.use(r.call(file, s.dot))
@@ -164,7 +170,7 @@ func Of(c *helmchart.Chart) *Tree {
 				r.use(r.run(text, s.dot))
 			}
 		}
-		if !r.changed {
+		if r.outdated == 0 {
 			break
 		}
 	}
