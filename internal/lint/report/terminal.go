@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"regexp"
@@ -10,7 +9,6 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"github.com/portcullis-operator/portcullis/docs"
 	"github.com/portcullis-operator/portcullis/internal/finding"
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
@@ -45,7 +43,11 @@ func writeTerminal(r *report, w io.Writer) {
 		}
 		cause, fix := f.causeAndFix()
 		r.writeParagraph(w, "cause:", cause)
-		r.writeParagraph(w, "  fix:", fix)
+		if fix != "" {
+			r.writeParagraph(w, "  fix:", fix)
+		} else { // The fix in the manual is for all findings of a code, and may not fit this one.
+			r.writeParagraph(w, "  see:", "portcullis explain "+string(f.Code))
+		}
 		printf(w, "\n")
 	}
 }
@@ -97,7 +99,7 @@ func wrap(line string) []string {
 	return out
 }
 
-// causeAndFix takes the remedy out of the message. A finding without one gets the fix that the manual has for its code.
+// causeAndFix takes the remedy out of the message.
 func (f Line) causeAndFix() (cause, fix string) {
 	cause = strings.TrimSpace(f.Message)
 	if f.Remedy != "" {
@@ -107,9 +109,7 @@ func (f Line) causeAndFix() (cause, fix string) {
 	if f.Field != "" {
 		cause = oneLine(f.Field) + ": " + cause
 	}
-	_, documented, _ := strings.Cut(docs.Plain(string(f.Code)), "\nFix: ")
-	documented, _, _ = strings.Cut(documented, "\n")
-	return cause, cmp.Or(f.Remedy, documented, "see: portcullis explain "+string(f.Code))
+	return cause, f.Remedy
 }
 
 // sources finds the source lines of findings. It parses each file once.
