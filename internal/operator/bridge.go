@@ -21,7 +21,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
-	logf "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -39,7 +38,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/kube/objectcheck"
 	"github.com/portcullis-operator/portcullis/internal/object"
-	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 	"github.com/portcullis-operator/portcullis/internal/runtime/openapi"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
@@ -196,7 +194,7 @@ func (b *bridge) cluster(mgr manager.Manager) (*facts.Cluster, error) {
 		Rules:      facts.NewPolicies(runtime.GOMAXPROCS(0)),
 		Namespaces: b.options.Namespaces,
 		Served: &facts.Snapshot{TTL: servedTTL, Now: b.options.Now, Read: func(ctx context.Context) (plan.Capabilities, error) {
-			return readCapabilities(ctx, d)
+			return facts.ReadCapabilities(ctx, d)
 		}},
 	}, nil
 }
@@ -209,18 +207,6 @@ func (b *bridge) reviewer(known plan.Facts) *admit.Reviewer {
 		Facts:       known,
 		Files:       &binding.Recent{},
 	}
-}
-
-func readCapabilities(ctx context.Context, d discovery.DiscoveryInterface) (plan.Capabilities, error) {
-	served, err := capabilities.Read(ctx, d)
-	if partial, ok := errors.AsType[*capabilities.PartialError](err); ok {
-		logf.FromContext(ctx).Info("a part of the cluster's API does not answer; nothing is pruned until it does", "cause", partial.Error())
-		return plan.Capabilities{Capabilities: served, Partial: true}, nil
-	}
-	if err != nil {
-		return plan.Capabilities{}, fmt.Errorf("read what the cluster serves: %w", err)
-	}
-	return plan.Capabilities{Capabilities: served}, nil
 }
 
 // warming is the warm-up as a part of the manager. Every replica serves webhooks and is ready only when it is warm, so

@@ -17,7 +17,6 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
-	"github.com/portcullis-operator/portcullis/internal/render/capabilities"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 )
 
@@ -70,14 +69,17 @@ func (c filledCache) Get(ctx context.Context, key client.ObjectKey, o client.Obj
 	return c.Reader.Get(context.WithoutCancel(ctx), key, o, options...)
 }
 
+func (c filledCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	return c.Reader.List(context.WithoutCancel(ctx), list, options...)
+}
+
 // Facts are what webhooks know of the cluster, read through the given reader. What the server serves is read again after so long.
 func (s *Server) Facts(reader client.Reader, catalogue *chart.Catalogue, ttl time.Duration) *facts.Cluster {
 	d := discovery.NewDiscoveryClientForConfigOrDie(s.Config)
 	return &facts.Cluster{Objects: facts.ObjectsOf(reader, reader), Charts: catalogue, Served: &facts.Snapshot{
 		TTL: ttl, Now: time.Now,
 		Read: func(ctx context.Context) (plan.Capabilities, error) {
-			served, err := capabilities.Read(ctx, d)
-			return plan.Capabilities{Capabilities: served}, err
+			return facts.ReadCapabilities(ctx, d)
 		},
 	}}
 }

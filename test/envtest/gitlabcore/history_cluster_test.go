@@ -1,0 +1,212 @@
+package gitlabcore_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
+)
+
+const (
+	gitalySet   = "instance-gitaly"
+	gitalyClaim = "repo-data-instance-gitaly-0"
+)
+
+// historyCluster plays the controllers, the nodes and the disks of one namespace. It calls no code of the operator.
+type historyCluster struct {
+	client    client.WithWatch
+	namespace string
+	// pods has the running pods of each workload.
+	pods map[string]runningPods
+	// volumes has the content of each volume, and retained says which of them outlive their claim.
+	volumes  map[string]string
+	retained map[string]bool
+	// succeeded counts the successful runs of each Job.
+	succeeded map[string]int
+	// failNextJob lets one Job fail.
+	failNextJob bool
+}
+
+type runningPods struct {
+	owner    types.UID
+	template corev1.PodTemplateSpec
+	count    int32
+}
+
+func (c *historyCluster) list(ctx context.Context, list client.ObjectList) {
+	GinkgoHelper()
+	Expect(c.client.List(ctx, list, client.InNamespace(c.namespace))).To(Succeed())
+}
+
+func (c *historyCluster) get(ctx context.Context, name string, into client.Object) bool {
+	GinkgoHelper()
+	err := c.client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, into)
+	Expect(client.IgnoreNotFound(err)).To(Succeed())
+	return err == nil
+}
+
+func (c *historyCluster) patch(ctx context.Context, o client.Object, patch string) {
+	GinkgoHelper()
+	patchType := types.MergePatchType
+	if strings.HasPrefix(patch, "[") {
+		patchType = types.JSONPatchType
+	}
+	Expect(client.IgnoreNotFound(c.client.Patch(ctx, o, client.RawPatch(patchType, []byte(patch)), client.FieldOwner("kubectl")))).To(Succeed())
+}
+
+func (c *historyCluster) remove(ctx context.Context, o client.Object) {
+	GinkgoHelper()
+	Expect(client.IgnoreNotFound(c.client.Delete(ctx, o, client.PropagationPolicy(metav1.DeletePropagationBackground)))).To(Succeed())
+}
+
+// objects returns everything that the chart has put into the namespace, of the given kinds or of all.
+func (c *historyCluster) objects(ctx context.Context, kinds ...string) []*unstructured.Unstructured {
+	GinkgoHelper()
+	if len(kinds) == 0 {
+		kinds = []string{
+			"apps/v1/Deployment", "apps/v1/StatefulSet", "batch/v1/Job", "v1/ConfigMap", "v1/Service", "v1/ServiceAccount",
+			"autoscaling/v2/HorizontalPodAutoscaler", "policy/v1/PodDisruptionBudget", "networking.k8s.io/v1/Ingress",
+		}
+	}
+	var out []*unstructured.Unstructured
+	for _, kind := range kinds {
+		list := &unstructured.UnstructuredList{}
+		list.SetGroupVersionKind(listKind(kind))
+		c.list(ctx, list)
+		for i := range list.Items {
+			if list.Items[i].GetLabels()["release"] == "instance" {
+				out = append(out, &list.Items[i])
+			}
+		}
+	}
+	return out
+}
+
+// play takes everything one round further, and reports whether anything moved.
+func (c *historyCluster) play(ctx context.Context) bool {
+	return slices.Contains([]bool{c.playJobs(ctx), c.playDeployments(ctx), c.playGitaly(ctx)}, true)
+}
+
+func (c *historyCluster) playJobs(ctx context.Context) (moved bool) {
+	var jobs batchv1.JobList
+	c.list(ctx, &jobs)
+	for _, job := range jobs.Items {
+		switch {
+		case job.DeletionTimestamp != nil:
+			c.patch(ctx, &job, `{"metadata":{"finalizers":null}}`)
+		case len(job.Status.Conditions) > 0:
+			continue
+		case c.failNextJob:
+			c.failNextJob = false
+			Expect(world.EndJob(ctx, c.client, client.ObjectKeyFromObject(&job), batchv1.JobFailed)).To(Succeed())
+		default:
+			c.succeeded[job.Name]++
+			Expect(world.EndJob(ctx, c.client, client.ObjectKeyFromObject(&job), batchv1.JobComplete)).To(Succeed())
+		}
+		moved = true
+	}
+	return moved
+}
+
+func (c *historyCluster) playDeployments(ctx context.Context) (moved bool) {
+	var deployments appsv1.DeploymentList
+	c.list(ctx, &deployments)
+	for _, d := range deployments.Items {
+		if d.Status.ObservedGeneration == d.Generation {
+			continue
+		}
+		// A paused Deployment scales the pods that it has, and gets no new ReplicaSet.
+		pods := runningPods{owner: d.UID, template: d.Spec.Template, count: *d.Spec.Replicas}
+		if before := c.pods[d.Name]; d.Spec.Paused && before.owner == d.UID {
+			pods.template = before.template
+		} else if d.Spec.Paused {
+			pods = runningPods{}
+		}
+		c.pods[d.Name] = pods
+		d.Status = appsv1.DeploymentStatus{ObservedGeneration: d.Generation, Replicas: pods.count, ReadyReplicas: pods.count, AvailableReplicas: pods.count}
+		if equality.Semantic.DeepEqual(pods.template, d.Spec.Template) {
+			d.Status.UpdatedReplicas = pods.count
+		}
+		Expect(c.client.Status().Update(ctx, &d)).To(Succeed())
+		moved = true
+	}
+	return moved
+}
+
+// stopsGitaly reports whether the StatefulSet controller is about to delete Gitaly's pod.
+func (c *historyCluster) stopsGitaly(ctx context.Context) bool {
+	var set appsv1.StatefulSet
+	pods := c.pods[gitalySet]
+	return !c.get(ctx, gitalySet, &set) || set.UID != pods.owner || *set.Spec.Replicas == 0 || !equality.Semantic.DeepEqual(set.Spec.Template, pods.template)
+}
+
+// playGitaly keeps a deleted claim while its pod runs, and creates a missing one from the template.
+func (c *historyCluster) playGitaly(ctx context.Context) (moved bool) {
+	if c.stopsGitaly(ctx) {
+		moved = c.stopGitaly(ctx)
+	}
+	var set appsv1.StatefulSet
+	if !c.get(ctx, gitalySet, &set) {
+		return moved
+	}
+	n := *set.Spec.Replicas
+	if n > 0 && c.claim(ctx) == nil {
+		c.createClaim(ctx, set.Spec.VolumeClaimTemplates[0].Spec, "")
+		moved = true
+	}
+	c.pods[gitalySet] = runningPods{owner: set.UID, template: set.Spec.Template, count: n}
+	if set.Status.ObservedGeneration == set.Generation {
+		return moved
+	}
+	Expect(world.RollOut(ctx, c.client, c.namespace, gitalySet)).To(Succeed())
+	return true
+}
+
+// stopGitaly deletes Gitaly's pod, and reports whether a deleted claim went with it.
+func (c *historyCluster) stopGitaly(ctx context.Context) bool {
+	delete(c.pods, gitalySet)
+	claim := c.claim(ctx)
+	if claim == nil || claim.DeletionTimestamp == nil {
+		return false
+	}
+	if !c.retained[claim.Spec.VolumeName] {
+		delete(c.volumes, claim.Spec.VolumeName)
+	}
+	c.patch(ctx, claim, `{"metadata":{"finalizers":null}}`)
+	return true
+}
+
+// claim returns Gitaly's claim, or nil.
+func (c *historyCluster) claim(ctx context.Context) *corev1.PersistentVolumeClaim {
+	claim := &corev1.PersistentVolumeClaim{}
+	if !c.get(ctx, gitalyClaim, claim) {
+		return nil
+	}
+	return claim
+}
+
+// createClaim binds a new claim. Unless it names a volume, it gets a new one with the given content.
+func (c *historyCluster) createClaim(ctx context.Context, claimSpec corev1.PersistentVolumeClaimSpec, content string) {
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: gitalyClaim}, Spec: claimSpec}
+	Expect(c.client.Create(ctx, claim)).To(Succeed())
+	if claimSpec.VolumeName == "" {
+		volume := "pvc-" + string(claim.UID)
+		c.volumes[volume] = content
+		c.patch(ctx, claim, fmt.Sprintf(`{"metadata":{"annotations":{"pv.kubernetes.io/bound-by-controller":"yes"}},"spec":{"volumeName":%q}}`, volume))
+	}
+	claim.Status.Phase = corev1.ClaimBound
+	Expect(c.client.Status().Update(ctx, claim)).To(Succeed())
+}
