@@ -27,6 +27,7 @@ const FinalizerGitLabCore = "gitlabcore.apps.gitlab.com/finalizer"
 // +kubebuilder:printcolumn:name="STEP",type=string,JSONPath=`.status.upgrade.step`
 // +kubebuilder:printcolumn:name="GITLAB",type=string,JSONPath=`.status.gitlabVersion`
 // +kubebuilder:printcolumn:name="SUSPENDED",type=boolean,JSONPath=`.spec.suspend`
+// +kubebuilder:printcolumn:name="READY",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:validation:XValidation:rule="has(self.status) || self.metadata.name.size() <= 53 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",fieldPath=".metadata",message="must be at most 53 characters of lower-case letters, digits and dashes, start with a letter and end with a letter or a digit: it becomes the release name and the prefix of every object"
 type GitLabCore struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -267,7 +268,7 @@ type GitLabCoreStatus struct {
 	// +listType=atomic
 	// +optional
 	UpgradeHops []UpgradeHop `json:"upgradeHops,omitempty"`
-	// RejectedVersion is a version that a following type selects and the cluster refused in a dry run.
+	// RejectedVersion is a requested version that does not render, or that the cluster refused in a dry run.
 	// +optional
 	RejectedVersion string `json:"rejectedVersion,omitempty"`
 	// NewerPatch is the newest patch of the minor that a Static version belongs to. It is absent if the version is that patch, or if the

@@ -10,6 +10,8 @@ const (
 	ReasonKeysFound = "KeysFound"
 	// ReasonSecretLost says that one was deleted or emptied. No hook runs and nothing is applied meanwhile.
 	ReasonSecretLost = "SecretLost"
+	// ReasonSecretMissing is ReasonSecretLost for a Secret that decrypts no data, such as a certificate or a password.
+	ReasonSecretMissing = "SecretMissing"
 	// ReasonLossAccepted says that each missing one is named by AnnotationAcceptLostSecrets, and has no new keys yet.
 	ReasonLossAccepted = "LossAccepted"
 )

@@ -26,6 +26,12 @@ const (
 	ReasonRenderPending = "RenderPending"
 	// ReasonScaledToZero says that a workload that the release cannot serve without has zero replicas.
 	ReasonScaledToZero = "ScaledToZero"
+	// ReasonHooksBlocked says that the cluster refuses the pod of a hook.
+	ReasonHooksBlocked = "HooksBlocked"
+	// ReasonDriftContested says that an object differs from the release, because another controller keeps changing it.
+	ReasonDriftContested = "DriftContested"
+	// ReasonPruneIncomplete says that an object that the chart no longer renders could not be deleted.
+	ReasonPruneIncomplete = "PruneIncomplete"
 )
 
 // ReasonMinorChangeUnsupported said that the requested version is of another minor than the one that ran.

@@ -82,6 +82,20 @@ type ReleaseStatus struct {
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+	// CompletedJobs are the Jobs of the release that have succeeded. The reconciler does not create them again after they are deleted.
+	// +listType=atomic
+	// +optional
+	CompletedJobs []CompletedJob `json:"completedJobs,omitempty"`
+}
+
+// CompletedJob is a Job that has succeeded.
+type CompletedJob struct {
+	// Name is the name of the Job.
+	// +optional
+	Name string `json:"name,omitempty"`
+	// Digest identifies its rendered spec. Without it, the name alone counts.
+	// +optional
+	Digest string `json:"digest,omitempty"`
 }
 
 // PolicyStatus records how the ReleasePolicies evaluated the applied release.

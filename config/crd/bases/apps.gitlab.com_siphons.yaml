@@ -35,6 +35,9 @@ spec:
     - jsonPath: .spec.suspend
       name: SUSPENDED
       type: boolean
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: READY
+      type: string
     name: v2alpha1
     schema:
       openAPIV3Schema:
@@ -480,6 +483,22 @@ spec:
               observedGeneration: -1
             description: Status is what the Operator did and found.
             properties:
+              completedJobs:
+                description: CompletedJobs are the Jobs of the release that have succeeded.
+                  The reconciler does not create them again after they are deleted.
+                items:
+                  description: CompletedJob is a Job that has succeeded.
+                  properties:
+                    digest:
+                      description: Digest identifies its rendered spec. Without it,
+                        the name alone counts.
+                      type: string
+                    name:
+                      description: Name is the name of the Job.
+                      type: string
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: |-
                   Conditions are Ready, Initialized, Available and what else the kind has, with Reconciling and Stalled while they
