@@ -93,7 +93,8 @@ func (p *Plan) refusals(ctx context.Context, old, next *unstructured.Unstructure
 	named := next.DeepCopy()
 	named.SetNamespace(p.Release.Namespace)
 	var out []suspicion
-	for _, r := range hazard.Refusals(ctx, old, next, true) {
+	// The operator removes the defaulted fields that would fail a plain server-side apply.
+	for _, r := range hazard.Refusals(ctx, old, next, false) {
 		f := finding.Fault{Code: finding.UpdateRefused}
 		edited := applied.edited(next, r)
 		if len(edited) > 0 {

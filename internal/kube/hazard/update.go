@@ -131,6 +131,9 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 	recreates := func(u *unstructured.Unstructured) bool {
 		return values.At(u.Object, "spec", "strategy", "type") == "Recreate"
 	}
+	onDelete := values.At(after.Object, "spec", "updateStrategy", "type") == "OnDelete"
+	// Unlike a Deployment, a StatefulSet that names its type gets no rollingUpdate.
+	defaultsRollingUpdate := added("spec", "updateStrategy", "type") && values.At(before.Object, "spec", "updateStrategy", "rollingUpdate") == nil
 	switch {
 	case before.GetUID() != "":
 	case is(after, kindClaim) && added("spec", "storageClassName"):
@@ -141,6 +144,13 @@ func defaultedByCluster(before, after *unstructured.Unstructured, serverSide boo
 		patch := "kubectl patch " + Target(after) + ` -p '{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}'`
 		return []Refusal{{
 			Field: "spec.strategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which Recreate does not allow",
+			Unless: "it is applied client-side", ServerSideOnly: true,
+			Remedy: "first run: " + patch, Command: patch,
+		}}
+	case is(after, kindStatefulSet) && serverSide && onDelete && defaultsRollingUpdate:
+		patch := "kubectl patch " + Target(after) + ` -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`
+		return []Refusal{{
+			Field: "spec.updateStrategy", Detail: "server-side apply keeps the defaulted rollingUpdate, which OnDelete does not allow",
 			Unless: "it is applied client-side", ServerSideOnly: true,
 			Remedy: "first run: " + patch, Command: patch,
 		}}

@@ -20,7 +20,8 @@ import (
 // alone, and the pass goes on without them. An object of another owner is never taken over (see foreign). Namespaced
 // objects without a namespace go to the owner's; a namespace on a cluster-scoped object is dropped, the cluster being
 // asked which kind is which. Objects in the owner's namespace get a controller reference, except those that outlive the
-// owner: kept ones, claims on volumes and guarded Secrets. The replicas of a workload are left to its autoscaler.
+// owner: kept ones, claims on volumes and guarded Secrets. The replicas of a workload are left to its autoscaler. A Job that
+// exists is not sent again, unless its rendered spec has changed.
 //
 // A caller must not prune in a pass in which Failed is not empty, some object could not be decoded, or the cluster's
 // APIs could be read only in part: the list of what to keep would not be what it seems.
@@ -40,7 +41,9 @@ func (e *Engine) Apply(ctx context.Context, owner Owner, objects []*unstructured
 			changes = append(changes, failed(ref, "applied", err))
 			continue
 		}
-		changes = append(changes, e.applyOne(ctx, owner, u, opts, scopes))
+		if change := e.applyOne(ctx, owner, u, opts, scopes); change.Action != "" {
+			changes = append(changes, change)
+		}
 	}
 	return changes
 }
@@ -70,6 +73,7 @@ func (e *Engine) applyOne(ctx context.Context, owner Owner, u *unstructured.Unst
 	if opts.guarded(object.RefOf(desired.Unstructured)) {
 		desired = request{Unstructured: prepare(u, owner, place{namespaced: namespaced, guarded: true}), guarded: true}
 	}
+	desired.completed = IsJob(ref) && slices.Contains(opts.CompletedJobs, ref.Name)
 	return e.send(ctx, owner, desired)
 }
 
@@ -78,6 +82,8 @@ type request struct {
 	*unstructured.Unstructured
 	// guarded says that it is a Secret whose existing keys stay, autoscaled that an autoscaler sets its replicas.
 	guarded, autoscaled bool
+	// completed says that it is a Job that has succeeded.
+	completed bool
 }
 
 // send reads the live object, decides whether it may be written and writes it; after a conflict, and once after it took
@@ -97,11 +103,22 @@ func (e *Engine) send(ctx context.Context, owner Owner, desired request) Change 
 			}
 		}
 		var stored *unstructured.Unstructured
-		if stored, err = e.inheritAndWrite(ctx, desired, live); err == nil {
+		switch {
+		case live == nil && desired.completed:
+			return Change{}
+		case isSameJob(desired.Unstructured, live):
+			stored, err = e.adoptJob(ctx, owner, desired.Unstructured, live)
+		default:
+			stored, err = e.inheritAndWrite(ctx, desired, live)
+		}
+		if err == nil {
 			return outcomeOf(ref, live, stored, e.Manager)
 		}
 		if lookedOutdated(err) {
 			continue
+		}
+		if e.dryRun && e.passesAfterTakeover(ctx, desired.Unstructured, live, err) {
+			return Change{Ref: ref, Action: Configured, Live: live}
 		}
 		if reclaimed || !e.takeOverConflicts(ctx, desired.Unstructured, live, err) {
 			break
@@ -138,6 +155,9 @@ func (e *Engine) write(ctx context.Context, desired request, live *unstructured.
 	}
 	if live != nil {
 		sent.SetUID(live.GetUID())
+		if e.dryRun {
+			withLiveStrategy(sent, live)
+		}
 		if desired.guarded {
 			keepExisting(sent, live, e.Manager)
 		}
@@ -164,6 +184,7 @@ func outcomeOf(ref object.Ref, live, stored *unstructured.Unstructured, manager 
 		change.Action = Unchanged
 	default:
 		change.Action, change.Edits = Configured, edits(live, stored, manager)
+		change.Before = object.Fingerprint(live)
 	}
 	if stored.GetDeletionTimestamp() != nil {
 		change.Reason = "it is being deleted; it is recreated afterwards"

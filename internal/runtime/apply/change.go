@@ -45,6 +45,8 @@ type Change struct {
 	// Edits are, after Configured, the fields that came back to us from others. What an apply states for the first time is among
 	// them, so they tell of others only where the same was applied before.
 	Edits []Edit
+	// Before is the object.Fingerprint of the object before it was Configured.
+	Before string
 	// Live is the object as the API server stored it, after Created, Configured and Unchanged. Nil otherwise.
 	Live *unstructured.Unstructured
 }

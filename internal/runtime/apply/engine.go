@@ -60,6 +60,9 @@ type Engine struct {
 	Client client.Client
 	// Manager is the field manager, such as gitlabcore-controller.
 	Manager string
+
+	// dryRun says that Client stores nothing.
+	dryRun bool
 }
 
 // Options of one Apply.
@@ -67,6 +70,8 @@ type Options struct {
 	// Guarded names the Secrets whose existing keys are never replaced: those a chart looks up to decide what to
 	// generate. They get no owner reference, so they outlive their owner.
 	Guarded []object.Ref
+	// CompletedJobs names the Jobs that have succeeded. If one of them is gone, it is not created and is left out of the changes.
+	CompletedJobs []string
 
 	// autoscaled are the workloads whose replicas an autoscaler sets.
 	autoscaled []object.Ref

@@ -49,7 +49,7 @@ func (e *Engine) setManagedFields(ctx context.Context, live *unstructured.Unstru
 
 // inherited returns the managed fields with those of earlier writers moved to the manager, nil where nothing moves.
 func inherited(live, desired *unstructured.Unstructured, manager string) ([]metav1.ManagedFieldsEntry, error) {
-	all, moved, creator := live.GetManagedFields(), fieldpath.NewSet(), creatorOf(live, manager)
+	all, moved, creator := live.GetManagedFields(), staleStrategyFields(desired, live), creatorOf(live, manager)
 	entries := make([]metav1.ManagedFieldsEntry, 0, len(all)+1)
 	for _, entry := range all {
 		if entry.Manager == manager && entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == "" {

@@ -44,6 +44,7 @@ func prepare(u *unstructured.Unstructured, owner Owner, at place) *unstructured.
 	case schema.GroupKind{Group: "batch", Kind: "Job"}:
 		// A Job that removes itself would be made again by the next pass, and run again, for ever.
 		unstructured.RemoveNestedField(out.Object, "spec", "ttlSecondsAfterFinished")
+		setJobDigest(out, JobDigest(u))
 	case schema.GroupKind{Kind: "Secret"}:
 		foldStringData(out)
 	}

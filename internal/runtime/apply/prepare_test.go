@@ -83,7 +83,7 @@ func TestPrepareSendsOnlyWhatIsMeant(t *testing.T) {
 		},
 		"a Job loses its time to live": {
 			"{apiVersion: batch/v1, kind: Job, spec: {ttlSecondsAfterFinished: 5, backoffLimit: 1}}",
-			"{apiVersion: batch/v1, kind: Job, spec: {backoffLimit: 1}}",
+			"{apiVersion: batch/v1, kind: Job, metadata: {annotations: {operator.gitlab.com/job-digest: b5a102}}, spec: {backoffLimit: 1}}",
 		},
 		"the Jobs of a CronJob keep theirs": {
 			"{apiVersion: batch/v1, kind: CronJob, spec: {jobTemplate: {spec: {ttlSecondsAfterFinished: 5}}}}",

@@ -168,6 +168,9 @@ func (p *pruning) delete(ctx context.Context, f found) Change {
 		if alias, err = p.wantedElsewhere(ctx, f); err != nil || alias {
 			break
 		}
+		if p.engine.dryRun {
+			return Change{Ref: ref, Action: Deleted}
+		}
 		uid, version := f.GetUID(), f.GetResourceVersion()
 		err = p.engine.Client.Delete(ctx, f.PartialObjectMetadata,
 			client.Preconditions{UID: &uid, ResourceVersion: &version}, client.PropagationPolicy(metav1.DeletePropagationBackground))

@@ -30,23 +30,30 @@ func (e *Engine) autoscaled(ctx context.Context, owner Owner, objects []*unstruc
 	if !slices.ContainsFunc(objects, hasReplicas) {
 		return nil, nil
 	}
-	for _, o := range objects {
+	live, err := e.Autoscalers(ctx, owner.Release.Namespace)
+	for _, o := range slices.Concat(objects, live) {
 		add(o)
 	}
+	return targets, err
+}
+
+// Autoscalers returns the HorizontalPodAutoscalers and KEDA's ScaledObjects of a namespace, as far as they may be listed.
+func (e *Engine) Autoscalers(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
+	var found []*unstructured.Unstructured
 	for _, gvk := range []schema.GroupVersionKind{
 		{Group: "autoscaling", Version: "v2", Kind: "HorizontalPodAutoscaler"}, {Group: "keda.sh", Version: "v1alpha1", Kind: "ScaledObject"},
 	} {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
-		err := e.Client.List(ctx, list, client.InNamespace(owner.Release.Namespace))
+		err := e.Client.List(ctx, list, client.InNamespace(namespace))
 		if err != nil && !notServed(err) && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
 			return nil, fmt.Errorf("list every %s: %w", gvk.Kind, err)
 		}
 		for i := range list.Items {
-			add(&list.Items[i])
+			found = append(found, &list.Items[i])
 		}
 	}
-	return targets, nil
+	return found, nil
 }
 
 // hasReplicas reports whether a workload is of a kind that autoscalers are for.
