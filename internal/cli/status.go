@@ -46,8 +46,8 @@ type clusterStatus struct {
 func (s clusterStatus) empty() bool { return len(s.Instances)+len(s.Harbor) == 0 }
 
 // readStatus reads both products. Missing CRDs or rights for one of them are no failure while the other one can be read.
-func readStatus(ctx context.Context, cluster Cluster, q statusQuery) (clusterStatus, error) {
-	gitlab, absent, err := readGitLab(ctx, cluster, q)
+func readStatus(ctx context.Context, cluster Cluster, q statusQuery, now time.Time) (clusterStatus, error) {
+	gitlab, absent, err := readGitLab(ctx, cluster, q, now)
 	read := clusterStatus{gitlabStatus: gitlab}
 	if err != nil && !absent || q.Name != "" && !read.empty() {
 		return read, err
@@ -109,7 +109,7 @@ func (c *command) status(ctx context.Context, f statusFlags, args []string) (int
 	if len(args) > 0 {
 		query.Name = args[0]
 	}
-	read, err := readStatus(ctx, cluster, query)
+	read, err := readStatus(ctx, cluster, query, c.Now())
 	switch {
 	case err != nil:
 		return ExitFailure, err
@@ -145,7 +145,7 @@ func (c *command) watchStatus(ctx context.Context, cluster Cluster, query status
 		case <-ctx.Done():
 		case <-time.After(statusPause):
 		}
-		read, err := readStatus(ctx, cluster, query)
+		read, err := readStatus(ctx, cluster, query, c.Now())
 		select {
 		case <-ctx.Done():
 			return nil

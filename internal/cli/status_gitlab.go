@@ -5,6 +5,7 @@ package cli
 import (
 	"context"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -19,11 +20,13 @@ func (q statusQuery) gitlab() status.Query {
 }
 
 // readGitLab also reports whether its error only means that the cluster or the user has no GitLab.
-func readGitLab(ctx context.Context, cluster Cluster, q statusQuery) (read gitlabStatus, absent bool, err error) {
+func readGitLab(ctx context.Context, cluster Cluster, q statusQuery, now time.Time) (read gitlabStatus, absent bool, err error) {
 	if strings.Contains(q.gitlab().Name, "/") {
 		return gitlabStatus{Instances: []status.Instance{}}, true, nil
 	}
-	if read, err = status.Read(ctx, cluster, q.gitlab()); err == nil {
+	query := q.gitlab()
+	query.Now = now
+	if read, err = status.Read(ctx, cluster, query); err == nil {
 		return read, false, nil
 	}
 	resource, options := q.gitlab().GitLabCores()

@@ -24,7 +24,7 @@ func (s gitlabStatus) Text(time.Time) string {
 	return "Not read:\n  " + strings.Join(s.Unread, "\n  ") + "\n"
 }
 
-func readGitLab(context.Context, Cluster, statusQuery) (read gitlabStatus, absent bool, err error) {
+func readGitLab(context.Context, Cluster, statusQuery, time.Time) (read gitlabStatus, absent bool, err error) {
 	return gitlabStatus{Instances: []struct{}{}}, true, errors.New("GitLabCore is not supported by this build of portcullis; rebuild it with -tags bridge")
 }
 

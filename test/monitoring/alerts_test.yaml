@@ -162,12 +162,21 @@ tests:
             exp_annotations:
               summary: 'GitLabCore a/blocked cannot be upgraded: PreflightRejected'
               runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabupgradeblocked
-  - name: a lost Secret is told at once, and an accepted loss is not
+  - name: a lost Secret or claim is told at once, and an accepted loss is not
     interval: 1m
     input_series:
       - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="lost", type="KeysPresent", status="False", reason="SecretLost"}', values: 1x2}
       - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="accepted", type="KeysPresent", status="False", reason="LossAccepted"}', values: 1x2}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="renews", type="KeysPresent", status="False", reason="SecretMissing"}', values: 1x2}
+      - {series: 'portcullis_resource_condition{kind="GitLabCore", namespace="a", name="claim", type="Ready", status="False", reason="ClaimTerminating"}', values: 1x2}
     alert_rule_test:
+      - alertname: GitLabClaimLost
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: GitLabCore, namespace: a, name: claim, reason: ClaimTerminating}
+            exp_annotations:
+              summary: 'A claim with data of GitLabCore a/claim was deleted; do not restart its pod'
+              runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabclaimlost
       - alertname: GitLabKeysLost
         eval_time: 0m
         exp_alerts:

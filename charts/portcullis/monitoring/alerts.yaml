@@ -85,6 +85,12 @@ groups:
         annotations:
           summary: 'GitLabCore {{ $labels.namespace }}/{{ $labels.name }} has lost a Secret that its data depends on; do not restart its pods'
           runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabkeyslost
+      - alert: GitLabClaimLost
+        expr: max by (kind, namespace, name, reason) (portcullis_resource_condition{type="Ready", reason=~"ClaimTerminating|ClaimLost"})
+        labels: {severity: critical}
+        annotations:
+          summary: 'A claim with data of GitLabCore {{ $labels.namespace }}/{{ $labels.name }} was deleted; do not restart its pod'
+          runbook_url: https://github.com/portcullis-operator/portcullis/blob/main/docs/alerts.md#gitlabclaimlost
       - alert: GitLabUnavailable
         expr: |-
           max by (kind, namespace, name) (portcullis_resource_condition{type="Available", status="False"})

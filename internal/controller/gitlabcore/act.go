@@ -2,8 +2,10 @@ package gitlabcore
 
 import (
 	"context"
+	"errors"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/chart"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/admit"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
@@ -17,6 +19,12 @@ func (r *Reconciler) act(ctx context.Context, p *pass) outcome.Outcome {
 	p.noteState()
 	if o := r.protectKeys(ctx, p); o.Stops() && !p.Suspended {
 		return p.end(decision.Ending{Stage: p.state.Unresolved.Stage, Outcome: o})
+	}
+	if err := p.state.claimsErr; err != nil {
+		return p.end(readFailed(err))
+	}
+	if err := r.recordClaims(ctx, p, p.state.claims, p.decided.Claims.Record); err != nil && p.decided.Task != decision.Stop {
+		return outcome.Fail{Reason: v2alpha1.ReasonRecordFailed, Err: err}
 	}
 	switch p.decided.Task {
 	case decision.Upgrade:
@@ -32,11 +40,12 @@ func (r *Reconciler) act(ctx context.Context, p *pass) outcome.Outcome {
 func (p *pass) noteState() {
 	s := p.state
 	p.upgradeable = s.Upgradeable
+	p.ClaimsAtRisk = p.decided.Claims.AtRisk
 	if s.gathered != nil {
 		p.NoteReferences(*s.gathered)
 	}
 	if !s.Unresolved.Stops() {
-		p.NewStatus.TargetVersion, p.Version, p.Partial = s.target, s.inputs.Target, s.inputs.Capabilities.Partial
+		p.NewStatus.TargetVersion, p.Version = s.target, s.inputs.Target
 		p.notePath()
 	}
 }
@@ -76,6 +85,9 @@ func (r *Reconciler) applyVersion(ctx context.Context, p *pass, in plan.Inputs) 
 		}
 		return r.Engine.CheckUnchanged(ctx, p.Pass, rest)
 	}
+	if o, kept := r.keepWithoutChart(ctx, p, in); kept {
+		return o
+	}
 	rendering, applied, o := r.render(ctx, p, in)
 	if o.Stops() {
 		return o
@@ -83,7 +95,23 @@ func (r *Reconciler) applyVersion(ctx context.Context, p *pass, in plan.Inputs) 
 	if o = r.holdMigrations(ctx, p, rendering); o.Stops() {
 		return o
 	}
-	return r.Engine.Apply(ctx, p.Pass, rendering, applied)
+	o = r.Engine.Apply(ctx, p.Pass, rendering, applied)
+	if p.Step == decision.CheckingWorkloads {
+		r.recordRenderedClaims(ctx, p, rendering.Objects)
+	}
+	return o
+}
+
+// keepWithoutChart looks after an unedited instance whose chart has to be pulled again, as after a restart of the operator.
+func (r *Reconciler) keepWithoutChart(ctx context.Context, p *pass, in plan.Inputs) (outcome.Outcome, bool) {
+	_, pending := errors.AsType[*chart.PendingError](in.ChartErr)
+	if !pending || p.recovered || p.keysLost() || in.Incomplete() {
+		return nil, false
+	}
+	if !decision.AppliedAsIs(p.core, in.Target) || valuesChanged(p.core, in) || r.secretsReady(ctx, p).Stops() {
+		return nil, false
+	}
+	return r.Engine.KeepApplied(ctx, p.Pass)
 }
 
 // resume takes a reconcile with unchanged inputs to a stage, if the GitLabSecrets of the release is still ready.
@@ -104,6 +132,10 @@ func (r *Reconciler) render(ctx context.Context, p *pass, in plan.Inputs) (relea
 	rendering, o := r.Engine.Prepare(ctx, p.Pass, pl)
 	if o.Stops() {
 		return rendering, nil, o
+	}
+	if end := r.recheckClaims(ctx, p, rendering.Objects); end.Stops() {
+		p.KeepValuesDigests()
+		return rendering, nil, p.end(end)
 	}
 	if end := r.storeRecovered(ctx, p); end.Stops() {
 		return rendering, nil, p.end(end)

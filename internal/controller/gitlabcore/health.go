@@ -29,12 +29,7 @@ func (u *upgrader) observeHealth(ctx context.Context, o *decision.Observation) e
 	if err != nil {
 		return err
 	}
-	var out []decision.Component
-	for _, live := range u.workloads {
-		if ready, message := readiness.Check(live); !ready && (!u.stepApplied || !apply.HelmOwns(u.p.Owner.Release, live)) {
-			out = append(out, decision.Component{App: appOf(live), Finding: u.Engine.Finding(ctx, live, message, len(out) < maxCauses)})
-		}
-	}
+	out := u.workloadHealth(ctx)
 	for _, live := range u.jobs {
 		ofStep := slices.ContainsFunc(applied, func(ref object.Ref) bool { return ref.GVK.Kind == "Job" && ref.Name == live.GetName() })
 		if ofStep || !u.stepApplied && ordinaryJob(live) {
@@ -42,7 +37,7 @@ func (u *upgrader) observeHealth(ctx context.Context, o *decision.Observation) e
 		}
 	}
 	for _, ref := range applied {
-		if byName(slices.Concat(u.workloads, u.jobs), ref.GVK.Kind, ref.Name) != nil {
+		if byName(slices.Concat(u.workloads, u.jobs), ref.GVK.Kind, ref.Name) != nil || apply.IsJob(ref) && u.p.JobCompleted(ref.Name) {
 			continue
 		}
 		if u.stepApplied {
@@ -65,6 +60,34 @@ func (u *upgrader) observeHealth(ctx context.Context, o *decision.Observation) e
 	}
 	o.Unhealthy = out
 	return nil
+}
+
+// workloadHealth returns the live workloads that are not rolled out, are stopped, or are not as they were applied.
+func (u *upgrader) workloadHealth(ctx context.Context) []decision.Component {
+	var out []decision.Component
+	contested := u.Engine.ContestedDrift(ctx, u.p.Pass)
+	for _, live := range u.workloads {
+		if u.stepApplied && apply.HelmOwns(u.p.Owner.Release, live) {
+			continue
+		}
+		c := decision.Component{App: appOf(live), Paused: readiness.PausedByOthers(live)}
+		ready, message := readiness.Check(live)
+		stopped, isStopped := u.Engine.Stopped(ctx, live)
+		// Within an upgrade a person may stop webservice and Sidekiq, which then cannot run on the wrong schema.
+		mayStop := u.stepApplied && slices.Contains(upgrade.Components(), c.App)
+		switch ref := object.RefOf(live); {
+		case !ready:
+			c.Finding = u.Engine.Finding(ctx, live, message, len(out) < maxCauses)
+		case isStopped && !mayStop:
+			c.Finding = stopped
+		case slices.Contains(contested, ref):
+			c.Finding = readiness.Finding{Name: live.GetKind() + " " + live.GetName(), Message: release.DescribeContested(ref), Stuck: true}
+		default:
+			continue
+		}
+		out = append(out, c)
+	}
+	return out
 }
 
 // appliedWorkloads returns the workloads and Jobs that were applied last.

@@ -66,7 +66,9 @@ func (p *pass) lossAccepted() bool {
 	return p.keys != nil && p.keys.Reason == v2alpha1.ReasonLossAccepted
 }
 
-func (p *pass) keysLost() bool { return p.keys != nil && p.keys.Reason == v2alpha1.ReasonSecretLost }
+func (p *pass) keysLost() bool {
+	return p.keys != nil && (p.keys.Reason == v2alpha1.ReasonSecretLost || p.keys.Reason == v2alpha1.ReasonSecretMissing)
+}
 
 // withGenerator adds the GitLabSecrets of the release. It counts only if it declares every missing Secret, and so reports the whole loss.
 func (r *Reconciler) withGenerator(ctx context.Context, p *pass, keys decision.Keys) (*decision.Keys, error) {

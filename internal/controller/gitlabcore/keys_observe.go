@@ -165,6 +165,7 @@ func (r *Reconciler) readKeys(ctx context.Context, p *pass, in plan.Inputs) (see
 		}
 		secret, content, resourceVersion, err := r.readKeySecret(ctx, p, decision.KeySecret{
 			Name: name, Rails: name == names.rails, HostKeys: name == names.hostKeys, Recorded: slices.Contains(database.Secrets, name),
+			Unseal: name == names.unseal || name == keyNamesOf(database.Bindings).unseal,
 		})
 		if err != nil {
 			return seenKeys{}, err

@@ -81,7 +81,7 @@ func (m *Preflights) noteFailure(owner types.UID, failure *decision.Failure) {
 }
 
 // preflight says whether the running chart may be left. Every chart on the way has to render: what runs is not left for a version
-// that is never reached. Where no person asked for the version just now, the cluster has to accept, in a dry run, what the first
+// that is never reached. The cluster has to accept, in a dry run, what the first
 // step applies. It is asked again between two hops, since the target or the values may have changed, and never within one.
 func (r *Reconciler) preflight(ctx context.Context, p *pass, in plan.Inputs) outcome.Outcome {
 	status := &p.core.Status
@@ -98,10 +98,10 @@ func (r *Reconciler) preflight(ctx context.Context, p *pass, in plan.Inputs) out
 			_, o = r.tryPlan(ctx, p, in.AtHop(hop))
 		}
 	}
-	if !o.Stops() && p.follows() && !status.Upgrading() {
+	if !o.Stops() && decision.Cancelable(status) {
 		o = r.dryRun(ctx, p, in.AtHop(in.Path[0]))
 	}
-	if _, passing := o.(outcome.Wait); !passing {
+	if !o.Stops() || isRejection(o) {
 		r.Preflights.put(p.core.UID, preflight{digest: digest, at: p.Now, outcome: o})
 	}
 	return o
@@ -134,9 +134,7 @@ func (r *Reconciler) tryPlan(ctx context.Context, p *pass, in plan.Inputs) (plan
 		}
 	}
 	if err != nil {
-		return review.Plan, outcome.Wait{
-			Reason: v2alpha1.ReasonUpgrading, Message: fmt.Sprintf("chart %s is not checked yet: %v", in.Target, err), After: reconciler.Interval,
-		}
+		return review.Plan, notChecked(in.Target, err.Error())
 	}
 	return review.Plan, outcome.Continue{}
 }
@@ -147,15 +145,26 @@ func (r *Reconciler) dryRun(ctx context.Context, p *pass, in plan.Inputs) outcom
 	if o.Stops() {
 		return o
 	}
-	rendering := release.Rendering{Result: *pl.Rendered}
+	rendering := release.Rendering{Result: *pl.Rendered, CompletedJobs: p.OldStatus.CompletedJobs}
 	if parts := upgrade.Split(rendering.Objects); parts.Migrations != nil {
 		step := upgrade.Steps()[0]
 		rendering.Objects = append(parts.Objects(step), parts.Job(upgrade.Attempt{Step: step, Version: in.Target, Generation: p.core.Generation}))
 	}
-	if refusal := r.Engine.DryRun(ctx, p.Owner, rendering); refusal != "" {
+	if o = r.Engine.CheckHelm(ctx, p.Pass, pl); o.Stops() {
+		return o
+	}
+	refusal, err := r.Engine.DryRun(ctx, p.Owner, rendering)
+	if err != nil {
+		return notChecked(in.Target, p.Secrets.Clean(err.Error()))
+	}
+	if refusal != "" {
 		return rejected(in.Target, p.Secrets.Clean(refusal)) // Later reconciles repeat it without a plan.
 	}
 	return outcome.Continue{}
+}
+
+func notChecked(version, why string) outcome.Outcome {
+	return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, Message: fmt.Sprintf("chart %s is not checked yet: %s", version, why), After: reconciler.Interval}
 }
 
 func rejected(version, why string) outcome.Outcome {

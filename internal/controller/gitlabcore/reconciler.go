@@ -47,6 +47,8 @@ type Reconciler struct {
 	Preflights Preflights
 	// KeySecrets are the Secrets that the stored data of instances depends on.
 	KeySecrets KeySecrets
+	// DataClaims are the PersistentVolumeClaims that hold the data of instances.
+	DataClaims DataClaims
 	// Now is the clock.
 	Now func() time.Time
 }
@@ -93,6 +95,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := r.Cached.Get(ctx, req.NamespacedName, core); err != nil {
 		if apierrors.IsNotFound(err) {
 			r.KeySecrets.forget(req.NamespacedName)
+			r.DataClaims.forget(req.NamespacedName)
 			return ctrl.Result{}, nil
 		}
 		return ctrl.Result{}, fmt.Errorf("read GitLabCore %s: %w", req.NamespacedName, err)

@@ -77,6 +77,7 @@ func (r *Reconciler) writeRecord(ctx context.Context, core *v2alpha1.GitLabCore,
 	next := live.DeepCopy()
 	next.Data = record.Data()
 	maps.Copy(next.Data, database.Data())
+	version.SetClaims(next.Data, version.ParseClaims(live.Data))
 	if live.Annotations[annotationStamp] == stamp(core) && maps.Equal(live.Data, next.Data) {
 		return nil
 	}

@@ -61,7 +61,9 @@ func (p *pass) says(o outcome.Outcome) release.Report {
 		}.From(p.upgradeable)
 		c.Message = p.Secrets.Clean(c.Message)
 		says.Conditions = append(says.Conditions, c)
-		if p.upgradeable.Stops() && !staysReady(p.core, p.upgradeable, p.action) && !p.newerReleaseUnavailable() {
+		// The version that runs needs no chart until something changes.
+		runsAsked := p.state.Asked == p.NewStatus.Version && p.state.inputs.ChartErr != nil
+		if p.upgradeable.Stops() && !runsAsked && !staysReady(p.core, p.upgradeable, p.action) && !p.newerReleaseUnavailable() {
 			says.Blocked = p.upgradeable
 		}
 	}
@@ -70,7 +72,7 @@ func (p *pass) says(o outcome.Outcome) release.Report {
 		if p.Suspended && progress.Status == metav1.ConditionTrue {
 			progress.Status, progress.Reason = metav1.ConditionFalse, v2alpha1.ReasonSuspended
 		}
-		if refused, ok := o.(outcome.Refuse); ok && p.Step == release.Upgrading {
+		if refused, ok := o.(outcome.Refuse); ok && (p.Step == release.Upgrading || len(p.ClaimsAtRisk) > 0 && progress.Status == metav1.ConditionTrue) {
 			progress.Status, progress.Reason, progress.Message = metav1.ConditionFalse, string(refused.Reason), p.Secrets.Clean(refused.Message)
 			progress.Message += decision.WaitingPatch(p.core, p.state.Path)
 		}
@@ -122,6 +124,7 @@ func (r *Reconciler) sendEvents(p *pass, after *v2alpha1.GitLabCore) {
 			v2alpha1.ReasonRenderFailed, v2alpha1.ReasonAdmissionRefused, v2alpha1.ReasonDuplicateObject, v2alpha1.ReasonValuesReferenceInvalid,
 		}},
 		{v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost, []string{v2alpha1.ReasonSecretLost}},
+		{v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretMissing, []string{v2alpha1.ReasonSecretMissing}},
 		{v2alpha1.ConditionKeysPresent, v2alpha1.ReasonLossAccepted, []string{v2alpha1.ReasonLossAccepted}},
 		{v2alpha1.ConditionUpgradeable, v2alpha1.EventDowngradeRefused, []string{v2alpha1.ReasonDowngradeRefused}},
 		{v2alpha1.ConditionUpgradeable, v2alpha1.EventPreflightRejected, []string{v2alpha1.ReasonPreflightRejected}},

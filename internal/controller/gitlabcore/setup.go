@@ -26,7 +26,7 @@ import (
 )
 
 // Setup adds the reconciler to a manager and returns its controller, for the drift watches. An instance is woken by the
-// objects its version and its values come from, by the Secrets with its keys, by its GitLabSecrets and by its Orbit.
+// objects its version and its values come from, by the Secrets with its keys, by the claims of its namespace, by its GitLabSecrets and by its Orbit.
 func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Controller, error) {
 	cores := &v2alpha1.GitLabCoreList{}
 	refersBy := func(kind v2alpha1.ValuesReferenceKind) func(*v2alpha1.GitLabCore, client.Object) bool {
@@ -41,7 +41,8 @@ func (r *Reconciler) Setup(mgr manager.Manager, concurrency int) (controller.Con
 			refs.AnnotationChanged(binding.AnnotationAccept),
 			refs.AnnotationChanged(v2alpha1.AnnotationApproveUpgrade), refs.AnnotationChanged(v2alpha1.AnnotationUpgradeNow),
 			refs.AnnotationChanged(v2alpha1.AnnotationIgnoreHealth), refs.AnnotationChanged(v2alpha1.AnnotationReplaceHop),
-			refs.AnnotationChanged(v2alpha1.AnnotationAcceptLostSecrets)))).
+			refs.AnnotationChanged(v2alpha1.AnnotationAcceptLostSecrets), refs.AnnotationChanged(v2alpha1.AnnotationAcceptLostClaims)))).
+		WatchesMetadata(&corev1.PersistentVolumeClaim{}, refs.EnqueueReferrers(mgr.GetClient(), cores, func(*v2alpha1.GitLabCore, client.Object) bool { return true })).
 		WatchesMetadata(&corev1.ConfigMap{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceConfigMap))).
 		WatchesMetadata(&corev1.Secret{}, refs.EnqueueReferrers(mgr.GetClient(), cores, refersBy(v2alpha1.ValuesReferenceSecret))).
 		Watches(&v2alpha1.GitLabSecrets{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &v2alpha1.GitLabCore{}, handler.OnlyControllerOwner()),

@@ -25,6 +25,9 @@ type state struct {
 	// keys are the Secrets behind State.Keys, and keysErr says why they could not be read.
 	keys    seenKeys
 	keysErr error
+	// claims are behind State.Claims, and claimsErr says why they could not be read.
+	claims    seenClaims
+	claimsErr error
 }
 
 // read finds the version that ran, the version to work on with its inputs, and the keys.
@@ -39,9 +42,11 @@ func (r *Reconciler) read(ctx context.Context, p *pass) state {
 	if !s.Unresolved.Stops() {
 		s.Unresolved = r.readTarget(ctx, p, &s)
 	}
-	// A lost Secret is reported whatever else stops the reconcile.
+	// A lost Secret or claim is reported whatever else stops the reconcile.
 	switch {
 	case s.Core.Status.RanVersion() != "":
+		s.claims, s.claimsErr = r.observeClaims(ctx, p)
+		s.Claims = s.claims.Claims
 		if s.keys, s.keysErr = r.observeKeys(ctx, p, s.inputs); s.keysErr == nil && len(s.keys.secrets) > 0 {
 			s.Keys, s.keysErr = r.withGenerator(ctx, p, decision.Keys{Core: s.Core, Now: p.Now, Secrets: s.keys.secrets, Listed: s.keys.listed})
 		}

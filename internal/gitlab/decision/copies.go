@@ -22,7 +22,7 @@ func CopyNotApplied(k *Keys, e Ending) *metav1.Condition {
 	if !k.AwaitCopy() || e.Stage >= Upgrading {
 		return nil
 	}
-	preparing := e.Stage == Preparing && e.reason() != v2alpha1.ReasonHooksFailed
+	preparing := e.Stage == Preparing && !e.hookStuck()
 	onItsWay := e.waitsBriefly() || e.callFailed() || preparing
 	if onItsWay && !apimeta.IsStatusConditionFalse(k.Core.Status.Conditions, v2alpha1.ConditionKeysPresent) {
 		return nil

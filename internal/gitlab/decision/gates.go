@@ -74,6 +74,9 @@ func (d decider) waitsForGitaly() bool {
 
 // healthy reports whether the state of the instance lets the hop begin. A later patch may repair a broken release, but not an absent one.
 func (d decider) healthy() bool {
+	if len(d.paused()) > 0 {
+		return false
+	}
 	repairs := version.LaterPatch(d.hop.Version, d.Core.Status.Version) && !d.WorkloadsMissing
 	return len(d.Unhealthy) == 0 || repairs || d.ignoresHealth(v2alpha1.UpgradePreflight)
 }
@@ -86,6 +89,9 @@ func (d decider) starts() bool {
 
 // unhealthy says what keeps the hop from beginning, and the ways on.
 func (p preparation) unhealthy() string {
+	if paused := p.paused(); len(paused) > 0 {
+		return p.describe(paused)
+	}
 	message := "the instance is not healthy: " + p.describe(p.Unhealthy)
 	if p.WorkloadsMissing && !p.holdsValues() && !p.RunningChartMissing {
 		return message + ". The upgrade begins once chart " + p.Core.Status.Version + " runs"

@@ -77,3 +77,8 @@ func (d decider) blame(wayOn string) string {
 	}
 	return ". Unhealthy workloads may be the cause: " + strings.Join(names, ", ") + ". Fix them, or " + wayOn
 }
+
+// paused returns the Deployments that others have paused. No upgrade can replace their pods, so no annotation lets one begin.
+func (d decider) paused() []Component {
+	return slices.DeleteFunc(slices.Clone(d.Unhealthy), func(c Component) bool { return !c.Paused })
+}

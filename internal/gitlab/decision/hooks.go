@@ -18,6 +18,15 @@ type HookRun struct {
 	Values string
 }
 
+// HookError says that a hook could not be run, as when a quota refuses it. Everything before the hooks has passed.
+type HookError struct{ Err error }
+
+// Error returns the text of the cause.
+func (e *HookError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *HookError) Unwrap() error { return e.Err }
+
 // Done reports whether a status has the run on record as complete.
 func (r HookRun) Done(s *v2alpha1.ReleaseStatus) bool {
 	return s.HooksGeneration == r.Generation && s.HooksVersion == r.Version && s.HooksValuesDigest == r.Values

@@ -20,6 +20,8 @@ type KeySecret struct {
 	Name string
 	// Rails says that it holds the Rails keys, and HostKeys that it holds those of SSH.
 	Rails, HostKeys bool
+	// Unseal says that it holds the key that unseals OpenBao.
+	Unseal bool
 	// Present says that it exists and has its keys, and Recorded that the version record lists it as seen.
 	Present, Recorded bool
 	// OtherKeys says that it is present, but without keys that it had before.
@@ -110,7 +112,7 @@ func CheckKeys(k Keys) KeysVerdict {
 	found := &metav1.Condition{Type: v2alpha1.ConditionKeysPresent, Status: metav1.ConditionFalse}
 	switch {
 	case len(replaced) > 0 || !k.accepts(since, missing...):
-		found.Reason, found.Message = v2alpha1.ReasonSecretLost, k.describeLoss(since, missing, replaced)
+		found.Reason, found.Message = k.describeLoss(since, missing, replaced)
 		verdict.Outcome, verdict.Regenerate = wait(v2alpha1.ReasonWaitingForSecrets, found.Message), false
 	case len(missing) > 0:
 		found.Reason, verdict.Accepted = v2alpha1.ReasonLossAccepted, missing
@@ -153,7 +155,7 @@ func (k Keys) existed(secret KeySecret, before *metav1.Condition) bool {
 }
 
 // describeLoss begins with the cause and the next step, which is as much as the condition Ready repeats.
-func (k Keys) describeLoss(since time.Time, missing []string, replaced []KeySecret) string {
+func (k Keys) describeLoss(since time.Time, missing []string, replaced []KeySecret) (reason, message string) {
 	var causes []string
 	names := slices.Clone(missing)
 	if len(missing) > 0 {
@@ -170,7 +172,12 @@ func (k Keys) describeLoss(since time.Time, missing []string, replaced []KeySecr
 	if k.Generator != "" {
 		accept = fmt.Sprintf("kubectl delete gitlabsecrets -n %s %s", k.Core.Namespace, k.Generator)
 	}
-	return strings.Join(causes, ". ") + ". Do not restart any pod. Restore the keys from a backup or a running pod; " +
+	decrypts := slices.ContainsFunc(k.Secrets, func(s KeySecret) bool { return (s.Rails || s.Unseal) && slices.Contains(names, s.Name) })
+	if !decrypts {
+		return v2alpha1.ReasonSecretMissing, strings.Join(causes, ". ") + ". Restore it from a backup or a running pod, or have it generated again; " +
+			"it decrypts no data, but clients may depend on it, so the operator applies no change until then. To generate it again, run: " + accept
+	}
+	return v2alpha1.ReasonSecretLost, strings.Join(causes, ". ") + ". Do not restart any pod. Restore the keys from a backup or a running pod; " +
 		"stored data depends on them, so the operator runs no hook and replaces no pod until they are restored. " +
 		"If no data needs the earlier keys, or to discard that data, run: " + accept
 }

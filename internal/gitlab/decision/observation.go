@@ -102,6 +102,8 @@ type Component struct {
 	readiness.Finding
 	// App is the label app of a workload, such as gitaly. It is empty for a Job.
 	App string
+	// Paused says that a person or another controller has paused it.
+	Paused bool
 	// IsJob says that it is a Job.
 	IsJob bool
 	// FailedJob is the name of a Job that failed for good.

@@ -1,6 +1,8 @@
 package decision
 
 import (
+	"errors"
+
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -50,10 +52,17 @@ func (e Ending) reason() outcome.Reason {
 	return ""
 }
 
-// callFailed reports whether the cluster refused a call or did not answer it.
+// callFailed reports whether the cluster refused a call or did not answer it, other than one for a hook.
 func (e Ending) callFailed() bool {
-	failure, fails := e.Outcome.(outcome.Fail)
-	return fails && failure.Reason != v2alpha1.ReasonHooksFailed
+	_, fails := e.Outcome.(outcome.Fail)
+	return fails && !e.hookStuck()
+}
+
+// hookStuck reports whether a hook has failed or cannot start, which may last for days.
+func (e Ending) hookStuck() bool {
+	failure, _ := e.Outcome.(outcome.Fail)
+	_, refused := errors.AsType[*HookError](failure.Err)
+	return refused || e.reason() == v2alpha1.ReasonHooksFailed || e.reason() == v2alpha1.ReasonHooksBlocked
 }
 
 // waitsBriefly reports whether the reconcile could not check the spec yet, and tries again in seconds.
@@ -79,6 +88,8 @@ type State struct {
 	ValuesChanged bool
 	// Keys are the Secrets that stored data depends on, nil where they are not known.
 	Keys *Keys
+	// Claims are the claims that hold data.
+	Claims Claims
 }
 
 // Task is the main work of a reconcile.
@@ -103,9 +114,12 @@ type Plan struct {
 	HeldValues *metav1.Condition
 	// Keys is the verdict on the keys. Its outcome is never nil.
 	Keys KeysVerdict
+	// Claims is the verdict on the claims. Its outcome is never nil.
+	Claims ClaimsVerdict
 }
 
-// Choose returns the plan of a reconcile. A lost Secret comes before every other reason to stop, except a suspension.
+// Choose returns the plan of a reconcile. A claim at risk comes before every other reason to stop, since no other condition reports it.
+// A lost Secret comes next, except for a suspension.
 func Choose(s State) Plan {
 	p := Plan{Ending: s.Unresolved, HeldValues: HeldValues(&s.Core.Status), Keys: KeysVerdict{Outcome: outcome.Continue{}}}
 	if !p.Ending.Stops() {
@@ -114,7 +128,10 @@ func Choose(s State) Plan {
 	if s.Keys != nil {
 		p.Keys = CheckKeys(*s.Keys)
 	}
+	p.Claims = CheckClaims(s.Core, s.Claims)
 	switch {
+	case p.Claims.Outcome.Stops():
+		p.Ending = Ending{Outcome: p.Claims.Outcome}
 	case !p.Keys.Outcome.Stops() || s.Core.Spec.Suspend:
 	case s.Recovered: // Its spec is checked first. The loss stops it before its version is stored.
 	case s.Keys.GeneratorReports: // The reconcile waits for the GitLabSecrets, and reports its words.

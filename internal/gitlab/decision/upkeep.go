@@ -21,7 +21,7 @@ const (
 )
 
 // UpkeepAfter chooses the upkeep by the end of the reconcile. Nothing is applied while a GitLabSecrets is not ready, or after a call that
-// the cluster refused or did not answer. A failed hook says nothing about either, and may last for days.
+// the cluster refused or did not answer. A hook that is stuck says nothing about either, and may last for days.
 func UpkeepAfter(e Ending, keysLost bool) Upkeep {
 	switch {
 	case e.Stage >= Upgrading || e.reason() == v2alpha1.ReasonHelmReleaseExists:
@@ -32,7 +32,7 @@ func UpkeepAfter(e Ending, keysLost bool) Upkeep {
 		return RepairWithoutPods
 	case e.Stage == Preparing && e.reason() == v2alpha1.ReasonWaitingForSecrets:
 		return ReportMissing
-	case e.Stage == Preparing && (e.reason() == v2alpha1.ReasonHooksRunning || e.reason() == v2alpha1.ReasonHooksFailed):
+	case e.Stage == Preparing && (e.reason() == v2alpha1.ReasonHooksRunning || e.hookStuck()):
 		return RepairUpdatable
 	case e.waitsBriefly():
 		return RepairUpdatable

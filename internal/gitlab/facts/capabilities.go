@@ -17,7 +17,7 @@ func ReadCapabilities(ctx context.Context, d discovery.DiscoveryInterface) (plan
 	served, err := capabilities.Read(ctx, d)
 	if partial, ok := errors.AsType[*capabilities.PartialError](err); ok {
 		logf.FromContext(ctx).Info("a part of the cluster's API does not answer", "cause", partial.Error())
-		return plan.Capabilities{Capabilities: served, Partial: true}, nil
+		return plan.Capabilities{Capabilities: served, Partial: true, Unanswered: partial.Groups}, nil
 	}
 	if err != nil {
 		return plan.Capabilities{}, fmt.Errorf("read what the cluster serves: %w", err)

@@ -67,6 +67,7 @@ func (s *Snapshot) Get(ctx context.Context) (plan.Capabilities, error) {
 	}
 	if known {
 		last.Partial = true
+		last.Unanswered = nil
 		return last, nil
 	}
 	return plan.Capabilities{}, fmt.Errorf("ask the cluster what it serves: %w", err)

@@ -136,8 +136,10 @@ type Capabilities struct {
 	// VersionAssumed says that the Kubernetes version is a default, not that of the cluster.
 	VersionAssumed bool
 	// Partial says that a part of the cluster's API did not answer. What is not listed may still be served, so
-	// nothing may be pruned on the strength of a render with it.
+	// a render with it may lack objects; see Inputs.RenderMayLackObjects.
 	Partial bool
+	// Unanswered has the group/versions that did not answer. It is empty if they are not known.
+	Unanswered []string
 }
 
 // monitoring reports whether the cluster serves a kind of the Prometheus operator.

@@ -27,7 +27,7 @@ func GatherAddOn(ctx context.Context, p *Pass, facts plan.Facts, resource plan.R
 		return plan.Inputs{}, outcome.Fail{Reason: v2alpha1.ReasonDiscoveryFailed, Err: err}
 	}
 	p.NoteReferences(in)
-	p.Step, p.Partial = Planning, in.Capabilities.Partial
+	p.Step = Planning
 	if in.Target != "" {
 		p.NewStatus.TargetVersion = in.Target
 	}

@@ -26,8 +26,8 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 )
 
-// checkHelm stops a pass before its hooks and its migrations where they would run against a Helm release that it may not adopt.
-func (e *Engine) checkHelm(ctx context.Context, p *Pass, pl plan.Plan) outcome.Outcome {
+// CheckHelm stops a pass before its hooks and its migrations where they would run against a Helm release that it may not adopt.
+func (e *Engine) CheckHelm(ctx context.Context, p *Pass, pl plan.Plan) outcome.Outcome {
 	var problem string
 	var err error
 	switch {

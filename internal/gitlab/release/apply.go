@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
@@ -24,6 +22,7 @@ import (
 // Unchanged returns what an earlier pass with these inputs left. It reports false where the release has to be applied: the
 // inputs or one of the objects are not what they were.
 func (e *Engine) Unchanged(ctx context.Context, p *Pass, in plan.Inputs) (Rest, bool) {
+	p.inputs = in
 	p.digest = fmt.Sprintf("%d/%s/%s", p.Object.GetGeneration(), in.Digest(), p.Part)
 	rest, unchanged := e.Memory.Unchanged(ctx, e.Metadata, p.Object.GetUID(), p.digest, p.Now)
 	return rest, unchanged && p.HooksDone()
@@ -36,13 +35,16 @@ func (e *Engine) CheckUnchanged(ctx context.Context, p *Pass, rest Rest) outcome
 		p.Step = Applying
 		return rest.Failed
 	}
+	if rest.PendingPrune != nil && e.prune(ctx, p, *rest.PendingPrune) {
+		e.Memory.pruned(p.Object.GetUID())
+	}
 	return e.checkWorkloads(ctx, p, rest.Workloads)
 }
 
 // Prepare renders a plan again with the live Secrets that its chart looks up, and records the kinds of the release, so that a
 // kind may apply what comes before it.
 func (e *Engine) Prepare(ctx context.Context, p *Pass, pl plan.Plan) (Rendering, outcome.Outcome) {
-	if o := e.checkHelm(ctx, p, pl); o.Stops() {
+	if o := e.CheckHelm(ctx, p, pl); o.Stops() {
 		return Rendering{}, o
 	}
 	rendering, o := e.renderLive(ctx, p.Owner, pl.Request(), *pl.Rendered)
@@ -71,8 +73,11 @@ func (e *Engine) Apply(ctx context.Context, p *Pass, rendering Rendering, before
 	}
 	p.NewStatus.Version, p.NewStatus.GitLabVersion = p.Version, rendering.AppVersion
 	changes = slices.Concat(before, changes)
-	pruned := e.prune(ctx, p, rendering.Result, changes)
-	e.remember(p, Applied{Changes: changes, Outcome: o, More: !p.HooksDone() || !pruned || len(p.Keep) > 0})
+	applied := Applied{Changes: changes, Outcome: o, More: !p.HooksDone() || len(p.Keep) > 0}
+	if wanted := e.wantedAfter(p, rendering.Result, changes); !e.prune(ctx, p, wanted) {
+		applied.PendingPrune = &wanted
+	}
+	e.remember(p, applied)
 	return e.checkWorkloads(ctx, p, Workloads(changes))
 }
 
@@ -163,6 +168,8 @@ func (e *Engine) applyRelease(ctx context.Context, p *Pass, rendering Rendering)
 	if o.Stops() {
 		return nil, o
 	}
+	p.NewStatus.CompletedJobs = completedAmong(p.NewStatus.CompletedJobs, rendering.Objects)
+	rendering.CompletedJobs = p.NewStatus.CompletedJobs
 	if p.Pick != nil {
 		rendering.Objects = p.Pick(rendering.Objects)
 	}
@@ -203,60 +210,6 @@ func skipContested(rendering Rendering, owner apply.Owner, contested []object.Re
 	return rendering, left
 }
 
-// prune deletes what the release no longer renders, and reports whether it got through. Its failures are logged and tried
-// again; they fail nothing.
-func (e *Engine) prune(ctx context.Context, p *Pass, rendered render.Result, changes apply.ChangeSet) bool {
-	if p.Partial {
-		return false
-	}
-	keep := slices.Concat(changes.Refs(), p.Keep, p.Retain)
-	for _, h := range rendered.Hooks {
-		ref := object.RefOf(h.Object)
-		if ref.Namespace == "" {
-			ref.Namespace = p.Object.GetNamespace()
-		}
-		keep = append(keep, ref)
-	}
-	result := e.Prune(ctx, p.Owner, keep, p.NewStatus.RenderedKinds)
-	e.logPruned(ctx, p, result.Changes)
-	if err := Failures(result.Changes); err != nil {
-		logf.FromContext(ctx).Error(err, "prune incomplete, retrying later")
-	}
-	applied := make([]string, 0, len(changes))
-	for _, c := range changes {
-		if c.Action != apply.Skipped && c.Action != apply.Excluded {
-			applied = append(applied, object.KindKey(c.Ref.GVK))
-		}
-	}
-	p.NewStatus.RenderedKinds = union(union(e.Kinds(p.Owner.Release, rendered), applied), result.Remaining)
-	return !slices.ContainsFunc(result.Changes.Failed(), func(c apply.Change) bool { return c.Transient })
-}
-
-// PruneWorkloads deletes the workloads of a release that are not in keep. An upgrade does not leave them to its final prune,
-// since they would run old code on a migrated database.
-func (e *Engine) PruneWorkloads(ctx context.Context, p *Pass, keep []object.Ref) outcome.Outcome {
-	engine, err := e.applier(p.Owner)
-	if err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
-	}
-	if p.Partial {
-		engine.Client = client.NewDryRunClient(engine.Client)
-	}
-	kinds := slices.DeleteFunc(slices.Clone(p.NewStatus.RenderedKinds), func(kind string) bool {
-		return !strings.HasPrefix(kind, "apps/") && !strings.HasSuffix(kind, "/CronJob")
-	})
-	changes := engine.Prune(ctx, p.Owner, keep, kinds).Changes
-	if deleted := changes.Of(apply.Deleted); p.Partial && len(deleted) > 0 {
-		return outcome.Wait{Reason: v2alpha1.ReasonUpgrading, After: reconciler.Interval, Message: "nothing is pruned while a part of the " +
-			"cluster's API does not answer; to go on with the upgrade now, delete " + named(deleted)}
-	}
-	e.logPruned(ctx, p, changes)
-	if err := Failures(changes); err != nil {
-		return outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
-	}
-	return outcome.Continue{}
-}
-
 // union returns what is in one of the lists or both, sorted.
 func union(a, b []string) []string {
 	all := append(slices.Clone(a), b...)
@@ -288,6 +241,7 @@ func (e *Engine) checkWorkloads(ctx context.Context, p *Pass, applied []object.R
 		logf.FromContext(ctx).Error(err, "a claim stays unprotected until the next reconcile")
 	}
 	p.rollout = e.CheckWorkloads(ctx, p.Object.GetUID(), applied)
+	p.rollout.contested = e.ContestedDrift(ctx, p)
 	return p.rollout.Available
 }
 

@@ -1,7 +1,9 @@
 package release
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,11 +21,16 @@ const maxEvents = 50
 // Cause asks the cluster what holds up a Deployment, StatefulSet, Job or Pod. It only adds to a message, so what cannot be read
 // is left out. Logs are never read, since they may hold secrets.
 func Cause(ctx context.Context, c client.Reader, live *unstructured.Unstructured) string {
+	return causeAt(ctx, c, live, time.Time{})
+}
+
+// causeAt also names a pod that should have been gone by a time.
+func causeAt(ctx context.Context, c client.Reader, live *unstructured.Unstructured, now time.Time) string {
 	if why := readiness.Refused(live); why != "" {
 		return why
 	}
 	pods, known := podsOf(ctx, c, live)
-	if why := readiness.Cause(pods); why != "" || !known {
+	if why := cmp.Or(readiness.StuckTerminating(live, pods, now), readiness.Cause(pods)); why != "" || !known {
 		return why
 	}
 	if why := setUpFailure(ctx, c, pods); why != "" || !readiness.TooFewPods(live, len(readiness.Current(pods))) {

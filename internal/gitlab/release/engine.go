@@ -6,9 +6,11 @@
 package release
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -49,6 +51,8 @@ type Engine struct {
 	Events events.EventRecorder
 	// Undeleted counts what deletions leave in the cluster; nil counts nothing.
 	Undeleted *prometheus.CounterVec
+	// Now is the clock that tells a pod that hangs in Terminating; nil tells none.
+	Now func() time.Time
 }
 
 // Hooks runs the pre-install hooks of a release as far as they go without waiting. Retry says that the last pass
@@ -104,7 +108,9 @@ func (e *Engine) run(owner apply.Owner, token string, retry bool, now time.Time)
 		Token:     token,
 		Retry:     retry,
 		Now:       now,
-		Reasons:   hookexec.Reasons{Running: v2alpha1.ReasonHooksRunning, Failed: v2alpha1.ReasonHooksFailed, Unapplied: v2alpha1.ReasonApplyFailed},
+		Reasons: hookexec.Reasons{
+			Running: v2alpha1.ReasonHooksRunning, Blocked: v2alpha1.ReasonHooksBlocked, Failed: v2alpha1.ReasonHooksFailed, Unapplied: v2alpha1.ReasonApplyFailed,
+		},
 	}
 }
 
@@ -123,7 +129,7 @@ func (e *Engine) ApplyObjects(ctx context.Context, owner apply.Owner, rendering 
 		return nil, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: err}
 	}
 	engine := apply.Engine{Client: c, Manager: e.Manager}
-	changes := engine.Apply(ctx, owner, rendering.Objects, apply.Options{Guarded: rendering.Guarded})
+	changes := engine.Apply(ctx, owner, rendering.Objects, rendering.options())
 	failed := changes.Failed()
 	if len(failed) == 0 {
 		return changes, outcome.Continue{}
@@ -134,30 +140,54 @@ func (e *Engine) ApplyObjects(ctx context.Context, owner apply.Owner, rendering 
 		findings = append(findings, c.Err.Error())
 		causes = append(causes, c.Err)
 	}
-	return changes, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: &ApplyError{text: condition.Join(findings), causes: causes}}
+	onlyJobs := !slices.ContainsFunc(failed, func(c apply.Change) bool { return !apply.IsJob(c.Ref) })
+	return changes, outcome.Fail{Reason: v2alpha1.ReasonApplyFailed, Err: &ApplyError{text: condition.Join(findings), causes: causes, onlyJobs: onlyJobs}}
 }
 
-// DryRun asks the API server whether it would accept the objects of a release, and changes nothing. It returns what it refuses, empty for
-// nothing. What could not be asked counts as accepted: the apply finds out.
-func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Rendering) string {
-	c, err := e.ClientFor(owner.Release.Namespace)
+// DryRun asks the API server whether it would accept the objects of a release, and changes nothing. It returns the refusals, empty for
+// none. Without a refusal, the error says that an object could not be checked.
+func (e *Engine) DryRun(ctx context.Context, owner apply.Owner, rendering Rendering) (string, error) {
+	engine, err := e.applier(owner)
 	if err != nil {
-		return err.Error()
+		return "", err
 	}
-	engine := apply.Engine{Client: client.NewDryRunClient(c), Manager: e.Manager}
+	for _, key := range rendering.Lookups {
+		rendering.Guarded = append(rendering.Guarded, renderedSecret(rendering.Result, owner, key)...)
+	}
 	var refused []string
-	for _, change := range engine.Apply(ctx, owner, rendering.Objects, apply.Options{}).Failed() {
-		if !change.Transient {
+	for _, change := range engine.DryRun(ctx, owner, rendering.Objects, rendering.options()).Failed() {
+		if change.Transient {
+			err = cmp.Or(err, change.Err)
+		} else {
 			refused = append(refused, change.Err.Error())
 		}
 	}
-	return condition.Join(refused)
+	if len(refused) > 0 {
+		return condition.Join(refused), nil
+	}
+	return "", err
+}
+
+func (r Rendering) options() apply.Options {
+	options := apply.Options{Guarded: r.Guarded}
+	for _, job := range completedAmong(r.CompletedJobs, r.Objects) {
+		options.CompletedJobs = append(options.CompletedJobs, job.Name)
+	}
+	return options
+}
+
+// onlyJobsFailed reports whether an apply has failed for Jobs alone. They serve nothing, so the workloads decide about Available.
+func onlyJobsFailed(o outcome.Outcome) bool {
+	failure, _ := o.(outcome.Fail)
+	cause, known := errors.AsType[*ApplyError](failure.Err)
+	return known && cause.onlyJobs
 }
 
 // ApplyError says which objects of a release did not apply, all of them, each with its cause.
 type ApplyError struct {
-	text   string
-	causes []error
+	text     string
+	causes   []error
+	onlyJobs bool
 }
 
 // Error names the objects, as many as a condition has room for.
@@ -165,17 +195,6 @@ func (e *ApplyError) Error() string { return e.text }
 
 // Unwrap returns the cause of each object, for errors.Is and errors.As.
 func (e *ApplyError) Unwrap() []error { return e.causes }
-
-// Prune deletes what the release owns and no longer renders, and returns the kinds a later prune has to look at again.
-// It never fails a pass: what could not be listed or deleted stays in the record.
-func (e *Engine) Prune(ctx context.Context, owner apply.Owner, keep []object.Ref, kinds []string) apply.PruneResult {
-	c, err := e.ClientFor(owner.Release.Namespace)
-	if err != nil {
-		return apply.PruneResult{Changes: apply.ChangeSet{{Action: apply.Failed, Err: err}}, Remaining: kinds}
-	}
-	engine := apply.Engine{Client: c, Manager: e.Manager}
-	return engine.Prune(ctx, owner, keep, kinds)
-}
 
 // Failures joins the errors of a change set, for a log line.
 func Failures(changes apply.ChangeSet) error {

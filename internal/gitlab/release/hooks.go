@@ -8,6 +8,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/object"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/render/hookexec"
@@ -33,6 +34,9 @@ func (e *Engine) hooks(ctx context.Context, p *Pass, rendered render.Result) out
 	o := e.Hooks(ctx, p.Owner, rendered.Hooks, token, p.hooksFailed(), p.Now)
 	if fail, ok := o.(outcome.Fail); ok && fail.Reason == v2alpha1.ReasonHooksFailed {
 		e.hookFailed(p, token, fail.Err)
+	} else if ok {
+		fail.Err = &decision.HookError{Err: fail.Err}
+		return fail
 	}
 	if !o.Stops() {
 		e.Memory.hooksDone(uid)

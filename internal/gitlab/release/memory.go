@@ -60,6 +60,10 @@ type remembered struct {
 	secrets map[string]string
 	// claims are the name prefixes of the claims that need protection from Argo CD.
 	claims []string
+	// pendingPrune is set while the prune has not got through.
+	pendingPrune *Wanted
+	// jobs has the Jobs that were read since, by name.
+	jobs map[string]seenJob
 }
 
 // NewMemory returns an empty memory.
@@ -80,6 +84,8 @@ type Applied struct {
 	Outcome outcome.Outcome
 	// More says that the next pass has something to do although every object applied.
 	More bool
+	// PendingPrune is set if the prune did not get through. Later passes repeat it without applying anything.
+	PendingPrune *Wanted
 	// At is the time of the pass.
 	At time.Time
 }
@@ -93,7 +99,7 @@ func (m *Memory) Remember(owner types.UID, a Applied) []object.Ref {
 	same := before != nil && before.digest == a.Digest
 	next := &remembered{
 		digest: a.Digest, at: a.At, settled: !a.Outcome.Stops() && !a.More, prints: map[object.Ref]string{}, workloads: Workloads(a.Changes), excluded: excluded(a.Changes),
-		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes),
+		repairs: map[object.Ref][]time.Time{}, contested: map[object.Ref]time.Time{}, claims: prunableClaims(a.Changes), pendingPrune: a.PendingPrune,
 	}
 	if a.Outcome.Stops() {
 		next.failed, next.failures = a.Outcome, 1
@@ -192,7 +198,9 @@ func (m *Memory) Drifted(owner types.UID, digest string, changes apply.ChangeSet
 	}
 	var out apply.ChangeSet
 	for _, c := range changes {
-		if moved := c.Action == apply.Created || c.Action == apply.Configured; moved && known.prints[c.Ref] != "" {
+		// An object that was as we left it, and changes with the same apply, was changed by admission.
+		moved := c.Action == apply.Created || c.Action == apply.Configured && c.Before != known.prints[c.Ref]
+		if moved && known.prints[c.Ref] != "" {
 			out = append(out, c)
 		}
 	}
@@ -225,6 +233,8 @@ type Rest struct {
 	Excluded []string
 	// Failed is how the last full pass ended, when it failed so short a while ago that another would end alike.
 	Failed outcome.Outcome
+	// PendingPrune is set while the prune has not got through.
+	PendingPrune *Wanted
 }
 
 // Unchanged reports whether a pass with these inputs has nothing to apply: the last full pass had the same inputs, every
@@ -237,7 +247,7 @@ func (m *Memory) Unchanged(ctx context.Context, metadata client.Reader, owner ty
 		m.mu.Unlock()
 		return Rest{}, false
 	}
-	rest := Rest{Workloads: known.workloads, Excluded: known.excluded, Failed: known.failed}
+	rest := Rest{Workloads: known.workloads, Excluded: known.excluded, Failed: known.failed, PendingPrune: known.pendingPrune}
 	m.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()

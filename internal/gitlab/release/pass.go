@@ -49,8 +49,6 @@ type Pass struct {
 	OldStatus, NewStatus v2alpha1.ReleaseStatus
 	// Secrets knows what must not appear in a message.
 	Secrets values.Redactor
-	// Partial says that the cluster did not tell all it serves, so that nothing may be pruned.
-	Partial bool
 	// Version is the chart version that this pass applies: the target, or one on the way to it.
 	Version string
 	// Pick chooses what the pass applies of the objects that are rendered; nil is all of them.
@@ -73,6 +71,8 @@ type Pass struct {
 	CheckedKeys map[string]string
 	// NoRestart says that a new pod would not start, so that no restart is made or advised.
 	NoRestart bool
+	// ClaimsAtRisk names the claims that are deleted or lost. No workload that uses one is changed or restarted.
+	ClaimsAtRisk []string
 	// Part tells passes apart whose choices differ.
 	Part string
 	// GitLabVersion is what status.gitlabVersion says; without it, what the chart deploys.
@@ -86,6 +86,10 @@ type Pass struct {
 	references *metav1.Condition
 	// digest identifies the inputs, and the generation whose hooks must have run.
 	digest string
+	// inputs are those that the reconcile applies.
+	inputs plan.Inputs
+	// leftovers are the objects that the reconcile could not prune.
+	leftovers leftovers
 	// excluded names what the chart renders and this release may not apply, each with the reason.
 	excluded []string
 	// rollout is how far the workloads are, as far as they were checked.

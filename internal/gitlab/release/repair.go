@@ -13,6 +13,7 @@ import (
 	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/kube/hazard"
 	"github.com/portcullis-operator/portcullis/internal/kube/references"
 	"github.com/portcullis-operator/portcullis/internal/object"
@@ -28,6 +29,29 @@ func (e *Engine) Repair(ctx context.Context, p *Pass) {
 	e.repair(ctx, p, func(*unstructured.Unstructured) bool { return false })
 }
 
+// KeepApplied stands in for Apply while the chart of an unchanged release cannot be had. It corrects drift from the stored copy and checks
+// the workloads. It reports false if it could not apply that copy whole.
+func (e *Engine) KeepApplied(ctx context.Context, p *Pass) (outcome.Outcome, bool) {
+	e.Repair(ctx, p)
+	workloads, whole := e.Memory.settledAt(p.Object.GetUID(), repairDigest(p))
+	if !whole || p.unrepaired != nil {
+		return nil, false
+	}
+	return e.checkWorkloads(ctx, p, workloads), true
+}
+
+func repairDigest(p *Pass) string { return "repair/" + *p.LastApplied }
+
+// settledAt returns the workloads of the last full pass, if it had these inputs and left nothing to do.
+func (m *Memory) settledAt(owner types.UID, digest string) ([]object.Ref, bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if known := m.owners[owner]; known != nil && known.digest == digest && known.settled {
+		return known.workloads, true
+	}
+	return nil, false
+}
+
 // RepairUpdatable is Repair while a change waits for its hooks. It leaves out the objects that the change could not update. Before
 // the change is rendered, it leaves out the StatefulSets, which a person deletes to enlarge their volumes.
 func (e *Engine) RepairUpdatable(ctx context.Context, p *Pass) {
@@ -40,7 +64,7 @@ func (e *Engine) RepairUpdatable(ctx context.Context, p *Pass) {
 			return old.GetKind() == "StatefulSet"
 		}
 		at := slices.IndexFunc(p.pending, func(o *unstructured.Unstructured) bool { return object.RefOf(o) == object.RefOf(old) })
-		return at >= 0 && len(hazard.Refusals(ctx, old, p.pending[at], true)) > 0
+		return at >= 0 && len(hazard.Refusals(ctx, old, p.pending[at], false)) > 0
 	}
 	if missing := e.repair(ctx, p, inTheWay); missing != "" {
 		p.unrepaired = notReady(missing + "; " + next)
@@ -65,7 +89,9 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 	uid := p.Object.GetUID()
 	last, _ := e.Memory.Last(uid)
 	if rest, intact := e.Memory.Unchanged(ctx, e.Metadata, uid, last, p.Now); intact {
-		p.unrepaired = rest.Failed
+		if !onlyJobsFailed(rest.Failed) {
+			p.unrepaired = rest.Failed
+		}
 		return ""
 	}
 	objects, err := e.LastApplied(ctx, p)
@@ -73,17 +99,18 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 		logf.FromContext(ctx).Error(err, "cannot correct drift on the running version")
 	}
 	if len(objects) == 0 {
+		e.Memory.ForceFullPass(uid)
 		if missing := e.missingObjects(ctx, p); missing != "" {
 			p.unrepaired = outcome.Refuse{Reason: v2alpha1.ReasonObjectsMissing, Message: missing + "; the operator cannot re-create objects " +
 				"while a change waits: set spec.version and the values back to those that ran"}
 		}
 		return ""
 	}
-	p.digest = "repair/" + *p.LastApplied
-	var rendering Rendering
+	p.digest = repairDigest(p)
+	rendering := Rendering{CompletedJobs: p.NewStatus.CompletedJobs}
 	var left apply.ChangeSet
 	for _, o := range objects {
-		if !leaveOut(o) {
+		if !leaveOut(o) && !decision.TouchesClaim(o, p.ClaimsAtRisk) {
 			rendering.Objects = append(rendering.Objects, o)
 			continue
 		}
@@ -95,6 +122,12 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 	applied, o := e.ApplyObjects(ctx, p.Owner, rendering)
 	changes = slices.Concat(changes, applied, left)
 	e.logChanges(ctx, p, changes, e.Memory.Drifted(uid, last, changes))
+	more := len(left) > 0
+	if onlyJobsFailed(o) {
+		logf.FromContext(ctx).Info("a Job of the running version cannot be created", "jobs", refs(changes.Failed()))
+		o = outcome.Continue{}
+		more = true
+	}
 	if o.Stops() {
 		// The API server's words can quote values of that earlier render, which this reconcile cannot mask.
 		o = outcome.Refuse{Reason: v2alpha1.ReasonApplyFailed, Message: "drift on the running version cannot be corrected; not applied: " + named(changes.Failed())}
@@ -102,7 +135,7 @@ func (e *Engine) repair(ctx context.Context, p *Pass, leaveOut func(*unstructure
 	} else {
 		missing = e.missingOf(ctx, Workloads(left))
 	}
-	e.remember(p, Applied{Changes: changes, Outcome: o, More: len(left) > 0})
+	e.remember(p, Applied{Changes: changes, Outcome: o, More: more})
 	return missing
 }
 

@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	apimeta "k8s.io/apimachinery/pkg/api/meta"
@@ -44,8 +45,13 @@ func (e *Engine) Report(ctx context.Context, p *Pass, after plan.Object, o outco
 		}
 		o, p.Step = *p.awaits, Planning
 	}
+	if err := e.recordCompletedJobs(ctx, p); err != nil {
+		logf.FromContext(ctx).Error(err, "a Job that has succeeded is not on record until the next reconcile")
+	}
 	available := o
-	if _, fails := o.(outcome.Fail); p.Step < Applying && (p.Step != Upgrading || !fails) {
+	_, fails := o.(outcome.Fail)
+	endedEarly := p.Step < Applying && (p.Step != Upgrading || !fails)
+	if endedEarly || p.Ran() && onlyJobsFailed(o) {
 		available = nil
 		// The phase goes by it, also where Available says nothing of it.
 		if p.Ran() {
@@ -92,14 +98,7 @@ func (p *Pass) pauseAfter(o outcome.Outcome) time.Duration {
 // nil where that was not checked.
 func (p *Pass) status(o, available outcome.Outcome, r Report) v2alpha1.ReleaseStatus {
 	at := condition.Pass{Generation: p.Object.GetGeneration(), Now: p.Now}
-	next, initialized, ready := p.NewStatus, p.initialized(o), o
-	switch jobs := p.rollout.Jobs; {
-	case o.Stops():
-	case r.Blocked != nil:
-		ready = r.Blocked
-	case jobs != nil:
-		ready = jobs
-	}
+	next, initialized, ready := p.NewStatus, p.initialized(o), p.ready(o, r.Blocked)
 	var set []metav1.Condition
 	if initialized != nil {
 		set = append(set, condition.Rule{
@@ -118,13 +117,16 @@ func (p *Pass) status(o, available outcome.Outcome, r Report) v2alpha1.ReleaseSt
 	if len(p.excluded) > 0 {
 		r.Ready += "; not applied: " + condition.Join(p.excluded)
 	}
+	if len(p.leftovers.unlisted) > 0 {
+		r.Ready += "; not pruned, because they cannot be listed: objects of " + strings.Join(p.leftovers.unlisted, ", ")
+	}
 	next.Conditions = condition.Merge(p.OldStatus.Conditions, at, append(set, r.Conditions...)...)
 	next.Conditions = p.warnings.conditions(next.Conditions, at)
 	summary := condition.Summary{
 		Outcome: p.withoutSecrets(ready), Done: v2alpha1.ReasonReconcileSucceeded, DoneMessage: r.Ready,
 		Of: []string{v2alpha1.ConditionInitialized, v2alpha1.ConditionAvailable},
 	}
-	if p.Suspended && p.settled(next.Conditions) {
+	if p.Suspended && !failed(o) && p.settled(next.Conditions) {
 		summary.Outcome, summary.Done, summary.DoneMessage = outcome.Continue{}, v2alpha1.ReasonSuspended, condition.SuspendedMessage
 	}
 	next.Conditions = condition.Summarise(next.Conditions, at, summary)
@@ -132,6 +134,24 @@ func (p *Pass) status(o, available outcome.Outcome, r Report) v2alpha1.ReleaseSt
 	next.ObservedGeneration = condition.ObservedGeneration(p.OldStatus.ObservedGeneration, at, ready)
 	next.Phase = p.phase(ready, initialized, available)
 	return next
+}
+
+// ready is the outcome that the condition Ready reports. It continues only if the reconcile has applied the release and seen its
+// workloads rolled out, no Job is stuck, no object is left to another controller, and no object remains to be pruned.
+func (p *Pass) ready(o, blocked outcome.Outcome) outcome.Outcome {
+	switch {
+	case o.Stops():
+		return o
+	case blocked != nil:
+		return blocked
+	case p.rollout.Jobs != nil && p.rollout.Jobs.Stops():
+		return p.rollout.Jobs
+	case len(p.rollout.contested) > 0:
+		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: DescribeContested(p.rollout.contested[0])}
+	case len(p.leftovers.undeleted) > 0:
+		return outcome.Wait{Reason: v2alpha1.ReasonPruneIncomplete, Message: condition.Join(p.leftovers.undeleted), After: reconciler.Interval}
+	}
+	return outcome.Continue{}
 }
 
 // settled reports whether the release runs as it was last applied: no upgrade stands half done, and nothing has failed.

@@ -54,6 +54,7 @@ func (e *Engine) withRotation(ctx context.Context, p *Pass, o outcome.Outcome, l
 		return condition.Without(list, v2alpha1.ConditionRestartRequired)
 	}
 	stale, changed, err := e.staleWorkloads(ctx, p)
+	stale = slices.DeleteFunc(stale, func(w workload) bool { return decision.TouchesClaim(w.live, p.ClaimsAtRisk) })
 	upgrading := p.NewStatus.LastAttemptedVersion != p.NewStatus.Version
 	restartable := slices.DeleteFunc(slices.Clone(stale), func(w workload) bool { return upgrading && (w.paused() || w.rollsOut()) })
 	if err == nil && action == decision.RestartPods {

@@ -1,14 +1,21 @@
 package release
 
 import (
+	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
+	"github.com/portcullis-operator/portcullis/internal/kube/readiness"
 	"github.com/portcullis-operator/portcullis/internal/object"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
+	"github.com/portcullis-operator/portcullis/internal/runtime/condition"
 	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
 	"github.com/portcullis-operator/portcullis/internal/runtime/reconciler"
 )
@@ -31,6 +38,12 @@ func (r Rollout) count(live *unstructured.Unstructured) {
 
 // serving marks a release as down where such a component has no replicas: it is rolled out, but nothing answers.
 func (r Rollout) serving() Rollout {
+	for _, f := range r.stopped {
+		r.Down = r.Down || f.Down
+	}
+	if len(r.stopped) > 0 && !r.Available.Stops() {
+		r.Available = outcome.Wait{Reason: v2alpha1.ReasonScaledToZero, After: reconciler.Interval, Message: condition.Join(readiness.Findings(r.stopped))}
+	}
 	for _, component := range slices.Sorted(maps.Keys(r.replicas)) {
 		if r.replicas[component] > 0 {
 			continue
@@ -41,4 +54,37 @@ func (r Rollout) serving() Rollout {
 		}
 	}
 	return r
+}
+
+// Stopped describes a workload of GitLab that has zero replicas, unless the values or its autoscaler ask for that.
+func (e *Engine) Stopped(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, bool) {
+	labels := live.GetLabels()
+	if labels[object.LabelReleaseKind] != plan.ReleaseKindGitLabCore || !readiness.ScaledToZeroByOthers(live) {
+		return readiness.Finding{}, false
+	}
+	autoscalers, err := (&apply.Engine{Client: e.Client}).Autoscalers(ctx, live.GetNamespace())
+	if err != nil {
+		logf.FromContext(ctx).Error(err, "cannot tell whether an autoscaler has scaled a workload to zero")
+	}
+	for _, autoscaler := range autoscalers {
+		if target, _ := object.ScaleTarget(autoscaler); target.Same(object.RefOf(live)) && scalesToZero(autoscaler) {
+			return readiness.Finding{}, false
+		}
+	}
+	name := live.GetKind() + " " + live.GetName()
+	return readiness.Finding{
+		Name: name, Stuck: true, Down: slices.Contains([]string{"gitaly", "praefect", "sidekiq"}, labels["app"]),
+		Message: fmt.Sprintf("%s is scaled to zero replicas; to start it, run: kubectl scale -n %s %s/%s --replicas=1",
+			name, live.GetNamespace(), strings.ToLower(live.GetKind()), live.GetName()),
+	}, true
+}
+
+func scalesToZero(autoscaler *unstructured.Unstructured) bool {
+	if autoscaler.GetKind() == "HorizontalPodAutoscaler" {
+		minimum, set, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "minReplicas")
+		return set && minimum == 0
+	}
+	minimum, _, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "minReplicaCount") // KEDA's default is zero.
+	idle, idles, _ := unstructured.NestedInt64(autoscaler.Object, "spec", "idleReplicaCount")
+	return minimum == 0 || idles && idle == 0
 }

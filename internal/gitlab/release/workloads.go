@@ -3,6 +3,7 @@ package release
 import (
 	"context"
 	"fmt"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -63,6 +64,10 @@ type Rollout struct {
 	Down bool
 	// replicas counts the desired pods of the components that the release cannot serve without.
 	replicas map[string]int64
+	// stopped describes the workloads that are scaled to zero against the values.
+	stopped []readiness.Finding
+	// contested are the objects that another controller has changed and that are left to it.
+	contested []object.Ref
 }
 
 // done reports whether there is nothing left to look at until a workload changes.
@@ -97,6 +102,9 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 			}
 		default:
 			out.count(live)
+			if f, stopped := e.Stopped(ctx, live); stopped {
+				out.stopped = append(out.stopped, f)
+			}
 			if ready, message := readiness.Check(live); !ready {
 				found = append(found, e.Finding(ctx, live, message, len(found) < maxCauses))
 			}
@@ -114,11 +122,16 @@ func (e *Engine) Readiness(ctx context.Context, workloads []object.Ref) Rollout 
 // Finding says what is known of a workload that is not rolled out. Ask looks for the cause.
 func (e *Engine) Finding(ctx context.Context, live *unstructured.Unstructured, message string, ask bool) readiness.Finding {
 	cause := ""
-	if ask {
-		cause = Cause(ctx, e.Client, live)
+	paused := readiness.PausedByOthers(live)
+	if ask && !paused {
+		var now time.Time
+		if e.Now != nil {
+			now = e.Now()
+		}
+		cause = causeAt(ctx, e.Client, live, now)
 	}
 	return readiness.Finding{
-		Name: live.GetKind() + " " + live.GetName(), Message: readiness.Explain(message, cause), Stuck: cause != "", Down: readiness.Down(live),
+		Name: live.GetKind() + " " + live.GetName(), Message: readiness.Explain(message, cause), Stuck: cause != "" || paused, Down: readiness.Down(live),
 	}
 }
 

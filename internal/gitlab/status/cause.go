@@ -12,7 +12,7 @@ func (in *Instance) order() {
 	rank := func(p Problem) int {
 		own := p.Kind == in.Kind
 		switch {
-		case p.Reason == v2alpha1.ReasonSecretLost:
+		case p.Reason == v2alpha1.ReasonSecretLost, p.Reason == v2alpha1.ReasonClaimTerminating, p.Reason == v2alpha1.ReasonClaimLost:
 			return 0
 		case p.Severity == severityError && own && p.Reason == v2alpha1.ReasonReferenceNotFound:
 			return 1
@@ -30,7 +30,9 @@ func (in *Instance) order() {
 
 // dropRestartAdvice drops the advice that would destroy the last copy of lost keys, and the problems that repeat the loss.
 func (in *Instance) dropRestartAdvice() {
-	if !slices.ContainsFunc(in.Problems, func(p Problem) bool { return p.Reason == v2alpha1.ReasonSecretLost }) {
+	if !slices.ContainsFunc(in.Problems, func(p Problem) bool {
+		return p.Reason == v2alpha1.ReasonSecretLost || p.Reason == v2alpha1.ReasonSecretMissing
+	}) {
 		return
 	}
 	in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {

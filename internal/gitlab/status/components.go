@@ -41,8 +41,11 @@ func (r *reader) component(ctx context.Context, live *unstructured.Unstructured)
 			return c, nil, true
 		}
 	}
+	if readiness.PausedByOthers(live) {
+		return c, &Problem{Severity: severityError, Kind: c.Kind, Name: c.Name, Reason: "Paused", Cause: message, Commands: r.commandsIn(message, live.GetNamespace())}, true
+	}
 	pods := r.podsOf(ctx, live)
-	cause := cmp.Or(readiness.Refused(live), readiness.Cause(pods))
+	cause := cmp.Or(readiness.Refused(live), readiness.StuckTerminating(live, pods, r.query.Now), readiness.Cause(pods))
 	problem = &Problem{Severity: severityError, Kind: c.Kind, Name: c.Name, Cause: readiness.Explain(message, cause), Commands: []string{r.inspect(live, pods)}}
 	switch {
 	case c.State == componentFailed:

@@ -124,7 +124,8 @@ const namePattern = `[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?`
 var suggested = regexp.MustCompile(`kubectl (?:` +
 	`logs -n (` + namePattern + `) (?:job/)?` + namePattern + `(?: -c ` + namePattern + `)?(?: --previous| --all-containers)?` +
 	`|delete job -n (` + namePattern + `) ` + namePattern +
-	`|rollout restart -n (` + namePattern + `)(?: (?:deployment|statefulset)/` + namePattern + `)+)`)
+	`|scale -n (` + namePattern + `) (?:deployment|statefulset)/` + namePattern + ` --replicas=1` +
+	`|rollout (?:restart|resume) -n (` + namePattern + `)(?: (?:deployment|statefulset)/` + namePattern + `)+)`)
 
 // commandsIn returns the commands of a message that stay in the namespace, those that read a log first.
 func (r *reader) commandsIn(message, namespace string) []string {
@@ -133,7 +134,7 @@ func (r *reader) commandsIn(message, namespace string) []string {
 		switch command := r.kubectl(strings.Fields(m[0])[1:]...); namespace {
 		case m[1]:
 			reading = append(reading, command)
-		case m[2], m[3]:
+		case m[2], m[3], m[4]:
 			changing = append(changing, command)
 		}
 	}
@@ -155,6 +156,10 @@ func (r *reader) defaultCommands(p Problem, namespace string) []string {
 		return []string{r.kubectl("get", "secrets,configmaps", "-n", namespace)}
 	case v2alpha1.ReasonHooksFailed, v2alpha1.ReasonInstanceUnhealthy:
 		return []string{r.kubectl("get", "jobs,pods", "-n", namespace)}
+	case v2alpha1.ReasonHooksBlocked:
+		return []string{r.kubectl("get", "resourcequotas,limitranges,serviceaccounts", "-n", namespace)}
+	case v2alpha1.ReasonClaimTerminating, v2alpha1.ReasonClaimLost:
+		return []string{r.kubectl("get", "pvc", "-n", namespace)}
 	case v2alpha1.ReasonScaledToZero:
 		return []string{r.kubectl("get", "deployments", "-n", namespace)}
 	case v2alpha1.ReasonGitLabNotFound, v2alpha1.ReasonGitLabNotReady, v2alpha1.ReasonSiphonNotFound, v2alpha1.ReasonSiphonNotReady:

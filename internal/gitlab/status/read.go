@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -31,6 +32,8 @@ type Query struct {
 	Namespace, Name string
 	// KubectlFlags go into each suggested command, so that it reaches the same cluster. They are quoted for a shell.
 	KubectlFlags []string
+	// Now is the time by which a deleted pod should be gone.
+	Now time.Time
 }
 
 // GitLabCores returns the resource and the options that list the instances of a query.

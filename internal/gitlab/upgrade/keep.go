@@ -12,7 +12,12 @@ const annotationReplaces = "operator.gitlab.com/replaces"
 // Replaces reports whether a live Job has done the work of the chart's migrations Job, so that this one need not be created.
 func Replaces(live, migrations *unstructured.Unstructured) bool {
 	state, _ := readiness.CheckJob(live)
-	return state == readiness.Complete && live.GetDeletionTimestamp() == nil && live.GetAnnotations()[annotationReplaces] == migrations.GetName()
+	return state == readiness.Complete && live.GetDeletionTimestamp() == nil && ReplacedBy(live) == migrations.GetName()
+}
+
+// ReplacedBy names the chart's Job that a Job of an upgrade stands for. It is empty for any other Job.
+func ReplacedBy(live *unstructured.Unstructured) string {
+	return live.GetAnnotations()[annotationReplaces]
 }
 
 // keepFailedPods changes a Job so that its failed pods and their logs stay. Kubernetes deletes the active pod of a Job that reaches

@@ -15,7 +15,7 @@ import (
 // Check reports whether a live Deployment or StatefulSet is rolled out, and if not, how far it is. Every other kind
 // counts as ready. The desired number is the live object's (absent means 1; 0 is ready as soon as nothing is left over):
 // the controller has seen the newest generation, all replicas are of it, none of the old ones is left, and all are available. Of a
-// paused Deployment, which keeps its old pods, these have to be available.
+// Deployment that its release has paused, the old pods have to be available. Any other paused Deployment is not rolled out.
 func Check(u *unstructured.Unstructured) (ready bool, message string) {
 	kind := u.GroupVersionKind().GroupKind()
 	if kind.Group != "apps" || (kind.Kind != "Deployment" && kind.Kind != "StatefulSet") {
@@ -27,13 +27,20 @@ func Check(u *unstructured.Unstructured) (ready bool, message string) {
 	updated := number(u, 0, "status", "updatedReplicas")
 	available := number(u, 0, "status", "availableReplicas")
 	paused, _, _ := unstructured.NestedBool(u.Object, "spec", "paused")
+	strategy, _, _ := unstructured.NestedString(u.Object, "spec", "updateStrategy", "type")
 	switch {
+	case u.GetDeletionTimestamp() != nil:
+		return false, name + " is being deleted"
+	case PausedByOthers(u):
+		return false, fmt.Sprintf("%s is paused; to resume it, run: kubectl rollout resume -n %s deployment/%s", name, u.GetNamespace(), u.GetName())
 	case paused && available < desired:
 		return false, fmt.Sprintf("%s is paused and has %d of %d pods available", name, available, desired)
 	case paused:
 		return true, ""
 	case number(u, 0, "status", "observedGeneration") < u.GetGeneration():
 		return false, name + " has a new specification that its controller has not seen yet"
+	case updated < desired && total > updated && strategy == "OnDelete":
+		return false, fmt.Sprintf("%s has %d of %d pods updated; its strategy is OnDelete, so delete its old pods", name, updated, desired)
 	case updated < desired:
 		return false, fmt.Sprintf("%s has %d of %d pods updated", name, updated, desired)
 	case total > updated:

@@ -42,6 +42,8 @@ const annotationDeletePolicy = "helm.sh/hook-delete-policy"
 type Reasons struct {
 	// Running is the reason of a Wait: a hook runs, or an earlier one is still being deleted.
 	Running outcome.Reason
+	// Blocked is the reason of a Wait for a Job whose pod the cluster refuses. Empty means Running.
+	Blocked outcome.Reason
 	// Failed is the reason of a Fail when a hook ran and did not succeed; it is what Retry looks back at.
 	Failed outcome.Reason
 	// Unapplied is the reason of a Refuse, and of a Fail when a hook could not be run: the API server did not answer or

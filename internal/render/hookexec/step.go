@@ -89,10 +89,11 @@ func (x executor) advance(ctx context.Context, s step) outcome.Outcome {
 
 // progress says how far a hook of this run has come.
 func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstructured) outcome.Outcome {
-	state, message, err := x.judge(ctx, live)
+	result, err := x.judge(ctx, live)
 	if err != nil {
 		return x.run.fail(err)
 	}
+	state := result.State
 	if state == readiness.Complete {
 		return outcome.Continue{}
 	}
@@ -100,11 +101,15 @@ func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstr
 		return x.run.wait(fmt.Sprintf("%s is being deleted before it runs again", s.ref))
 	}
 	cause := x.cause(ctx, live)
-	message = readiness.Explain(message, cause)
+	message := readiness.Explain(result.Message, cause)
 	left := x.run.timeout() - x.run.Now.Sub(live.GetCreationTimestamp().Time)
 	if state == readiness.Running && left > 0 {
+		reason := x.run.Reasons.Running
+		if isJob(s.ref.GVK) && result.Pod == nil && cause != "" {
+			reason = cmp.Or(x.run.Reasons.Blocked, reason)
+		}
 		return outcome.Wait{
-			Reason:  x.run.Reasons.Running,
+			Reason:  reason,
 			Message: fmt.Sprintf("%s hook: %s", x.run.Event, message),
 			After:   min(pollInterval, left),
 		}
@@ -119,16 +124,15 @@ func (x executor) progress(ctx context.Context, s step, live *unstructured.Unstr
 	return x.run.fail(failure)
 }
 
-func (x executor) judge(ctx context.Context, live *unstructured.Unstructured) (readiness.State, string, error) {
+func (x executor) judge(ctx context.Context, live *unstructured.Unstructured) (readiness.JobResult, error) {
 	switch gvk := live.GroupVersionKind(); {
 	case isJob(gvk):
-		result, err := x.judgeJob(ctx, live)
-		return result.State, result.Message, err
+		return x.judgeJob(ctx, live)
 	case isPod(gvk):
 		state, message := readiness.CheckPod(live)
-		return state, message, nil
+		return readiness.JobResult{State: state, Message: message}, nil
 	}
-	return readiness.Complete, "", nil
+	return readiness.JobResult{State: readiness.Complete}, nil
 }
 
 // create makes the hook. When the answer is lost, the next Step finds the object by its token.

@@ -58,7 +58,7 @@ func (m *Model) checkLossReported() {
 	}
 	m.facts.visible = m.unaccepted()
 	c := apimeta.FindStatusCondition(m.core.Status.Conditions, v2alpha1.ConditionKeysPresent)
-	if c != nil && c.Reason == v2alpha1.ReasonSecretLost && len(m.facts.visible) == 0 && len(m.facts.accepted)+len(m.facts.unknown) == 0 {
+	if c != nil && reportsLoss(*c) && len(m.facts.visible) == 0 && len(m.facts.accepted)+len(m.facts.unknown) == 0 {
 		m.violate("G2: a loss is reported although no key is lost: %s", c.Message)
 	}
 	for _, name := range m.facts.visible {

@@ -11,7 +11,7 @@ import (
 
 // keepUp looks after the running version in a pass that has applied nothing.
 func (p *pass) keepUp() {
-	keysLost := slices.ContainsFunc(p.conditions, func(c metav1.Condition) bool { return c.Reason == v2alpha1.ReasonSecretLost })
+	keysLost := slices.ContainsFunc(p.conditions, reportsLoss)
 	switch decision.UpkeepAfter(decision.Ending{Stage: p.stage, Outcome: p.stopped}, keysLost) {
 	case decision.Repair:
 		p.repair(func(workload) bool { return false }, true)
@@ -43,4 +43,8 @@ func (p *pass) repair(leaveOut func(workload) bool, withJobs bool) {
 			p.create(wanted)
 		}
 	}
+}
+
+func reportsLoss(c metav1.Condition) bool {
+	return c.Reason == v2alpha1.ReasonSecretLost || c.Reason == v2alpha1.ReasonSecretMissing
 }

@@ -83,7 +83,7 @@ var _ = Describe("A GitLabCore of which an object does not apply", func() {
 			i.now = i.now.Add(time.Minute)
 			before := jobs.Load()
 			core, _ := i.fails(ctx)
-			Expect(jobs.Load()).To(Equal(before+1), "the Job that migrates is applied again, and no hook")
+			Expect(jobs.Load()).To(Equal(before), "neither a hook nor the Job that migrates is sent again")
 			says(core, v2alpha1.ConditionInitialized, metav1.ConditionTrue, v2alpha1.ReasonChartRendered)
 			Expect(core.Status.HooksGeneration).To(Equal(core.Generation))
 			Expect(core.Status.Version).To(BeEmpty(), "not all of it is applied")

@@ -65,8 +65,8 @@ func (h *history) judge(ctx context.Context) {
 		if o.GetKind() == "Job" || o.GetAnnotations()["helm.sh/hook"] != "" {
 			continue
 		}
-		if h.declared.noShell && strings.Contains(o.GetName(), "gitlab-shell") {
-			if !strings.Contains(ready.Message, o.GetKind()) {
+		if h.declared.noShell && ofShell(o.GetName()) {
+			if o.GetAnnotations()["helm.sh/resource-policy"] != "keep" && !strings.Contains(ready.Message, o.GetKind()) {
 				h.violate("Ready with an undeclared object: %s %s", o.GetKind(), o.GetName())
 			}
 			continue
@@ -79,11 +79,16 @@ func (h *history) judge(ctx context.Context) {
 		}
 	}
 	for _, name := range h.installed {
-		dropped := h.declared.noShell && strings.Contains(name, "gitlab-shell")
+		dropped := h.declared.noShell && ofShell(name)
 		if !dropped && !slices.Contains(present, name) {
 			h.violate("Ready without a declared object: %s", name)
 		}
 	}
+}
+
+// ofShell reports whether the chart renders an object only with GitLab Shell.
+func ofShell(name string) bool {
+	return strings.Contains(name, "gitlab-shell") || strings.HasSuffix(name, "nginx-ingress-tcp")
 }
 
 func (h *history) judgeData(ctx context.Context) {

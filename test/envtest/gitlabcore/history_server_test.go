@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
@@ -22,15 +23,20 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// historyTransport carries every request of one history. Nothing else writes in its namespace, so it can answer a repeated read from
-// memory until that resource is written. That saves the API server most of its work.
+// historyTransport carries every request of one history. Nothing else writes in its namespace, so it can answer a repeated read or
+// apply from memory until that object is written. That saves the API server most of its work.
 type historyTransport struct {
 	mu sync.Mutex
-	// answers has the responses by resource and request.
+	// answers has the responses by object or collection, and by request.
 	answers map[string]map[string]storedAnswer
+	// sendsAll turns that memory off.
+	sendsAll bool
+	// policies identifies the admission rules, on which the answer to an apply depends.
+	policies string
 	// away is an API group that does not answer the operator.
 	away string
 	// operatorActs says that a reconcile is under way, and writes lists its requests that can store something.
@@ -52,7 +58,8 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-var namespacedResource = regexp.MustCompile(`/namespaces/[^/]+/[^/]+`)
+// subjectPath finds the collection of a request, and its object if it has one.
+var subjectPath = regexp.MustCompile(`(/namespaces/[^/]+/[^/]+)(/[^/]+)?|$`)
 
 func (t *historyTransport) wrap(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
@@ -61,17 +68,30 @@ func (t *historyTransport) wrap(next http.RoundTripper) http.RoundTripper {
 		if t.operatorActs && t.away != "" && strings.HasPrefix(r.URL.Path, "/apis/"+t.away+"/") {
 			return storedAnswer{code: http.StatusServiceUnavailable, header: http.Header{}}.response(), nil
 		}
-		resource := namespacedResource.FindString(r.URL.Path)
-		if r.Method != http.MethodGet {
-			delete(t.answers, resource)
-			if t.operatorActs && !r.URL.Query().Has("dryRun") {
-				t.writes = append(t.writes, r.Method+" "+r.URL.Path)
-			}
-			return next.RoundTrip(r)
+		stores := r.Method != http.MethodGet && !r.URL.Query().Has("dryRun")
+		if stores && t.operatorActs {
+			t.writes = append(t.writes, r.Method+" "+r.URL.Path)
 		}
-		key := r.URL.String() + r.Header.Get("Accept")
-		if answer, known := t.answers[resource][key]; known {
+		match := subjectPath.FindStringSubmatch(r.URL.Path)
+		subject := match[0]
+		collection := match[1]
+		key := r.Method + r.URL.String() + r.Header.Get("Accept")
+		applies := r.Header.Get("Content-Type") == string(types.ApplyYAMLPatchType)
+		if applies {
+			body, err := io.ReadAll(r.Body)
+			if err != nil {
+				return nil, err
+			}
+			r.Body = io.NopCloser(bytes.NewReader(body))
+			key += t.policies + string(body)
+		}
+		if answer, known := t.answers[subject][key]; known {
 			return answer.response(), nil
+		}
+		if stores {
+			maps.DeleteFunc(t.answers, func(other string, _ map[string]storedAnswer) bool {
+				return other == subject || other == collection || r.Method == http.MethodPost && strings.HasPrefix(other, collection)
+			})
 		}
 		response, err := next.RoundTrip(r)
 		if err != nil {
@@ -82,11 +102,12 @@ func (t *historyTransport) wrap(next http.RoundTripper) http.RoundTripper {
 			return nil, err
 		}
 		answer := storedAnswer{code: response.StatusCode, header: response.Header, body: body}
-		if answer.code == http.StatusOK || answer.code == http.StatusNotFound {
-			if t.answers[resource] == nil {
-				t.answers[resource] = map[string]storedAnswer{}
+		repeatable := applies || r.Method == http.MethodGet
+		if repeatable && !t.sendsAll && (answer.code == http.StatusOK || answer.code == http.StatusNotFound) {
+			if t.answers[subject] == nil {
+				t.answers[subject] = map[string]storedAnswer{}
 			}
-			t.answers[resource][key] = answer
+			t.answers[subject][key] = answer
 		}
 		return answer.response(), nil
 	})

@@ -139,6 +139,7 @@ func (h *history) round(ctx context.Context) bool {
 	h.now = h.now.Add(time.Second)
 	h.transport.writes = nil
 	h.transport.operatorActs = true
+	h.transport.policies = fmt.Sprint(h.rules)
 	if h.policies != nil {
 		h.policies.rules.Store(h.namespace, h.rules)
 		defer h.policies.rules.Delete(h.namespace)

@@ -106,7 +106,7 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 			a.run(ctx, script)
 		}
 		a.run(ctx, "kubectl -n gitlab delete secret gitlab-gitlab-shell-host-keys")
-		a.lost(ctx)
+		a.says(ctx, v2alpha1.ConditionKeysPresent, metav1.ConditionFalse, v2alpha1.ReasonSecretMissing)
 		a.run(ctx, scripts[3])
 		a.restartsByHand(ctx)
 		Expect(a.podKeys()).To(Equal(keys))

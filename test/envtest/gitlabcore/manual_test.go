@@ -71,6 +71,7 @@ func (a *admin) boundClaim(ctx context.Context) string {
 	template := gitaly.Spec.VolumeClaimTemplates[0]
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: a.namespace, Name: template.Name + "-gitlab-gitaly-0"}, Spec: template.Spec}
 	claim.Spec.StorageClassName = &class.Name
+	claim.Spec.VolumeName = a.namespace
 	Expect(w.Live.Create(ctx, claim)).To(Succeed())
 	claim.Status.Phase = corev1.ClaimBound
 	Expect(w.Live.Status().Update(ctx, claim)).To(Succeed())
@@ -84,7 +85,8 @@ var _ = Describe("By the manual, a person", Label("manual"), func() {
 			"run.md": "test/install", "bundled.md": "test/install", "verify.md": "test/install", "from-helm.md": "test/e2e", "addons.md": "test/e2e",
 			"back-to-helm.md": "test/e2e", "configure.md": "test/manual",
 		}
-		specs := testfile.Text(GinkgoTB(), "manual_test.go") + testfile.Text(GinkgoTB(), "manual_keys_test.go")
+		specs := testfile.Text(GinkgoTB(), "manual_test.go") + testfile.Text(GinkgoTB(), "manual_keys_test.go") +
+			testfile.Text(GinkgoTB(), "../../e2e/procedures_test.go")
 		pages, err := filepath.Glob("../../../docs/gitlab/*.md")
 		Expect(err).NotTo(HaveOccurred())
 		// test/cases has the cases of portcullis validate.

@@ -58,18 +58,33 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			})
 			workloads := (&instance{namespace: a.namespace}).workloadStates
 			before, hooks, was := workloads(ctx), a.hooksRun, a.core(ctx).Status
-			Expect(was.HooksValuesDigest).To(BeEmpty(), "the previous manager is this one")
+			Expect(was.CompletedJobs).To(BeEmpty(), "the previous manager is this one")
+			a.boundClaim(ctx)
+			jobs := len(a.ages)
 
 			a.startOperator()
 			a.settle(ctx)
 			Expect(workloads(ctx)).To(Equal(before))
 			Expect(a.hooksRun).To(Equal(hooks))
+			Expect(a.ages).To(HaveLen(jobs), "a Job has run")
+			ready := apimeta.FindStatusCondition(was.Conditions, v2alpha1.ConditionReady)
+			Expect(a.core(ctx).Status.Conditions).To(ContainElement(*ready))
 			Expect(a.core(ctx).Status.Upgrade).To(Equal(was.Upgrade))
 			a.says(ctx, v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
 
 			a.stalls = ""
 			a.patch(ctx, "metadata: {annotations: {operator.gitlab.com/upgrade-now: 10.3.0}}")
 			a.isReady(ctx)
+
+			By("going back to the previous manager")
+			before = workloads(ctx)
+			jobs = len(a.ages)
+			a.reconciler = nil
+			a.patch(ctx, "metadata: {annotations: {"+v2alpha1.AnnotationReconcileRequest+": back}}")
+			a.underPreviousManager(ctx, func(core *v2alpha1.GitLabCore) bool { return core.Status.LastHandledReconcileAt == "back" })
+			a.isReady(ctx)
+			Expect(workloads(ctx)).To(Equal(before))
+			Expect(a.ages).To(HaveLen(jobs), "a Job has run")
 		}
 	})
 })

@@ -22,7 +22,7 @@ var _ = Describe("A GitLabCore of which one object of a new version did not appl
 		i.serverSecrets(ctx)
 		i.pass(ctx)
 		i.client = world.Through(i.client, func(_ context.Context, call world.Call, send func() error) error {
-			if call.Name == "instance-webservice" && call.Verb == "apply" {
+			if call.Name == "instance-webservice" && call.Verb == "apply" && !call.Dry {
 				return apierrors.NewInternalError(errors.New("not today"))
 			}
 			return send()

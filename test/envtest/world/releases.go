@@ -58,7 +58,7 @@ func (r *Releases) Reviewer(c client.Client) *admit.Reviewer {
 
 // Engine performs plans through the given client, with a memory of its own: that of a manager that has just started.
 func (r *Releases) Engine(c client.Client, manager string, recorder events.EventRecorder) *release.Engine {
-	return &release.Engine{Client: c, Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: recorder}
+	return &release.Engine{Client: c, Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: recorder, Now: time.Now}
 }
 
 // filledCache reads from the API server in place of a cache that is filled. Such a cache answers at once, so the caller's time limit

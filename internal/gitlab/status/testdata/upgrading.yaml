@@ -17,7 +17,12 @@ status:
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata: {name: gitlab-webservice, namespace: prod, labels: {operator.gitlab.com/release-name: gitlab, operator.gitlab.com/release-kind: gitlabcore}}
+metadata:
+  name: gitlab-webservice
+  namespace: prod
+  labels: {operator.gitlab.com/release-name: gitlab, operator.gitlab.com/release-kind: gitlabcore}
+  managedFields:
+    - {manager: gitlabcore-controller, operation: Apply, fieldsV1: {"f:metadata": {"f:labels": {"f:operator.gitlab.com/release-name": {}}}, "f:spec": {"f:paused": {}}}}
 spec: {replicas: 2, selector: {matchLabels: {app: gitlab-webservice}}, paused: true}
 status:
   replicas: 2

@@ -1,0 +1,151 @@
+package decision
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/finding"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/kube/references"
+	"github.com/portcullis-operator/portcullis/internal/runtime/outcome"
+	"github.com/portcullis-operator/portcullis/internal/values"
+)
+
+// maxNamedClaims bounds the claims in one message, so that its command fits into a condition. The next message names the others.
+const maxNamedClaims = 3
+
+// Claims is one observation of the PersistentVolumeClaims of an instance.
+type Claims struct {
+	// Recorded are the claims that have held its data.
+	Recorded []version.Claim
+	// Live are the claims of the namespace that are recorded, or in which a workload keeps data.
+	Live []corev1.PersistentVolumeClaim
+}
+
+// ClaimsVerdict says whether an instance may go on with the claims that it has.
+type ClaimsVerdict struct {
+	// Outcome stops while a claim is being deleted, or is lost and its loss is not accepted.
+	Outcome outcome.Outcome
+	// AtRisk names those claims.
+	AtRisk []string
+	// Record is the list that the version record has to have.
+	Record []version.Claim
+}
+
+// CheckClaims finds the claims whose data is about to go or is gone. Kubernetes keeps a deleted claim only while its pod runs, and a
+// StatefulSet then replaces it with an empty one.
+func CheckClaims(core *v2alpha1.GitLabCore, claims Claims) ClaimsVerdict {
+	verdict := ClaimsVerdict{Outcome: outcome.Continue{}}
+	accepted := listed(core, v2alpha1.AnnotationAcceptLostClaims)
+	record := map[string]version.Claim{}
+	var causes, entries []string
+	for _, recorded := range claims.Recorded {
+		cause := lossOf(recorded, claims.Live)
+		entry := fmt.Sprintf("%s@%.8s", recorded.Name, recorded.UID)
+		if cause != "" && slices.Contains(accepted, entry) {
+			continue
+		}
+		record[recorded.Name] = recorded
+		if cause != "" {
+			verdict.AtRisk = append(verdict.AtRisk, recorded.Name)
+			causes = append(causes, fmt.Sprintf("PersistentVolumeClaim %s %s; its data was on volume %s", recorded.Name, cause, recorded.Volume))
+			entries = append(entries, entry)
+		}
+	}
+	if n := min(len(causes), maxNamedClaims); n > 0 {
+		verdict.Outcome = outcome.Refuse{Reason: v2alpha1.ReasonClaimLost, Message: strings.Join(causes[:n], ". ") +
+			". Restore the claim; the operator applies no change until then. To continue on a new volume, run: " +
+			annotate(core, v2alpha1.AnnotationAcceptLostClaims, strings.Join(entries[:n], ","))}
+	}
+
+	var terminating, volumes []string
+	for _, live := range claims.Live {
+		if live.Status.Phase != corev1.ClaimBound || live.Spec.VolumeName == "" || slices.Contains(verdict.AtRisk, live.Name) {
+			continue
+		}
+		record[live.Name] = version.Claim{Name: live.Name, UID: string(live.UID), Volume: live.Spec.VolumeName}
+		if live.DeletionTimestamp != nil {
+			terminating = append(terminating, live.Name)
+			volumes = append(volumes, live.Spec.VolumeName)
+		}
+	}
+	if len(terminating) > 0 { // These can still be saved, so they come first.
+		verdict.AtRisk = append(verdict.AtRisk, terminating...)
+		verdict.Outcome = outcome.Refuse{Reason: v2alpha1.ReasonClaimTerminating, Message: fmt.Sprintf(
+			"PersistentVolumeClaim %s is being deleted. Do not restart its pod, because the volume can go with it. "+
+				"The operator applies no change until you have bound a new claim to the volume. "+
+				`First keep the volume: kubectl patch pv %s -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
+			finding.List(terminating, maxNamedClaims), strings.Join(volumes, " "))}
+	}
+	for _, name := range slices.Sorted(maps.Keys(record)) {
+		verdict.Record = append(verdict.Record, record[name])
+	}
+	return verdict
+}
+
+// lossOf says how a recorded claim has lost its data. It is empty if the claim has not.
+func lossOf(recorded version.Claim, claims []corev1.PersistentVolumeClaim) string {
+	at := slices.IndexFunc(claims, func(live corev1.PersistentVolumeClaim) bool { return live.Name == recorded.Name })
+	if at < 0 {
+		return "is missing"
+	}
+	live := &claims[at]
+	switch {
+	case live.Status.Phase == corev1.ClaimLost:
+		return "has lost its volume"
+	case string(live.UID) == recorded.UID, live.Spec.VolumeName == recorded.Volume, isRestored(live):
+		return ""
+	}
+	return "was replaced by a new one that names no source of data"
+}
+
+// isRestored reports whether a claim got its content from somewhere: a snapshot or another claim, a volume that its author chose, or Velero.
+func isRestored(claim *corev1.PersistentVolumeClaim) bool {
+	provisioned := claim.Spec.VolumeName == "pvc-"+string(claim.UID) || claim.Annotations["pv.kubernetes.io/bound-by-controller"] != ""
+	chosen := claim.Spec.VolumeName != "" && !provisioned
+	return chosen || claim.Spec.DataSource != nil || claim.Spec.DataSourceRef != nil || claim.Labels["velero.io/restore-name"] != ""
+}
+
+// KeepsDataIn reports whether an object is a workload that keeps data in a claim. The toolbox has only temporary files, and Prometheus
+// only metrics.
+func KeepsDataIn(workload *unstructured.Unstructured, claim string) bool {
+	labels := workload.GetLabels()
+	app := cmp.Or(labels["app"], labels["app.kubernetes.io/name"])
+	return workload.GetAPIVersion() == "apps/v1" && !slices.Contains([]string{"toolbox", "prometheus", "alertmanager"}, app) && mountsClaim(workload, claim)
+}
+
+// TouchesClaim reports whether an object is one of the claims, or has pods that mount one.
+func TouchesClaim(o *unstructured.Unstructured, claims []string) bool {
+	return slices.ContainsFunc(claims, func(claim string) bool {
+		return o.GetKind() == "PersistentVolumeClaim" && o.GetName() == claim || mountsClaim(o, claim)
+	})
+}
+
+// mountsClaim counts all claims of a StatefulSet with zero replicas, since it is only stopped.
+func mountsClaim(workload *unstructured.Unstructured, claim string) bool {
+	pod, _ := references.PodOf(workload)
+	for _, volume := range values.MapsAt(pod.Spec, "volumes") {
+		if values.StringAt(volume, "persistentVolumeClaim", "claimName") == claim {
+			return true
+		}
+	}
+	replicas, set, _ := unstructured.NestedNumberAsFloat64(workload.Object, "spec", "replicas")
+	if !set {
+		replicas = 1
+	}
+	for _, template := range values.MapsAt(workload.Object, "spec", "volumeClaimTemplates") {
+		suffix, matches := strings.CutPrefix(claim, values.StringAt(template, "metadata", "name")+"-"+workload.GetName()+"-")
+		if ordinal, err := strconv.ParseUint(suffix, 10, 31); matches && err == nil {
+			return replicas == 0 || float64(ordinal) < replicas
+		}
+	}
+	return false
+}
