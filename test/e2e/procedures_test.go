@@ -29,6 +29,7 @@ func (r reader) run(ctx context.Context, scripts ...string) string {
 	GinkgoHelper()
 	script := strings.NewReplacer(
 		"-n gitlab", "-n "+r.namespace, "namespace gitlab", "namespace "+r.namespace, "=gitlab:", "="+r.namespace+":", "CLAIM", "repo-data-gitlab-gitaly-0",
+		"WORKLOAD", "statefulset/gitlab-gitaly",
 	).Replace(strings.Join(scripts, "\n"))
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", withoutExec+script)
 	cmd.Dir = r.dir

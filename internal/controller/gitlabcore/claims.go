@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/release"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/version"
+	"github.com/portcullis-operator/portcullis/internal/runtime/apply"
 )
 
 // DataClaims remembers the claims of each instance, so that a reconcile reads them only after a change.
@@ -62,6 +63,9 @@ func (r *Reconciler) observeClaims(ctx context.Context, p *pass) (seenClaims, er
 	workloads, err := r.listOfInstance(ctx, p, nil, workloadLists()...)
 	if err != nil {
 		return seenClaims{}, err
+	}
+	if p.lastApplied != "" { // Workloads that are still Helm's are not part of the release.
+		workloads = slices.DeleteFunc(workloads, func(w *unstructured.Unstructured) bool { return apply.HelmOwns(p.Owner.Release, w) })
 	}
 	seen, err := r.readClaims(ctx, p.core, workloads)
 	if err == nil {

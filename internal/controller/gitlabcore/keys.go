@@ -67,7 +67,7 @@ func (p *pass) lossAccepted() bool {
 }
 
 func (p *pass) keysLost() bool {
-	return p.keys != nil && (p.keys.Reason == v2alpha1.ReasonSecretLost || p.keys.Reason == v2alpha1.ReasonSecretMissing)
+	return p.keys != nil && decision.ReportsSecret(p.keys.Reason)
 }
 
 // withGenerator adds the GitLabSecrets of the release. It counts only if it declares every missing Secret, and so reports the whole loss.

@@ -23,6 +23,9 @@ import (
 // preflightInterval is when a version that was rejected is tried again.
 const preflightInterval = 10 * time.Minute
 
+// maxUnfinished is how many dry runs in a row may get no answer before the version counts as rejected.
+const maxUnfinished = 3
+
 // Preflights remembers how the last preflight of each instance ended. It is lost with the process, which then makes another one.
 type Preflights struct {
 	mu   sync.Mutex
@@ -35,6 +38,8 @@ type preflight struct {
 	digest  string
 	at      time.Time
 	outcome outcome.Outcome
+	// unfinished counts the dry runs since then that got no answer.
+	unfinished int
 }
 
 // get returns the outcome of a preflight with the same inputs, as long as it holds.
@@ -52,6 +57,15 @@ func (m *Preflights) put(owner types.UID, p preflight) {
 		m.last = map[types.UID]preflight{}
 	}
 	m.last[owner] = p
+}
+
+// countUnfinished notes a dry run that got no answer, and returns how many there were in a row.
+func (m *Preflights) countUnfinished(owner types.UID) int {
+	m.mu.Lock()
+	count := m.last[owner].unfinished + 1
+	m.mu.Unlock()
+	m.put(owner, preflight{unfinished: count})
+	return count
 }
 
 func (m *Preflights) forget(owner types.UID) {
@@ -155,7 +169,10 @@ func (r *Reconciler) dryRun(ctx context.Context, p *pass, in plan.Inputs) outcom
 	}
 	refusal, err := r.Engine.DryRun(ctx, p.Owner, rendering)
 	if err != nil {
-		return notChecked(in.Target, p.Secrets.Clean(err.Error()))
+		refusal = err.Error()
+		if r.Preflights.countUnfinished(p.core.UID) < maxUnfinished {
+			return notChecked(in.Target, p.Secrets.Clean(refusal))
+		}
 	}
 	if refusal != "" {
 		return rejected(in.Target, p.Secrets.Clean(refusal)) // Later reconciles repeat it without a plan.

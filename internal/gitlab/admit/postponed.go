@@ -35,8 +35,11 @@ func checkPostponed(_ context.Context, s *subject) ([]finding.Fault, error) {
 // postponement says what changed values wait for, and how to apply them now. Both are empty if they do not wait, or only for a preflight.
 func postponement(stored, next *v2alpha1.GitLabCore, target string) (until, remedy string) {
 	status := &stored.Status
-	if keys := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent); keys != nil && keys.Reason == v2alpha1.ReasonSecretLost {
+	if keys := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionKeysPresent); keys != nil && decision.ReportsSecret(keys.Reason) {
 		return "the lost keys are restored", "see the condition KeysPresent"
+	}
+	if ready := apimeta.FindStatusCondition(status.Conditions, v2alpha1.ConditionReady); ready != nil && decision.ReportsClaim(ready.Reason) {
+		return "the deleted PersistentVolumeClaim is restored", "see the condition Ready"
 	}
 	if !decision.Cancelable(status) || target == status.Version {
 		return "", ""

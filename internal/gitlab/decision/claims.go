@@ -91,6 +91,11 @@ func CheckClaims(core *v2alpha1.GitLabCore, claims Claims) ClaimsVerdict {
 	return verdict
 }
 
+// ReportsClaim reports whether the reason of a condition is about a claim at risk.
+func ReportsClaim(reason string) bool {
+	return reason == v2alpha1.ReasonClaimTerminating || reason == v2alpha1.ReasonClaimLost
+}
+
 // lossOf says how a recorded claim has lost its data. It is empty if the claim has not.
 func lossOf(recorded version.Claim, claims []corev1.PersistentVolumeClaim) string {
 	at := slices.IndexFunc(claims, func(live corev1.PersistentVolumeClaim) bool { return live.Name == recorded.Name })
@@ -107,11 +112,13 @@ func lossOf(recorded version.Claim, claims []corev1.PersistentVolumeClaim) strin
 	return "was replaced by a new one that names no source of data"
 }
 
-// isRestored reports whether a claim got its content from somewhere: a snapshot or another claim, a volume that its author chose, or Velero.
+// isRestored reports whether a claim got its content from somewhere: a snapshot or another claim, a volume that its author chose, or
+// Velero's data mover. The labels of a backup tool prove nothing, since it also restores claims without their content.
 func isRestored(claim *corev1.PersistentVolumeClaim) bool {
 	provisioned := claim.Spec.VolumeName == "pvc-"+string(claim.UID) || claim.Annotations["pv.kubernetes.io/bound-by-controller"] != ""
 	chosen := claim.Spec.VolumeName != "" && !provisioned
-	return chosen || claim.Spec.DataSource != nil || claim.Spec.DataSourceRef != nil || claim.Labels["velero.io/restore-name"] != ""
+	moved := claim.Spec.Selector != nil && claim.Spec.Selector.MatchLabels["velero.io/dynamic-pv-restore"] != ""
+	return chosen || moved || claim.Spec.DataSource != nil || claim.Spec.DataSourceRef != nil
 }
 
 // KeepsDataIn reports whether an object is a workload that keeps data in a claim. The toolbox has only temporary files, and Prometheus

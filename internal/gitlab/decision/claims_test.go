@@ -48,7 +48,12 @@ func TestAClaimPassesOnlyWithItsData(t *testing.T) {
 		}},
 		{name: "a chosen volume", replaced: true, change: func(c *claim) { c.Spec.VolumeName = "restored" }},
 		{name: "a snapshot", replaced: true, change: func(c *claim) { c.Spec.DataSource = &corev1.TypedLocalObjectReference{} }},
-		{name: "Velero", replaced: true, change: func(c *claim) { c.Labels = map[string]string{"velero.io/restore-name": "nightly"} }},
+		{name: "a manifest from a backup", replaced: true, reason: v2alpha1.ReasonClaimLost, change: func(c *claim) {
+			c.Labels = map[string]string{"velero.io/restore-name": "nightly"}
+		}},
+		{name: "Velero's data mover", replaced: true, change: func(c *claim) {
+			c.Spec.Selector = &metav1.LabelSelector{MatchLabels: map[string]string{"velero.io/dynamic-pv-restore": "x"}}
+		}},
 	} {
 		live := claim{
 			ObjectMeta: metav1.ObjectMeta{Name: recorded.Name, UID: types.UID(recorded.UID)},

@@ -192,3 +192,8 @@ func (k Keys) describeAcceptance(missing []string) string {
 	}
 	return strings.Join(sentences, ". ")
 }
+
+// ReportsSecret reports whether the reason of a condition is about a Secret whose loss stops every change.
+func ReportsSecret(reason string) bool {
+	return reason == v2alpha1.ReasonSecretLost || reason == v2alpha1.ReasonSecretMissing
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -261,6 +262,10 @@ func (e *Engine) checkRunning(ctx context.Context, p *Pass) outcome.Outcome {
 		p.rollout = Rollout{Available: notReady("no Deployment and no StatefulSet of the release exists"), Down: true}
 	} else {
 		p.rollout = e.CheckWorkloads(ctx, p.Object.GetUID(), workloads)
+	}
+	if _, waits := p.rollout.Available.(outcome.Wait); waits && len(p.ClaimsAtRisk) > 0 {
+		// The usual advice, to replace or start pods, would destroy the volume or create an empty one.
+		p.rollout.Available = notReady("not every workload is rolled out; first restore PersistentVolumeClaim " + strings.Join(p.ClaimsAtRisk, ", "))
 	}
 	return p.rollout.Available
 }

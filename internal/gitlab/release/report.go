@@ -137,7 +137,7 @@ func (p *Pass) status(o, available outcome.Outcome, r Report) v2alpha1.ReleaseSt
 }
 
 // ready is the outcome that the condition Ready reports. It continues only if the reconcile has applied the release and seen its
-// workloads rolled out, no Job is stuck, no object is left to another controller, and no object remains to be pruned.
+// workloads rolled out with pods, no Job is stuck, no object is left to another controller, and no object remains to be pruned.
 func (p *Pass) ready(o, blocked outcome.Outcome) outcome.Outcome {
 	switch {
 	case o.Stops():
@@ -146,6 +146,8 @@ func (p *Pass) ready(o, blocked outcome.Outcome) outcome.Outcome {
 		return blocked
 	case p.rollout.Jobs != nil && p.rollout.Jobs.Stops():
 		return p.rollout.Jobs
+	case len(p.rollout.stopped) > 0:
+		return outcome.Refuse{Reason: v2alpha1.ReasonScaledToZero, Message: p.rollout.describeStopped()}
 	case len(p.rollout.contested) > 0:
 		return outcome.Refuse{Reason: v2alpha1.ReasonDriftContested, Message: DescribeContested(p.rollout.contested[0])}
 	case len(p.leftovers.undeleted) > 0:

@@ -1,6 +1,7 @@
 package release
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -8,7 +9,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
@@ -36,25 +36,25 @@ func (r Rollout) count(live *unstructured.Unstructured) {
 	}
 }
 
-// serving marks a release as down where such a component has no replicas: it is rolled out, but nothing answers.
+// serving marks a release as down where such a component has no replicas: it is rolled out, but nothing answers. Any other stopped
+// workload leaves the release available, so that its add-ons go on.
 func (r Rollout) serving() Rollout {
-	for _, f := range r.stopped {
-		r.Down = r.Down || f.Down
-	}
-	if len(r.stopped) > 0 && !r.Available.Stops() {
-		r.Available = outcome.Wait{Reason: v2alpha1.ReasonScaledToZero, After: reconciler.Interval, Message: condition.Join(readiness.Findings(r.stopped))}
-	}
+	down := slices.ContainsFunc(r.stopped, func(f readiness.Finding) bool { return f.Down })
+	message := r.describeStopped()
 	for _, component := range slices.Sorted(maps.Keys(r.replicas)) {
-		if r.replicas[component] > 0 {
-			continue
+		if r.replicas[component] == 0 {
+			down = true
+			message = cmp.Or(message, component+" is scaled to zero replicas; where an autoscaler manages it, start it again with kubectl scale")
 		}
-		if r.Down = true; !r.Available.Stops() {
-			r.Available = outcome.Wait{Reason: v2alpha1.ReasonScaledToZero, After: reconciler.Interval, Message: component +
-				" is scaled to zero replicas; where an autoscaler manages it, start it again with kubectl scale"}
-		}
+	}
+	r.Down = r.Down || down
+	if down && !r.Available.Stops() {
+		r.Available = outcome.Wait{Reason: v2alpha1.ReasonScaledToZero, After: reconciler.Interval, Message: message}
 	}
 	return r
 }
+
+func (r Rollout) describeStopped() string { return condition.Join(readiness.Findings(r.stopped)) }
 
 // Stopped describes a workload of GitLab that has zero replicas, unless the values or its autoscaler ask for that.
 func (e *Engine) Stopped(ctx context.Context, live *unstructured.Unstructured) (readiness.Finding, bool) {
@@ -62,16 +62,16 @@ func (e *Engine) Stopped(ctx context.Context, live *unstructured.Unstructured) (
 	if labels[object.LabelReleaseKind] != plan.ReleaseKindGitLabCore || !readiness.ScaledToZeroByOthers(live) {
 		return readiness.Finding{}, false
 	}
+	name := live.GetKind() + " " + live.GetName()
 	autoscalers, err := (&apply.Engine{Client: e.Client}).Autoscalers(ctx, live.GetNamespace())
 	if err != nil {
-		logf.FromContext(ctx).Error(err, "cannot tell whether an autoscaler has scaled a workload to zero")
+		return readiness.Finding{Name: name, Message: fmt.Sprintf("%s has zero replicas, and its autoscaler cannot be read: %v", name, err)}, true
 	}
 	for _, autoscaler := range autoscalers {
 		if target, _ := object.ScaleTarget(autoscaler); target.Same(object.RefOf(live)) && scalesToZero(autoscaler) {
 			return readiness.Finding{}, false
 		}
 	}
-	name := live.GetKind() + " " + live.GetName()
 	return readiness.Finding{
 		Name: name, Stuck: true, Down: slices.Contains([]string{"gitaly", "praefect", "sidekiq"}, labels["app"]),
 		Message: fmt.Sprintf("%s is scaled to zero replicas; to start it, run: kubectl scale -n %s %s/%s --replicas=1",

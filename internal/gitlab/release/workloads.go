@@ -71,7 +71,7 @@ type Rollout struct {
 }
 
 // done reports whether there is nothing left to look at until a workload changes.
-func (r Rollout) done() bool { return !r.Available.Stops() && !r.Jobs.Stops() }
+func (r Rollout) done() bool { return !r.Available.Stops() && !r.Jobs.Stops() && len(r.stopped) == 0 }
 
 // maxCauses is how many workloads are asked for a cause in one pass.
 const maxCauses = 10

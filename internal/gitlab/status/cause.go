@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
+	"github.com/portcullis-operator/portcullis/internal/gitlab/decision"
 )
 
 // order puts the problem first that a person has to solve first, since the others often follow from it.
@@ -12,7 +13,7 @@ func (in *Instance) order() {
 	rank := func(p Problem) int {
 		own := p.Kind == in.Kind
 		switch {
-		case p.Reason == v2alpha1.ReasonSecretLost, p.Reason == v2alpha1.ReasonClaimTerminating, p.Reason == v2alpha1.ReasonClaimLost:
+		case p.Reason == v2alpha1.ReasonSecretLost, decision.ReportsClaim(p.Reason):
 			return 0
 		case p.Severity == severityError && own && p.Reason == v2alpha1.ReasonReferenceNotFound:
 			return 1
@@ -28,11 +29,12 @@ func (in *Instance) order() {
 	slices.SortStableFunc(in.Problems, func(a, b Problem) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
-// dropRestartAdvice drops the advice that would destroy the last copy of lost keys, and the problems that repeat the loss.
+// dropRestartAdvice drops the advice that would destroy a volume or the last copy of lost keys, and the problems that repeat the loss.
 func (in *Instance) dropRestartAdvice() {
-	if !slices.ContainsFunc(in.Problems, func(p Problem) bool {
-		return p.Reason == v2alpha1.ReasonSecretLost || p.Reason == v2alpha1.ReasonSecretMissing
-	}) {
+	if slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsClaim(p.Reason) }) {
+		in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool { return p.Kind == "StatefulSet" || p.Kind == "Deployment" })
+	}
+	if !slices.ContainsFunc(in.Problems, func(p Problem) bool { return decision.ReportsSecret(p.Reason) }) {
 		return
 	}
 	in.Problems = slices.DeleteFunc(in.Problems, func(p Problem) bool {

@@ -39,7 +39,8 @@ func looksAhead(status *v2alpha1.GitLabCoreStatus) bool {
 		return c != nil && c.Reason == reason
 	}
 	generated := slices.Contains(status.RenderedKinds, v2alpha1.GroupVersion.String()+"/"+v2alpha1.KindGitLabSecrets)
-	return has(v2alpha1.ConditionProgressing, v2alpha1.ReasonValuesHeld) || has(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost) && !generated
+	lost := has(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretLost) || has(v2alpha1.ConditionKeysPresent, v2alpha1.ReasonSecretMissing)
+	return has(v2alpha1.ConditionProgressing, v2alpha1.ReasonValuesHeld) || lost && !generated
 }
 
 // UnreleasedError says that no chart has a version that the type could select.

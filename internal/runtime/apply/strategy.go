@@ -21,7 +21,7 @@ func staleStrategy(desired, live *unstructured.Unstructured) (field string, stal
 	return field, (strategyType == "Recreate" || strategyType == "OnDelete") && present && !wanted
 }
 
-// staleStrategyFields returns the fields that the manager has to own, so that its next apply removes them.
+// staleStrategyFields returns those settings that no manager owns. Once the release owns them, its next apply removes them.
 func staleStrategyFields(desired, live *unstructured.Unstructured) *fieldpath.Set {
 	fields := fieldpath.NewSet()
 	if field, stale := staleStrategy(desired, live); stale {
@@ -29,6 +29,9 @@ func staleStrategyFields(desired, live *unstructured.Unstructured) *fieldpath.Se
 		settings, _, _ := unstructured.NestedMap(live.Object, "spec", field, "rollingUpdate")
 		for name := range settings {
 			fields.Insert(fieldpath.MakePathOrDie("spec", field, "rollingUpdate", name))
+		}
+		for _, entry := range live.GetManagedFields() {
+			fields = fields.Difference(fieldsOf(entry))
 		}
 	}
 	return fields

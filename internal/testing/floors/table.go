@@ -91,7 +91,6 @@ func table() []room {
 		{path: "internal/gitlabchart/binding", floor: 8, nature: pure},
 		{path: "internal/gitlab/rules", floor: 7, nature: pure},
 		{path: "internal/gitlab/secretgen", floor: 7, nature: pure},
-		{path: "internal/gitlab/status", floor: 7, nature: pure},
 		{path: "internal/gitlab/tables", floor: 7, nature: mixed},
 		{path: "internal/gitlab/upgrade", floor: 7, nature: pure},
 		{path: "internal/harbor/connection", floor: 7, nature: mixed},
@@ -120,6 +119,7 @@ func table() []room {
 		{path: "internal/repo/build", floor: 8, nature: pure},
 		{path: "internal/runtime/openapi", floor: 8, nature: effect},
 
+		{path: "internal/gitlab/status", floor: 9, nature: pure},
 		{path: "internal/chartcheck", floor: 9, nature: pure},
 		{path: "internal/harbor/importer", floor: 9, nature: mixed},
 		{path: "internal/harbor/lifecycle", floor: 9, nature: mixed},

@@ -83,6 +83,19 @@ var _ = Describe("Beside another actor, the operator", Label("actors"), func() {
 		h.round(ctx)
 		h.expect(ctx, metav1.ConditionFalse, v2alpha1.ReasonClaimTerminating)
 		Expect(h.stopsGitaly(ctx)).To(BeFalse())
+
+		By("neither starting Gitaly on an empty claim nor advising that")
+		h.do(ctx, "scale to zero: gitaly")
+		Expect(h.claim(ctx)).To(BeNil())
+		Expect(fmt.Sprint(h.core(ctx).Status.Conditions)).NotTo(ContainSubstring("kubectl scale"))
+	})
+
+	It("begins no upgrade whose dry run gets no answer", func(ctx context.Context) {
+		h := newHistory(ctx, nil, "10.4.0", false)
+		h.act(ctx, historyStep{Action: "take an API away", Target: "policy"})
+		h.do(ctx, "upgrade")
+		says(h.core(ctx), v2alpha1.ConditionUpgradeable, metav1.ConditionFalse, v2alpha1.ReasonPreflightRejected)
+		Expect(h.core(ctx).Status.RanVersion()).To(Equal("10.4.0"))
 	})
 
 	It("begins no upgrade, not even a patch, while a Deployment is paused", func(ctx context.Context) {
