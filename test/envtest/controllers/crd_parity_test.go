@@ -46,6 +46,12 @@ func agree(ctx SpecContext, u *unstructured.Unstructured) bool {
 	unknown := offline.Unknown(u)
 	err := ask(ctx, u, nil)
 	if apierrors.IsBadRequest(err) {
+		// The API server calls the keys of a map unknown where a scalar belongs. We report the type of that field.
+		for _, f := range faults {
+			if f.Severity == finding.Error && strings.Contains(err.Error(), `unknown field "`+f.Field+".") {
+				unknown = append(unknown, f)
+			}
+		}
 		Expect(unknown).NotTo(BeEmpty(), "the API server refuses a field and we know it: %v\n%v", err, u.Object)
 		return true
 	}
