@@ -198,7 +198,7 @@ func TestValuesThatHarmInSilenceAreFoundAndTheirAdviceWorks(t *testing.T) {
 		for _, c := range []struct{ mistake, failure, advice, remedy string }{
 			{ownIssuer, "certificate to", "give each Ingress its own Secret", ownSecrets},
 			{ownIssuer, "certificate to", "remove cert-manager's annotation", `{global: {ingress: {annotations: null}}}`},
-			{chartsIssuer, "certificate to", "configureCertmanager: false", `{global: {ingress: {configureCertmanager: false}}}`},
+			{chartsIssuer, "certificate to", "configureCertmanager: false", `{global: {ingress: {configureCertmanager: false}}, certmanager-issuer: null}`},
 			{
 				`{global: {appConfig: {terraformState: {enabled: true}}}}`, "bucket gitlab-terraform-state", "name it in global.appConfig.terraformState.bucket",
 				`{global: {appConfig: {terraformState: {bucket: example-gitlab-state}}}}`,
