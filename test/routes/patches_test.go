@@ -99,6 +99,28 @@ func TestAnInstanceWithoutPatchesStaysEditableAndCanFollowTheAdvice(t *testing.T
 	})
 }
 
+func TestATagThatIsNoVersionStopsAutomaticPatches(t *testing.T) {
+	onBoth(t, func(t *testing.T, r *admit.Reviewer) {
+		t.Helper()
+		pins := []string{`{global: {gitlabVersion: 19-2-stable}}`}
+		if strings.HasSuffix(t.Name(), "/published") {
+			pins = append(pins, `{gitlab: {gitaly: {image: {tag: "latest@sha256:`+strings.Repeat("a", 64)+`"}}}}`)
+		}
+		for _, pin := range pins {
+			fixed := review(t, r, nil, core(t, "10.2.4", backups, "chart: {values: "+pin+"}"))
+			if has(fixed, finding.ImagesHeldBack) {
+				t.Errorf("%s with a fixed version: %v", pin, fixed.Verdict.Faults)
+			}
+			instance := core(t, "10.2.4", backups, `version: {type: Patch, minor: "10.2"}`, "chart: {values: "+pin+"}")
+			unstructured.RemoveNestedField(instance.Object, "spec", "version", "version")
+			following := review(t, r, nil, instance)
+			if following.Verdict.Refused() || !has(following, finding.ImagesHeldBack) {
+				t.Errorf("%s with automatic patches: %v", pin, following.Verdict.Faults)
+			}
+		}
+	})
+}
+
 func TestAPinInAConfigMapIsNotQuotedToTheCaller(t *testing.T) {
 	r := asWebhook(reviewerOf(t, standIns(t)), func(facts *build.Facts) {
 		facts.Objects = map[string]plan.Content{"ConfigMap pin": {

@@ -47,16 +47,21 @@ func containersOf(objects []*unstructured.Unstructured, app string) []map[string
 	return out
 }
 
-// versionIn returns the version of the container's image. It is nil if no object has the container, or if its tag is no version.
-func (c releasedContainer) versionIn(objects []*unstructured.Unstructured) *semver.Version {
+// imageIn returns the container's image. It is empty if no object has the container.
+func (c releasedContainer) imageIn(objects []*unstructured.Unstructured) string {
 	for _, container := range containersOf(objects, c.app) {
 		if values.StringAt(container, "name") == c.name {
-			tagged, _, _ := strings.Cut(values.StringAt(container, "image"), "@")
-			_, tag, _ := strings.Cut(tagged[strings.LastIndex(tagged, "/")+1:], ":")
-			return version.OfTag(tag)
+			return values.StringAt(container, "image")
 		}
 	}
-	return nil
+	return ""
+}
+
+// versionIn returns the version of the container's image. It is nil if no object has the container, or if its tag is no version.
+func (c releasedContainer) versionIn(objects []*unstructured.Unstructured) *semver.Version {
+	tagged, _, _ := strings.Cut(c.imageIn(objects), "@")
+	_, tag, _ := strings.Cut(tagged[strings.LastIndex(tagged, "/")+1:], ":")
+	return version.OfTag(tag)
 }
 
 // ServedGitLab returns the version of webservice's image among rendered objects. It is empty if the tag is no version.
@@ -77,26 +82,47 @@ func (p *Plan) ImageFaults() []finding.Fault {
 	if offered == nil {
 		return nil
 	}
-	follows := p.Resource.version().Type != v2alpha1.VersionStatic
 	chosen := settings.New(p.Effective, nil).Choices()
 	var out []finding.Fault
 	for _, c := range releasedContainers() {
-		runs := c.versionIn(p.Rendered.Objects)
-		if runs == nil || runs.GreaterThan(offered) {
-			continue
-		}
-		origin, pinned := chosen.At(p.selecting(runs, c.tag, "global.gitlabVersion")...)
-		missesNextPatch := follows && pinned
-		if runs.Equal(offered) && !missesNextPatch {
-			continue
-		}
-		origin.Field = cmp.Or(origin.Field, "spec.chart")
-		f := p.heldBack(c, runs, offered, origin)
-		if !slices.ContainsFunc(out, func(other finding.Fault) bool { return other.Field == f.Field }) {
+		f, found := p.imageFault(c, offered, chosen)
+		if found && !slices.ContainsFunc(out, func(other finding.Fault) bool { return other.Field == f.Field }) {
 			out = append(out, f)
 		}
 	}
 	return out
+}
+
+func (p *Plan) imageFault(c releasedContainer, offered *semver.Version, chosen settings.Choices) (finding.Fault, bool) {
+	follows := p.Resource.version().Type != v2alpha1.VersionStatic
+	runs := c.versionIn(p.Rendered.Objects)
+	if runs == nil && follows {
+		return p.unversionedImageFault(c, chosen)
+	}
+	if runs == nil || runs.GreaterThan(offered) {
+		return finding.Fault{}, false
+	}
+	origin, pinned := chosen.At(p.selecting(runs, c.tag, "global.gitlabVersion")...)
+	missesNextPatch := follows && pinned
+	if runs.Equal(offered) && !missesNextPatch {
+		return finding.Fault{}, false
+	}
+	origin.Field = cmp.Or(origin.Field, "spec.chart")
+	return p.heldBack(c, runs, offered, origin), true
+}
+
+// unversionedImageFault warns of a written tag that is no version, such as a branch or a digest. Its age is unknown, but no chart moves it.
+func (p *Plan) unversionedImageFault(c releasedContainer, chosen settings.Choices) (finding.Fault, bool) {
+	image := c.imageIn(p.Rendered.Objects)
+	for _, path := range []string{c.tag, "global.gitlabVersion"} {
+		origin, written := chosen.At(path)
+		tag, _ := p.Effective.Lookup(strings.Split(path, "."))
+		if written && strings.Contains(image, fmt.Sprint(tag)) {
+			return p.gap(finding.ImagesHeldBack, c.tag, origin, "fixes the tag of an image, so the patches that spec.version follows will not reach it",
+				"remove the tag, so that the images follow the chart; if it runs an older minor, first back up and raise it one minor at a time"), true
+		}
+	}
+	return finding.Fault{}, false
 }
 
 // selecting returns those of some values that name a version. Not every component follows global.gitlabVersion.

@@ -33,7 +33,9 @@ func UnmaintainedMinor(chartVersion string, released []string) *finding.Fault {
 	// The message leaves out the version, which can come from a ConfigMap that the caller of a webhook may not read.
 	message := fmt.Sprintf("this minor gets no more security patches, because GitLab no longer maintains charts before %s (GitLab %s)",
 		minor(oldest), version.GitLabMinor(oldest.String()))
-	return new(chartcheck.Fault(finding.Warning, finding.MinorUnmaintained, "spec.version", message).Advise("use chart " + minor(oldest) + " or later"))
+	// A folder or a mirror can lag behind GitLab, so the oldest minor is only a lower bound.
+	remedy := "use chart " + minor(oldest) + " or later, and check that it is among GitLab's three newest minors"
+	return new(chartcheck.Fault(finding.Warning, finding.MinorUnmaintained, "spec.version", message).Advise(remedy))
 }
 
 // MinorFaults warns of a GitLabCore that asks for a minor which GitLab no longer patches.
