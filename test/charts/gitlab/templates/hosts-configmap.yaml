@@ -28,3 +28,6 @@ data:
   revision: {{ .Release.Revision | quote }}
   # A float64 prints as 1e+06 here, an int64 as 1000000.
   maxRequestsPerDay: "{{ .Values.global.appConfig.maxRequestsPerDay }}"
+  {{- with .Values.global.appConfig.initialDefaults }}
+  signupEnabled: {{ .signupEnabled | toString | quote }}
+  {{- end }}
