@@ -11,11 +11,13 @@ if [[ -z ${PORTCULLIS:-} ]]; then
   PORTCULLIS=bin/portcullis
 fi
 failed=0
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
 
-# check WHAT validates the resources on standard input.
+# check WHAT [CHARTS] validates the resources on standard input.
 check() {
   echo "== $1"
-  "$PORTCULLIS" validate --no-cache --fail-on-warning --charts "$bundle" -
+  "$PORTCULLIS" validate --no-cache --fail-on-warning --charts "${2:-$bundle}" -
 }
 
 # at VERSION FILE prints a file with a fixed chart version, in the resource or in the ConfigMap that it refers to.
@@ -40,8 +42,11 @@ for archive in "${archives[@]}"; do
   chart=${file%%-*} version=${file#*-}
   case $chart in
   gitlab)
+    # Beside newer charts, one that is bundled as a step of an upgrade would get the warning MinorUnmaintained.
+    mkdir "$work/$file"
+    cp "$archive" "$work/$file"
     for sample in examples/gitlab.yaml "$samples"/gitlabcore_*.yaml; do
-      at "$version" "$sample" | check "$sample with $file" || failed=1
+      at "$version" "$sample" | check "$sample with $file" "$work/$file" || failed=1
     done
     ;;
   siphon | orbit)

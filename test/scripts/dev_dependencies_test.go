@@ -124,11 +124,17 @@ func TestTheResourceOfTheDevelopmentServersIsReachableOnChart10(t *testing.T) {
 		t.Setenv("CHART_VERSION", version)
 		_, written := setup(t)
 		nameCertificate(t, written)
+		// Beside newer charts, an old one gets the warning MinorUnmaintained.
+		alone, archive := t.TempDir(), "gitlab-"+version+".tgz"
+		err := os.WriteFile(filepath.Join(alone, archive), []byte(testfile.Text(t, filepath.Join(shelf, archive))), 0o600)
+		if err != nil {
+			t.Fatal(err)
+		}
 		var output bytes.Buffer
 		code := cli.Run(t.Context(), cli.Env{
 			Name: "portcullis", Stdout: &output, Stderr: &output, DirFS: os.DirFS,
 			Lookup: func(string) (string, bool) { return "", false },
-		}, []string{"validate", "--fail-on-warning", "--charts", shelf, written})
+		}, []string{"validate", "--fail-on-warning", "--charts", alone, written})
 		if code != 0 {
 			t.Errorf("chart %s: exits with %d: %s", version, code, &output)
 		}
