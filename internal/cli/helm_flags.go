@@ -63,6 +63,8 @@ func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
 
 		"timeout": ignoredText, "history-max": ignoredText, "description": ignoredText, "dry-run": ignoredText,
 		"kube-context": ignoredText, "kubeconfig": ignoredText, "burst-limit": ignoredText, "qps": ignoredText,
+		"kube-apiserver": ignoredText, "kube-token": ignoredText, "kube-ca-file": ignoredText, "kube-tls-server-name": ignoredText,
+		"kube-as-user": ignoredText, "kube-as-group": ignoredText, "color": ignoredText, "content-cache": ignoredText,
 	} {
 		flags.StringVar(text, name, "", "")
 		hide(name)
@@ -77,6 +79,7 @@ func (f *helmFlags) addUnlistedFlags(cmd *cobra.Command) {
 
 		"create-namespace": ignored, "cleanup-on-fail": ignored, "force-conflicts": ignored, "take-ownership": ignored, "debug": ignored,
 		"disable-openapi-validation": ignored, "hide-notes": ignored, "hide-secret": ignored, "render-subchart-notes": ignored,
+		"kube-insecure-skip-tls-verify": ignored,
 	} {
 		flags.BoolVar(on, name, false, "")
 		hide(name)

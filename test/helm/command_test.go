@@ -67,6 +67,8 @@ func testArguments(t *testing.T, command string) {
 		"an uncommitted file":      {"commit;" + noClaim + validate + "-f v.yaml --base HEAD", 2, `HEAD has none of the values files`},
 		"a forgotten value":        {`printf 'USER-SUPPLIED VALUES:\ntier: a\n' |` + validate + "--set replicas=2 --base-values -", 1, `^stdin:2:1: .*UpdateRefused`},
 		"no value keeps the old":   {"echo 'tier: a' |" + validate + "--base-values -", 0, `Helm keeps the values`},
+		"the last upgrade failed":  {"echo 'memory: 4GB' >v.yaml;" + validate + "-f v.yaml --base-values v.yaml", 0, `can still fail the upgrade.*--revision`},
+		"flags for the cluster":    {validate + "--kube-token hunter2 --kube-as-user ci --kube-insecure-skip-tls-verify", 0, `^1 passed`},
 		"helm get values failed":   {"true |" + validate + "--base-values -", 2, `did helm get values fail`},
 		"a folder has one version": {validate + "--base-version 0.9.0", 2, `--base-chart`},
 		"a diff":                   {deployed + "echo 'replicas: 3' >v.yaml;" + diff + "-f v.yaml --base HEAD --exit-code", 1, `spec.replicas +from v.yaml:1`},

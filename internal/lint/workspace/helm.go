@@ -188,6 +188,10 @@ func (r *HelmRun) withComparison(ctx context.Context, use func(*compare.Comparis
 	if err != nil {
 		return err
 	}
+	if r.BaseValues != "" && comparison.Result.Existing > 0 {
+		r.notef("the existing findings are not listed, and can still fail the upgrade; leave out the base to see them. " +
+			`If the last upgrade failed, run "helm get values" with the --revision that "helm history" shows as deployed`)
+	}
 	comparison.Result.Notes = append(comparison.Result.Notes, r.notes...)
 	r.w.applyConfig(comparison.Result, head.Snapshot, false)
 	comparison.MaskResult()
