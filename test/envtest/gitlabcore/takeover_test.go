@@ -68,7 +68,7 @@ var _ = Describe("An instance of the previous release", Label("manual", "slow"),
 			Expect(a.hooksRun).To(Equal(hooks))
 			Expect(a.ages).To(HaveLen(jobs), "a Job has run")
 			ready := apimeta.FindStatusCondition(was.Conditions, v2alpha1.ConditionReady)
-			Expect(a.core(ctx).Status.Conditions).To(ContainElement(*ready))
+			a.says(ctx, ready.Type, ready.Status, ready.Reason)
 			Expect(a.core(ctx).Status.Upgrade).To(Equal(was.Upgrade))
 			a.says(ctx, v2alpha1.ConditionKeysPresent, metav1.ConditionTrue, v2alpha1.ReasonKeysFound)
 
