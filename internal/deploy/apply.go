@@ -6,6 +6,8 @@ type Apply struct {
 	CreateOnly bool
 	// ServerSide says that the update may be a server-side apply. OnlyServerSide says that it is, as was the creation.
 	ServerSide, OnlyServerSide bool
+	// RemovesDefaults says that the applier removes the server's defaults that conflict with the update.
+	RemovesDefaults bool
 	// Replace sends the object with a PUT, which is validated like any update.
 	Replace bool
 	// Force says that a force setting holds for the object. Its effect is in the next two fields.
@@ -19,3 +21,6 @@ type Apply struct {
 	// KeepsIgnored says that the fields which the owner ignores are taken from the live object.
 	KeepsIgnored bool
 }
+
+// KeepsDefaults reports whether fields that the server has defaulted may stay and conflict with the update.
+func (a Apply) KeepsDefaults() bool { return a.ServerSide && !a.RemovesDefaults }

@@ -24,7 +24,7 @@ type Operator struct{ helm.Release }
 // Apply is server-side, and leaves CRDs and RBAC to the administrator.
 func (Operator) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {
 	_, skipped := object.NeverApplied(o)
-	return deploy.Apply{CreateOnly: skipped, ServerSide: true}
+	return deploy.Apply{CreateOnly: skipped, ServerSide: true, RemovesDefaults: true}
 }
 
 func (unknown) Apply(o deploy.Object, _ *unstructured.Unstructured) deploy.Apply {

@@ -266,7 +266,7 @@ func forcedBy(ctx context.Context, n *compare.Node) string {
 
 func refusedField(ctx context.Context, n *compare.Node) string {
 	apply := n.Counterpart.Apply()
-	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.Counterpart.Unstructured, apply.ServerSide) {
+	for _, r := range hazard.Refusals(ctx, n.Unstructured, n.Counterpart.Unstructured, apply.KeepsDefaults()) {
 		if r.Unless == "" && !apply.CreateOnly {
 			return r.Field
 		}

@@ -57,7 +57,7 @@ func refusalAfter(ctx context.Context, s *compare.Step, n *compare.Node) *hazard
 	if refusedAnyway(n) || n.Placeholder(early.Object) || n.Placeholder(n.Object) {
 		return nil // The comparison of the two revisions reports it, or the values are not known.
 	}
-	for _, r := range hazard.Refusals(ctx, early.Unstructured, n.Unstructured, apply.ServerSide) {
+	for _, r := range hazard.Refusals(ctx, early.Unstructured, n.Unstructured, apply.KeepsDefaults()) {
 		if r.Unless == "" && !refusedAnyway(early) {
 			return &r
 		}

@@ -87,7 +87,7 @@ func refusedTakeovers(ctx context.Context, c *compare.Comparison) []Finding {
 		if d == nil || apply.CreateOnly || apply.RecreatesRefused || !(compare.Refused{Node: n}).BlocksDeletion(d) {
 			continue
 		}
-		refusals := hazard.Refusals(ctx, ch.Before.Unstructured, n.Unstructured, apply.ServerSide)
+		refusals := hazard.Refusals(ctx, ch.Before.Unstructured, n.Unstructured, apply.KeepsDefaults())
 		if len(refusals) == 0 {
 			continue
 		}

@@ -97,7 +97,7 @@ func updatedInPlace(n *compare.Node, synced bool) bool {
 // refusalsOf returns why the API server refuses the update. The cluster has the object from the install or from an earlier upgrade.
 func refusalsOf(ctx context.Context, n *compare.Node, catalog *definition.Catalog, apply deploy.Apply) []hazard.Refusal {
 	between := func(before, after *unstructured.Unstructured) []hazard.Refusal {
-		out := hazard.Refusals(ctx, before, after, apply.ServerSide)
+		out := hazard.Refusals(ctx, before, after, apply.KeepsDefaults())
 		if relaxed := n.Kind == "StatefulSet.apps" || n.Kind == "Job.batch"; relaxed && len(out) == 0 {
 			out = hazard.OlderRefusals(before, after, n.Side.Options.Cluster(n.Entry.Cluster).Capabilities.KubeVersion)
 		}
