@@ -17,8 +17,8 @@ func TestApply(t *testing.T) {
 		"unknown":         {Of(nil), "", deploy.Apply{}},
 		"Flux's force":    {Of(nil), manifest.Annotated("kustomize.toolkit.fluxcd.io/force: enabled"), forced},
 		"Argo CD's force": {Of(nil), manifest.Annotated("argocd.argoproj.io/sync-options: Force=true"), forced},
-		"operator":        {Operator{}, "apiVersion: v1, kind: Service", deploy.Apply{ServerSide: true}},
-		"operator, RBAC":  {Operator{}, "apiVersion: rbac.authorization.k8s.io/v1, kind: Role", deploy.Apply{CreateOnly: true, ServerSide: true}},
+		"operator":        {Operator{}, "apiVersion: v1, kind: Service", deploy.Apply{ServerSide: true, RemovesDefaults: true}},
+		"operator, RBAC":  {Operator{}, "apiVersion: rbac.authorization.k8s.io/v1, kind: Role", deploy.Apply{CreateOnly: true, ServerSide: true, RemovesDefaults: true}},
 	} {
 		if got := c.tool.Apply(deploy.Object{Unstructured: manifest.Of(t, c.object)}, nil); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
