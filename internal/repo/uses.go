@@ -109,3 +109,6 @@ func valueFileUses(sources []map[string]any) []remote.Use {
 
 // ReadElsewhere reports whether a path that is not available is certainly one of another repository.
 func (r *Snapshot) ReadElsewhere(name string) bool { return r.options.Repositories.ReadElsewhere(name) }
+
+// IsOtherRepository is remote.Resolver.IsOther.
+func (r *Snapshot) IsOtherRepository(url string) bool { return r.options.Repositories.IsOther(url) }

@@ -68,7 +68,7 @@ func (n *Node) startsBeingApplied() bool {
 // an overlay that no cluster gets, or is an Application that only stands beside the app of apps.
 func (d *Deletion) LeftOver() bool {
 	t := d.Trigger
-	if t.Entry.LeftOver {
+	if t.Entry.LeftOver || t.isMovedChart() {
 		return true
 	}
 	if t.Owner != nil || t.AppliesItself() || !argocd.IsOwner(t.Kind) && t.Kind != flux.KindKustomization {
@@ -92,5 +92,15 @@ func (n *Node) isLoose() bool {
 	}
 	return slices.ContainsFunc(n.Side.Nodes, func(other *Node) bool {
 		return argocd.IsOwner(other.Kind) && other.OwnedBy(argocd.KindApplication) && other.Entry.Cluster != ""
+	})
+}
+
+// isMovedChart reports whether a chart that no known release installs gets another folder. That by itself uninstalls nothing.
+func (n *Node) isMovedChart() bool {
+	isLoneChart := func(chart *Node) bool {
+		return chart.Entry.Guessed() && chart.Owner == nil && chart.Counterpart == nil && chart.OnlyRelease() != nil
+	}
+	return isLoneChart(n) && slices.ContainsFunc(n.Side.Other.Releases, func(r *ReleaseNode) bool {
+		return isLoneChart(r.Resource) && r.ChartName() == n.OnlyRelease().ChartName()
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/lint"
 	"github.com/portcullis-operator/portcullis/internal/repo"
 	"github.com/portcullis-operator/portcullis/internal/repo/applicationset"
+	"github.com/portcullis-operator/portcullis/internal/repo/argosource"
 	"github.com/portcullis-operator/portcullis/internal/repo/convention"
 	"github.com/portcullis-operator/portcullis/internal/repo/remote"
 	"github.com/portcullis-operator/portcullis/internal/values"
@@ -34,9 +35,11 @@ func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 		return nil
 	}
 	var folders, named []string
+	readsAll := false
 	for _, resource := range withGenerated(e) {
 		folders = append(folders, sourceFolders(resource)...)
 		for _, source := range sourcesOf(resource) {
+			readsAll = readsAll || f.isOwnRoot(source)
 			for _, setting := range values.All[string](source.Spec["plugin"], nil) {
 				named = append(named, namedPaths(setting, values.StringAt(source.Spec, "path"), ".")...)
 			}
@@ -45,11 +48,16 @@ func (f *fileChanges) readByUnbuilt(e *lint.Entry) []string {
 	if slices.Contains(causes, remote.Cause) {
 		return append(f.changedFor(e, append(folders, e.UnavailablePaths()...)), f.matching(named)...)
 	}
-	isRoot := func(folder string) bool { return folder != "" && path.Clean(folder) == "." }
-	if argocd.IsOwner(deploy.KindOf(e.Object)) && slices.ContainsFunc(folders, isRoot) {
-		named = append(named, "*") // As a plugin does, it may read all.
+	if readsAll {
+		named = append(named, "*")
 	}
 	return append(f.changedBelow(folders), f.matching(named)...)
+}
+
+// isOwnRoot reports whether the folder of a source may be the root of this repository, where a plugin can read every file.
+func (f *fileChanges) isOwnRoot(source argosource.Source) bool {
+	folder := values.StringAt(source.Spec, "path")
+	return folder != "" && path.Clean(folder) == "." && !source.IsOCI() && !f.head.IsOtherRepository(values.StringAt(source.Spec, "repoURL"))
 }
 
 // unbuiltCauses says why sources of an entry are not built. It leaves out OCI artifacts, which read no file of the repository.
@@ -94,7 +102,12 @@ func (f *fileChanges) readByOtherTool(d *repo.Document) []string {
 	name, _ := f.head.Inside(d.File)
 	return f.ofOtherTools.Get(name, func() []string {
 		_, text := f.texts(name)
-		out := slices.DeleteFunc(f.matching(namedPaths(string(text), path.Dir(name))), f.differsOnlyInComments)
+		patterns := namedPaths(string(text), path.Dir(name))
+		out := slices.DeleteFunc(f.matching(patterns), func(file string) bool {
+			// A wildcard matches the files of an unrelated overlay by chance.
+			isOfOverlay := f.head.ReadByBuild(file) || f.base.ReadByBuild(file)
+			return isOfOverlay && !lint.Below(file, patterns...) || f.differsOnlyInComments(file)
+		})
 		if f.changed(name) {
 			out = append(out, name)
 		}
@@ -147,7 +160,7 @@ func (f *fileChanges) changedFor(e *lint.Entry, folders []string) []string {
 	return out
 }
 
-// changedBelow returns the changed files of some folders and of what they include, unless they are harmless. The root has none.
+// changedBelow returns the changed files of some folders and of what they include, except READMEs. The root has none.
 func (f *fileChanges) changedBelow(folders []string) []string {
 	var out []string
 	for _, folder := range withBases(f.head.Files, folders) {
@@ -155,5 +168,6 @@ func (f *fileChanges) changedBelow(folders []string) []string {
 			out = append(out, f.below(path.Join(".", folder)).names...)
 		}
 	}
-	return slices.DeleteFunc(out, convention.IsHarmless)
+	// Any other document may be the content of a ConfigMap.
+	return slices.DeleteFunc(out, func(name string) bool { return path.Base(name) == "README.md" })
 }

@@ -37,3 +37,9 @@ func (r *Resolver) mayBeOwnUnderAnotherAddress(url string) bool {
 	}
 	return slices.ContainsFunc(r.Own.URLs, func(own string) bool { return path.Base(Key(own)) == path.Base(key) })
 }
+
+// IsOther reports whether an address has another name than the checkout's remote, and is not taken for the checkout either.
+func (r *Resolver) IsOther(url string) bool {
+	found, _ := r.checkout(url)
+	return len(r.Own.URLs) > 0 && !r.mayBeOwnUnderAnotherAddress(url) && found != &r.Own
+}
