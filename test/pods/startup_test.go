@@ -99,11 +99,12 @@ func (tr trial) start(t *testing.T, core *unstructured.Unstructured) verdicts {
 	}
 	var out verdicts
 	for _, f := range review.Verdict.Faults {
-		if f.Code == finding.NotProvided || f.Code == finding.NoRoute || f.Code == finding.RouteNotAccepted || f.Code == finding.RouteTimeout {
+		switch {
+		case f.Code == finding.NotProvided || f.Code == finding.NoRoute || f.Code == finding.RouteNotAccepted || f.Code == finding.RouteTimeout:
 			out.findings = append(out.findings, f.Field+": "+f.Text())
-		} else if f.Severity == finding.Error || f.Code == finding.ObjectInvalid { // It is a warning where its value is not found.
+		case f.Severity == finding.Error || f.Code == finding.ObjectInvalid: // It is a warning where its value is not found.
 			out.refusals, out.byChart = append(out.refusals, f.Field+": "+f.Text()), out.byChart || f.Code == finding.ObjectInvalid
-		} else if tr.published || f.Code != finding.ObjectSkipped { // The stand-in always renders a Role.
+		case tr.published || f.Code != finding.ObjectSkipped: // The stand-in always renders a Role.
 			out.others = append(out.others, f.Field+": "+f.Text())
 		}
 	}

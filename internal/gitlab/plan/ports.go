@@ -56,8 +56,9 @@ func (p *Plan) portFaults(ctx context.Context, facts Objects, chosen settings.Ch
 
 // listeningPort returns the number and the name of an entrance, or nothing if the pods do not declare it.
 func (p *Plan) listeningPort(e entrance) []string {
-	var declared []map[string]any
-	for _, container := range containersOf(p.Rendered.Objects, e.app) {
+	containers := containersOf(p.Rendered.Objects, e.app)
+	declared := make([]map[string]any, 0, len(containers))
+	for _, container := range containers {
 		declared = append(declared, values.MapsAt(container, "ports")...)
 	}
 	for _, port := range declared {

@@ -237,7 +237,7 @@ func runHistory(ctx context.Context, policies *policyWebhook, seed int, steps []
 // shrink leaves out each step without which the history still fails.
 func shrink(ctx context.Context, policies *policyWebhook, seed int, failed *history) *history {
 	steps := historySteps(seed)
-	for i := len(steps) - 1; i >= 0; i-- {
+	for i := range slices.Backward(steps) {
 		fewer := slices.Delete(slices.Clone(steps), i, i+1)
 		if h := runHistory(ctx, policies, seed, fewer); h.violation != "" {
 			steps = fewer
