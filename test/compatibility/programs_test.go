@@ -10,8 +10,9 @@ import (
 )
 
 var (
-	flagLine    = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?--?([a-z][a-z-]*)`)
-	commandList = regexp.MustCompile(`(?i)commands:\n((?:  \S.*\n)+)`)
+	flagLine = regexp.MustCompile(`(?m)^ {2,6}(?:(-\w), )?--?([a-z][a-z-]*)`)
+	// A group of commands has a heading of its own, and a name and a description on each line.
+	commandList = regexp.MustCompile(`(?i:commands):\n((?:  \S.*\n)+)|:\n((?:  [a-z]+ {2,}[A-Z].*\n)+)`)
 )
 
 // flagFeatures lists the commands and flags in the help of programs.
@@ -36,7 +37,7 @@ func flagsOf(t *testing.T, bin string, command ...string) []string {
 		}
 	}
 	for _, list := range commandList.FindAllStringSubmatch(help, -1) {
-		for line := range strings.Lines(list[1]) {
+		for line := range strings.Lines(list[1] + list[2]) {
 			out = append(out, flagsOf(t, bin, slices.Concat(command, strings.Fields(line)[:1])...)...)
 		}
 	}
