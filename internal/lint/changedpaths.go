@@ -21,7 +21,7 @@ type ChangedPaths struct {
 	Hidden     bool     `json:"-"`
 }
 
-// UnreadLine returns the line that names the Unreported files. Names is empty if there is none. The receiver may be nil.
+// UnreadLine returns the line that names the Unreported files. Names is empty without such files. The receiver may be nil.
 func (p *ChangedPaths) UnreadLine() (label, names string) {
 	const listed = 3
 	if p == nil || len(p.Unreported) == 0 {

@@ -151,7 +151,7 @@ func (r *Reconciler) recheckClaims(ctx context.Context, p *pass, rendered []*uns
 }
 
 // recordRenderedClaims limits the record to the claims of a release that is applied whole. Only the values can end the guard of a
-// claim, never a workload that somebody has deleted or scaled down.
+// claim, never a workload that was deleted or scaled down.
 func (r *Reconciler) recordRenderedClaims(ctx context.Context, p *pass, rendered []*unstructured.Unstructured) {
 	if len(p.state.claims.versions) == 0 {
 		return // The namespace has no claim yet.

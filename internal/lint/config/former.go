@@ -11,7 +11,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/values"
 )
 
-// An ignore outlives the correction of a finding. Whoever gives one another code or name adds the former one here.
+// An ignore outlives the correction of a finding. When a finding gets another code or name, add the former one here.
 
 // formerCodes returns those under which an earlier release reported a finding.
 func formerCodes(f lint.Finding) []finding.Code {

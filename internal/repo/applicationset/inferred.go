@@ -8,7 +8,7 @@ import (
 )
 
 // inferFromPaths returns the parameters of a Git generator whose paths have marks. Each mark is a wildcard, and gets its value from the
-// folder or file that matches. If there is none, placeholders stand for what the generator gives.
+// folder or file that matches. Without a match, placeholders stand for what the generator gives.
 func (e *expansion) inferFromPaths(field string, of map[string]any, from listing, files fs.FS) []parameters {
 	entries, matcher, prefix := list(of["files"]), e.matchFile, text(of["pathParamPrefix"])
 	if from.folders {
