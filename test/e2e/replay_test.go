@@ -38,6 +38,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
 	sim "github.com/portcullis-operator/portcullis/internal/testing/upgradesim"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
@@ -47,7 +48,7 @@ const replayedWebservice = "instance-webservice-default"
 type replay struct {
 	*heldPods
 	history    sim.History
-	releases   *world.Releases
+	releases   *engines.Releases
 	metadata   client.Reader
 	reconciler *gitlabcore.Reconciler
 	released   []string
@@ -56,7 +57,7 @@ type replay struct {
 	failure error
 }
 
-func startReplay(ctx context.Context, releases *world.Releases, metadata client.Reader, h sim.History) *replay {
+func startReplay(ctx context.Context, releases *engines.Releases, metadata client.Reader, h sim.History) *replay {
 	r := &replay{heldPods: newHeldPods(ctx), history: h, releases: releases, metadata: metadata}
 	serverSecrets(ctx, r.ns)
 	core := instance(r.ns)
@@ -92,7 +93,7 @@ func (r *replay) restart(c client.Client) {
 func (r *replay) release(versions []string) {
 	if !slices.Equal(versions, r.released) {
 		catalogue := build.Catalogue(GinkgoTB(), build.Archives(GinkgoTB(), charts.GitLab(), versions...))
-		r.released, r.facts = versions, r.releases.Facts(cluster, catalogue, time.Hour)
+		r.released, r.facts = versions, engines.Facts(r.releases.Server, cluster, catalogue, time.Hour)
 	}
 }
 
@@ -232,7 +233,7 @@ var _ = Describe("A simulated history", func() {
 		config := ctrl.GetConfigOrDie()
 		live, err := client.NewWithWatch(config, client.Options{Scheme: cluster.Scheme()})
 		Expect(err).NotTo(HaveOccurred())
-		releases := (&world.Server{Config: config, Scheme: cluster.Scheme(), Live: live}).Releases(GinkgoTB(), nil)
+		releases := engines.New(GinkgoTB(), &world.Server{Config: config, Scheme: cluster.Scheme(), Live: live}, nil)
 		metadata, err := cache.New(config, cache.Options{Scheme: cluster.Scheme()}) // As in the manager, which checks for drift in one.
 		Expect(err).NotTo(HaveOccurred())
 		go func() { _ = metadata.Start(ctx) }() // It ends with the spec.

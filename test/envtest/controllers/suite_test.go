@@ -16,13 +16,14 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 var (
 	server   *world.Server
 	live     client.WithWatch
-	releases *world.Releases
+	releases *engines.Releases
 	offline  *definition.Set
 )
 
@@ -31,7 +32,7 @@ func TestControllers(t *testing.T) {
 	widgets := suiteDefinition("Widget", "widgets", apiextensionsv1.NamespaceScoped)
 	server = world.StartWith(t, world.Lean(), world.Own(t), world.Routing(t), []*apiextensionsv1.CustomResourceDefinition{widgets})
 	live = server.Live
-	releases = server.Releases(t, catalogue(t))
+	releases = engines.New(t, server, catalogue(t))
 	offline = build.Definitions(t)
 	logf.SetLogger(zap.New(zap.WriteTo(GinkgoWriter)))
 	RegisterFailHandler(Fail)

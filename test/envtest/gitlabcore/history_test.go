@@ -24,6 +24,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/plan"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 )
 
 var (
@@ -115,7 +116,7 @@ func (h *history) core(ctx context.Context) *v2alpha1.GitLabCore {
 // startOperator replaces the reconciler with one that has an empty memory.
 func (h *history) startOperator() {
 	h.operator = reconciler(h.client, func() time.Time { return h.now })
-	h.operator.Engine.Events = &events.FakeRecorder{}
+	h.operator.Engine.Events = engines.RecordEvents(&events.FakeRecorder{})
 	h.takeAway(h.transport.away)
 }
 
@@ -144,7 +145,8 @@ func (h *history) round(ctx context.Context) bool {
 		h.policies.rules.Store(h.namespace, h.rules)
 		defer h.policies.rules.Delete(h.namespace)
 	}
-	_, err := h.operator.Reconcile(ctx, request(h.namespace))
+	result, err := h.operator.Reconcile(ctx, request(h.namespace))
+	engines.Note(h.namespace, fmt.Sprintf("again after %s, error %v", result.RequeueAfter, err))
 	h.transport.operatorActs = false
 
 	ready := h.ready(ctx)

@@ -38,7 +38,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/testing/manual"
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/charts"
-	"github.com/portcullis-operator/portcullis/test/envtest/world"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 )
 
 // manualCharts are the published charts in PUBLISHED_CHARTS, or else their stand-ins.
@@ -49,7 +49,9 @@ func manualCharts() fs.FS {
 	return build.Archives(GinkgoTB(), charts.GitLab(), "10.1.2", "10.2.1", "10.2.4", "10.3.0")
 }
 
-var manualWorld = sync.OnceValue(func() *world.Releases { return w.Releases(GinkgoTB(), build.Catalogue(GinkgoTB(), manualCharts())) })
+var manualWorld = sync.OnceValue(func() *engines.Releases {
+	return engines.New(GinkgoTB(), w.Server, build.Catalogue(GinkgoTB(), manualCharts()))
+})
 
 // admin is a person with a shell and the manual, who looks after the GitLabCore of examples/gitlab.yaml.
 type admin struct {

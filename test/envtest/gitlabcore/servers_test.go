@@ -13,6 +13,7 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 )
 
 var _ = Describe("A GitLabCore that uses a bundled server by the name of its Service", func() {
@@ -23,7 +24,7 @@ var _ = Describe("A GitLabCore that uses a bundled server by the name of its Ser
 			return core
 		})
 		catalogue := build.Catalogue(GinkgoTB(), build.Archives(GinkgoTB(), charts.GitLab(), "9.11.4", "10.0.2"))
-		i.reconciler.Reviewer.Facts = facts.WithSecrets{Cluster: w.Facts(i.client, catalogue, time.Hour), Secrets: i.client}
+		i.reconciler.Reviewer.Facts = facts.WithSecrets{Cluster: engines.Facts(w.Server, i.client, catalogue, time.Hour), Secrets: i.client}
 		i.serverSecrets(ctx)
 		Expect(i.upgraded(ctx).Status.Version).To(Equal("9.11.4"))
 		settle := func() *v2alpha1.GitLabCore {

@@ -20,10 +20,11 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabcore"
 	"github.com/portcullis-operator/portcullis/internal/testing/spec"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
-var w *world.Releases
+var w *engines.Releases
 
 func TestGitLabCore(t *testing.T) {
 	w = start(t)
@@ -56,13 +57,14 @@ func create(ctx context.Context, of func(string) *v2alpha1.GitLabCore) *instance
 // restart puts the reconciler of a manager that has just started in place of the one there was.
 func (i *instance) restart() {
 	i.reconciler = reconciler(i.client, func() time.Time { return i.now })
-	i.reconciler.Engine.Events = i.events
+	i.reconciler.Engine.Events = engines.RecordEvents(i.events)
 }
 
 // pass runs one reconcile that must not fail.
 func (i *instance) pass(ctx context.Context) *v2alpha1.GitLabCore {
 	GinkgoHelper()
-	_, err := i.reconciler.Reconcile(ctx, request(i.namespace))
+	result, err := i.reconciler.Reconcile(ctx, request(i.namespace))
+	engines.Note(i.namespace, "again after "+result.RequeueAfter.String())
 	Expect(err).NotTo(HaveOccurred())
 	return i.read(ctx)
 }

@@ -16,14 +16,15 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/controller/gitlabcore"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
 	"github.com/portcullis-operator/portcullis/test/charts"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 // start starts the API server the specs share, with the charts of a manager on either side of an upgrade.
-func start(tb testing.TB) *world.Releases {
+func start(tb testing.TB) *engines.Releases {
 	tb.Helper()
 	server := world.Shared(tb, world.Own(tb), world.Routing(tb))
-	return server.Releases(tb, build.Catalogue(tb, build.Archives(tb, charts.GitLab(), "10.3.0", "10.4.0", "10.4.1", "10.5.0")))
+	return engines.New(tb, server, build.Catalogue(tb, build.Archives(tb, charts.GitLab(), "10.3.0", "10.4.0", "10.4.1", "10.5.0")))
 }
 
 // reconciler returns a reconciler that talks through the given client, with a memory of its own: a manager that has

@@ -17,6 +17,7 @@ import (
 	"github.com/portcullis-operator/portcullis/api/apps/v2alpha1"
 	"github.com/portcullis-operator/portcullis/internal/gitlab/facts"
 	"github.com/portcullis-operator/portcullis/internal/runtime/certs"
+	"github.com/portcullis-operator/portcullis/test/envtest/engines"
 	"github.com/portcullis-operator/portcullis/webhooks"
 )
 
@@ -73,5 +74,5 @@ func (w *suite) keeper(namespace, secret, configuration string) *certs.Keeper {
 
 // facts are those of the cluster.
 func (w *suite) facts(reader client.Reader) *facts.Cluster {
-	return w.Facts(reader, w.catalogue, 30*time.Second)
+	return engines.Facts(w.Server, reader, w.catalogue, 30*time.Second)
 }

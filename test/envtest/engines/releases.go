@@ -1,4 +1,5 @@
-package world
+// Package engines builds the parts of the GitLab reconcilers for a suite, and can record their behaviour.
+package engines
 
 import (
 	"context"
@@ -18,11 +19,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/memo"
 	"github.com/portcullis-operator/portcullis/internal/render"
 	"github.com/portcullis-operator/portcullis/internal/testing/build"
+	"github.com/portcullis-operator/portcullis/test/envtest/world"
 )
 
 // Releases is an API server, and what every reconciler of a release shares there.
 type Releases struct {
-	*Server
+	*world.Server
 	// Renders counts the charts rendered so far.
 	Renders atomic.Int64
 
@@ -31,8 +33,8 @@ type Releases struct {
 	prepared  memo.Results[string, *render.Prepared]
 }
 
-// Releases prepares the reconcilers of charts on a server that has the definitions Own and Routing.
-func (s *Server) Releases(tb testing.TB, catalogue *chart.Catalogue) *Releases {
+// New prepares the reconcilers of charts on a server that has the definitions Own and Routing.
+func New(tb testing.TB, s *world.Server, catalogue *chart.Catalogue) *Releases {
 	tb.Helper()
 	r := &Releases{Server: s, catalogue: catalogue}
 	r.reviewer = build.Reviewer(tb, nil, r.Render)
@@ -52,13 +54,15 @@ func (r *Releases) Render(ctx context.Context, req render.Request) (render.Resul
 // Reviewer makes the check, on facts read through the given client.
 func (r *Releases) Reviewer(c client.Client) *admit.Reviewer {
 	reviewer := *r.reviewer
-	reviewer.Facts = facts.WithSecrets{Cluster: r.Facts(c, r.catalogue, time.Hour), Secrets: c}
+	reviewer.Facts = facts.WithSecrets{Cluster: Facts(r.Server, c, r.catalogue, time.Hour), Secrets: c}
 	return &reviewer
 }
 
 // Engine performs plans through the given client, with a memory of its own: that of a manager that has just started.
 func (r *Releases) Engine(c client.Client, manager string, recorder events.EventRecorder) *release.Engine {
-	return &release.Engine{Client: c, Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: recorder, Now: time.Now}
+	return &release.Engine{
+		Client: recordWrites(c), Manager: manager, Renderer: r, Memory: release.NewMemory(), Metadata: filledCache{c}, Events: RecordEvents(recorder), Now: time.Now,
+	}
 }
 
 // filledCache reads from the API server in place of a cache that is filled. Such a cache answers at once, so the caller's time limit
@@ -74,7 +78,7 @@ func (c filledCache) List(ctx context.Context, list client.ObjectList, options .
 }
 
 // Facts are what webhooks know of the cluster, read through the given reader. What the server serves is read again after so long.
-func (s *Server) Facts(reader client.Reader, catalogue *chart.Catalogue, ttl time.Duration) *facts.Cluster {
+func Facts(s *world.Server, reader client.Reader, catalogue *chart.Catalogue, ttl time.Duration) *facts.Cluster {
 	d := discovery.NewDiscoveryClientForConfigOrDie(s.Config)
 	return &facts.Cluster{Objects: facts.ObjectsOf(reader, reader), Charts: catalogue, Served: &facts.Snapshot{
 		TTL: ttl, Now: time.Now,
