@@ -83,10 +83,11 @@ func Note(namespace, line string) {
 
 // recordWrites returns a client whose writes are recorded.
 func recordWrites(c client.Client) client.Client {
-	watching, watches := c.(client.WithWatch)
-	if *folder == "" || !watches {
+	if *folder == "" {
 		return c
 	}
+	watching, watches := c.(client.WithWatch)
+	gomega.Expect(watches).To(gomega.BeTrue(), "cannot record the writes of a %T; use client.NewWithWatch", c)
 	return world.Through(watching, func(_ context.Context, call world.Call, send func() error) error {
 		if call.Reads() {
 			return send()
