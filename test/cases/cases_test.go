@@ -1,22 +1,28 @@
-// Package cases_test runs the built command on small repositories. README.md describes them.
+//go:build bridge
+
+// Package cases_test runs the command on small repositories. README.md describes them.
 package cases_test
 
 import (
+	"bytes"
 	"encoding/json"
-	"errors"
 	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/casefile"
 	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
-var unpack = flag.String("unpack", "", "write the cases below this folder instead of running them")
+var (
+	unpack  = flag.String("unpack", "", "write the cases below this folder instead of running them")
+	asBuilt = flag.Bool("built", false, "run every case with the built command")
+)
 
 type testCase struct {
 	Why    string            `json:"why"`
@@ -33,12 +39,14 @@ func TestCases(t *testing.T) {
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no cases: %v", err)
 	}
-	var binary string
-	if *unpack == "" {
-		binary = program.Command(t)
-	}
+	binary := sync.OnceValue(func() string { return program.Command(t) })
 	for _, path := range paths {
 		t.Run(path, func(t *testing.T) {
+			command := runner(inProcess)
+			// Only a process shows what a library prints by itself, which may be a secret.
+			if *unpack == "" && (*asBuilt || filepath.Dir(path) == "masking") {
+				command = asProgram(binary())
+			}
 			t.Parallel()
 			if *unpack != "" {
 				work := filepath.Join(*unpack, path)
@@ -46,7 +54,7 @@ func TestCases(t *testing.T) {
 				return
 			}
 			work := filepath.Join(t.TempDir(), "case")
-			checkout(t, path, work).check(t, binary, work)
+			checkout(t, path, work).check(t, command, work)
 		})
 	}
 }
@@ -70,21 +78,16 @@ func checkout(t *testing.T, path, work string) testCase {
 	return c
 }
 
-func (c testCase) check(t *testing.T, binary, work string) {
+func (c testCase) check(t *testing.T, command runner, work string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), binary, c.Args...)
-	cmd.Dir = work
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}
-	output, err := cmd.CombinedOutput()
-	if _, exited := errors.AsType[*exec.ExitError](err); !exited {
-		must(t, err)
-	}
-	if code := cmd.ProcessState.ExitCode(); !slices.Contains(c.Exit, code) {
+	var output bytes.Buffer
+	code := command(t, work, &output, &output, c.Args)
+	if !slices.Contains(c.Exit, code) {
 		t.Errorf("exit code %d, want one of %v", code, c.Exit)
 	}
 	for want, patterns := range map[bool][]string{true: c.Has, false: c.Lacks} {
 		for _, pattern := range patterns {
-			matched, err := regexp.Match("(?m)"+pattern, output)
+			matched, err := regexp.Match("(?m)"+pattern, output.Bytes())
 			must(t, err)
 			if matched != want {
 				t.Errorf("output matches /%s/: %v, want %v", pattern, matched, want)
@@ -92,7 +95,7 @@ func (c testCase) check(t *testing.T, binary, work string) {
 		}
 	}
 	if t.Failed() {
-		t.Logf("%s\n%s", c.Why, output)
+		t.Logf("%s\n%s", c.Why, &output)
 	}
 }
 

@@ -1,3 +1,5 @@
+//go:build bridge
+
 package cases_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build bridge
+
 package cases_test
 
 import (
@@ -14,8 +16,6 @@ import (
 	"testing"
 
 	"sigs.k8s.io/yaml"
-
-	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 var record = flag.String("record", "", "add the findings of a released command to "+releasedFile+", as `COMMIT=PATH`; use it with -every 1")
@@ -50,9 +50,9 @@ func (c testCase) isValidation() bool {
 }
 
 // findings returns none if the command refuses to run.
-func (c testCase) findings(t *testing.T, binary, work string) ([]releasedFinding, int) {
+func (c testCase) findings(t *testing.T, command runner, work string) ([]releasedFinding, int) {
 	t.Helper()
-	text, code := output(t, binary, work, append(slices.Clip(c.Args), "-o", "json")...)
+	text, code := output(t, command, work, append(slices.Clip(c.Args), "-o", "json")...)
 	var found struct {
 		Results []struct {
 			Code, File, Field, Fingerprint string
@@ -96,7 +96,7 @@ func TestRecordReleasedFindings(t *testing.T) {
 	all := readReleased(t)
 	for _, name := range sampled(t, testCase.isValidation) {
 		work := filepath.Join(t.TempDir(), "case")
-		found, _ := checkout(t, name, work).findings(t, binary, work)
+		found, _ := checkout(t, name, work).findings(t, asProgram(binary), work)
 		for _, f := range found {
 			f.Case, f.Commit = name, commit
 			all = slices.DeleteFunc(all, func(earlier releasedFinding) bool {
@@ -119,7 +119,6 @@ var otherFindings = map[string]string{}
 
 // An ignore that a released commit accepted still matches: with one for each finding, as that commit named it, the exit code is 0.
 func TestReleasedIgnoresStillMatch(t *testing.T) {
-	binary := program.Command(t)
 	released := map[string]map[string][]releasedFinding{}
 	for _, f := range readReleased(t) {
 		if released[f.Case] == nil {
@@ -135,14 +134,14 @@ func TestReleasedIgnoresStillMatch(t *testing.T) {
 			t.Parallel()
 			work := filepath.Join(t.TempDir(), "case")
 			c := checkout(t, name, work)
-			current, _ := c.findings(t, binary, work)
+			current, _ := c.findings(t, inProcess, work)
 			for commit, old := range released[name] {
 				named := asReleased(t, current, old)
 				if slices.Equal(named, current) {
 					continue // An ignore is written today as it was then.
 				}
-				c.checkIgnores(t, binary, name, commit, named, func(f releasedFinding) string { return f.Resource })
-				c.checkIgnores(t, binary, name, commit, named, func(f releasedFinding) string { return cmp.Or(f.Object, f.Application, f.Resource) })
+				c.checkIgnores(t, name, commit, named, func(f releasedFinding) string { return f.Resource })
+				c.checkIgnores(t, name, commit, named, func(f releasedFinding) string { return cmp.Or(f.Object, f.Application, f.Resource) })
 			}
 		})
 	}
@@ -180,7 +179,7 @@ func asReleased(t *testing.T, current, old []releasedFinding) []releasedFinding 
 	return out
 }
 
-func (c testCase) checkIgnores(t *testing.T, binary, name, commit string, ignored []releasedFinding, resource func(releasedFinding) string) {
+func (c testCase) checkIgnores(t *testing.T, name, commit string, ignored []releasedFinding, resource func(releasedFinding) string) {
 	t.Helper()
 	work, root := filepath.Join(t.TempDir(), "case"), ""
 	checkout(t, name, work)
@@ -202,7 +201,7 @@ func (c testCase) checkIgnores(t *testing.T, binary, name, commit string, ignore
 	text, err := yaml.Marshal(settings)
 	must(t, err)
 	must(t, os.WriteFile(file, text, 0o644))
-	left, code := c.findings(t, binary, work)
+	left, code := c.findings(t, inProcess, work)
 	left = slices.DeleteFunc(left, func(f releasedFinding) bool { return f.Code == "IgnoreUnused" })
 	if code != 0 || len(left) > 0 {
 		t.Errorf("exit code %d with the ignores of %s: %v\nleft: %v", code, commit, ignores, left)

@@ -1,15 +1,16 @@
+//go:build bridge
+
 package cases_test
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"io/fs"
 	"math/rand/v2"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -54,16 +55,11 @@ func (c testCase) isChange() bool {
 }
 
 // output returns what the command prints to standard output, and its exit code.
-func output(t *testing.T, binary, dir string, args ...string) ([]byte, int) {
+func output(t *testing.T, command runner, dir string, args ...string) ([]byte, int) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), binary, args...)
-	cmd.Dir = dir
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}
-	text, err := cmd.Output()
-	if _, exited := errors.AsType[*exec.ExitError](err); !exited {
-		must(t, err)
-	}
-	return text, cmd.ProcessState.ExitCode()
+	var text bytes.Buffer
+	code := command(t, dir, &text, io.Discard, args)
+	return text.Bytes(), code
 }
 
 // diffOutput is the JSON form of a diff.
@@ -80,7 +76,7 @@ type diffOutput struct {
 // initRevision makes the folder of one revision a repository of its own.
 func (c testCase) initRevision(t *testing.T, dir string) {
 	t.Helper()
-	run(t, dir, "git", "init", "-q", "-b", "main")
+	run(t, dir, "git", "init", "-q", "--template=", "-b", "main")
 	if c.Origin != "" {
 		run(t, dir, "git", "remote", "add", "origin", c.Origin)
 	}

@@ -1,3 +1,5 @@
+//go:build bridge
+
 package cases_test
 
 import (
@@ -12,7 +14,7 @@ import (
 
 // Every format is masked, and a second run replaces the reports of the first.
 func TestEveryReportIsMaskedAndReplaced(t *testing.T) {
-	binary := program.Command(t)
+	command := asProgram(program.Command(t))
 	formats := strings.Fields("text json sarif junit codequality github status diff-text diff-json diff-markdown diff-html")
 	for _, name := range []string{"former-secret-in-code-quality", "token-in-url-of-finding", "part-of-password-in-parser-error"} {
 		t.Run(name, func(t *testing.T) {
@@ -25,8 +27,8 @@ func TestEveryReportIsMaskedAndReplaced(t *testing.T) {
 			for _, format := range formats {
 				c.Args = append(c.Args, "--report", format+"="+filepath.Join(reports, format))
 			}
-			c.check(t, binary, work)
-			c.check(t, binary, work)
+			c.check(t, command, work)
+			c.check(t, command, work)
 			for _, format := range formats {
 				text, err := os.ReadFile(filepath.Join(reports, format))
 				must(t, err)
@@ -39,11 +41,11 @@ func TestEveryReportIsMaskedAndReplaced(t *testing.T) {
 }
 
 func TestAReportReplacesNoOtherFile(t *testing.T) {
-	binary, work := program.Command(t), t.TempDir()
+	command, work := asProgram(program.Command(t)), t.TempDir()
 	must(t, os.WriteFile(filepath.Join(work, "values.json"), []byte("{}"), 0o644))
 	must(t, os.Symlink("elsewhere", filepath.Join(work, "link")))
 	for _, name := range []string{"values.json", "link"} {
-		testCase{Args: []string{"validate", "--report", "json=" + name, "."}, Exit: []int{2}, Has: []string{"is no json report"}}.check(t, binary, work)
+		testCase{Args: []string{"validate", "--report", "json=" + name, "."}, Exit: []int{2}, Has: []string{"is no json report"}}.check(t, command, work)
 		_, err := os.Lstat(filepath.Join(work, name))
 		must(t, err)
 	}

@@ -1,3 +1,5 @@
+//go:build bridge
+
 package cases_test
 
 import (
@@ -12,8 +14,6 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 // otherObjects are the cases in which a diff rightly names other objects than those that differ between two builds.
@@ -41,19 +41,18 @@ const (
 
 // Where both revisions build, diff names exactly the objects that differ between the outputs of build.
 func TestDiffNamesWhatDiffersBetweenBuilds(t *testing.T) {
-	binary := program.Command(t)
 	for _, name := range sampled(t, testCase.isChange, "skipped-crds", "cluster-scoped") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			work := filepath.Join(t.TempDir(), "case")
 			c := checkout(t, name, work)
-			text, code := output(t, binary, work, "diff", "-o", "json", "--base", "old", "new")
+			text, code := output(t, inProcess, work, "diff", "-o", "json", "--base", "old", "new")
 			if code != 0 {
 				t.Skip("the diff says that it is incomplete")
 			}
 			var found diffOutput
 			must(t, json.Unmarshal(text, &found))
-			before, after := c.built(t, binary, filepath.Join(work, "old")), c.built(t, binary, filepath.Join(work, "new"))
+			before, after := c.built(t, filepath.Join(work, "old")), c.built(t, filepath.Join(work, "new"))
 			problems := found.disagreements(before, after)
 			if reason := otherObjects[name]; (reason == "") != (len(problems) == 0) {
 				t.Errorf("diff and build disagree in %q; expected exception: %q", problems, reason)
@@ -99,10 +98,10 @@ func (d diffOutput) disagreements(before, after builtObjects) []string {
 var ownerMark = regexp.MustCompile(`(fluxcd\.io|controlplane\.io)/name(space)?$|^meta\.helm\.sh/|/tracking-id$|^app\.kubernetes\.io/(managed-by|instance)$`)
 
 // built skips the test unless a revision builds.
-func (c testCase) built(t *testing.T, binary, dir string) builtObjects {
+func (c testCase) built(t *testing.T, dir string) builtObjects {
 	t.Helper()
 	c.initRevision(t, dir)
-	text, code := output(t, binary, dir, "build", "-o", "json", "--show-secrets", ".")
+	text, code := output(t, inProcess, dir, "build", "-o", "json", "--show-secrets", ".")
 	if code != 0 {
 		t.Skip("a revision does not build")
 	}

@@ -1,3 +1,5 @@
+//go:build bridge
+
 package cases_test
 
 import (
@@ -10,13 +12,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/portcullis-operator/portcullis/internal/testing/program"
 )
 
 // Every changed path gets exactly one verdict. A file counts as compared only if it matters: with nonsense in it, the diff is not empty.
 func TestEveryChangedPathGetsAVerdict(t *testing.T) {
-	binary := program.Command(t)
 	for _, name := range sampled(t, testCase.isChange, "never-named") {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -46,7 +45,7 @@ func TestEveryChangedPathGetsAVerdict(t *testing.T) {
 					must(t, os.WriteFile(filepath.Join(dir, file), []byte("nonsense: [{{ 1\n"), 0o644))
 				}
 				must(t, os.WriteFile(filepath.Join(dir, "NOTES.md"), []byte(action), 0o644))
-				checkVerdict(t, binary, dir, action, file)
+				checkVerdict(t, dir, action, file)
 				run(t, dir, "git", "checkout", "-q", ".")
 				run(t, dir, "git", "clean", "-qfd")
 			}
@@ -54,10 +53,10 @@ func TestEveryChangedPathGetsAVerdict(t *testing.T) {
 	}
 }
 
-func checkVerdict(t *testing.T, binary, dir, action, file string) {
+func checkVerdict(t *testing.T, dir, action, file string) {
 	t.Helper()
 	report := filepath.Join(t.TempDir(), "diff.json")
-	text, code := output(t, binary, dir, "diff", "--base", "HEAD", "--report", "diff-json="+report)
+	text, code := output(t, inProcess, dir, "diff", "--base", "HEAD", "--report", "diff-json="+report)
 	if code == 2 && len(text) == 0 {
 		return // The configuration needs the file, and the command refuses to run.
 	}

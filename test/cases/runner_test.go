@@ -1,0 +1,102 @@
+//go:build bridge
+
+package cases_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/portcullis-operator/portcullis/internal/chart"
+	"github.com/portcullis-operator/portcullis/internal/chart/pull/once"
+	"github.com/portcullis-operator/portcullis/internal/cli"
+	"github.com/portcullis-operator/portcullis/internal/lint/replay"
+	"github.com/portcullis-operator/portcullis/internal/lint/workspace"
+	"github.com/portcullis-operator/portcullis/internal/repo/clone"
+	"github.com/portcullis-operator/portcullis/internal/repo/gitfs"
+	"github.com/portcullis-operator/portcullis/internal/repo/remote"
+)
+
+func TestMain(m *testing.M) {
+	// Git must read neither the settings nor the ignored names of whoever runs the tests.
+	for name, value := range map[string]string{
+		"GIT_CONFIG_GLOBAL": os.DevNull, "GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": "core.excludesFile", "GIT_CONFIG_VALUE_0": os.DevNull,
+	} {
+		err := os.Setenv(name, value)
+		if err != nil {
+			log.Fatal(err)
+		}
+	}
+	log.SetOutput(io.Discard) // As the command does.
+	m.Run()
+}
+
+// runner runs the command in a folder, with empty caches, and returns its exit code.
+type runner func(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int
+
+// asProgram runs a built command. Starting it takes longer than most cases.
+func asProgram(binary string) runner {
+	return func(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), binary, args...)
+		cmd.Dir = dir
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir()}
+		cmd.Stdout = stdout
+		cmd.Stderr = stderr
+		err := cmd.Run()
+		_, exited := errors.AsType[*exec.ExitError](err)
+		if !exited {
+			must(t, err)
+		}
+		return cmd.ProcessState.ExitCode()
+	}
+}
+
+// inProcess runs the command in the test's own process, and downloads nothing.
+func inProcess(t *testing.T, dir string, stdout, stderr io.Writer, args []string) int {
+	t.Helper()
+	at := func(name string) string {
+		if filepath.IsAbs(name) {
+			return name
+		}
+		return filepath.Join(dir, name)
+	}
+	cache := t.TempDir()
+	puller := func(options cli.PullOptions) *once.Puller {
+		return once.New(once.Options{Folder: cache, Offline: true, Logf: options.Logf, Limits: chart.DefaultLimits(), Now: time.Now})
+	}
+	return cli.Run(t.Context(), cli.Env{
+		Name: "portcullis", Build: cli.Build{Version: "(devel)"}, WorkingDir: dir, Stdin: strings.NewReader(""), Stdout: stdout, Stderr: stderr,
+		Now: time.Now, Branches: gitfs.Branches, Ignored: gitfs.Ignored,
+		Lookup:     func(string) (string, bool) { return "", false },
+		DirFS:      func(name string) fs.FS { return os.DirFS(at(name)) },
+		CreateFile: func(name string, content []byte) error { return os.WriteFile(at(name), content, 0o644) },
+		MakeDir:    func(name string, mode fs.FileMode) error { return os.MkdirAll(at(name), mode) },
+		Puller:     func(options cli.PullOptions) replay.Puller { return puller(options) },
+		GitLabCharts: func(ctx context.Context, options cli.PullOptions) chart.Publisher {
+			return puller(options).GitLab(ctx, once.GitLabSource{Repository: "https://charts.example.com"})
+		},
+		Root: func(name string) (fs.FS, error) {
+			root, err := os.OpenRoot(at(name))
+			if err != nil {
+				return nil, err
+			}
+			t.Cleanup(func() { _ = root.Close() })
+			return root.FS(), nil
+		},
+		Clones: func(ctx context.Context, _, _ bool) remote.Git {
+			return clone.New(ctx, clone.Options{Folder: filepath.Join(cache, "git")})
+		},
+		MergeBase: func(ctx context.Context, dir, revision string, work fs.FS) (workspace.Revision, error) {
+			return gitfs.OpenBase(ctx, dir, revision, work)
+		},
+	}, args)
+}
