@@ -34,13 +34,15 @@ type Checker struct {
 	// Published returns the repository of GitLab's chart. It and its result may be nil.
 	Published func() chart.Publisher
 
-	definitions func() (*definition.Set, error)
-	charts      func() (*chart.Catalogue, error)
-	tools       chartcheck.Tools
-	settings    derive.Settings
+	charts   func() (*chart.Catalogue, error)
+	tools    chartcheck.Tools
+	settings derive.Settings
 	// instances maps an instancesKey to its GitLabCores. Every one is compared with the others of its namespace.
 	instances sync.Map
 }
+
+//nolint:gochecknoglobals // a constant of the program, and slow to compile
+var compiledCRDs = sync.OnceValues(func() (*definition.Set, error) { return definition.Load(crd.Files) })
 
 // New returns a checker for a manager that runs as the given service account.
 func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checker {
@@ -49,9 +51,6 @@ func New(charts func() (*chart.Catalogue, error), serviceAccount string) *Checke
 	return &Checker{
 		charts: sync.OnceValues(charts), settings: derive.Settings{ManagerServiceAccount: serviceAccount},
 		tools: chartcheck.Tools{Schemas: values, Renderer: render.NewInProcess(), Passed: objectcheck.NewPassed()},
-		definitions: sync.OnceValues(func() (*definition.Set, error) {
-			return definition.Load(crd.Files)
-		}),
 	}
 }
 
@@ -66,7 +65,7 @@ func (*Checker) Namespaced(string) bool { return true }
 
 // reviewer returns that of a request. It also has the charts of some other versions.
 func (k *Checker) reviewer(req lint.Request, others ...v2alpha1.VersionSpec) (*admit.Reviewer, error) {
-	definitions, err := k.definitions()
+	definitions, err := compiledCRDs()
 	if err != nil || req.Object.GetKind() == v2alpha1.KindGitLabSecrets {
 		return &admit.Reviewer{Definitions: definitions}, err
 	}

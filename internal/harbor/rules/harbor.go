@@ -5,6 +5,8 @@
 package rules
 
 import (
+	"sync"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/portcullis-operator/portcullis/config/crd"
@@ -12,9 +14,12 @@ import (
 	"github.com/portcullis-operator/portcullis/internal/kube/definition"
 )
 
+//nolint:gochecknoglobals // a constant of the program, and slow to compile
+var compiledCRDs = sync.OnceValues(func() (*definition.Set, error) { return definition.Load(crd.Harbor) })
+
 // NewReviewer returns a reviewer of every Harbor kind.
 func NewReviewer() (*definition.Reviewer, error) {
-	set, err := definition.Load(crd.Harbor)
+	set, err := compiledCRDs()
 	return &definition.Reviewer{
 		Set: set, Changes: Changes,
 		Rules: func(u *unstructured.Unstructured) ([]finding.Fault, error) { return check(u), nil },

@@ -24,8 +24,13 @@ type Bundle struct {
 	crds map[string]func() (*definition.CRD, error)
 }
 
-// Open reads the index of the schemas.
-func Open() (*Bundle, error) {
+// Open returns the bundle, which all callers share.
+func Open() (*Bundle, error) { return bundle() }
+
+//nolint:gochecknoglobals // a constant of the program, and slow to compile
+var bundle = sync.OnceValues(readIndex)
+
+func readIndex() (*Bundle, error) {
 	archive, err := zip.NewReader(strings.NewReader(packed), int64(len(packed)))
 	if err != nil {
 		return nil, fmt.Errorf("open the bundled schemas: %w", err)

@@ -3,7 +3,9 @@ package workspace
 import (
 	"bytes"
 	"fmt"
+	"io/fs"
 	"slices"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -35,31 +37,37 @@ func (w *Workspace) addCRDs(options *lint.Options) error {
 	return nil
 }
 
+const gitLabSecretsName = "gitlabsecrets.apps.gitlab.com"
+
 // withGitLabSecrets adds our CRD of the kind that GitLab's chart renders, unless it is among those given.
 func withGitLabSecrets(given []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
-	const name = "gitlabsecrets.apps.gitlab.com"
-	if slices.ContainsFunc(given, func(u *unstructured.Unstructured) bool { return u.GetName() == name }) {
+	if slices.ContainsFunc(given, func(u *unstructured.Unstructured) bool { return u.GetName() == gitLabSecretsName }) {
 		return given, nil
 	}
+	own, err := gitLabSecretsCRD()
+	if err != nil {
+		return nil, fmt.Errorf("read the CRD %s: %w", gitLabSecretsName, err)
+	}
+	return append(slices.Clone(given), own), nil
+}
+
+//nolint:gochecknoglobals // a constant of the program, and slow to parse
+var gitLabSecretsCRD = sync.OnceValues(func() (*unstructured.Unstructured, error) {
 	files, err := crd.Files()
 	if err != nil {
-		return nil, fmt.Errorf("read the CRD %s: %w", name, err)
+		return nil, err
 	}
-	for _, file := range files {
-		if bytes.Contains(file, []byte("name: "+name)) {
-			own := &unstructured.Unstructured{}
-			text, err := values.YAMLToJSON(file)
-			if err == nil {
-				err = own.UnmarshalJSON(text)
-			}
-			if err != nil {
-				return nil, fmt.Errorf("read the CRD %s: %w", name, err)
-			}
-			return append(slices.Clone(given), own), nil
-		}
+	i := slices.IndexFunc(files, func(file []byte) bool { return bytes.Contains(file, []byte("name: "+gitLabSecretsName)) })
+	if i < 0 {
+		return nil, fs.ErrNotExist
 	}
-	return given, nil
-}
+	text, err := values.YAMLToJSON(files[i])
+	if err != nil {
+		return nil, err
+	}
+	own := &unstructured.Unstructured{}
+	return own, own.UnmarshalJSON(text)
+})
 
 func (w *Workspace) readCRDs(path string) ([]*unstructured.Unstructured, error) {
 	documents, err := w.Read([]string{path})

@@ -3,6 +3,7 @@ package build
 import (
 	"context"
 	"io/fs"
+	"sync"
 	"testing"
 	"testing/fstest"
 
@@ -41,10 +42,12 @@ func Reviewer(tb testing.TB, facts plan.Facts, renderer Renderer) *admit.Reviewe
 	}
 }
 
-// Definitions compiles the project's resource definitions.
+var compiledCRDs = sync.OnceValues(func() (*definition.Set, error) { return definition.Load(crd.Files) })
+
+// Definitions returns the project's resource definitions, which all tests share.
 func Definitions(tb testing.TB) *definition.Set {
 	tb.Helper()
-	set, err := definition.Load(crd.Files)
+	set, err := compiledCRDs()
 	if err != nil {
 		tb.Fatal(err)
 	}
