@@ -138,7 +138,7 @@ tasks:
       - '{{.KUBECTL}} apply -f config/rbac/harbor.yaml'
 
   deploy_operator:
-    desc: Deploy the operator of config/default, or of CONFIG=separate-webhooks, to the cluster kubectl points at. IMG names its image (portcullis:latest), which must have the GitLab kinds, COMPONENTS=configmap-webhook adds that webhook.
+    desc: Deploy the operator of config/default, or of CONFIG=separate-webhooks, to the cluster kubectl points at. IMG names its image (portcullis:latest), which must have the GitLab kinds, COMPONENTS may list configmap-webhook and cert-manager.
     env:
       IMG: '{{.IMG}}'
       CONFIG: '{{.CONFIG | default "default"}}'

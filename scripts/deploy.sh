@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Deploys config/default, or the folder of config that CONFIG names, with the image IMG names, to the cluster kubectl points
-# at. COMPONENTS=configmap-webhook adds that optional folder. The image goes into an overlay below .cache, so that no file of
+# at. COMPONENTS="configmap-webhook cert-manager" adds those optional folders. The image goes into an overlay below .cache, so that no file of
 # the repository is edited. Arguments, such as --dry-run=server, go to kubectl apply.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -12,14 +12,14 @@ if [[ ! -f config/$config/kustomization.yaml ]]; then
   echo "CONFIG must be default or separate-webhooks, and is \"$config\"" >&2
   exit 2
 fi
-component=${COMPONENTS:-} components=""
-if [[ -n $component ]]; then
-  if [[ $component != configmap-webhook ]]; then
-    echo "COMPONENTS must be configmap-webhook or empty, and is \"$component\"" >&2
+components=""
+for component in ${COMPONENTS:-}; do
+  if [[ $component != configmap-webhook && $component != cert-manager ]]; then
+    echo "COMPONENTS may list configmap-webhook and cert-manager, and has \"$component\"" >&2
     exit 2
   fi
-  components="components: [../../config/$component]"
-fi
+  components+="${components:+, }../../config/$component"
+done
 if [[ ! $image =~ ^[a-zA-Z0-9][a-zA-Z0-9._:/@-]*$ ]]; then
   echo "IMG must be the name of an image, such as registry.example.com/portcullis-gitlab:1.0, and is \"$image\"" >&2
   exit 2
@@ -38,7 +38,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../../config/$config
-$components
+components: [$components]
 images:
   - name: portcullis
     newName: "$name"

@@ -20,6 +20,7 @@ import (
 // Helm alone.
 func files() map[string]string {
 	return map[string]string{
+		"certificate.yaml":            "cert-manager/certificate.yaml",
 		"manager.yaml":                "manager/manager.yaml",
 		"webhooks.yaml":               "manager/webhooks.yaml",
 		"priority.yaml":               "manager/priority.yaml",
@@ -41,6 +42,13 @@ func values() map[string]any {
 		"harbor": map[string]any{"enabled": true},
 		"image":  map[string]any{"registry": "", "name": "portcullis", "tag": "latest"},
 	}
+}
+
+// certManagerValues are the values that config/default has with the component config/cert-manager.
+func certManagerValues() map[string]any {
+	all := values()
+	all["certManager"] = map[string]any{"enabled": true}
+	return all
 }
 
 func main() {
@@ -69,14 +77,29 @@ func write(chart, config string) error {
 	return nil
 }
 
-// render returns what each template gives in the namespace portcullis-system.
+// render returns the templates of config/default, and the one that only cert-manager needs.
 func render(folder string) (map[string]string, error) {
+	rendered, err := renderWith(folder, values())
+	if err != nil {
+		return nil, err
+	}
+	withCertManager, err := renderWith(folder, certManagerValues())
+	if err != nil {
+		return nil, err
+	}
+	const certificate = "portcullis/templates/certificate.yaml"
+	rendered[certificate] = withCertManager[certificate]
+	return rendered, nil
+}
+
+// renderWith returns what each template gives in the namespace portcullis-system.
+func renderWith(folder string, values map[string]any) (map[string]string, error) {
 	chart, err := loader.LoadDir(folder)
 	if err != nil {
 		return nil, fmt.Errorf("load the chart: %w", err)
 	}
 	release := chartutil.ReleaseOptions{Name: "portcullis", Namespace: "portcullis-system", Revision: 1, IsInstall: true}
-	all, err := chartutil.ToRenderValues(chart, values(), release, chartutil.DefaultCapabilities)
+	all, err := chartutil.ToRenderValues(chart, values, release, chartutil.DefaultCapabilities)
 	if err != nil {
 		return nil, fmt.Errorf("check the values: %w", err)
 	}

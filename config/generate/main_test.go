@@ -1,13 +1,12 @@
 package main
 
 import (
-	"os"
-	"os/exec"
-	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/portcullis-operator/portcullis/internal/testing/testfile"
 	"github.com/portcullis-operator/portcullis/test/install"
@@ -31,14 +30,30 @@ func TestTheManifestsAreWhatTheChartRenders(t *testing.T) {
 // Every object of the chart is in config/default but those that `task install_v2alpha1_crds` and `task install_harbor_crds` apply and the hook of an
 // uninstall, and nothing is there beside them but the namespace.
 func TestKustomizeGivesWhatTheChartDoes(t *testing.T) {
-	kubectl, err := exec.LookPath("kubectl")
-	if err != nil {
-		kubectl = filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kubectl")
+	for folder, values := range map[string]map[string]any{
+		"../default":            values(),
+		"../separate-webhooks":  values(),
+		"testdata/cert-manager": certManagerValues(),
+	} {
+		built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), folder)
+		if err != nil {
+			t.Fatalf("build %s: %v", folder, err)
+		}
+		text, err := built.AsYaml()
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := byName(install.Decode(t, text))
+		delete(got, "Namespace portcullis-system")
+		if diff := cmp.Diff(objectsOfConfig(t, values), got); diff != "" {
+			t.Errorf("%s (-chart +kustomize):\n%s", folder, diff)
+		}
 	}
-	if _, err := os.Stat(kubectl); err != nil {
-		t.Skip("kubectl is not installed")
-	}
-	want := byName(install.Objects(t, root, values()))
+}
+
+func objectsOfConfig(t *testing.T, values map[string]any) map[string]map[string]any {
+	t.Helper()
+	want := byName(install.Objects(t, root, values))
 	for name := range want {
 		switch name {
 		case "Job portcullis-uninstall", "ClusterRole portcullis-gitlab", "ClusterRoleBinding portcullis-gitlab",
@@ -49,17 +64,7 @@ func TestKustomizeGivesWhatTheChartDoes(t *testing.T) {
 			delete(want, name)
 		}
 	}
-	for _, folder := range []string{"default", "separate-webhooks"} {
-		built, err := exec.CommandContext(t.Context(), kubectl, "kustomize", "../"+folder).Output()
-		if err != nil {
-			t.Fatalf("build config/%s: %v", folder, err)
-		}
-		got := byName(install.Decode(t, built))
-		delete(got, "Namespace portcullis-system")
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("config/%s (-chart +kustomize):\n%s", folder, diff)
-		}
-	}
+	return want
 }
 
 func byName(objects []*unstructured.Unstructured) map[string]map[string]any {

@@ -33,3 +33,18 @@ func TestTheBuiltInRolesGetOnlyNamespacedKindsAndOnlyOnRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyPodsThatKeepTheirCertificateMayWriteIt(t *testing.T) {
+	for _, certManager := range []bool{false, true} {
+		var rules strings.Builder
+		for _, o := range install.Objects(t, "../..", withAllPods(t, fmt.Sprintf("certManager: {enabled: %t}", certManager))) {
+			fmt.Fprint(&rules, o.Object["rules"])
+		}
+		for _, target := range []string{"webhookconfigurations", "portcullis-webhook-ca"} {
+			granted := strings.Contains(rules.String(), target)
+			if granted == certManager {
+				t.Errorf("with cert-manager: %t, a role names %s: %t", certManager, target, granted)
+			}
+		}
+	}
+}

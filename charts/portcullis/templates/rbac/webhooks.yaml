@@ -6,7 +6,8 @@
 {{- $accounts = append $accounts "portcullis-releases" }}
 {{- include "portcullis.roles" (dict "root" . "file" "files/releases-role.yaml" "account" "portcullis-releases" "cluster" true) }}
 {{- end }}
-{{- if $accounts }}
+{{- /* These roles only let the pods keep a certificate of their own. */}}
+{{- if and $accounts (not .Values.certManager.enabled) }}
 {{- include "portcullis.roles" (dict "root" . "file" "files/webhooks-role.yaml" "accounts" $accounts "cluster" true) }}
 {{- end }}
 {{- if .Values.gitlab.enabled }}
