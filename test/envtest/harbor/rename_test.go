@@ -181,6 +181,24 @@ var _ = Describe("On any Harbor, a Robot", func() {
 		Entry("with a disabled account", `,"disable":true`),
 	)
 
+	DescribeTable("takes over the Secrets of one whose account went with its Project", func(ctx context.Context, noticed bool) {
+		s, o, token := established(ctx, `"pullSecret":"pull"`)
+		project := s.project().object
+		s.discard(ctx, project)
+		if noticed {
+			s.step(ctx, o)
+		}
+		s.discard(ctx, o)
+		s.establish(ctx, s.project().object)
+		s.establish(ctx, withSpec(s.robot("late"), `"secretRef":{"name":"puller-secret"},"pullSecret":"pull"`))
+		renewed := s.tokenWorks(ctx)
+		Expect(renewed).NotTo(Equal(token))
+		Expect(string(s.secret(ctx, "pull").Data[corev1.DockerConfigJsonKey])).To(ContainSubstring(renewed))
+	},
+		Entry("when both are deleted together", false),
+		Entry("when it was reconciled in between", true),
+	)
+
 	It("takes over a Secret that an earlier version left for its account name", func(ctx context.Context) {
 		s, o, token := established(ctx, "")
 		s.discard(ctx, o)
