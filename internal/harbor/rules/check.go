@@ -23,6 +23,10 @@ func Misread(obj runtime.Object) []finding.Fault {
 		found = checkImmutable(o.Spec)
 	case *v1alpha1.ReplicationPolicy:
 		found = checkReplication(o.Spec)
+	case *v1alpha1.Project:
+		found = checkProjectLimit(o.Spec)
+	case *v1alpha1.Quota:
+		found = checkQuota(o.Spec)
 	}
 	found = slices.DeleteFunc(found, func(f finding.Fault) bool { return f.Code != finding.RuleMisread })
 	if len(found) == 0 {
@@ -51,7 +55,9 @@ func checkKind(u *unstructured.Unstructured) []finding.Fault {
 		secrets := func(spec v1alpha1.RobotSpec) []finding.Fault { return checkRobotSecrets(u.GetName(), spec) }
 		return slices.Concat(permissionFaults(u), checkPushWithoutPull(u), withSpec(u, secrets))
 	case "Project":
-		return slices.Concat(checkPublicIsSet(u), withSpec(u, checkProject), withSpec(u, checkProxySettings))
+		return slices.Concat(checkPublicIsSet(u), withSpec(u, checkProject), withSpec(u, checkProxySettings), withSpec(u, checkProjectLimit))
+	case "Quota":
+		return withSpec(u, checkQuota)
 	case "Registry":
 		return withSpec(u, checkRegistry)
 	case "HarborConnection", "ClusterHarborConnection":

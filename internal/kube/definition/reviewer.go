@@ -17,6 +17,8 @@ type Reviewer struct {
 	Rules func(*unstructured.Unstructured) ([]finding.Fault, error)
 	// Changes returns what only the difference between two revisions of a resource shows. It may be nil.
 	Changes func(stored, next *unstructured.Unstructured) []finding.Fault
+	// Remedy returns advice for a field that the CRD refuses, empty for none. It may be nil.
+	Remedy func(u *unstructured.Unstructured, field string) string
 }
 
 // Load is New for CRDs that are built into the program.
@@ -36,6 +38,11 @@ func (r *Reviewer) Verdict(ctx context.Context, next, stored *unstructured.Unstr
 	defined := r.Check(ctx, next, stored)
 	if err := ctx.Err(); err != nil {
 		return finding.Verdict{}, fmt.Errorf("check %s %s: %w", next.GetKind(), next.GetName(), err)
+	}
+	for i, fault := range defined {
+		if r.Remedy != nil && fault.Remedy == "" {
+			defined[i].Remedy = r.Remedy(next, fault.Field)
+		}
 	}
 	ruled, err := r.Rules(next)
 	if err == nil && stored != nil && finding.Refused(ruled) {
