@@ -126,6 +126,7 @@ nav:
       - reference/output.md
       - reference/limits.md
       - reference/compatibility.md
+      - reference/departures.md
       - Upgrade from an earlier build: reference/upgrade-steps.md
   - Project:
       - project/architecture.md
